@@ -16,6 +16,7 @@ mod own_expectation;
 mod own_kind;
 mod own_library;
 mod own_model;
+mod own_properties;
 mod pending;
 mod primary_replica;
 mod priorities;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use partita_fault::SERVING;
 use partita_kernel::Gather;
 use partita_scenario::{Aspect, Covered};
 
@@ -37,7 +38,16 @@ impl Coverage {
             }
         }
         let coverable = coverable.iter().map(|(aspect, name)| (aspect, name.to_owned()));
-        let never = coverable.filter(|one| !seen.contains_key(one)).gather();
+        // The replicas of a kind that declares no roles are expected to be hit in the state `serving`, which a role replaces.
+        let roles = seen.keys().filter(|(aspect, _)| *aspect == Aspect::Role);
+        let with_roles: BTreeSet<_> = roles.filter_map(|(_, name)| name.split(' ').next()).gather();
+        let is_replaced = |(aspect, name): &(Aspect, String)| {
+            let mut parts = name.rsplit(' ');
+            *aspect == Aspect::Hit
+                && parts.next() == Some(SERVING)
+                && parts.next().is_some_and(|service| with_roles.contains(service))
+        };
+        let never = coverable.filter(|one| !seen.contains_key(one) && !is_replaced(one)).gather();
         Self { seen, never }
     }
 

@@ -7,6 +7,8 @@ use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind, set_hook, take_hook};
 use std::sync::Once;
 
+use partita_host::SeenPanic;
+
 thread_local! {
     /// What the last panic said while this thread is quiet.
     static HELD_BACK: RefCell<Option<String>> = const { RefCell::new(None) };
@@ -19,6 +21,7 @@ pub fn quietly<T>(act: impl FnOnce() -> T) -> T {
     HOOK.call_once(|| {
         let usual = take_hook();
         set_hook(Box::new(move |panic| {
+            SeenPanic::remember(panic);
             let hold_back =
                 |said: &RefCell<Option<String>>| said.borrow_mut().as_mut().map(|said| *said = panic.to_string());
             // A thread that ends has nothing any more to hold it back in.

@@ -227,11 +227,8 @@ impl<'a, N: Node> Context<'a, N> {
 
     fn set(&mut self, timer: N::Timer, deadline: Deadline) {
         self.cancel_timer(timer);
-        let now = self.core.now();
-        let at = deadline.when(&self.core.part(self.me).clock, now);
-        let handle = self.timers.add(timer, deadline, self.core.moment.record);
-        let event = self.core.schedule_timer(self.me, at, handle);
-        self.timers.attach(handle, at, event);
+        let cause = self.core.moment.record;
+        self.timers.set(self.core, self.me, timer, deadline, cause);
     }
 
     /// Cancels a timer, if it is pending.
@@ -358,8 +355,9 @@ impl<'a, N: Node> Context<'a, N> {
         }
     }
 
-    /// Adds a note to the trace. It must depend only on this node's state.
+    /// Adds a note to the trace, and so to the story of a failure. It must depend only on this node's state.
     pub fn note(&mut self, text: &str) {
+        self.core.keep_note(self.me, text);
         self.core.annotate(Tag::Note, self.me, 0, text);
         self.core.show(self.me, SeenSign::Note(text));
     }

@@ -77,6 +77,14 @@ pub enum End {
     },
     /// The run would need more memory than its limit allows.
     MemorySpent,
+    /// A node's code did something that cannot be simulated, such as starting a thread.
+    #[non_exhaustive]
+    Unsupported {
+        /// The node.
+        node: NodeId,
+        /// What it did and what to do instead, as sentences that follow the node's name.
+        explanation: String,
+    },
 }
 
 /// Access to the messages of one service, whatever their type.
@@ -127,6 +135,11 @@ pub(crate) struct Core {
     /// The record of requests, if it is kept.
     pub(crate) spans: Option<Box<SpanRecorder>>,
     pub(crate) misuse: Option<crate::MisuseLog>,
+    /// The source location of the panic that has ended the run.
+    pub(crate) panic_location: Option<String>,
+    /// The notes of nodes, if they are kept.
+    pub(crate) notes: Option<Vec<(Time, NodeId, String)>>,
+    pub(crate) outages: crate::telemetry::world::LinkOutages,
     pub(crate) directory: Directory,
     /// By service that has a list: see [`crate::Simulation::listed`].
     pub(crate) listed: BTreeMap<String, u32>,

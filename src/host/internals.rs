@@ -12,6 +12,13 @@ pub struct Internals<'a> {
     pub(crate) me: NodeId,
 }
 
+impl Internals<'_> {
+    /// Returns the number of earlier starts of this node.
+    pub fn incarnation(&mut self) -> u64 {
+        self.core.part(self.me).incarnation
+    }
+}
+
 impl<N: Node> Context<'_, N> {
     /// Returns the facilities for built-in services.
     #[doc(hidden)]

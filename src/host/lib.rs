@@ -101,7 +101,7 @@ pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;
 #[doc(hidden)]
-pub use panics::panic_message;
+pub use panics::{SeenPanic, panic_message};
 pub use point::Point;
 pub use processes::ailments::{MemoryLimit, PanicOn, PlantedPanic};
 pub use processes::computations::ComputationId;
@@ -133,6 +133,7 @@ pub use telemetry::spans::{Activity, SpanId};
 pub use telemetry::spans::{CallLoss, CallSummary, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 pub use telemetry::tally::{Tally, Touch};
 pub use telemetry::watch::{Breach, DiscardedWrite, Invariants, RoleTaken, Violation, Watch};
+pub use telemetry::world::World;
 
 /// A disk operation that a node has started.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -68,6 +68,15 @@ pub trait Node: Clone + 'static {
         let _ = (timer, cx);
     }
 
+    /// Lets a node that has to poll skip a timer for which it has no work, by returning the next deadline on its monotonic clock.
+    /// The skipped timer counts towards the limit on events, but has no record, takes no processor time and triggers no fault.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn postpones(&mut self, timer: Self::Timer, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
+        let _ = (timer, monotonic_now);
+        None
+    }
+
     /// Reports the node's state to the checks of convergence, lost writes and liveness, and to reports. The result must depend only
     /// on the node's state. The default reports nothing, and calls [`View::hides_objects`].
     fn observe(&self, view: &mut View) {

@@ -1,10 +1,71 @@
-//! The message of a caught panic.
+//! The message and the source location of a caught panic.
+//!
+//! `catch_unwind` yields only the payload of the last panic. A runtime that catches a task's panic raises a generic one instead, and a
+//! payload has no location. So a panic hook remembers the first panic of each event. It prints nothing and calls the earlier hook.
 
 use std::any::Any;
+use std::cell::{Cell, RefCell};
+use std::panic::{PanicHookInfo, set_hook, take_hook};
+use std::sync::Once;
+
+/// A panic as its hook saw it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct SeenPanic {
+    /// The message.
+    pub message: String,
+    /// The file, line and column.
+    pub location: Option<String>,
+}
+
+thread_local! {
+    /// Whether `FIRST` has a panic. Every event reads it, and a value without a destructor is cheaper to read.
+    static HAS_PANICKED: Cell<bool> = const { Cell::new(false) };
+    static FIRST: RefCell<Option<SeenPanic>> = const { RefCell::new(None) };
+}
 
 /// Returns the message in the payload of a panic, or a placeholder if the payload is not a string.
 #[must_use]
 pub fn panic_message(payload: &(dyn Any + Send)) -> &str {
     let formatted = payload.downcast_ref::<String>().map(String::as_str);
     formatted.or(payload.downcast_ref::<&str>().copied()).unwrap_or("a panic without a message")
+}
+
+impl SeenPanic {
+    /// Remembers a panic, unless an earlier one of this thread has not been taken yet. A hook that does not call its predecessor
+    /// has to call this.
+    pub fn remember(panic: &PanicHookInfo<'_>) {
+        let seen = || Self {
+            message: panic_message(panic.payload()).to_owned(),
+            location: panic.location().map(ToString::to_string),
+        };
+        // A thread that is ending may have dropped its locals.
+        if FIRST.try_with(|first| _ = first.borrow_mut().get_or_insert_with(seen)).is_ok() {
+            HAS_PANICKED.set(true);
+        }
+    }
+
+    /// Installs the hook, once for each process.
+    pub(crate) fn install_hook() {
+        static HOOK: Once = Once::new();
+        HOOK.call_once(|| {
+            let earlier = take_hook();
+            set_hook(Box::new(move |panic| {
+                Self::remember(panic);
+                earlier(panic);
+            }));
+        });
+    }
+
+    /// Whether this thread has panicked since the last [`Self::take`].
+    #[inline(always)]
+    pub(crate) fn is_pending() -> bool {
+        HAS_PANICKED.get()
+    }
+
+    /// Takes the first panic of this thread since the last call.
+    #[inline]
+    pub(crate) fn take() -> Option<Self> {
+        if HAS_PANICKED.replace(false) { FIRST.take() } else { None }
+    }
 }

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use partita_kernel::{Time, stable_hash, stable_hash_str};
 
 use crate::calls::shards::HostedShard;
-use crate::clocks::timers::Timers;
+use crate::clocks::timers::{Deadline, Timers};
 use crate::core::{Bodies, Core};
 use crate::event::{Packet, TimerHandle};
 use crate::pool::Pool;
@@ -21,7 +21,7 @@ use crate::telemetry::sign::SeenSign;
 use crate::telemetry::watch::{Watch, Watcher};
 use crate::{
     CallError, CallId, CausalContext, ComputationId, Context, DiskId, DiskResult, GuardAccount, Message, Node,
-    NodeId, NotDone, Reply, Request, Terms, View,
+    NodeId, NotDone, Reply, Request, SeenPanic, Terms, View, World,
 };
 
 /// The terms of everything that is no request.
@@ -142,8 +142,11 @@ impl<N: Node> ReplicaGroup<N> {
         let timers = &mut self.timers[local];
         let mut cx = Context { core, messages: &mut self.messages, timers, terms, expires, me: node, first, count };
         handler(state, &mut cx);
+        if SeenPanic::is_pending() {
+            core.note_caught_panic(node);
+        }
         if let Some(watcher) = &mut self.watcher {
-            let breaches = watcher.look(node, state);
+            let breaches = watcher.look(node, state, &World::of(core));
             if !breaches.is_empty() {
                 core.note_breaches(node, breaches);
             }
@@ -222,6 +225,10 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
     fn timer(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle) {
         let local = self.local(node);
         let Some((timer, cause)) = self.timers[local].fire(handle) else { return };
+        let now = || core.monotonic(node).as_nanos();
+        if let Some(next) = self.nodes[local].as_mut().and_then(|state| state.postpones(timer, now)) {
+            return self.timers[local].set(core, node, timer, Deadline::Monotonic(next), cause);
+        }
         core.record(Tag::Timer, (node, node, 0, stable_hash(&timer)), cause, || format!("{timer:?}"));
         self.run(core, node, |state, cx| state.timer(timer, cx));
     }

@@ -157,6 +157,9 @@ impl Simulation {
         core.readings.clear();
         core.spans.iter_mut().for_each(|spans| **spans = SpanRecorder::default());
         core.misuse.iter_mut().for_each(|misuse| *misuse = Default::default());
+        core.panic_location = None;
+        core.notes.iter_mut().for_each(Vec::clear);
+        core.outages = Default::default();
         core.directory.reset();
         core.listed.clear();
         core.violations.clear();

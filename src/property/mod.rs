@@ -23,6 +23,7 @@
 
 mod environment;
 mod regressions;
+mod runs;
 #[cfg(feature = "proptest")]
 mod scenarios;
 
@@ -33,14 +34,13 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::check::Verdict;
-use crate::explore::{Failure, Shrinking, check_determinism, quietly};
-use crate::report::{
-    CAUSES_OF_NONDETERMINISM, Caveats, TraceFile, TraceForm, difference, failed_story, shell_word, shrunk_story,
-};
-use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use crate::explore::{Failure, ShrinkError, Shrinking, quietly};
+use crate::report::{Caveats, TraceFile, TraceForm, failed_story, shell_word, shrunk_steps, shrunk_story};
+use crate::scenario::{Document, Registry, Run, Scenario};
 
 use environment::Environment;
-use regressions::{Regressions, warn};
+use regressions::{Regressions, inform, warn};
+use runs::{play, traced};
 
 #[cfg(feature = "cli")]
 pub(crate) use regressions::probe;
@@ -86,6 +86,8 @@ pub struct Property {
 const CASES: u64 = 64;
 /// How many runs shrinking takes at most by default.
 const BUDGET: u64 = 2_000;
+/// The number of runs between two lines on the progress of shrinking.
+const PROGRESS_EVERY: u64 = 250;
 
 impl Property {
     /// A test of scenarios with these kinds of service.
@@ -302,7 +304,8 @@ impl Tester<'_> {
         }
     }
 
-    /// Replays every failure of this test that was kept; answers what is to be known of those that do not fail.
+    /// Replays the kept failures of this test, and returns a warning for each whose run did not reach its end. One that no longer fails
+    /// has passed even if it is inconclusive, because a repair often removes the very answers that a shrunk run depends on.
     fn replay(&self) -> Result<Vec<String>, String> {
         let mut warnings = Vec::new();
         for file in self.regressions.iter().map(Regressions::files).collect::<Result<Vec<_>, _>>()?.concat() {
@@ -314,30 +317,37 @@ impl Tester<'_> {
             let run = play(&scenario, scenario.seed, self.environment.checks_determinism)?;
             if let Some(failure) = self.failure(&run) {
                 let head = format!("{}: {failure}, as it was kept in {path}", self.name);
-                let story = failed_story(&run) + &self.complaint(&run);
+                let story = shrunk_steps(&traced(&scenario, scenario.seed)?) + &self.complaint(&run);
                 return Err(format!("{head}\n\n{story}\n{}", self.commands(&scenario, scenario.seed, Some(&file))?));
             }
-            if run.verdict == Verdict::Inconclusive {
-                warnings.push(format!(
-                    "{}: the failure that was kept in {path} is inconclusive now: it no longer tests anything",
-                    self.name
-                ));
+            if run.ended_early.is_some() {
+                warnings.push(format!("{}: the run of {path} stops before its end, so it tests nothing", self.name));
             }
         }
         Ok(warnings)
     }
 
-    /// Runs a case; answers the run if it does not fail, else its story.
+    /// Runs a case, and returns the run if it does not fail, or else the story of the shrunk failure.
     fn run(&mut self, case: &Case) -> Result<Run, String> {
         let Case { scenario, seed } = case;
         let run = play(scenario, *seed, self.environment.checks_determinism)?;
         let Some(failure) = self.failure(&run) else { return Ok(run) };
         let judge = |run: &Run| self.failure(run);
-        let shrinking = Shrinking { judge: &judge, ..Shrinking::new(&self.property.registry, self.property.budget) };
+        let Property { registry, budget, .. } = self.property;
         let head = format!("{}: {failure}, seed {seed} of {:?}", self.name, scenario.title);
+        inform(&format!("{head}; shrinking it in at most {budget} runs"));
+        let watch = |runs: u64, size| {
+            if runs > 0 && runs.is_multiple_of(PROGRESS_EVERY) {
+                inform(&format!("{}: {runs} runs; left: {size}", self.name));
+            }
+        };
+        let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, *budget) };
         let shrunk = match shrinking.shrink(scenario, *seed) {
             Ok(shrunk) => shrunk,
             Err(error) => {
+                if matches!(error, ShrinkError::NotReplayed) {
+                    quietly(|| play(scenario, *seed, true))?;
+                }
                 let story = format!("{}{}not shrunk: {error}\n", failed_story(&run), self.complaint(&run));
                 return Err(format!("{head}\n\n{story}\n{}", self.commands(scenario, *seed, None)?));
             }
@@ -380,9 +390,7 @@ impl Tester<'_> {
             _ => line("look:", &format!("PARTITA_TRACE=trace.jsonl {again}")),
         }
         if let Some(file) = &self.environment.trace {
-            let options = RunOptions { seed, keep_trace: true };
-            let run = quietly(|| scenario.run(options)).map_err(|error| error.to_string())?;
-            let trace = TraceFile::of(&scenario.title, &run);
+            let trace = TraceFile::of(&scenario.title, &traced(scenario, seed)?);
             let lines = trace.map(|trace| TraceForm::Jsonl.write(&trace)).unwrap_or_default();
             let path = file.display();
             match write_whole(file, lines.as_bytes()) {
@@ -392,22 +400,4 @@ impl Tester<'_> {
         }
         Ok(text)
     }
-}
-
-/// Runs a scenario, twice if its determinism is in question.
-fn play(scenario: &Scenario, seed: u64, twice: bool) -> Result<Run, String> {
-    let cannot = |error| format!("{:?} cannot be run: {error}", scenario.title);
-    if !twice {
-        return scenario.run(RunOptions { seed, keep_trace: false }).map_err(cannot);
-    }
-    let (run, second, found) = check_determinism(scenario, seed).map_err(cannot)?;
-    let Some(found) = found else { return Ok(run) };
-    let trace = |run: &Run| TraceFile::of(&scenario.title, run);
-    let parts = trace(&run).zip(trace(&second)).and_then(|(one, other)| difference(&one, &other));
-    Err(format!(
-        "Two runs of seed {seed} of {:?} differ in {}.\n{}\n{CAUSES_OF_NONDETERMINISM}",
-        scenario.title,
-        found.what.join(", "),
-        parts.unwrap_or_default()
-    ))
 }

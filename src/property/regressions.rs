@@ -137,10 +137,14 @@ pub(crate) fn write_whole(path: &Path, bytes: &[u8]) -> io::Result<()> {
     temporary.persist(path).map(drop).map_err(|failure| failure.error)
 }
 
-/// Says something on the terminal, whether or not the test fails: the harness hides only what is printed by macros.
-pub(super) fn warn(says: &str) {
+/// Prints a line at once, whether or not the test fails: the harness captures only what macros print.
+pub(super) fn inform(says: &str) {
     // A failure to print is no reason to fail.
-    let _ = writeln!(std::io::stderr(), "warning: {says}");
+    let _ = writeln!(std::io::stderr(), "{says}");
+}
+
+pub(super) fn warn(says: &str) {
+    inform(&format!("warning: {says}"));
 }
 
 #[cfg(test)]

@@ -172,20 +172,23 @@ fn tester<'a>(property: &'a Property, environment: &'a Environment) -> Tester<'a
     Tester { property, environment, judge: &|_| Ok(()), name: "tester".to_owned(), regressions: None }
 }
 
-/// A failure that puts nothing to the test any more guards nothing.
 #[test]
-fn a_kept_failure_that_is_inconclusive_is_mentioned() {
+fn a_kept_failure_that_no_longer_fails_has_passed_unless_its_run_stops_early() {
     let kept = folder("faded");
-    let idle = UNSYNCED.replace("\"read\": 1, \"write\": 1", "\"read\": 1");
     let (property, environment) = (Property::new(Registry::standard()), Environment::default());
-    let regressions = Regressions::new(kept.clone(), "tester");
-    regressions.keep(7, &idle).expect("it is kept");
-    let tester = Tester { regressions: Some(regressions), ..tester(&property, &environment) };
-    let warnings = tester.replay().expect("it does not fail");
-    assert_eq!(warnings.len(), 1, "{warnings:?}");
-    assert!(warnings[0].contains("tester-0000000000000007.json is inconclusive now"), "{warnings:?}");
-    Regressions::new(kept, "tester").keep(7, &UNSYNCED.replace("never", "always")).expect("it is kept");
-    assert_eq!(tester.replay().map(|warnings| warnings.len()), Ok(0), "what holds needs no warning");
+    let warnings = |text: &str| {
+        let regressions = Regressions::new(kept.clone(), "tester");
+        regressions.keep(7, text).expect("it is kept");
+        Tester { regressions: Some(regressions), ..tester(&property, &environment) }.replay().expect("no failure")
+    };
+    assert_eq!(warnings(&UNSYNCED.replace("never", "always")), [""; 0], "it holds");
+    assert_eq!(
+        warnings(&UNSYNCED.replace("\"read\": 1, \"write\": 1", "\"read\": 1")),
+        [""; 0],
+        "it is inconclusive"
+    );
+    let stopped = warnings(&UNSYNCED.replacen('{', r#"{ "limits": { "events": 5 },"#, 1));
+    assert!(stopped.len() == 1 && stopped[0].contains("0000000000000007.json stops before its end"), "{stopped:?}");
 }
 
 /// What a node answers depends on how often one was asked in other runs.
@@ -258,7 +261,7 @@ mod counting {
         ] {
             assert!(story.contains(part), "no {part:?} in:\n{story}");
         }
-        assert!(!told("0").contains("Two runs"), "not requested");
+        assert!(told("0").contains("Two runs of seed 3"), "a refuted run is repeated before it is shrunk");
     }
 }
 

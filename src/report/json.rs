@@ -161,6 +161,7 @@ fn ended(end: Option<&End>) -> &'static str {
         Some(End::BudgetSpent) => "event_budget_spent",
         Some(End::MemorySpent) => "memory_limit_reached",
         Some(End::Cancelled) => "interrupted",
+        Some(End::Unsupported { .. }) => "unsupported_code",
         Some(_) => "numbers_exhausted",
     }
 }

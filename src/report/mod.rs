@@ -25,6 +25,7 @@ mod page;
 mod paired;
 mod plot;
 mod prose;
+mod protocol_steps;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod remedies;
 mod screen;
@@ -72,6 +73,7 @@ pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, pl
 pub use plot::{Plotted, plots};
 #[cfg(feature = "playground")]
 pub(crate) use remedies::remedies_document;
+pub(crate) use shrunk::shrunk_steps;
 pub use shrunk::{failed_story, shrunk_story};
 #[cfg(feature = "cli")]
 pub(crate) use side_by_side::changed_beside;
@@ -85,6 +87,8 @@ pub(crate) use text::details_with_needed;
 pub use text::{details, story};
 pub use tolerance::{tolerance_document, tolerance_story, tolerance_table};
 pub use trace::{Selection, TraceFile, TraceForm, difference, trace_file, why};
+#[cfg(feature = "playground")]
+pub(crate) use values::digest;
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
@@ -94,8 +98,6 @@ pub(crate) use why::{why_document, why_head, why_remedies};
 pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
-#[cfg(feature = "playground")]
-pub(crate) use {shrunk::shrunk_steps, values::digest};
 
 /// The earlier name of [`SummarySubject`].
 #[deprecated = "it is called `SummarySubject`"]

@@ -16,16 +16,13 @@ use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, duration};
 
 use super::history::is_custom_result;
+use super::protocol_steps::protocol_steps;
 
-/// How many steps a story shows, unless more are needed; and how many of the last ones are.
-const STEPS: usize = 14;
-const LAST: usize = 4;
+/// The largest number of steps in a summary, and in the story of a run that was not shrunk.
+const FEW_STEPS: usize = 14;
 
-/// A story of at most this many steps omits none: after shrinking, each of them is part of the cause.
-const WHOLE: usize = 24;
-
-/// A story that needs more steps than this is replaced by a summary.
-const MOST_STEPS: usize = 40;
+/// A story with more steps of faults, leaders and operations than this is replaced by a summary.
+const MOST_STEPS: usize = 100;
 
 /// The story of a shrunk failure.
 #[must_use]
@@ -83,11 +80,11 @@ fn may_lack_repairing_traffic(shrunk: &Shrunk) -> bool {
         && shrunk.run.resolved["final_reads"] != true
 }
 
-/// The story of a run that failed: what decided it, and if that fits what happened.
+/// Returns the explanation of the check that decided the verdict of a run, after the steps of the run if there are few.
 #[must_use]
 pub fn failed_story(run: &Run) -> String {
     let mut text = String::new();
-    if steps(run).len() <= STEPS {
+    if steps(run, Vec::new()).len() <= FEW_STEPS {
         happened(&mut text, run);
     }
     decided(&mut text, run);
@@ -95,13 +92,22 @@ pub fn failed_story(run: &Run) -> String {
 }
 
 fn happened(text: &mut String, run: &Run) {
-    let steps = steps(run);
-    let shown = if steps.len() <= WHOLE { (0..steps.len()).collect() } else { shown(&steps) };
-    if shown.len() <= MOST_STEPS {
-        list(text, &steps, shown);
-    } else {
-        summarise(text, run, &steps);
+    let outer = steps(run, Vec::new());
+    if outer.len() > MOST_STEPS {
+        return summarise(text, run, &outer);
     }
+    let (inner, left_out) =
+        protocol_steps(run, climax(run).or(outer.last().map(|step| step.at)).unwrap_or(Time::MAX));
+    let all = steps(run, inner);
+    list(text, &all, (0..all.len()).collect());
+    if left_out > 0 {
+        let _ = writeln!(text, "     The story omits {left_out} of the notes and calls; the trace has all of them.");
+    }
+}
+
+/// Returns the instant at which the run failed, if it ended early or has violated an invariant.
+fn climax(run: &Run) -> Option<Time> {
+    run.ended_early.as_ref().map(|_| run.simulated).or(run.details().first_violation)
 }
 
 /// Counts the faults of each family, and lists the last steps of the operations that the check names.
@@ -114,10 +120,10 @@ fn summarise(text: &mut String, run: &Run, steps: &[StoryLine]) {
     if !families.is_empty() {
         let _ = writeln!(text, "Faults: {}.", families.join(", "));
     }
-    let mut named: Vec<usize> = (0..steps.len()).filter(|&place| steps[place].about == StepSubject::Named).collect();
+    let mut named: Vec<usize> = (0..steps.len()).filter(|&place| steps[place].is_named).collect();
     if !named.is_empty() {
         text.push_str("The operations that the check names:\n");
-        list(text, steps, named.split_off(named.len().saturating_sub(STEPS)));
+        list(text, steps, named.split_off(named.len().saturating_sub(FEW_STEPS)));
     }
 }
 
@@ -134,20 +140,7 @@ fn list(text: &mut String, steps: &[StoryLine], shown: Vec<usize>) {
     }
 }
 
-/// Which steps a story shows: those that it needs and the last ones, and for as long as there is room the first ones, too.
-fn shown(steps: &[StoryLine]) -> Vec<usize> {
-    let is_needed = |place: usize| steps[place].about != StepSubject::Other || place + LAST >= steps.len();
-    let needed = (0..steps.len()).filter(|&place| is_needed(place)).count();
-    let mut room = STEPS.saturating_sub(needed);
-    let mut has_room = |place: usize| {
-        let has_room = !is_needed(place) && room > 0;
-        room -= usize::from(has_room);
-        has_room
-    };
-    (0..steps.len()).filter(|&place| is_needed(place) || has_room(place)).collect()
-}
-
-/// What the check says that decided the verdict.
+/// Adds the explanation of the check that decided the verdict.
 fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
         let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.details().finding(check)));
@@ -161,27 +154,25 @@ const fn budget(shrunk: &Shrunk) -> &'static str {
     if shrunk.is_exhausted { " (the budget was spent: perhaps more can be removed)" } else { "" }
 }
 
-/// Something that happens at an instant.
+/// One step of a story.
 struct StoryLine {
     at: Time,
     says: String,
-    about: StepSubject,
+    /// Whether it is about an operation that the deciding check names.
+    is_named: bool,
 }
 
-/// What a step is about.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum StepSubject {
-    Fault,
-    /// An operation that the check names.
-    Named,
-    /// Anything else; a story may omit it.
-    Other,
+impl StoryLine {
+    const fn new(at: Time, says: String) -> Self {
+        Self { at, says, is_named: false }
+    }
 }
 
-/// What happens, by instants: faults start and end, leaders come, operations begin and end. An operation during which
+/// Returns the steps of faults, leaders and operations, merged with the `inner` ones in chronological order. An operation during which
 /// nothing else happens is one step.
-fn steps(run: &Run) -> Vec<StoryLine> {
-    let mut steps: Vec<StoryLine> = faults(run).chain(duplicates(run)).chain(leaders(run)).collect();
+fn steps(run: &Run, inner: Vec<(Time, String)>) -> Vec<StoryLine> {
+    let inner = inner.into_iter().map(|(at, says)| StoryLine::new(at, says));
+    let mut steps: Vec<StoryLine> = faults(run).chain(duplicates(run)).chain(leaders(run)).chain(inner).collect();
     let history = run.history();
     let mut instants: Vec<Time> = steps.iter().map(|step| step.at).collect();
     instants.extend(history.operations.iter().flat_map(|operation| [operation.invoked, operation.completed]));
@@ -189,7 +180,7 @@ fn steps(run: &Run) -> Vec<StoryLine> {
     let deciding = run.checks.iter().find(|check| check.verdict == run.verdict);
     let named = deciding.map(|check| check.operations.as_slice()).unwrap_or_default();
     for (place, operation) in history.operations.iter().enumerate() {
-        let about = if named.contains(&place) { StepSubject::Named } else { StepSubject::Other };
+        let is_named = named.contains(&place);
         let Operation { request, invoked, completed, .. } = operation;
         let (id, end) = (history.id(operation), end(operation));
         let asks = format!("{id} asks{}: {request}", contacts(run, place));
@@ -198,10 +189,10 @@ fn steps(run: &Run) -> Vec<StoryLine> {
         let is_alone = instants.partition_point(|at| at <= completed) - before <= 2;
         if is_alone {
             let says = format!("{asks}, and {end} after {}", completed.since(*invoked));
-            steps.push(StoryLine { at: *invoked, says, about });
+            steps.push(StoryLine { at: *invoked, says, is_named });
         } else {
-            steps.push(StoryLine { at: *invoked, says: asks, about });
-            steps.push(StoryLine { at: *completed, says: format!("{id} {end}"), about });
+            steps.push(StoryLine { at: *invoked, says: asks, is_named });
+            steps.push(StoryLine { at: *completed, says: format!("{id} {end}"), is_named });
         }
     }
     steps.arrange_by_key(|step| step.at);
@@ -240,13 +231,9 @@ fn faults(run: &Run) -> impl Iterator<Item = StoryLine> {
             let is_short = span(&settings(run, fault)["for"]).is_some_and(|planned| at.since(start) < planned);
             let is_after_load = span(&run.resolved["duration"]).is_some_and(|load| at.since(Time::ZERO) >= load);
             let early = if is_short && is_after_load { " early: faults heal when the load has ended" } else { "" };
-            StoryLine {
-                at,
-                says: format!("{} \"{}\" is over{early}", fault.kind, fault.id),
-                about: StepSubject::Fault,
-            }
+            StoryLine::new(at, format!("{} \"{}\" is over{early}", fault.kind, fault.id))
         });
-        [StoryLine { at: start, says, about: StepSubject::Fault }].into_iter().chain(over)
+        [StoryLine::new(start, says)].into_iter().chain(over)
     })
 }
 
@@ -307,11 +294,7 @@ fn duplicates(run: &Run) -> impl Iterator<Item = StoryLine> {
             })
         };
         let says = format!("{} receives the duplicate of {kind} {nth} from {}", run.name(*to), run.name(*from));
-        due.into_iter().filter(is_delivered).map(move |at| StoryLine {
-            at,
-            says: says.clone(),
-            about: StepSubject::Fault,
-        })
+        due.into_iter().filter(is_delivered).map(move |at| StoryLine::new(at, says.clone()))
     })
 }
 
@@ -321,7 +304,7 @@ fn leaders(run: &Run) -> impl Iterator<Item = StoryLine> {
     let leaders = roles.filter(|record| run.trace.label(record.label) == "leader");
     leaders.map(|record| {
         let says = format!("{} becomes leader, epoch {}", run.name(NodeId(record.fact.a)), record.fact.c);
-        StoryLine { at: record.fact.time, says, about: StepSubject::Other }
+        StoryLine::new(record.fact.time, says)
     })
 }
 
@@ -332,27 +315,9 @@ mod tests {
     use super::*;
     use crate::scenario::{Registry, RunOptions, Scenario};
 
-    /// The end of a story is what it is told for, and so are faults and the operations that the check names.
+    /// Forty writes and a read, with a fault in their midst. The check names the read at the end.
     #[test]
-    fn a_long_story_loses_its_middle() {
-        let check = |count: usize, needed: &[usize], expected: &[std::ops::RangeInclusive<usize>]| {
-            let about = |place| if needed.contains(&place) { StepSubject::Fault } else { StepSubject::Other };
-            let step = |place| StoryLine { at: Time::ZERO, says: String::new(), about: about(place) };
-            let steps: Vec<_> = (0..count).map(step).collect();
-            let expected: Vec<_> = expected.iter().cloned().flatten().collect();
-            assert_eq!(shown(&steps), expected, "{count} steps, of which {needed:?} are needed");
-        };
-        check(0, &[], &[]);
-        check(STEPS, &[3], &[0..=13]);
-        check(30, &[], &[0..=9, 26..=29]);
-        check(30, &[15, 2, 28], &[0..=8, 15..=15, 26..=29]);
-        let many: Vec<_> = (5..25).collect();
-        check(30, &many, &[5..=24, 26..=29]);
-    }
-
-    /// Of twenty writes and a read, with a fault in their midst, the check names the read at the end.
-    #[test]
-    fn a_story_ends_with_what_the_check_is_about() {
+    fn a_story_has_every_step() {
         let mut script: Vec<_> = (0..40)
             .map(|number| json!({ "number": number, "at": format!("{}ms", 10 * (number + 1)), "write": { "key": 0, "value": number } }))
             .collect();
@@ -373,7 +338,8 @@ mod tests {
         let lines: Vec<_> = text.lines().collect();
         assert!(lines[0].contains("  1. ") && lines[0].contains("a-0 asks store-0: write"), "{text}");
         assert!(lines.iter().filter(|line| line.contains(" hits store-0")).count() == 2, "{text}");
-        assert!(lines.iter().any(|line| line.starts_with("     ... ")), "{text}");
+        assert!((0..=40).all(|number| text.contains(&format!(" a-{number} asks"))), "{text}");
+        assert_eq!(text.matches("store-0 notes: the crash lost ").count(), 2, "{text}");
         assert!(lines.last().is_some_and(|line| line.contains("a-40 asks store-0: read")), "{text}");
         let named = run.checks.iter().find(|check| check.verdict == run.verdict).expect("it decides");
         for &place in &named.operations {

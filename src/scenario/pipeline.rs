@@ -151,6 +151,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
         replica_loads,
         endpoint_names,
         endpoints_of_calls,
+        first_violation: finished.simulation.violations().first().map(|violation| violation.at),
         muted: finished.scenario.muted.clone(),
     });
     public_run(finished, checks, all_notes, detail)

@@ -121,6 +121,11 @@ impl Generator {
         self.add_operations(&mut file);
         self.add_topic(&mut file);
         self.add_relay(&mut file);
+        if let Some(level) = file.get("swarm").filter(|_| self.percent(50)).cloned() {
+            let services: Vec<_> = self.services.keys().cloned().collect();
+            file["swarm"] = json!({ "level": level, "time_factor": self.pick(&[0.1, 0.5, 3.0]) });
+            self.maybe(&mut file["swarm"], 50, "of", |generator| generator.pick(&services));
+        }
         file
     }
 

@@ -95,8 +95,13 @@ impl Shrinking<'_> {
     }
 
     fn original(&self, scenario: &Scenario, seed: u64) -> Result<Original, ShrinkError> {
-        let run = scenario.run(RunOptions { seed, keep_trace: false }).map_err(ShrinkError::Run)?;
+        let play = || scenario.run(RunOptions { seed, keep_trace: false }).map_err(ShrinkError::Run);
+        let run = play()?;
         let failure = (self.judge)(&run).ok_or(ShrinkError::Holds)?;
+        // A search among runs that differ by chance would remove parts at random.
+        if play()?.digest().value() != run.digest().value() {
+            return Err(ShrinkError::NotReplayed);
+        }
         Ok(Original { scripted: scripted(&run), failure, run })
     }
 

@@ -106,7 +106,7 @@ impl fmt::Display for ShrinkError {
             Self::Run(error) => error.fmt(f),
             Self::Resolved(problems) => write!(f, "the resolved scenario is invalid: {problems}"),
             Self::NotReplayed => f.write_str(
-                "a replay does not fail as the run did, so a node is probably nondeterministic: \
+                "a replay differs from the run, so a node is probably nondeterministic: \
                      `run --check-determinism` shows the first difference and the usual causes",
             ),
         }

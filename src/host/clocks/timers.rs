@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use partita_kernel::{EventId, Time};
 
-use crate::Clock;
+use crate::core::Core;
 use crate::event::TimerHandle;
+use crate::{Clock, NodeId};
 
 /// When a timer is due, on the clock that it runs on.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -56,8 +57,18 @@ impl<T> Default for Timers<T> {
 }
 
 impl<T: Copy + Ord> Timers<T> {
+    /// Sets a timer whose key has no pending setting. `cause` is the record that its event will name as its cause.
+    #[inline]
+    pub(crate) fn set(&mut self, core: &mut Core, node: NodeId, key: T, deadline: Deadline, cause: u64) {
+        let now = core.now();
+        let at = deadline.when(&core.part(node).clock, now);
+        let handle = self.add(key, deadline, cause);
+        let event = core.schedule_timer(node, at, handle);
+        self.attach(handle, at, event);
+    }
+
     /// Adds a setting for a key that has none; [`Self::attach`] gives it its event.
-    pub(crate) fn add(&mut self, key: T, deadline: Deadline, cause: u64) -> TimerHandle {
+    fn add(&mut self, key: T, deadline: Deadline, cause: u64) -> TimerHandle {
         self.settings = self.settings.wrapping_add(1);
         let entry = TimerEntry { key, number: self.settings, cause, deadline, at: Time::MAX, event: None };
         let slot = if let Some(slot) = self.free.pop() {

@@ -19,6 +19,7 @@ impl Simulation {
     /// Cuts links until [`Self::heal`].
     pub fn cut(&mut self, fault: FaultId, cut: Cut, at: CutAt) {
         self.record_external(Tag::Cut, NodeId(0), fault.0, stable_hash(&cut));
+        self.core.outages.cut(fault, &cut, self.core.agenda.now());
         self.core.network.faults.cut(fault, cut, at);
         self.core.network.faults.follow_cuts(self.core.agenda.now());
     }
@@ -28,6 +29,7 @@ impl Simulation {
     pub fn disturb(&mut self, fault: FaultId, links: Links, what: LinkFault) {
         self.record_external(Tag::Disturb, NodeId(0), fault.0, stable_hash(&links));
         let resets = matches!(what, LinkFault::Connections { how: ConnectionFault::Reset, .. });
+        self.core.outages.disturb(fault, (&links, &what), self.core.agenda.now());
         self.core.network.faults.disturb(fault, links, what);
         if resets {
             self.reset_open_calls(fault);
@@ -65,6 +67,7 @@ impl Simulation {
     /// their order does not depend on tie-breaking.
     pub fn heal(&mut self, fault: FaultId) {
         self.record_external(Tag::Heal, NodeId(0), fault.0, 0);
+        self.core.outages.end(fault, None, self.core.agenda.now());
         let released = self.core.network.faults.end(fault);
         self.core.network.faults.follow_cuts(self.core.agenda.now());
         self.release(released);
@@ -86,6 +89,7 @@ impl Simulation {
     /// Ends this fault only on these links, for which [`Self::disturb`] was called.
     pub fn calm(&mut self, fault: FaultId, links: &Links) {
         self.record_external(Tag::Heal, NodeId(0), fault.0, stable_hash(links));
+        self.core.outages.end(fault, Some(links), self.core.agenda.now());
         let released = self.core.network.faults.end_on(fault, links);
         self.release(released);
     }

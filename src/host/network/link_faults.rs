@@ -56,6 +56,23 @@ struct Rule {
     lines: Table<u64, LinkLine>,
 }
 
+impl LinkFault {
+    /// Whether nothing gets through a link with this fault. With `calls`, only calls are considered.
+    pub(crate) fn stops_everything(&self, calls: bool) -> bool {
+        match self {
+            Self::Clog => true,
+            // Another node answers.
+            Self::StaleName { old_place } => !matches!(old_place, OldPlace::Taken(_)),
+            Self::Loss { ppb } => *ppb >= WHOLE_PPB,
+            Self::BurstLoss(burst) => burst.within.min(burst.between) >= WHOLE_PPB,
+            // A damaged part of a call is dropped in any case.
+            Self::Corruption { ppb, checksums } => (*checksums || calls) && *ppb >= WHOLE_PPB,
+            Self::Connections { ppb, .. } => calls && *ppb >= WHOLE_PPB,
+            _ => false,
+        }
+    }
+}
+
 /// What a rule remembers of a link.
 #[derive(Clone, Copy, Debug, Default)]
 struct LinkLine {
@@ -291,20 +308,9 @@ impl LinkFaults {
     /// Returns the other nodes to which nothing gets from `node` now, or from which nothing gets to it. If it `is_caller`, only its
     /// calls count on the way out.
     pub(crate) fn cut_off_from(&self, node: NodeId, is_caller: bool, now: Time) -> NodeSet {
-        let stops = |what: &LinkFault, calls: bool| match what {
-            LinkFault::Clog => true,
-            // Another node answers.
-            LinkFault::StaleName { old_place } => !matches!(old_place, OldPlace::Taken(_)),
-            LinkFault::Loss { ppb } => *ppb >= WHOLE_PPB,
-            LinkFault::BurstLoss(burst) => burst.within.min(burst.between) >= WHOLE_PPB,
-            // A damaged part of a call is dropped in any case.
-            LinkFault::Corruption { ppb, checksums } => (*checksums || calls) && *ppb >= WHOLE_PPB,
-            LinkFault::Connections { ppb, .. } => calls && *ppb >= WHOLE_PPB,
-            _ => false,
-        };
         let mut others: NodeSet = self.stalled.partners(node, now).collect();
         for Rule { what, links, .. } in &self.rules {
-            links.add_partners(node, (stops(what, is_caller), stops(what, false)), &mut others);
+            links.add_partners(node, (what.stops_everything(is_caller), what.stops_everything(false)), &mut others);
         }
         self.cuts.iter().for_each(|(_, cut, _)| cut.add_severed_from(node, &mut others));
         others.remove(node);

@@ -4,18 +4,22 @@ use std::collections::BTreeMap;
 
 use partita_kernel::Time;
 
-use crate::{CallId, NodeId, NodeSet, RequestId, Simulation};
+use crate::core::Core;
+use crate::internals::Internals;
+use crate::{CallId, End, NodeId, NodeSet, RequestId, SeenPanic, Simulation};
 
 /// The list of owed replies grows by this many calls at once.
 const OWED_AHEAD: usize = 256;
 
-/// Records which nodes have been ready, and which have replied more often than they were asked.
+/// Records which nodes have been ready, which have replied more often than they were asked, and which have caught a panic.
 #[derive(Clone, Debug, Default)]
 pub struct MisuseLog {
     ever_ready: NodeSet,
     /// The replies that each call is still owed, by its number. A duplicated request is owed two.
     owed: Vec<u8>,
     extra_replies: BTreeMap<NodeId, ExtraReply>,
+    /// The first panic that each node has caught, with its time.
+    caught_panics: BTreeMap<NodeId, (Time, SeenPanic)>,
 }
 
 /// The first reply of a node to a request that it had already answered.
@@ -63,6 +67,30 @@ impl MisuseLog {
     #[must_use]
     pub fn extra_reply(&self, node: NodeId) -> Option<ExtraReply> {
         self.extra_replies.get(&node).copied()
+    }
+
+    /// The first panic that a node has caught, with its time.
+    #[must_use]
+    pub fn caught_panic(&self, node: NodeId) -> Option<&(Time, SeenPanic)> {
+        self.caught_panics.get(&node)
+    }
+}
+
+impl Core {
+    /// Records that a handler has returned although something in it panicked.
+    #[cold]
+    pub(crate) fn note_caught_panic(&mut self, node: NodeId) {
+        let now = self.now();
+        if let (Some(panic), Some(misuse)) = (SeenPanic::take(), &mut self.misuse) {
+            misuse.caught_panics.entry(node).or_insert((now, panic));
+        }
+    }
+}
+
+impl Internals<'_> {
+    /// Ends the run with [`End::Unsupported`] when the handler returns.
+    pub fn end_as_unsupported(&mut self, explanation: String) {
+        self.core.ended.get_or_insert(End::Unsupported { node: self.me, explanation });
     }
 }
 

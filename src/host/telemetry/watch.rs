@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use partita_kernel::Time;
 
-use crate::{NodeId, Request};
+use crate::{NodeId, Request, World};
 
 /// Checks invariants across the replicas of one service.
 ///
@@ -14,6 +14,13 @@ use crate::{NodeId, Request};
 pub trait Watch<N>: Send {
     /// Inspects a replica after one of its handlers has run, and returns the new violations, each once.
     fn look(&mut self, node: NodeId, replica: &N) -> Vec<Breach>;
+
+    /// Like [`Self::look`], with the true time and the true state of processes and links. A simulation calls only this method, which
+    /// by default calls `look`.
+    fn look_in_world(&mut self, node: NodeId, replica: &N, world: &World<'_>) -> Vec<Breach> {
+        let _ = world;
+        self.look(node, replica)
+    }
 
     /// Returns the requests that the service has applied, in order, as far as that is known; by default none. Requests without
     /// effect may be left out. If this order explains the history, a checker that finds no linearization is wrong.
@@ -100,9 +107,47 @@ impl<N> Invariants<N> {
     /// starts from their initial values.
     #[must_use]
     pub fn with(
+        self,
+        invariant: &'static str,
+        mut look: impl FnMut(NodeId, &N) -> Option<String> + Clone + Send + 'static,
+    ) -> Self {
+        self.with_closure(invariant, move |node, replica, _| look(node, replica))
+    }
+
+    /// Like [`Self::with`], for an invariant that needs the true time, or has to know which nodes are up and reachable.
+    ///
+    /// ```
+    /// # mod partita { pub use partita_host as host; pub use partita_kernel as kernel; }
+    /// use partita::host::{Invariants, NodeId};
+    /// use partita::kernel::Span;
+    ///
+    /// struct Member {
+    ///     dead: Vec<NodeId>,
+    /// }
+    ///
+    /// let invariants = Invariants::<Member>::new().with_world("no_false_death", |me, member, world| {
+    ///     let alive = member.dead.iter().find(|&&other| world.was_reachable(me, other, Span::from_secs(10)))?;
+    ///     Some(format!("it lists {} as dead, which was reachable for 10 s", world.name(*alive)))
+    /// });
+    /// ```
+    ///
+    /// # Panics
+    /// During the run, if a [`Watch`] of your own wraps these invariants and calls `look` instead of `look_in_world`.
+    #[must_use]
+    pub fn with_world(
+        self,
+        invariant: &'static str,
+        mut look: impl FnMut(NodeId, &N, &World<'_>) -> Option<String> + Clone + Send + 'static,
+    ) -> Self {
+        self.with_closure(invariant, move |node, replica, world| {
+            look(node, replica, world.expect("this invariant needs the world: call `Watch::look_in_world`"))
+        })
+    }
+
+    fn with_closure(
         mut self,
         invariant: &'static str,
-        look: impl FnMut(NodeId, &N) -> Option<String> + Clone + Send + 'static,
+        look: impl FnMut(NodeId, &N, Option<&World<'_>>) -> Option<String> + Clone + Send + 'static,
     ) -> Self {
         self.each.push(Box::new(Closure { invariant, look, broken: BTreeSet::new() }));
         self
@@ -120,6 +165,10 @@ impl<N: 'static> Watch<N> for Invariants<N> {
         self.each.iter_mut().flat_map(|watch| watch.look(node, replica)).collect()
     }
 
+    fn look_in_world(&mut self, node: NodeId, replica: &N, world: &World<'_>) -> Vec<Breach> {
+        self.each.iter_mut().flat_map(|watch| watch.look_in_world(node, replica, world)).collect()
+    }
+
     fn applied(&self) -> Cow<'_, [Request]> {
         let known = self.each.iter().map(|watch| watch.applied()).find(|applied| !applied.is_empty());
         known.unwrap_or(Cow::Borrowed(&[]))
@@ -134,7 +183,7 @@ impl<N: 'static> Watch<N> for Invariants<N> {
     }
 }
 
-/// One invariant, and the replicas of which it does not hold.
+/// One invariant, and the replicas that violate it.
 #[derive(Clone)]
 struct Closure<F> {
     invariant: &'static str,
@@ -142,14 +191,30 @@ struct Closure<F> {
     broken: BTreeSet<NodeId>,
 }
 
-impl<N, F: FnMut(NodeId, &N) -> Option<String> + Clone + Send + 'static> Watch<N> for Closure<F> {
-    fn look(&mut self, node: NodeId, replica: &N) -> Vec<Breach> {
-        let Some(explanation) = (self.look)(node, replica) else {
+impl<F> Closure<F> {
+    /// Returns the violation that a closure has described, unless it continues an earlier one.
+    fn new_breaches(&mut self, node: NodeId, explanation: Option<String>) -> Vec<Breach> {
+        let Some(explanation) = explanation else {
             self.broken.remove(&node);
             return Vec::new();
         };
         let is_new = self.broken.insert(node);
         is_new.then_some(Breach { invariant: self.invariant, explanation }).into_iter().collect()
+    }
+}
+
+impl<N, F> Watch<N> for Closure<F>
+where
+    F: FnMut(NodeId, &N, Option<&World<'_>>) -> Option<String> + Clone + Send + 'static,
+{
+    fn look(&mut self, node: NodeId, replica: &N) -> Vec<Breach> {
+        let explanation = (self.look)(node, replica, None);
+        self.new_breaches(node, explanation)
+    }
+
+    fn look_in_world(&mut self, node: NodeId, replica: &N, world: &World<'_>) -> Vec<Breach> {
+        let explanation = (self.look)(node, replica, Some(world));
+        self.new_breaches(node, explanation)
     }
 
     fn boxed_clone(&self) -> Box<dyn Watch<N>> {
@@ -208,8 +273,8 @@ impl<N> Watcher<N> {
         Self { current: pristine.boxed_clone(), pristine }
     }
 
-    pub(crate) fn look(&mut self, node: NodeId, replica: &N) -> Vec<Breach> {
-        self.current.look(node, replica)
+    pub(crate) fn look(&mut self, node: NodeId, replica: &N, world: &World<'_>) -> Vec<Breach> {
+        self.current.look_in_world(node, replica, world)
     }
 
     pub(crate) fn applied(&self) -> Cow<'_, [Request]> {

@@ -1,6 +1,6 @@
 //! Notes on common mistakes in the code of a node. They change no verdict.
 
-use partita_host::NodeId;
+use partita_host::{NodeId, SeenPanic};
 use partita_kernel::Arrange;
 use partita_store::Tolerance;
 
@@ -48,6 +48,11 @@ pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
                 first.at,
             ));
         }
+        let caught = replicas.iter().filter_map(|&node| Some((node, misuse.caught_panic(node)?)));
+        if let Some((node, (at, SeenPanic { message, location, .. }))) = caught.min_by_key(|(_, (at, _))| *at) {
+            let location = location.as_ref().map(|location| format!(" ({location})")).unwrap_or_default();
+            notes.push(format!("{} caught a panic at {at} and went on: {message}{location}.", simulation.name(node)));
+        }
     }
     notes
 }
@@ -55,7 +60,7 @@ pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
 /// Returns a note for each service into which chaos injects no faults. Run reports show the scenario's warning instead.
 pub(crate) fn spared_by_chaos(scenario: &Scenario) -> impl Iterator<Item = String> {
     let spared = scenario.services().filter(|(_, service)| service.tolerates() == Tolerance::NOTHING);
-    spared.filter(|_| scenario.chaos.is_some()).map(|(name, _)| {
+    spared.filter(|(name, _)| scenario.chaos.as_ref().is_some_and(|chaos| chaos.targets(name))).map(|(name, _)| {
         format!(
             "Chaos injects no faults into \"{name}\", because its kind tolerates none. Declare the faults to test in \
              `Protocol::tolerates`."

@@ -99,8 +99,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     warnings::cut_patience(written_clients, &mut warnings);
     warnings::late_heartbeats(written_services, &mut warnings);
     warnings::backoff_without_links(written_services, &mut warnings);
-    if written.breaks.chaos.chaos.is_some() {
-        warnings::spared_by_chaos(written_services, &mut warnings);
+    if let Some(chaos) = &written.breaks.chaos.chaos {
+        warnings::spared_by_chaos(chaos, written_services, &mut warnings);
     }
     crate::lint::groups::check_groups(written_services, problems, &mut warnings);
     let flow = Flow::new(written_services);
@@ -184,7 +184,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         muted: faults::muted(&written.breaks.faults, &plan),
         plan,
         nemeses,
-        chaos: written.breaks.chaos.chaos,
+        chaos: written.breaks.chaos.chaos.clone(),
         kinds,
         varied: None,
         points,

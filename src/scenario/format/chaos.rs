@@ -29,6 +29,7 @@ use crate::model::points::Switch;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 use crate::reader::document::Document;
 use crate::reader::problem::Problems;
+use crate::reader::units::duration;
 pub use page::chaos_page;
 pub(crate) use settings::{WrittenChaos, chaos};
 
@@ -119,13 +120,32 @@ const PARTS: u64 = 10;
 
 impl Chaos {
     /// The dial of a template or a point; `None` if the swarm leaves it out.
-    fn dial(self, streams: &mut Streams, purpose: Purpose, name: &str) -> Option<Dial> {
-        match self {
-            Self::Preset(level) => Some(Dial::Fixed(level)),
-            Self::Swarm(level) => {
-                let mut stream = streams.open(purpose, name).ok()?;
-                // Each template has its own stream, so its draws do not depend on the others.
-                (stream.below(2) == 0).then_some(Dial::Drawn(Box::new(stream), level))
+    fn dial(&self, streams: &mut Streams, purpose: Purpose, name: &str) -> Option<Dial> {
+        if !self.is_swarm {
+            return Some(Dial::Fixed(self.level));
+        }
+        let mut stream = streams.open(purpose, name).ok()?;
+        // Each template has its own stream, so its draws do not depend on the others.
+        (stream.below(2) == 0).then_some(Dial::Drawn(Box::new(stream), self.level))
+    }
+
+    /// Multiplies a span by the time factor.
+    fn stretch(&self, span: Span) -> Span {
+        Span::from_nanos((span.as_nanos() as f64 * self.time_factor).round() as u64)
+    }
+
+    /// Multiplies the durations in the fields of a fault by the time factor. Names, and the settings of a service, stay.
+    fn stretch_fields(&self, fields: &mut Value) {
+        for (name, value) in fields.as_object_mut().into_iter().flatten() {
+            match value {
+                _ if ["where", "links", "groups", "pattern", "from", "to", "name"].contains(&name.as_str()) => {}
+                Value::String(text) => {
+                    let (sign, magnitude) = text.strip_prefix('-').map_or(("", text.as_str()), |rest| ("-", rest));
+                    if let Ok(span) = duration(magnitude) {
+                        *text = format!("{sign}{}", self.stretch(span));
+                    }
+                }
+                nested => self.stretch_fields(nested),
             }
         }
     }
@@ -134,7 +154,7 @@ impl Chaos {
     ///
     /// # Errors
     /// If a nemesis is invalid, because of a bug in a template or a wrong tolerance of a kind.
-    pub(crate) fn draw(self, scenario: &Scenario, seed: u64) -> Result<DrawnChaos, Problems> {
+    pub(crate) fn draw(&self, scenario: &Scenario, seed: u64) -> Result<DrawnChaos, Problems> {
         let mut streams = Streams::new(seed);
         let measured = scenario.duration.as_nanos() - scenario.warm_up.as_nanos();
         let part = Span::from_nanos(measured / PARTS);
@@ -151,15 +171,21 @@ impl Chaos {
                 // These settings were already validated when the file was read.
                 drop(layout.add_settings(&service.name, other));
             }
+            if !self.targets(&service.name) {
+                continue;
+            }
             let subject = subject(service, scenario);
             for (family, template) in templates().into_iter().filter(|(_, template)| (template.tolerated)(&subject)) {
                 let name = format!("{CHAOS}-{}-{}", service.name, template.name);
                 let Some(mut dial) = self.dial(&mut streams, SWARM, &name) else { continue };
                 let every = chaos.as_nanos() / dial.read(template.faults);
                 let every = Span::from_millis((every / 1_000_000).max(1));
-                let lasts = template.lasts_ms.map(|knob| Span::from_millis(dial.read(knob)));
+                let lasts = template.lasts_ms.map(|knob| self.stretch(Span::from_millis(dial.read(knob))));
                 let strength = template.strength.map(|(knob, unit)| (dial.read(knob), unit));
-                let settings = (template.settings)(&subject, strength.map_or(0, |(strength, _)| strength));
+                let mut settings = (template.settings)(&subject, strength.map_or(0, |(strength, _)| strength));
+                if self.time_factor != 1.0 {
+                    self.stretch_fields(&mut settings);
+                }
                 let mut nemesis = json!({ family: settings });
                 let mut described = format!("{} {} about every {every}", service.name, template.name);
                 nemesis["every"] = json!({ "exponential": { "mean": every.to_string() } });
@@ -170,11 +196,12 @@ impl Chaos {
                 if template.one_at_a_time {
                     nemesis["gap"] = json!("1ms");
                 }
-                if let Some((strength, unit)) = strength {
+                // A time factor changes the strengths that are times; the faults of the run have their real values.
+                if let Some((strength, unit)) = strength.filter(|_| self.time_factor == 1.0) {
                     described += &format!(", {strength} {unit}");
                 }
                 words.push(described);
-                let is_harsh = self.level() == Intensity::Harsh;
+                let is_harsh = self.level == Intensity::Harsh;
                 let is_kept = match template.keeps {
                     Keeps::AsTolerated => !is_harsh || subject.tolerance.crashes != Crashes::All,
                     Keeps::UnlessHarsh => !is_harsh,
@@ -207,8 +234,9 @@ impl Chaos {
 impl Chaos {
     /// Switches on the points of the services' kinds for the duration of the chaos. The points must end with the chaos,
     /// because a store that keeps giving up leadership never settles.
-    fn points(self, streams: &mut Streams, scenario: &Scenario, start: Span, stop: Span) -> Vec<Switch> {
-        let known = points::all(scenario.services.iter().map(|service| service.what.rare_points()));
+    fn points(&self, streams: &mut Streams, scenario: &Scenario, start: Span, stop: Span) -> Vec<Switch> {
+        let targets = scenario.services.iter().filter(|service| self.targets(&service.name));
+        let known = points::all(targets.map(|service| service.what.rare_points()));
         let names = known.iter().map(|point| point.name);
         names
             .filter(|name| !scenario.points.iter().any(|switch| switch.name == *name))

@@ -9,7 +9,6 @@ use partita_host::{End, Point, Simulation};
 use partita_kernel::Gather;
 
 use crate::format::chaos::CHAOS;
-use crate::model::faults::Chaos;
 use crate::model::memory;
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
@@ -28,6 +27,11 @@ pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
             "the run was interrupted",
             text!("The run was interrupted at {} of {}.", simulation.now(), scenario.duration),
         ),
+        End::Unsupported { node, explanation, .. } => {
+            let node = Text::node(simulation.name(*node));
+            let says = text!("The run ended at {}, because {} {}", simulation.now(), node, Text::prose(explanation));
+            Finding::inconclusive(text!("the code of {} cannot be simulated", node), says)
+        }
         _ => return None,
     };
     Some(finding.of_check("completes", Phase::Always, REACHES_END))
@@ -70,7 +74,9 @@ fn early_end(end: &End, simulation: &Simulation) -> Finding {
     let (check, finding) = match end {
         End::Panic { node, record, message } => {
             let node = Text::node(simulation.name(*node));
-            let says = text!("{} panicked while it handled event {}: {}.", node, record, Text::prose(message));
+            let location = simulation.panic_location().map(|location| format!(" ({location})")).unwrap_or_default();
+            let (said, location) = (Text::prose(message), Text::prose(location));
+            let says = text!("{} panicked while it handled event {}: {}{}.", node, record, said, location);
             let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
             ("no_panic", finding.with_anomaly(kind_of_panic(message)))
         }
@@ -139,7 +145,7 @@ fn idle_fault(fault: &FaultReport) -> Finding {
 fn idle_nemeses(scenario: &Scenario, faults: &[&FaultReport]) -> Vec<Finding> {
     let nemeses = scenario.nemeses.iter().map(|generator| (generator.nemesis.name.as_str(), 0));
     // A swarm may leave every family out.
-    let chaos = matches!(scenario.chaos, Some(Chaos::Preset(_))).then_some((CHAOS, 0));
+    let chaos = scenario.chaos.as_ref().filter(|chaos| !chaos.is_swarm).map(|_| (CHAOS, 0));
     let mut touched: BTreeMap<&str, u64> = nemeses.chain(chaos).gather();
     for fault in faults {
         if let Some(nemesis) = &fault.nemesis {

@@ -41,6 +41,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) 
         counts: &counts,
         batches,
         largest_lag: &|| load.largest_lag_among(callers.named),
+        simulation,
     };
     let Assessment { mut finding, suspect } = judge.judge(&observations);
     if !finding.witness.operations.is_empty() {

@@ -10,6 +10,7 @@ use partita_kernel::SplitMix64;
 use partita_store::Tolerance;
 
 use crate::model::client::WrittenClient;
+use crate::model::faults::Chaos;
 use crate::model::memory::{ADVICE, Forecast};
 use crate::model::observations::COMPLETION_TIME;
 use crate::model::scenario::Scenario;
@@ -119,9 +120,14 @@ pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)],
 }
 
 /// Warns about services that chaos skips because their kinds declare that they tolerate no faults.
-pub(crate) fn spared_by_chaos(services: &[(Spanned<String>, Option<WrittenService>)], warnings: &mut Problems) {
+pub(crate) fn spared_by_chaos(
+    chaos: &Chaos,
+    services: &[(Spanned<String>, Option<WrittenService>)],
+    warnings: &mut Problems,
+) {
     let tolerates_nothing = |deployed: &WrittenService| deployed.0.tolerates() == Tolerance::NOTHING;
-    for (service, _) in services.iter().filter(|(_, deployed)| deployed.as_ref().is_some_and(tolerates_nothing)) {
+    let targets = services.iter().filter(|(service, _)| chaos.targets(&service.value));
+    for (service, _) in targets.filter(|(_, deployed)| deployed.as_ref().is_some_and(tolerates_nothing)) {
         let name = quoted(&service.value);
         let says = format!("chaos spares the replicas of {name}: their kind tolerates no fault");
         warnings.add(Problem::new(&service.place, says).help("`Protocol::tolerates` declares the tolerated faults"));

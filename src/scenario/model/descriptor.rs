@@ -51,6 +51,8 @@ pub(crate) struct Needs {
     pub(crate) invariants: bool,
     /// The order in which services applied requests.
     pub(crate) order: bool,
+    /// The notes of nodes.
+    pub(crate) notes: bool,
     /// The state after all faults have healed.
     pub(crate) healing: bool,
     /// The time limit of the liveness probes that clients send after all faults have healed.
@@ -104,6 +106,7 @@ impl Needs {
             load: self.load || other.load,
             invariants: self.invariants || other.invariants,
             order: self.order || other.order,
+            notes: self.notes || other.notes,
             healing: self.healing || other.healing,
             probes: self.probes.max(other.probes),
         }
@@ -137,6 +140,7 @@ impl From<&Expectation> for Descriptor {
             load: expectation.is_of_strain(),
             invariants: *expectation == Expectation::Invariants,
             order: expectation.may_be_belied(),
+            notes: false,
             healing: expectation.needs_healing(),
             probes: if let Expectation::Liveness { within } = expectation { Some(*within) } else { None },
         };

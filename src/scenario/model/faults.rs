@@ -20,13 +20,23 @@ pub(crate) struct Generator {
 }
 
 /// The generated faults of a scenario.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Chaos {
-    /// Every fault family is enabled at the given intensity.
-    Preset(Intensity),
-    /// Each fault family is enabled with a probability of one half. Its intensity is drawn on a logarithmic scale, from calm up
-    /// to the given level.
-    Swarm(Intensity),
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Chaos {
+    /// Whether each fault family is enabled with a probability of one half, at an intensity that is drawn on a logarithmic scale from
+    /// calm up to the level. Otherwise every family is enabled at the level.
+    pub(crate) is_swarm: bool,
+    pub(crate) level: Intensity,
+    /// The services that get faults; all if it is empty.
+    pub(crate) services: Vec<String>,
+    /// The factor on the length of each fault, and on the times within it.
+    pub(crate) time_factor: f64,
+}
+
+impl Chaos {
+    /// Whether a service gets faults.
+    pub(crate) fn targets(&self, service: &str) -> bool {
+        self.services.is_empty() || self.services.iter().any(|name| name == service)
+    }
 }
 
 /// The intensity of chaos.

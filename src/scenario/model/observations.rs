@@ -2,6 +2,7 @@
 
 use partita_check::finding::{Finding, Text};
 use partita_check::{Class, Figure, Phase, Quantity, Subject, Verdict, Windows};
+use partita_host::{NodeId, Simulation, View, World};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation};
 
@@ -31,6 +32,8 @@ pub struct Observations<'a> {
     pub(crate) batches: &'a [BatchProgress<'a>],
     /// Returns the largest lag of the subject's consumer groups in the phase, and a service in that group.
     pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
+    /// The nodes in their final state.
+    pub(crate) simulation: &'a Simulation,
 }
 
 /// The name of the expectation about a batch job's completion time, and of the corresponding figure.
@@ -85,6 +88,35 @@ impl<'a> Observations<'a> {
     pub fn figure(&self, name: &str) -> Option<Quantity> {
         let mut all = self.all_figures();
         all.find(|&(subject, known, _)| known == name && *subject == self.subject).map(|(.., quantity)| quantity)
+    }
+
+    /// Returns the true state of all processes and links at the end of the run. [`World::at`] goes back to an earlier instant.
+    #[must_use]
+    pub fn world(&self) -> World<'a> {
+        self.simulation.world()
+    }
+
+    /// Returns the replicas of the service that `of` names, or else those of all services.
+    pub fn replicas(&self) -> impl Iterator<Item = NodeId> + use<'a> {
+        let simulation = self.simulation;
+        let mut replicas: Vec<_> = match &self.subject {
+            Subject::Service(name) => simulation.replicas(name).collect(),
+            _ => simulation.service_names().flat_map(|name| simulation.replicas(name)).collect(),
+        };
+        replicas.sort_unstable();
+        replicas.into_iter()
+    }
+
+    /// Returns what a replica [reports](partita_host::Node::observe) at the end of the run, after `settle`; `None` if it is down.
+    #[must_use]
+    pub fn final_view(&self, replica: NodeId) -> Option<View> {
+        let is_up = self.simulation.nodes().any(|node| node == replica) && self.simulation.is_up(replica);
+        is_up.then(|| self.simulation.observe(replica))
+    }
+
+    /// Returns the [notes](partita_host::Context::note) of all nodes in chronological order, whatever the phase and the subject.
+    pub fn notes(&self) -> impl Iterator<Item = (Time, NodeId, &'a str)> + use<'a> {
+        self.simulation.notes().iter().map(|(at, node, text)| (*at, *node, text.as_str()))
     }
 
     /// Returns the figures of all subjects, and after them a zero for each declared count.

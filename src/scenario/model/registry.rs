@@ -146,7 +146,11 @@ impl Registry {
             "an expectation cannot be called {name:?}"
         );
         let own = name.to_owned();
-        let settings = object(read).map(move |judge| Descriptor::new(&own, judge));
+        let settings = object(read).map(move |judge| {
+            let mut descriptor = Descriptor::new(&own, judge);
+            descriptor.needs.notes = true;
+            descriptor
+        });
         self.expectations.insert(name.to_owned(), kind(name, doc, settings));
         self
     }

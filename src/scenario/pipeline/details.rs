@@ -32,6 +32,8 @@ pub struct RunDetails {
     pub endpoint_names: BTreeMap<EndpointId, String>,
     /// The endpoint of each call by its number, if the run kept its trace.
     pub endpoints_of_calls: Vec<Option<EndpointId>>,
+    /// The time at which a replica first violated an invariant.
+    pub first_violation: Option<Time>,
     /// The ids of the muted faults.
     pub(crate) muted: BTreeSet<String>,
 }
@@ -47,6 +49,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     replica_loads: Vec::new(),
     endpoint_names: BTreeMap::new(),
     endpoints_of_calls: Vec::new(),
+    first_violation: None,
     muted: BTreeSet::new(),
 };
 

@@ -44,7 +44,7 @@ impl Scenario {
     /// Starts a run of the scenario without drawing its varied values. `drawn` describes the values that the seed has already
     /// drawn.
     pub(crate) fn start_run(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
-        let chaos = self.chaos.map(|chaos| chaos.draw(self, options.seed)).transpose();
+        let chaos = self.chaos.as_ref().map(|chaos| chaos.draw(self, options.seed)).transpose();
         let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
         let mut simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
         simulation.keep_spans(true);

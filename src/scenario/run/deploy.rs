@@ -68,6 +68,9 @@ impl Scenario {
         }
         let mut simulation = builder.finish()?;
         self.limit_callers(&mut simulation);
+        if needs.notes {
+            simulation.keep_notes();
+        }
         if !options.keep_trace {
             simulation.drop_readings();
         }

@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::format::vary::vary;
 use crate::model::faults::{Chaos, Intensity};
 use crate::model::variation::WrittenVariation;
-use crate::reader::input::{Fields, Shape, either, object, one_of};
+use crate::reader::input::{Fields, Shape, either, non_empty_list, number, object, one_of, service_name};
 
 /// The fields `chaos` and `swarm`.
 #[derive(Default)]
@@ -19,24 +19,51 @@ pub(crate) struct WrittenChaos {
 
 /// Reads the fields `chaos` and `swarm`. A scenario may have at most one of them.
 pub(crate) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
-    let preset = fields.maybe("chaos", "Every family of faults that the services tolerate, at this level.", level());
+    let everywhere =
+        |is_swarm| level().map(move |level| Chaos { is_swarm, level, services: Vec::new(), time_factor: 1.0 });
+    let doc = "Every family of faults that the services tolerate, at this level.";
+    let preset = fields.maybe("chaos", doc, either(everywhere(false), object(preset)));
     let doc = "A random subset of these families, each with a random intensity up to this level, and other values \
      of the file; cannot be combined with `chaos`.";
-    let swarm = fields.maybe("swarm", doc, either(level().map(|level| (Some(level), Vec::new())), object(swarm)));
+    let swarm = fields.maybe("swarm", doc, either(everywhere(true).map(|it| (Some(it), Vec::new())), object(swarm)));
     let (preset, swarm) = (preset.flatten(), swarm.flatten());
     if preset.is_some() && swarm.is_some() {
         fields.refuse("swarm", "a scenario has \"chaos\" or a \"swarm\", not both");
     }
-    let (level, vary) = swarm.unwrap_or_default();
-    WrittenChaos { chaos: level.map(Chaos::Swarm).or(preset.map(Chaos::Preset)), vary }
+    let (swarm, vary) = swarm.unwrap_or_default();
+    WrittenChaos { chaos: swarm.or(preset), vary }
 }
 
-fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Intensity>, WrittenVariation)> {
+fn preset(fields: &mut Fields<'_>) -> Option<Chaos> {
+    let level = fields.required("level", "The intensity of the faults.", level());
+    let (services, time_factor) = scope(fields)?;
+    let (services, time_factor) = (services.unwrap_or_default(), time_factor.unwrap_or(1.0));
+    Some(Chaos { is_swarm: false, level: level?, services, time_factor })
+}
+
+fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Chaos>, WrittenVariation)> {
     let level = fields.maybe("level", "The highest intensity of the faults; without it there are none.", level());
+    let scope = scope(fields);
     let doc = "Values of the file that the seed draws, by JSON Pointer: one of a list, or a number from a range on \
                a logarithmic scale. Not `/seed`, `/version`, `/swarm` or `/sweep`.";
     let vary = fields.optional("vary", doc, vary(), json!({}));
-    Some((level?, vary?))
+    let (level, (services, time_factor)) = (level?, scope?);
+    if level.is_none() && (services.is_some() || time_factor.is_some()) {
+        let field = if services.is_some() { "of" } else { "time_factor" };
+        fields.refuse(field, "a swarm without a \"level\" has no faults: add one, such as \"level\": \"harsh\"");
+    }
+    let (services, time_factor) = (services.unwrap_or_default(), time_factor.unwrap_or(1.0));
+    Some((level.map(|level| Chaos { is_swarm: true, level, services, time_factor }), vary?))
+}
+
+/// Reads the fields `of` and `time_factor`.
+fn scope(fields: &mut Fields<'_>) -> Option<(Option<Vec<String>>, Option<f64>)> {
+    let services = either(service_name().map(|name| vec![name]), non_empty_list(service_name()));
+    let services = fields.maybe("of", "The services that get faults, with their clients; by default all.", services);
+    let doc =
+        "Multiplies the length of each fault and the times within it, but not the number of faults; by default 1.";
+    let time_factor = fields.maybe("time_factor", doc, number(0.01..=1_000.0));
+    Some((services?, time_factor?))
 }
 
 fn level() -> Shape<Intensity> {
@@ -44,24 +71,19 @@ fn level() -> Shape<Intensity> {
 }
 
 impl Chaos {
-    pub(super) const fn level(self) -> Intensity {
-        match self {
-            Self::Preset(level) | Self::Swarm(level) => level,
-        }
-    }
-
     /// The preset with every family that a swarm can draw.
-    pub(crate) const fn whole(self) -> Self {
-        Self::Preset(self.level())
+    pub(crate) fn whole(&self) -> Self {
+        Self { is_swarm: false, ..self.clone() }
     }
 }
 
 impl fmt::Display for Chaos {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Preset(level) => write!(f, "Chaos, {}", name(*level)),
-            Self::Swarm(level) => write!(f, "Swarm, up to {}", name(*level)),
+        write!(f, "{} {}", if self.is_swarm { "Swarm, up to" } else { "Chaos," }, name(self.level))?;
+        if self.time_factor != 1.0 {
+            write!(f, ", with a time factor of {}", self.time_factor)?;
         }
+        Ok(())
     }
 }
 

@@ -36,7 +36,7 @@ const OF_OTHERS: [&str; 16] = [
 ];
 
 fn draw(scenario: &Scenario, seed: u64) -> Vec<Generator> {
-    let drawn = scenario.chaos.expect("chaos").draw(scenario, seed);
+    let drawn = scenario.chaos.as_ref().expect("chaos").draw(scenario, seed);
     drawn.unwrap_or_else(|problems| panic!("{problems}")).generators
 }
 
@@ -242,4 +242,67 @@ fn features_are_switched_off() {
     let scenario = scenario(api, json!({ "chaos": "calm" }));
     let generators = draw(&scenario, 1);
     assert!(generators.iter().any(|generator| generator.nemesis.name.ends_with("-switch")));
+}
+
+fn two_services(chaos: Value) -> Result<Scenario, String> {
+    let mut value = json!({
+        "version": 1, "title": "Chaos", "duration": "20s",
+        "services": { "a": { "raft": { "replicas": 3 } }, "b": { "quorum": { "replicas": 3 } } },
+        "clients": { "c": { "calls": "a", "arrivals": { "poisson": "10/s" }, "operations": { "read": 1 } } },
+    });
+    value.as_object_mut().expect("an object").extend(chaos.as_object().cloned().unwrap_or_default());
+    let document = Document::from_value("test", &value).expect("not too deep");
+    Scenario::read(&document, &Registry::standard()).map_err(|problems| problems.to_string())
+}
+
+#[test]
+fn a_target_keeps_its_own_faults_and_points_and_the_others_get_none() {
+    for kind in ["chaos", "swarm"] {
+        let everywhere = two_services(json!({ kind: "harsh" })).expect("valid");
+        let only_b = two_services(json!({ kind: { "level": "harsh", "of": "b" } })).expect("valid");
+        let (all, targeted) = (draw(&everywhere, 5), draw(&only_b, 5));
+        let of_b: Vec<_> = names(&all).into_iter().filter(|name| name.starts_with("chaos-b-")).collect();
+        assert!(of_b.len() > 5 && of_b.len() < all.len());
+        assert_eq!(names(&targeted), of_b);
+        let has_raft_points = |scenario: &Scenario| {
+            let drawn = scenario.chaos.as_ref().expect("chaos").draw(scenario, 5).expect("valid");
+            drawn.points.iter().any(|point| point.name.starts_with("raft."))
+        };
+        assert!(has_raft_points(&everywhere) && !has_raft_points(&only_b));
+    }
+}
+
+#[test]
+fn a_time_factor_multiplies_the_times_of_faults_and_nothing_else() {
+    let with = |factor: f64| {
+        let scenario = two_services(json!({ "chaos": { "level": "realistic", "of": ["a"], "time_factor": factor } }));
+        draw(&scenario.expect("valid"), 1)
+    };
+    let (plain, slow) = (with(1.0), with(5.0));
+    let named = |generators: &[Generator], name: &str| {
+        generators.iter().find(|it| it.nemesis.name == format!("chaos-a-{name}")).expect("a template").clone()
+    };
+    // A realistic partition lasts 1.5 s on average, and a restart takes 50 ms.
+    let lasts = partita_kernel::Sampler::exponential(Span::from_millis(7_500), Span::from_millis(1));
+    assert_eq!(named(&slow, "split").nemesis.lasts, lasts.ok());
+    assert_eq!(named(&slow, "restart").settings["after"], "250ms");
+    assert_eq!(named(&slow, "settings").settings["to"], named(&plain, "settings").settings["to"]);
+    assert!(plain.iter().zip(&slow).all(|(plain, slow)| plain.nemesis.every == slow.nemesis.every));
+    for factor in [0.01, 1_000.0] {
+        let scenario = two_services(json!({ "chaos": { "level": "harsh", "time_factor": factor } })).expect("valid");
+        let run = scenario.run(crate::RunOptions { seed: 1, keep_trace: false }).expect("a run");
+        assert!(run.faults.len() > 10 && run.ended_early.is_none(), "{factor}");
+    }
+}
+
+#[test]
+fn a_wrong_target_or_time_factor_is_refused() {
+    let check = |chaos: Value, expected: &str| {
+        let says = two_services(chaos).err().expect("it is refused");
+        assert!(says.contains(expected), "{says}");
+    };
+    check(json!({ "chaos": { "level": "harsh", "of": "c" } }), "service");
+    check(json!({ "chaos": { "of": "a" } }), "level");
+    check(json!({ "swarm": { "time_factor": 2 } }), "without a \"level\" has no faults");
+    check(json!({ "swarm": { "level": "calm", "time_factor": 0 } }), "0.01");
 }
