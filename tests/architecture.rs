@@ -23,7 +23,7 @@ const LAYERS: [&[&str]; 10] = [
     &["scenario", "import"],
     &["explore"],
     &["report", "property", "course"],
-    &["cli", "playground", "prelude"],
+    &["cli", "playground", "prelude", "tokio"],
 ];
 
 /// Modules that may use a module of their own layer.

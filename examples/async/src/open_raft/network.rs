@@ -1,0 +1,110 @@
+//! The RPCs of `openraft`, as JSON over `Host::rpc`.
+
+use std::fmt;
+
+use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};
+use openraft::network::RPCOption;
+use openraft::raft::{
+    AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse, VoteRequest,
+    VoteResponse,
+};
+use openraft::{EmptyNode, Raft, RaftNetwork, RaftNetworkFactory};
+use partita::prelude::Message;
+use partita_tokio::Host;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::Types;
+
+/// A request or a response. The crate's responses are not `Clone`, so they travel in serialised form, as on a real network.
+#[derive(Clone, Hash)]
+pub(crate) struct Wire {
+    kind: &'static str,
+    json: String,
+}
+
+impl Wire {
+    fn new(kind: &'static str, content: &impl Serialize) -> Self {
+        Self { kind, json: serde_json::to_string(content).expect("the crate's types are JSON") }
+    }
+
+    fn content<T: DeserializeOwned>(&self) -> T {
+        serde_json::from_str(&self.json).expect("the kind determines the type")
+    }
+}
+
+impl Message for Wire {
+    fn kind(&self) -> &'static str {
+        self.kind
+    }
+
+    fn size_bytes(&self) -> u32 {
+        u32::try_from(self.json.len()).unwrap_or(u32::MAX)
+    }
+}
+
+impl fmt::Debug for Wire {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.json)
+    }
+}
+
+/// Handles a request of another replica.
+pub(super) async fn respond(raft: &Raft<Types>, request: &Wire) -> Wire {
+    match request.kind {
+        "vote" => Wire::new("voted", &raft.vote(request.content()).await),
+        "append" => Wire::new("appended", &raft.append_entries(request.content()).await),
+        _ => Wire::new("installed", &raft.install_snapshot(request.content()).await),
+    }
+}
+
+pub(super) struct Network(pub(super) Host<Wire>);
+
+impl RaftNetworkFactory<Types> for Network {
+    type Network = Connection;
+
+    async fn new_client(&mut self, target: u64, _: &EmptyNode) -> Connection {
+        Connection { host: self.0.clone(), target }
+    }
+}
+
+pub(super) struct Connection {
+    host: Host<Wire>,
+    target: u64,
+}
+
+type Response<T, E = openraft::error::Infallible> = Result<T, RPCError<u64, EmptyNode, RaftError<u64, E>>>;
+
+impl Connection {
+    /// The crate puts a timeout around each RPC.
+    async fn rpc<T: DeserializeOwned, E: std::error::Error + DeserializeOwned>(
+        &self,
+        request: Wire,
+    ) -> Response<T, E> {
+        let response = self.host.rpc(self.host.replicas()[self.target as usize], request).await;
+        let result: Result<T, RaftError<u64, E>> = response.content();
+        result.map_err(|error| RemoteError::new(self.target, error).into())
+    }
+}
+
+impl RaftNetwork<Types> for Connection {
+    async fn append_entries(
+        &mut self,
+        request: AppendEntriesRequest<Types>,
+        _: RPCOption,
+    ) -> Response<AppendEntriesResponse<u64>> {
+        self.rpc(Wire::new("append", &request)).await
+    }
+
+    async fn vote(&mut self, request: VoteRequest<u64>, _: RPCOption) -> Response<VoteResponse<u64>> {
+        self.rpc(Wire::new("vote", &request)).await
+    }
+
+    async fn install_snapshot(
+        &mut self,
+        request: InstallSnapshotRequest<Types>,
+        _: RPCOption,
+    ) -> Response<InstallSnapshotResponse<u64>, InstallSnapshotError> {
+        self.rpc(Wire::new("install", &request)).await
+    }
+}

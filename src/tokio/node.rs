@@ -1,0 +1,237 @@
+//! The [`Node`] around an async program: it turns events into inputs, runs the tasks, and carries out their outputs.
+
+use std::any::type_name;
+use std::panic::resume_unwind;
+use std::time::Duration;
+
+use partita::host::{
+    CallError, CallId, ComputationId, Context, DiskId, DiskResult, Message, NoClone, Node, NodeId, NotDone, Reply,
+    Request, RequestId, View,
+};
+use partita::kernel::Span;
+
+use crate::calls::SiteTicket;
+use crate::envelope::{Envelope, Purpose};
+use crate::executor::Stop;
+use crate::host::Host;
+use crate::input::{Caller, Inbox, Input, Responder};
+use crate::output::{Output, span};
+use crate::process::Process;
+
+/// A replica that runs an async program. Return it from [`Protocol::node`](partita::store::Protocol::node).
+///
+/// The replica is ready at once, and requests wait in the [`Inbox`] until the program takes them. The process goes on when its main
+/// future has returned. A crash drops the runtime with all tasks. A panic in any task refutes the run.
+///
+/// It cannot be cloned, so `partita explore` refuses it. Runs, sweeps, shrinking and property tests work.
+#[derive(Clone)]
+pub struct AsyncNode<M: Message + Send> {
+    tick: Span,
+    state: NoClone<ProcessState<M>>,
+}
+
+/// Spawns the main future.
+type Main<M> = Box<dyn FnOnce(Host<M>, Inbox<M>)>;
+
+enum ProcessState<M: Message + Send> {
+    New(Main<M>),
+    Running(Box<Process<M>>),
+    Stopped,
+}
+
+/// The timers of an async node.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum Timer {
+    /// tokio does not tell the next deadline of a paused runtime, so the node polls.
+    TokioTimer,
+    CallDeadline(SiteTicket),
+}
+
+impl From<SiteTicket> for Timer {
+    fn from(ticket: SiteTicket) -> Self {
+        Self::CallDeadline(ticket)
+    }
+}
+
+impl<M: Message + Send> AsyncNode<M> {
+    /// Returns a replica that calls `main` inside its runtime when it starts, and spawns the future.
+    pub fn new<F>(main: impl FnOnce(Host<M>, Inbox<M>) -> F + 'static) -> Self
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        let main: Main<M> = Box::new(move |host, inbox| drop(tokio::spawn(main(host, inbox))));
+        Self { tick: Span::from_millis(1), state: NoClone::new(ProcessState::New(main)) }
+    }
+
+    /// Sets the interval at which the node looks for due timers of tokio. The default of 1 ms is tokio's own resolution. A longer
+    /// interval makes long, quiet runs faster, and lets a sleep end up to that much later.
+    ///
+    /// # Panics
+    /// If the interval is zero.
+    #[must_use]
+    pub fn with_tick(self, tick: Duration) -> Self {
+        assert!(!tick.is_zero(), "the tick of an async node must be longer than zero");
+        Self { tick: span(tick), ..self }
+    }
+
+    /// Returns the value that the program has [exposed](Host::expose), for [invariants](partita::host::Invariants); `None` if it has not
+    /// yet.
+    ///
+    /// # Panics
+    /// If the value has another type, because the invariant would otherwise hold without having seen anything.
+    #[must_use]
+    #[track_caller]
+    pub fn exposed<T: 'static>(&self) -> Option<&T> {
+        let ProcessState::Running(process) = &*self.state else { return None };
+        let exposed = process.exposed.as_ref()?.downcast_ref();
+        assert!(exposed.is_some(), "the value given to `Host::expose` is not a `{}`", type_name::<T>());
+        exposed
+    }
+
+    /// Lets a running process handle an event, and stops it if that fails.
+    fn handle(
+        &mut self,
+        cx: &mut Context<'_, Self>,
+        event: impl FnOnce(&mut Process<M>, &mut Context<'_, Self>) -> Result<(), Stop>,
+    ) {
+        let ProcessState::Running(process) = &mut *self.state else { return };
+        if let Err(stop) = event(process, cx) {
+            self.stop(stop, cx);
+        }
+    }
+
+    #[cold]
+    fn stop(&mut self, stop: Stop, cx: &mut Context<'_, Self>) {
+        // The notes up to here are part of the story.
+        if let ProcessState::Running(process) = std::mem::replace(&mut *self.state, ProcessState::Stopped) {
+            let outputs = std::mem::take(&mut process.host.shared.queues().outputs);
+            for output in outputs {
+                if let Output::Act(action) = output {
+                    action(cx);
+                }
+            }
+        }
+        match stop {
+            Stop::Panic(payload) => resume_unwind(payload),
+            Stop::Unsupported(explanation) => cx.internals().end_as_unsupported(explanation),
+        }
+    }
+
+    fn set_tick(&self, cx: &mut Context<'_, Self>) {
+        if let ProcessState::Running(process) = &*self.state {
+            let now = cx.monotonic_now();
+            let next = process.executor.next_tick(now, self.tick.as_nanos());
+            cx.set_timer(Timer::TokioTimer, Span::from_nanos(next - now));
+        }
+    }
+}
+
+impl<M: Message + Send> Node for AsyncNode<M> {
+    type Message = Envelope<M>;
+    type Timer = Timer;
+
+    fn start(&mut self, cx: &mut Context<'_, Self>) {
+        let ProcessState::New(main) = std::mem::replace(&mut *self.state, ProcessState::Stopped) else { return };
+        let (process, inbox) = match Process::new(cx) {
+            Ok(started) => started,
+            Err(stop) => return self.stop(stop, cx),
+        };
+        let host = process.host.clone();
+        *self.state = ProcessState::Running(Box::new(process));
+        cx.ready();
+        self.handle(cx, |process, cx| process.run(cx, |_| main(host, inbox)));
+        self.set_tick(cx);
+    }
+
+    fn receive(&mut self, from: NodeId, envelope: &Envelope<M>, cx: &mut Context<'_, Self>) {
+        let message = envelope.message.clone();
+        self.handle(cx, |process, cx| {
+            process.run(cx, |(host, inbox)| match envelope.purpose {
+                Purpose::OneWay => _ = inbox.send(Input::Message(from, message)),
+                Purpose::Request(id) => {
+                    _ = inbox.send(Input::Rpc(from, message, Responder { host: host.clone(), to: from, id }));
+                }
+                Purpose::Response(id) => {
+                    let waiting = host.shared.queues().rpcs.remove(&id);
+                    _ = waiting.map(|waiting| waiting.send(message));
+                }
+            })
+        });
+    }
+
+    fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
+        let terms = cx.terms().clone();
+        self.handle(cx, |process, cx| {
+            if process.inbox.is_closed() {
+                cx.reply(id, Reply::NotDone(NotDone::Unsupported));
+                return Ok(());
+            }
+            process.run(cx, |(host, inbox)| {
+                let caller = Caller { host: Host { request: Some(id), ..host.clone() }, id, terms };
+                _ = inbox.send(Input::Request(request.clone(), caller));
+            })
+        });
+        // The trace then names the latest request as the cause of the next timer, as `partita crashes` needs.
+        self.set_tick(cx);
+    }
+
+    fn answer(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Context<'_, Self>) {
+        self.handle(cx, |process, cx| {
+            process.calls.answered(call, result, cx);
+            process.run(cx, |_| ())
+        });
+        self.set_tick(cx);
+    }
+
+    fn disk(&mut self, operation: DiskId, result: &DiskResult, cx: &mut Context<'_, Self>) {
+        self.handle(cx, |process, cx| {
+            let Some(log) = &mut process.log else { return Ok(()) };
+            if let Some(records) = log.disk(operation, result, cx) {
+                _ = process.recovery.take().map(|waiting| waiting.send(records));
+            }
+            while let Some(durable) = log.release() {
+                _ = durable.send(());
+            }
+            process.run(cx, |_| ())
+        });
+    }
+
+    fn computed(&mut self, computation: ComputationId, cx: &mut Context<'_, Self>) {
+        self.handle(cx, |process, cx| {
+            let waiting = process.computations.remove(&computation);
+            process.run(cx, |_| _ = waiting.map(|waiting| waiting.send(())))
+        });
+    }
+
+    fn postpones(&mut self, timer: Timer, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
+        let (Timer::TokioTimer, ProcessState::Running(process)) = (timer, &mut *self.state) else { return None };
+        let now = monotonic_now();
+        match process.executor.run(now, || ()) {
+            Ok(false) => return Some(process.executor.next_tick(now, self.tick.as_nanos())),
+            Ok(true) => {}
+            Err(stop) => process.failed_tick = Some(stop),
+        }
+        None
+    }
+
+    fn timer(&mut self, timer: Timer, cx: &mut Context<'_, Self>) {
+        self.handle(cx, |process, cx| match timer {
+            // The tasks have run in `postpones`.
+            Timer::TokioTimer => process.failed_tick.take().map_or_else(|| process.carry_out_all(cx), Err),
+            Timer::CallDeadline(ticket) => {
+                process.calls.woken(ticket, cx);
+                process.run(cx, |_| ())
+            }
+        });
+        self.set_tick(cx);
+    }
+
+    fn observe(&self, view: &mut View) {
+        match &*self.state {
+            ProcessState::Running(process) if process.observer.is_some() => {
+                process.observer.iter().for_each(|observer| observer(view));
+            }
+            _ => view.hides_objects(),
+        }
+    }
+}
