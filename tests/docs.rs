@@ -154,9 +154,11 @@ fn a_false_quotation_is_found() {
 }
 
 #[test]
-fn the_page_on_libraries_shows_the_tested_adapter() {
+fn the_pages_on_libraries_and_async_code_show_the_tested_programs() {
     let read = |path: &str| std::fs::read_to_string(root().join(path)).expect("a file of ours");
-    let (page, source) = (read("docs/testing-a-library.md"), read("examples/consensus/examples/minimal.rs"));
-    let (program, _) = source.split_once("\n#[test]").expect("a test at its end");
-    assert!(page.contains(program) && page.contains(&read("examples/consensus/examples/minimal.json")));
+    for (page, example) in [("testing-a-library", "consensus/examples/minimal"), ("async", "async/examples/wallet")] {
+        let (page, source) = (read(&format!("docs/{page}.md")), read(&format!("examples/{example}.rs")));
+        let (program, _) = source.split_once("\n#[test]").expect("a test at its end");
+        assert!(page.contains(program) && page.contains(&read(&format!("examples/{example}.json"))), "{example}");
+    }
 }

@@ -18,6 +18,16 @@ jobs:
       - run: rustup toolchain install stable --profile minimal --no-self-update
       - run: cargo +stable test --locked --profile ci --no-fail-fast --lib --test '*' -- --ignored
 
+  # partita-tokio and its examples, with the newest tokio: its unstable interfaces may change.
+  async:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - run: rustup toolchain install stable --profile default --no-self-update && rustup default stable
+      - run: cargo update --manifest-path examples/async/Cargo.toml tokio
+      - run: PARTITA_CASES=500 examples/async/check
+
   # The real programs beside their templates. The table is for reading: the timings of a shared runner decide nothing.
   real-programs:
     runs-on: ubuntu-latest

@@ -47,7 +47,10 @@ fn notes(run: &Run, merges_repeats: bool) -> Vec<(Time, String)> {
             Some(Tag::Start) => _ = latest.remove(&node),
             Some(Tag::Note) => {
                 let text = run.trace.label(record.label);
-                if let Some(note) = latest.get(&node).map(|&index| &mut notes[index]).filter(|note| merges_repeats && note.text == text)
+                if let Some(note) = latest
+                    .get(&node)
+                    .map(|&index| &mut notes[index])
+                    .filter(|note| merges_repeats && note.text == text)
                 {
                     (note.last, note.times) = (at, note.times + 1);
                 } else {

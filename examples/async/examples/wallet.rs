@@ -56,3 +56,12 @@ fn registry() -> Registry {
 fn main() -> std::process::ExitCode {
     partita::cli::main(registry())
 }
+
+#[test]
+fn the_story_shows_the_race() {
+    let scenario =
+        partita::scenario::Scenario::parse("wallet.json", include_bytes!("wallet.json"), &registry()).unwrap();
+    let story = partita::report::shrunk_story(&partita::explore::shrink(&scenario, 1, &registry(), 2_000).unwrap());
+    assert_eq!(story.matches("notes: adds 1 to a balance of 0").count(), 2, "{story}");
+    assert!(include_str!("../../../docs/async.md").contains(&story), "the guide quotes this story:\n{story}");
+}

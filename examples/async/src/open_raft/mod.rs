@@ -10,7 +10,7 @@ use std::io::Cursor;
 
 use openraft::EmptyNode;
 use partita::prelude::*;
-use partita::scenario::input::{boolean, count};
+use partita::scenario::input::{count, list, one_of};
 use partita_tokio::AsyncNode;
 
 openraft::declare_raft_types!(Types: D = storage::Command, R = storage::Applied, Node = EmptyNode);
@@ -23,8 +23,14 @@ const CHANGED_VOTERS: &str = "a leader changed the voters";
 struct OpenRaft {
     voters: u32,
     snapshot_after: u64,
+    /// Whether the storage waits for the disk.
     syncs: bool,
+    /// Whether the storage implements the optional `save_committed`.
     saves_committed: bool,
+    /// Whether `purge` waits for the snapshot that covers its entries, which the crate installs concurrently.
+    orders_purge: bool,
+    /// Whether the process exits, and so is restarted, when the crate has stopped with a fatal error.
+    exits_after_fatal: bool,
 }
 
 impl Protocol for OpenRaft {
@@ -73,14 +79,16 @@ pub(crate) fn register(registry: Registry) -> Registry {
         let voters = fields.optional("voters", "The number of replicas that vote at first.", count(1..=9_u32), 3);
         let doc = "The number of entries between two snapshots.";
         let snapshot_after = fields.optional("snapshot_after", doc, count(1..=1_000_000_u64), 20);
-        let syncs = fields.optional("syncs", "Whether the storage waits for the disk.", boolean(), true);
-        let doc = "Whether the storage implements the optional `save_committed`.";
-        let saves_committed = fields.optional("saves_committed", doc, boolean(), true);
+        let safeguards = ["sync", "save_committed", "ordered_purge", "exit_after_fatal"].map(|name| (name, name));
+        let doc = "The safeguards of the adapter that are left out.";
+        let without = fields.optional("without", doc, list(one_of(safeguards)), Vec::<&str>::new())?;
         Some(OpenRaft {
             voters: voters?,
             snapshot_after: snapshot_after?,
-            syncs: syncs?,
-            saves_committed: saves_committed?,
+            syncs: !without.contains(&"sync"),
+            saves_committed: !without.contains(&"save_committed"),
+            orders_purge: !without.contains(&"ordered_purge"),
+            exits_after_fatal: !without.contains(&"exit_after_fatal"),
         })
     })
 }

@@ -31,7 +31,7 @@ pub(super) async fn main(settings: OpenRaft, host: Host<Wire>, mut inbox: Inbox<
     let id = u64::from(host.me().0 - host.replicas()[0].0);
     let raft =
         Raft::new(id, config, Network(host.clone()), storage.clone(), storage.clone()).await.expect("it starts");
-    tokio::spawn(report_roles(raft.clone(), host.clone()));
+    tokio::spawn(supervise(raft.clone(), host.clone(), settings));
     if id < u64::from(settings.voters) {
         // It is refused after a restart.
         let _ = raft.initialize((0..u64::from(settings.voters)).collect::<BTreeSet<_>>()).await;
@@ -52,7 +52,8 @@ pub(super) async fn main(settings: OpenRaft, host: Host<Wire>, mut inbox: Inbox<
     }
 }
 
-async fn report_roles(raft: Raft<Types>, host: Host<Wire>) {
+/// Reports the roles of the replica until the crate stops.
+async fn supervise(raft: Raft<Types>, host: Host<Wire>, settings: OpenRaft) {
     let mut metrics = raft.server_metrics();
     while metrics.changed().await.is_ok() {
         let metrics = metrics.borrow();
@@ -64,7 +65,9 @@ async fn report_roles(raft: Raft<Types>, host: Host<Wire>) {
         };
         host.role(role, metrics.vote.leader_id.term);
     }
-    panic!("the core of openraft has stopped: {:?}", raft.metrics().borrow().running_state);
+    let why = format!("openraft has stopped: {:?}", raft.metrics().borrow().running_state);
+    assert!(settings.exits_after_fatal, "{why}");
+    host.with_context(move |cx| cx.exit(&why)).await;
 }
 
 #[derive(Clone)]

@@ -15,6 +15,7 @@ use openraft::{
 use partita::prelude::{Key, Request, Value, View};
 use partita_tokio::Host;
 use serde::{Deserialize, Serialize};
+use tokio::sync::Notify;
 
 use super::network::Wire;
 use super::{INSTALLED_SNAPSHOT, OpenRaft, RECOVERED_SNAPSHOT, Types};
@@ -147,6 +148,7 @@ pub(super) struct Storage {
     host: Host<Wire>,
     settings: OpenRaft,
     memory: Arc<Mutex<Memory>>,
+    installed: Arc<Notify>,
 }
 
 impl Storage {
@@ -159,7 +161,7 @@ impl Storage {
             memory.restore(&meta, registers);
             host.with_context(|cx| cx.reached(RECOVERED_SNAPSHOT)).await;
         }
-        Self { host, settings, memory: Arc::new(Mutex::new(memory)) }
+        Self { host, settings, memory: Arc::new(Mutex::new(memory)), installed: Arc::default() }
     }
 
     pub(super) fn read(&self, key: Key) -> Option<i64> {
@@ -255,6 +257,11 @@ impl RaftLogStorage<Types> for Storage {
     }
 
     async fn purge(&mut self, last: LogId<u64>) -> Stored<()> {
+        let is_covered =
+            || self.memory().durable.snapshot.as_ref().is_some_and(|(meta, _)| meta.last_log_id >= Some(last));
+        while self.settings.orders_purge && !is_covered() {
+            self.installed.notified().await;
+        }
         let records = {
             let durable = &mut self.memory().durable;
             durable.change(Record::Purge(last));
@@ -310,6 +317,7 @@ impl RaftStateMachine<Types> for Storage {
         self.memory().restore(meta, registers.clone());
         self.host.note(format!("installs a snapshot up to {}", meta.snapshot_id));
         let durable = self.write(Record::Snapshot(meta.clone(), registers));
+        self.installed.notify_one();
         self.host.with_context(|cx| cx.reached(INSTALLED_SNAPSHOT)).await;
         durable.await;
         Ok(())
