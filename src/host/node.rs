@@ -68,12 +68,13 @@ pub trait Node: Clone + 'static {
         let _ = (timer, cx);
     }
 
-    /// Lets a node that has to poll skip a timer for which it has no work, by returning the next deadline on its monotonic clock.
-    /// The skipped timer counts towards the limit on events, but has no record, takes no processor time and triggers no fault.
+    /// Lets a node that has to poll skip a timer, by returning the next deadline on its monotonic clock: because it has no work for
+    /// it, or because it `is_busy` and the timer would otherwise wait in its queue. The skipped timer counts towards the limit on events,
+    /// but has no record, takes no processor time and triggers no fault.
     #[doc(hidden)]
     #[inline(always)]
-    fn postpones(&mut self, timer: Self::Timer, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
-        let _ = (timer, monotonic_now);
+    fn postpones(&mut self, timer: Self::Timer, is_busy: bool, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
+        let _ = (timer, is_busy, monotonic_now);
         None
     }
 

@@ -66,8 +66,8 @@ pub(crate) trait ErasedService {
     fn computed(&mut self, core: &mut Core, node: NodeId, id: ComputationId);
     /// Runs a timer that has fired, unless it was set again or cancelled while it waited.
     fn timer(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle);
-    /// Notes that a fired timer waits for its node.
-    fn timer_waits(&mut self, node: NodeId, handle: TimerHandle);
+    /// Notes that a fired timer waits for its node, and returns `true`, unless the node postpones it.
+    fn timer_waits(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle) -> bool;
     /// Drops a replica's value and timers.
     fn crash(&mut self, core: &mut Core, node: NodeId);
     /// Lets the outbox happen, after work.
@@ -121,6 +121,20 @@ impl<N: Node> ReplicaGroup<N> {
 
     fn count(&self) -> u32 {
         u32::try_from(self.nodes.len()).expect("counted in 32 bits when built")
+    }
+
+    /// Sets a fired timer again, with the same cause, if its node [postpones](Node::postpones) it. Returns whether it has.
+    #[inline(always)]
+    fn postpone(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle, is_busy: bool) -> bool {
+        let local = self.local(node);
+        let (Some(Some(state)), Some(timers)) = (self.nodes.get_mut(local), self.timers.get_mut(local)) else {
+            return false;
+        };
+        let Some((timer, cause)) = timers.get(handle) else { return false };
+        let Some(next) = state.postpones(timer, is_busy, || core.monotonic(node).as_nanos()) else { return false };
+        timers.remove(timer);
+        timers.set(core, node, timer, Deadline::Monotonic(next), cause);
+        true
     }
 
     /// Runs a handler of a replica that is up, and lets its effects follow.
@@ -223,19 +237,23 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
     }
 
     fn timer(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle) {
+        if self.postpone(core, node, handle, false) {
+            return;
+        }
         let local = self.local(node);
         let Some((timer, cause)) = self.timers[local].fire(handle) else { return };
-        let now = || core.monotonic(node).as_nanos();
-        if let Some(next) = self.nodes[local].as_mut().and_then(|state| state.postpones(timer, now)) {
-            return self.timers[local].set(core, node, timer, Deadline::Monotonic(next), cause);
-        }
         core.record(Tag::Timer, (node, node, 0, stable_hash(&timer)), cause, || format!("{timer:?}"));
         self.run(core, node, |state, cx| state.timer(timer, cx));
     }
 
-    fn timer_waits(&mut self, node: NodeId, handle: TimerHandle) {
+    fn timer_waits(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle) -> bool {
+        // A pause has to delay the timer, or it would count as without effect.
+        if core.part(node).run.pauses.is_empty() && self.postpone(core, node, handle, true) {
+            return false;
+        }
         let local = self.local(node);
         self.timers[local].waits(handle);
+        true
     }
 
     fn crash(&mut self, core: &mut Core, node: NodeId) {

@@ -284,11 +284,12 @@ impl Simulation {
         match *event {
             Event::Arrive(ref packet) => self.arrive(packet),
             Event::Timer { node, handle } => {
-                if self.core.state(node).is_held {
-                    self.service(node).timer_waits(node, handle);
-                    self.wait(node, Task::Timer { handle });
-                } else {
+                if !self.core.state(node).is_held {
                     self.dispatch(node, Task::Timer { handle });
+                } else if let (core, Some(service)) = self.parts(node)
+                    && service.timer_waits(core, node, handle)
+                {
+                    self.wait(node, Task::Timer { handle });
                 }
             }
             Event::Disk { node } => self.complete_disk(node),
@@ -349,11 +350,6 @@ impl Simulation {
     #[cold]
     fn stop(&mut self, end: End) {
         self.told = Some(Step::Ended(self.core.ended.clone().unwrap_or(end)));
-    }
-
-    fn service(&mut self, node: NodeId) -> &mut dyn ErasedService {
-        let index = self.core.nodes[node.0 as usize].service;
-        &mut *self.services[index as usize]
     }
 
     /// Splits the simulation into what a service acts on and the service.

@@ -203,10 +203,10 @@ impl<M: Message + Send> Node for AsyncNode<M> {
         });
     }
 
-    fn postpones(&mut self, timer: Timer, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
+    fn postpones(&mut self, timer: Timer, is_busy: bool, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
         let (Timer::TokioTimer, ProcessState::Running(process)) = (timer, &mut *self.state) else { return None };
         let now = monotonic_now();
-        match process.executor.run(now, || ()) {
+        match if is_busy { Ok(false) } else { process.executor.run(now, || ()) } {
             Ok(false) => return Some(process.executor.next_tick(now, self.tick.as_nanos())),
             Ok(true) => {}
             Err(stop) => process.failed_tick = Some(stop),

@@ -41,7 +41,10 @@ struct Failed(Reply);
 
 impl fmt::Display for Failed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:?}", self.0)
+        match &self.0 {
+            Reply::Unknown(reason) => f.write_str(reason),
+            other => write!(f, "{other:?}"),
+        }
     }
 }
 

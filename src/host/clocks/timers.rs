@@ -97,14 +97,16 @@ impl<T: Copy + Ord> Timers<T> {
         self.entries[slot as usize].take()?.event
     }
 
-    /// Takes a fired setting away, and answers its key and the record of the handler that set it; `None` if it was
-    /// set again or cancelled meanwhile.
-    pub(crate) fn fire(&mut self, handle: TimerHandle) -> Option<(T, u64)> {
+    /// Returns the key of a setting and the record of the handler that set it; `None` if it was set again or cancelled meanwhile.
+    #[inline]
+    pub(crate) fn get(&self, handle: TimerHandle) -> Option<(T, u64)> {
         let entry = self.entries.get(handle.slot as usize)?.as_ref()?;
-        if entry.number != handle.number {
-            return None;
-        }
-        let fired = (entry.key, entry.cause);
+        (entry.number == handle.number).then_some((entry.key, entry.cause))
+    }
+
+    /// Removes a fired setting, and returns the same as [`Self::get`].
+    pub(crate) fn fire(&mut self, handle: TimerHandle) -> Option<(T, u64)> {
+        let fired = self.get(handle)?;
         self.remove(fired.0);
         Some(fired)
     }

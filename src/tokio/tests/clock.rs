@@ -54,12 +54,12 @@ async fn wakes_once(host: Host<Number>, _: Inbox<Number>) {
 #[test]
 fn a_tick_without_work_leaves_no_record_takes_no_time_and_triggers_no_fault() {
     let run = program(wakes_once).run(json!({
-        "services": { "app": { "program": {}, "host": { "cpu": "100us" } } },
+        "services": { "app": { "program": {}, "host": { "cpu": "5ms" } } },
         "faults": [{ "panic": { "where": ["app-0"], "on": "timer", "nth": 2, "at": "0s", "for": "1s" } }],
     }));
     assert_eq!(notes(&run), ["700ms awake"]);
     let of_node = |tag: Tag| run.trace.records().iter().filter(|record| record.fact.tag == tag as u8).count();
-    assert_eq!([Tag::Timer, Tag::WorkDone, Tag::Crash].map(of_node), [1, 2, 0]);
+    assert_eq!([Tag::Timer, Tag::WorkDone, Tag::Crash, Tag::Waits].map(of_node), [1, 2, 0, 0]);
     assert!(run.events >= 1_000, "ticks count towards the limit on events");
 }
 
