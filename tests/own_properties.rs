@@ -30,6 +30,7 @@ enum Panics {
     Never,
     Caught,
     CaughtThenAnother,
+    InObserve,
 }
 
 /// A failure detector. It sends a heartbeat every 100 ms, and suspects a peer from which it has heard nothing for `timeout`.
@@ -57,7 +58,7 @@ impl Node for Detector {
             self.suspects.insert(peer);
             return cx.note(&format!("suspects {}", cx.name_of(peer)));
         }
-        if self.panics != Panics::Never {
+        if matches!(self.panics, Panics::Caught | Panics::CaughtThenAnother) {
             let _ = catch_unwind(|| panic!("the balance is negative"));
             assert!(self.panics == Panics::Caught, "a task has failed");
         }
@@ -71,6 +72,7 @@ impl Node for Detector {
     }
 
     fn observe(&self, view: &mut View) {
+        assert!(self.panics != Panics::InObserve, "it is shy");
         view.fact("suspects", self.suspects.len().to_string());
     }
 }
@@ -108,8 +110,12 @@ impl Judge for Witness {
 fn registry() -> Registry {
     Registry::standard().with("detector", "A failure detector.", 3..=3, |fields| {
         let timeout = fields.optional("timeout", "The silence before a suspicion.", duration(), "250ms");
-        let panics =
-            one_of([("never", Panics::Never), ("caught", Panics::Caught), ("twice", Panics::CaughtThenAnother)]);
+        let panics = one_of([
+            ("never", Panics::Never),
+            ("caught", Panics::Caught),
+            ("twice", Panics::CaughtThenAnother),
+            ("shy", Panics::InObserve),
+        ]);
         let panics = fields.optional("panics", "How it panics.", panics, "never");
         Some(Detector { timeout: timeout?, panics: panics?, suspects: NodeSet::default() })
     })
@@ -211,9 +217,80 @@ fn the_verdict_has_the_first_panic_of_the_event_and_a_caught_one_gets_a_note() {
     assert!(refuted.checks.iter().any(|check| check.explanation.contains(place)), "{:?}", refuted.checks);
     let (caught, clean) = (with("caught"), with("never"));
     assert_eq!((caught.verdict, caught.digest().value()), (Verdict::Holds, clean.digest().value()));
-    let note = format!("ring-0 caught a panic at 10ms and went on: {place}");
+    let note = format!("ring-0 caught a panic at 10ms: {place}");
     assert!(caught.notes.iter().any(|it| it.starts_with(&note)), "{:?}", caught.notes);
     assert!(!clean.notes.iter().any(|it| it.contains("panic")), "{:?}", clean.notes);
+}
+
+#[test]
+fn a_panic_in_observe_refutes_the_run() {
+    let run = run(&scenario(&registry(), json!({ "panics": "shy" }), json!([]), json!("convergence")));
+    assert_eq!((run.verdict, run.checks.len()), (Verdict::Refuted(Class::Crash), 1));
+    assert!(run.checks[0].explanation.starts_with("ring-0 panicked in `observe`: it is shy ("), "{:?}", run.checks);
+}
+
+/// A register in memory that does not show its value. As a kind, one with a value claims to call the service "db".
+#[derive(Clone, Default)]
+struct Secretive(Value);
+
+impl Node for Secretive {
+    type Message = Heartbeat;
+    type Timer = ();
+
+    fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
+        match request {
+            Request::Write { value, .. } => {
+                self.0 = value.clone();
+                cx.reply(id, Reply::Ok(Value::Nil));
+            }
+            _ => cx.reply(id, Reply::Ok(self.0.clone())),
+        }
+    }
+}
+
+impl Protocol for Secretive {
+    type Node = Self;
+
+    fn node(&self, _: Birth) -> Self {
+        Self::default()
+    }
+
+    fn calls(&self) -> Vec<Dependency> {
+        let declared = Dependency { service: "db".to_owned(), attempts: 1, patience: None, attempt: None };
+        if self.0 == Value::Nil { Vec::new() } else { vec![declared] }
+    }
+}
+
+fn secretive(kind: Secretive, restart_at: &str) -> Scenario {
+    let script = json!([
+        { "number": 0, "at": "100ms", "write": { "key": 0, "value": 1 } },
+        { "number": 1, "at": "200ms", "read": { "key": 0 } },
+    ]);
+    let file = json!({
+        "version": 1, "title": "Secretive", "duration": "1s", "services": { "store": { "secretive": {} } },
+        "clients": { "c": { "calls": "store", "operations": { "script": script } } },
+        "faults": [{ "restart": { "where": ["store-0"], "at": restart_at } }],
+        "hypothesis": { "always": ["lost_writes"] },
+    });
+    let registry = Registry::standard().with("secretive", "It shows nothing.", 1..=1, move |_| Some(kind.clone()));
+    Scenario::parse("secretive.json", file.to_string().as_bytes(), &registry).unwrap()
+}
+
+#[test]
+fn a_write_that_nobody_read_after_a_crash_of_a_hidden_store_is_listed_as_not_judged() {
+    let is_listed = |restart_at| {
+        let run = run(&secretive(Secretive::default(), restart_at));
+        assert_eq!(run.verdict, Verdict::Holds);
+        run.details().finding(&run.checks[0]).finding.not_judged.iter().any(|it| it.reason == "unread_after_crash")
+    };
+    assert!(is_listed("700ms") && !is_listed("10ms"));
+}
+
+#[test]
+fn a_declared_call_to_a_missing_service_gets_a_warning() {
+    let warns =
+        |kind| secretive(kind, "10ms").warnings.to_string().contains("calls \"db\", but there is no such service");
+    assert!(warns(Secretive(Value::Int(1))) && !warns(Secretive::default()));
 }
 
 #[test]

@@ -379,7 +379,7 @@ impl Builder {
             readings: Readings::default(),
             spans: None,
             misuse: None,
-            panic_location: None,
+            panic: None,
             notes: None,
             outages: Default::default(),
             directory,
@@ -407,6 +407,7 @@ impl Builder {
             cancelled: None,
             memory_limit: u64::MAX,
             usage: Default::default(),
+            panic_in_observe: Default::default(),
         };
         simulation.schedule_starts();
         Ok(simulation)

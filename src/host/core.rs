@@ -135,8 +135,8 @@ pub(crate) struct Core {
     /// The record of requests, if it is kept.
     pub(crate) spans: Option<Box<SpanRecorder>>,
     pub(crate) misuse: Option<crate::MisuseLog>,
-    /// The source location of the panic that has ended the run.
-    pub(crate) panic_location: Option<String>,
+    /// The panic that has ended the run.
+    pub(crate) panic: Option<crate::SeenPanic>,
     /// The notes of nodes, if they are kept.
     pub(crate) notes: Option<Vec<(Time, NodeId, String)>>,
     pub(crate) outages: crate::telemetry::world::LinkOutages,

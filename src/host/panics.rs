@@ -5,7 +5,8 @@
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
-use std::panic::{PanicHookInfo, set_hook, take_hook};
+use std::fmt;
+use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_hook};
 use std::sync::Once;
 
 /// A panic as its hook saw it.
@@ -31,6 +32,14 @@ pub fn panic_message(payload: &(dyn Any + Send)) -> &str {
     formatted.or(payload.downcast_ref::<&str>().copied()).unwrap_or("a panic without a message")
 }
 
+/// The message, followed by the location in parentheses.
+impl fmt::Display for SeenPanic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)?;
+        self.location.iter().try_for_each(|location| write!(f, " ({location})"))
+    }
+}
+
 impl SeenPanic {
     /// Remembers a panic, unless an earlier one of this thread has not been taken yet. A hook that does not call its predecessor
     /// has to call this.
@@ -45,8 +54,20 @@ impl SeenPanic {
         }
     }
 
+    /// Calls `act`. If a panic leaves it, returns the first one that nobody has [taken](Self::take).
+    #[inline]
+    pub(crate) fn catch<T>(act: impl FnOnce() -> T) -> Result<T, Self> {
+        Self::install_hook();
+        // A panic from before this call is no node's.
+        Self::take();
+        catch_unwind(AssertUnwindSafe(act)).map_err(|panic| {
+            // A program may have replaced the hook.
+            Self::take().unwrap_or_else(|| Self { message: panic_message(&*panic).to_owned(), location: None })
+        })
+    }
+
     /// Installs the hook, once for each process.
-    pub(crate) fn install_hook() {
+    fn install_hook() {
         static HOOK: Once = Once::new();
         HOOK.call_once(|| {
             let earlier = take_hook();

@@ -265,6 +265,10 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         let accounts = self.guards(node, core.monotonic(node));
         core.accounts.extend(accounts.into_iter().map(|account| (node, account)));
         self.nodes[local] = None;
+        // A runtime catches the panics of the destructors of its tasks.
+        if SeenPanic::is_pending() {
+            core.note_caught_panic(node);
+        }
     }
 
     fn flush(&mut self, core: &mut Core, node: NodeId) {

@@ -118,6 +118,7 @@ pub struct Simulation {
     /// The largest estimated memory, in bytes.
     pub(crate) memory_limit: u64,
     pub(crate) usage: Usage,
+    pub(crate) panic_in_observe: std::cell::OnceCell<(NodeId, crate::SeenPanic)>,
 }
 
 impl Simulation {
@@ -157,7 +158,7 @@ impl Simulation {
         core.readings.clear();
         core.spans.iter_mut().for_each(|spans| **spans = SpanRecorder::default());
         core.misuse.iter_mut().for_each(|misuse| *misuse = Default::default());
-        core.panic_location = None;
+        core.panic = None;
         core.notes.iter_mut().for_each(Vec::clear);
         core.outages = Default::default();
         core.directory.reset();
@@ -178,6 +179,7 @@ impl Simulation {
         self.next_check = 0;
         self.told = None;
         self.usage = Usage::default();
+        self.panic_in_observe.take();
         self.schedule_starts();
     }
 

@@ -98,8 +98,9 @@ fn outcome(call: &Exchange) -> String {
         Ok(Reply::Degraded(value)) => format!("and gets the degraded answer {} after {after}", value.in_brief()),
         Ok(Reply::NotDone(NotDone::Redirect(_))) => format!("and is redirected after {after}"),
         Ok(Reply::NotDone(_)) => format!("and is rejected without effect after {after}"),
-        Ok(Reply::Unknown(reason)) => format!("and gets an unknown outcome after {after}: {}", one_line(reason)),
+        Ok(Reply::Unknown(reason)) => format!("and ends with an unknown outcome after {after}: {}", one_line(reason)),
         Ok(_) => format!("and is answered after {after}"),
-        Err(error) => format!("and fails after {after}: {error}"),
+        Err(error) if error.certainly_not_done() => format!("and fails after {after}: {error}"),
+        Err(error) => format!("and ends with an unknown outcome after {after}: {error}"),
     }
 }

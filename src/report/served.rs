@@ -88,6 +88,9 @@ fn unstarted(run: &Run) -> String {
     };
     match (run.recording.never_started(), run.details().overdue.len()) {
         (0, _) => String::new(),
+        (all, 0) if run.ended_early.is_some() => {
+            format!("{} had not started when the run ended.", counted(all, "further operation"))
+        }
         (_, 0) if run.checks.iter().any(is_listed) => String::new(),
         (1, 0) => "One more operation never started, because its client was down or had no free session.".to_owned(),
         (more, 0) => {

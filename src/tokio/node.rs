@@ -36,6 +36,7 @@ type Main<M> = Box<dyn FnOnce(Host<M>, Inbox<M>)>;
 enum ProcessState<M: Message + Send> {
     New(Main<M>),
     Running(Box<Process<M>>),
+    /// Its runtime could not be built.
     Stopped,
 }
 
@@ -88,7 +89,7 @@ impl<M: Message + Send> AsyncNode<M> {
         exposed
     }
 
-    /// Lets a running process handle an event, and stops it if that fails.
+    /// Lets a running process handle an event, and ends the run if that fails.
     fn handle(
         &mut self,
         cx: &mut Context<'_, Self>,
@@ -103,7 +104,7 @@ impl<M: Message + Send> AsyncNode<M> {
     #[cold]
     fn stop(&mut self, stop: Stop, cx: &mut Context<'_, Self>) {
         // The notes up to here are part of the story.
-        if let ProcessState::Running(process) = std::mem::replace(&mut *self.state, ProcessState::Stopped) {
+        if let ProcessState::Running(process) = &*self.state {
             let outputs = std::mem::take(&mut process.host.shared.queues().outputs);
             for output in outputs {
                 if let Output::Act(action) = output {

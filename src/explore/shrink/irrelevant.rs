@@ -56,7 +56,7 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) ->
     if let (Some(full), Some(end)) = (length(original), length(smaller))
         && end < full
     {
-        said.push(format!("what happens after {end}"));
+        said.push(format!("the duration beyond {end}"));
     }
     let mut parts: Vec<_> = said.into_iter().map(IrrelevantPart::Other).collect();
     parts.extend(network(&original["network"], &smaller["network"]));

@@ -9,7 +9,7 @@ use crate::event::{Event, Task};
 use crate::network::message_log::MessageLog;
 use crate::service::ErasedService;
 use crate::telemetry::record::Census;
-use crate::{Exchange, FaultId, NodeId, Notice, Request, RoleTaken, SentMessage, Tally, View, Violation};
+use crate::{Exchange, FaultId, NodeId, Notice, Request, RoleTaken, SeenPanic, SentMessage, Tally, View, Violation};
 
 impl Simulation {
     /// The name of a node.
@@ -53,11 +53,21 @@ impl Simulation {
         self.view(node, View { is_for_checks: true, ..View::default() })
     }
 
+    /// A node whose `observe` panics hides its objects, and [`Self::panic_in_observe`] reports it.
     fn view(&self, node: NodeId, mut view: View) -> View {
-        if let Some(service) = self.services.get(self.core.nodes[node.0 as usize].service as usize) {
-            service.observe(node, &mut view);
+        let Some(service) = self.services.get(self.core.nodes[node.0 as usize].service as usize) else { return view };
+        if let Err(panic) = SeenPanic::catch(|| service.observe(node, &mut view)) {
+            self.panic_in_observe.get_or_init(|| (node, panic));
+            view.hides_objects();
         }
         view
+    }
+
+    /// Returns the first panic of a node while it reported its state.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn panic_in_observe(&self) -> Option<&(NodeId, SeenPanic)> {
+        self.panic_in_observe.get()
     }
 
     /// Whether a node's process is running.

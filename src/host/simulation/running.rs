@@ -1,9 +1,7 @@
 //! Methods that run a simulation until it has something to report, or until a given instant.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
 use super::{CurrentEvent, End, Simulation, Step, Time};
-use crate::panics::{SeenPanic, panic_message};
+use crate::panics::SeenPanic;
 
 impl Simulation {
     /// Runs until there is a step to report. A panic in a node's code ends the run and names the node.
@@ -37,24 +35,17 @@ impl Simulation {
         self.catching(Self::step)
     }
 
-    /// Returns the source location of the panic that has ended the run.
+    /// Returns the panic that has ended the run.
     #[doc(hidden)]
     #[must_use]
-    pub fn panic_location(&self) -> Option<&str> {
-        self.core.panic_location.as_deref()
+    pub const fn panic(&self) -> Option<&SeenPanic> {
+        self.core.panic.as_ref()
     }
 
     /// Calls `act`, and turns a panic into the end of the run.
     fn catching<T: From<Step>>(&mut self, act: impl FnOnce(&mut Self) -> T) -> T {
-        SeenPanic::install_hook();
-        // A panic from before this call is no node's.
-        SeenPanic::take();
-        let outcome = catch_unwind(AssertUnwindSafe(|| act(self)));
-        outcome.unwrap_or_else(|panic| {
-            // A program may have replaced the hook.
-            let unseen = || SeenPanic { message: panic_message(&*panic).to_owned(), location: None };
-            let SeenPanic { message, location } = SeenPanic::take().unwrap_or_else(unseen);
-            self.core.panic_location = location;
+        SeenPanic::catch(|| act(self)).unwrap_or_else(|panic| {
+            let message = self.core.panic.insert(panic).message.clone();
             let CurrentEvent { node, record, .. } = self.core.moment;
             let end = End::Panic { node, record, message };
             self.core.ended = Some(end.clone());

@@ -1,6 +1,6 @@
 //! Notes on common mistakes in the code of a node. They change no verdict.
 
-use partita_host::{NodeId, SeenPanic};
+use partita_host::NodeId;
 use partita_kernel::Arrange;
 use partita_store::Tolerance;
 
@@ -49,9 +49,8 @@ pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
             ));
         }
         let caught = replicas.iter().filter_map(|&node| Some((node, misuse.caught_panic(node)?)));
-        if let Some((node, (at, SeenPanic { message, location, .. }))) = caught.min_by_key(|(_, (at, _))| *at) {
-            let location = location.as_ref().map(|location| format!(" ({location})")).unwrap_or_default();
-            notes.push(format!("{} caught a panic at {at} and went on: {message}{location}.", simulation.name(node)));
+        if let Some((node, (at, panic))) = caught.min_by_key(|(_, (at, _))| *at) {
+            notes.push(format!("{} caught a panic at {at}: {panic}.", simulation.name(node)));
         }
     }
     notes

@@ -105,6 +105,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
     crate::lint::groups::check_groups(written_services, problems, &mut warnings);
     let flow = Flow::new(written_services);
     flow.find_circles(problems, &mut warnings);
+    flow.find_missing_callees(&mut warnings);
     flow.find_wrong_caches(problems);
     flow.find_wrong_dead_letters(problems);
     flow.find_refused_probes(problems);

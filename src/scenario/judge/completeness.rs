@@ -37,6 +37,16 @@ pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
     Some(finding.of_check("completes", Phase::Always, REACHES_END))
 }
 
+/// Returns the only finding of a run in which a node panicked while a check looked at it, unless the run had already ended early. The
+/// other checks have missed that node's state.
+pub(crate) fn panic_in_observe(run: &FinishedRun<'_>) -> Option<Finding> {
+    let (node, panic) = run.simulation.panic_in_observe().filter(|_| run.ended_early.is_none())?;
+    let node = Text::node(run.simulation.name(*node));
+    let says = text!("{} panicked in `observe`: {}.", node, Text::prose(panic.to_string()));
+    let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
+    Some(finding.with_anomaly(kind_of_panic(&panic.message)).of_check("no_panic", Phase::Always, REACHES_END))
+}
+
 /// Returns the findings on an early end, and on the faults, nemeses and points that had no effect.
 pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     let FinishedRun { scenario, simulation, faults, ended_early, .. } = run;
@@ -74,9 +84,9 @@ fn early_end(end: &End, simulation: &Simulation) -> Finding {
     let (check, finding) = match end {
         End::Panic { node, record, message } => {
             let node = Text::node(simulation.name(*node));
-            let location = simulation.panic_location().map(|location| format!(" ({location})")).unwrap_or_default();
-            let (said, location) = (Text::prose(message), Text::prose(location));
-            let says = text!("{} panicked while it handled event {}: {}{}.", node, record, said, location);
+            let panic = Text::prose(simulation.panic().map_or_else(|| message.clone(), ToString::to_string));
+            let says =
+                text!("At {}, {} panicked while it handled event {}: {}.", simulation.now(), node, record, panic);
             let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
             ("no_panic", finding.with_anomaly(kind_of_panic(message)))
         }

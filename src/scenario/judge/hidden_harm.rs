@@ -41,12 +41,17 @@ pub(crate) fn with_hidden_harm(
                 was,
                 it
             );
-            finding.omitting([Omission {
-                reason: "overwritten_after_crash",
-                count,
-                words,
-                could_change_verdict: count > at_most,
-            }])
+            let overwritten =
+                Omission { reason: "overwritten_after_crash", count, words, could_change_verdict: count > at_most };
+            let count = unread_after_crash(run, service).filter(|write| counts(write.intended)).count() as u64;
+            let words = text!(
+                "{} that nobody read after a crash of replicas that do not show their objects (implement `Node::observe`, or set \
+                 \"final_reads\")",
+                Text::count(count, "acknowledged write")
+            );
+            let unread =
+                Omission { reason: "unread_after_crash", count, words, could_change_verdict: count > at_most };
+            finding.omitting([overwritten, unread])
         }
         Expectation::Doubled { at_most } => {
             let stores = service.behind().into_iter().filter(|&it| run.scenario.routes.is_store(it));
@@ -88,6 +93,27 @@ fn forgetful_crashes(run: &FinishedRun<'_>, service: &ServiceEvidence<'_>) -> Ve
     };
     let kills = run.faults.iter().zip(run.injector.resolved().faults).filter(|(report, _)| is_kill(report));
     kills.filter(forgets).filter_map(|(report, _)| report.start).collect()
+}
+
+/// Returns the acknowledged writes before the last crash of a store that hides its objects, if no read after it shows their object.
+/// The check takes the last read for the final state, which such a crash may have changed.
+fn unread_after_crash<'a>(
+    run: &FinishedRun<'_>,
+    service: &'a ServiceEvidence<'_>,
+) -> impl Iterator<Item = &'a Operation> {
+    let FinishedRun { scenario, simulation, .. } = run;
+    let replicas =
+        || service.scope.stores.iter().flat_map(|&store| simulation.replicas(&scenario.services[store].name));
+    let kills = run.faults.iter().filter(|fault| fault.touched > 0 && harm(fault.kind) == Some(Harm::Kills));
+    let crash =
+        kills.filter(|fault| replicas().any(|it| fault.targets.contains(&it))).filter_map(|it| it.start).max();
+    let crash = crash.filter(|_| replicas().any(|replica| simulation.inspect(replica).hides_objects));
+    let operations = if crash.is_some() { &service.history().operations[..] } else { &[] };
+    let answered = move || operations.iter().filter(|it| matches!(it.outcome, Outcome::Ok(_)));
+    let reads = answered().filter(|it| it.request.is_read() && Some(it.invoked) > crash);
+    let read: BTreeSet<_> = reads.filter_map(|it| it.request.key()).gather();
+    let writes = answered().filter(move |it| !it.request.is_read() && Some(it.completed) <= crash);
+    writes.filter(move |it| it.request.key().is_some_and(|key| !read.contains(&key)))
 }
 
 /// Returns the last acknowledged write of each register before a crash, if it was overwritten later and no read after the crash saw it.

@@ -40,6 +40,9 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             JudgedBy::Observations(judge) => judged.push(observations::assess(run, &clause, &**judge)),
         }
     }
+    if let Some(finding) = completeness::panic_in_observe(run) {
+        return vec![finding.into()];
+    }
     judged.extend(completeness::gaps(run).into_iter().map(Judged::from));
     if judged.is_empty() {
         judged.push(completeness::without_hypothesis(scenario).into());

@@ -43,6 +43,18 @@ impl<'a> Flow<'a> {
         what.needs_at_first(request).iter().find_map(|next| self.refuses(&next.service, request, visited))
     }
 
+    /// Warns about a kind that declares calls to a service which the scenario lacks. It is no error, because no request may need them.
+    pub(crate) fn find_missing_callees(&self, warnings: &mut Problems) {
+        let exists = |service: &str| self.written.iter().any(|(name, _)| name.value == service);
+        for (name, service) in self.written {
+            let calls = service.iter().flat_map(|(what, ..)| what.calls()).map(|call| call.service);
+            for callee in calls.filter(|callee| !self.known.contains_key(callee.as_str()) && !exists(callee)) {
+                let says = format!("{} calls {}, but there is no such service", quoted(&name.value), quoted(&callee));
+                warnings.add(Problem::new(&name.place, says).help("add a service of that name"));
+            }
+        }
+    }
+
     /// Finds call cycles. A cycle that requests can never leave is an error, and a cycle that they may enter is a warning.
     pub(crate) fn find_circles(&self, problems: &mut Problems, warnings: &mut Problems) {
         let (key, value) = (Key(0), Held::Int(1));

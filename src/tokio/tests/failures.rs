@@ -22,10 +22,35 @@ fn a_panic_of_a_task_refutes_with_its_own_message_and_place() {
         let run = program.run(json!({}));
         assert_eq!((run.verdict, run.simulated.to_string()), (Verdict::Refuted(Class::Crash), "5ms".to_owned()));
         let says = explanation(&run);
-        assert!(says.starts_with("app-0 panicked") && says.contains("the balance is negative ("), "{says}");
+        assert!(says.starts_with("At 5ms, app-0 panicked") && says.contains("the balance is negative ("), "{says}");
         assert!(says.contains("failures.rs:"), "{says}");
         assert_eq!(notes(&run), ["5ms withdraws"]);
     }
+}
+
+struct Grumpy;
+
+impl Drop for Grumpy {
+    fn drop(&mut self) {
+        panic!("it is not done yet");
+    }
+}
+
+async fn objects_to_its_end(_: Host<Number>, _: Inbox<Number>) {
+    let _guard = Grumpy;
+    sleep(ms(100)).await;
+    std::mem::forget(_guard);
+}
+
+#[test]
+fn a_panic_of_a_destructor_in_a_crash_gets_a_note() {
+    let run =
+        program(objects_to_its_end).run(json!({ "faults": [{ "restart": { "where": ["app-0"], "at": "50ms" } }] }));
+    assert!(
+        run.notes.iter().any(|it| it.starts_with("app-0 caught a panic at 50ms: it is not done")),
+        "{:?}",
+        run.notes
+    );
 }
 
 async fn blocks(_: Host<Number>, _: Inbox<Number>) {

@@ -25,7 +25,7 @@ a logarithmic scale. The draws are printed, and the resolved scenario lists the 
   which the system recovers. Intervals and lengths are exponential.
 - **Target and time scale.** `"swarm": { "level": "harsh", "of": "ring", "time_factor": 5 }`, and the same for `chaos`. `of` limits the faults
   to one service or a list of them, and to their clients. `time_factor` multiplies the length of each fault and every time within it, such as
-  the downtime of a restart, but not the number of faults. The lengths below suit timeouts of a few hundred milliseconds. Raise the factor for
+  the downtime of a restart, but not the interval between faults. The lengths below suit timeouts of a few hundred milliseconds. Raise the factor for
   slower protocols, and `duration` with it: a fault that ends before any timeout tests little.
 - **Overlap.** Only faults of `slow`, `gray`, `disk-slow` and `surge` wait for the previous one of their family; their factors would multiply.
 - **Budget.** Calm and realistic chaos spare a majority of every service (`"keep": "majority"`) from crashes, pauses, cuts, clogs, and

@@ -60,8 +60,7 @@ fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Chaos>, WrittenVariation)> {
 fn scope(fields: &mut Fields<'_>) -> Option<(Option<Vec<String>>, Option<f64>)> {
     let services = either(service_name().map(|name| vec![name]), non_empty_list(service_name()));
     let services = fields.maybe("of", "The services that get faults, with their clients; by default all.", services);
-    let doc =
-        "Multiplies the length of each fault and the times within it, but not the number of faults; by default 1.";
+    let doc = "Multiplies the length of each fault and the times within it, but not the interval between faults; by default 1.";
     let time_factor = fields.maybe("time_factor", doc, number(0.01..=1_000.0));
     Some((services?, time_factor?))
 }

@@ -1,4 +1,5 @@
-//! The cost of a message among five async nodes, beside five plain ones: `cargo bench --bench costs`, pinned to one core.
+//! The cost of a message among five async nodes, beside five plain ones: in `examples/async`,
+//! `taskset -c 0 cargo bench -p partita-tokio --bench costs`.
 //!
 //! One message is in flight, on links of 100 µs. So for each message the async nodes also have half a tick without work.
 
