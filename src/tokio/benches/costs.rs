@@ -5,7 +5,7 @@
 
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark measures the wall clock")]
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use partita::host::{Builder, HostSettings, Link, Simulation, ZoneId};
 use partita::kernel::Sampler;
@@ -75,14 +75,20 @@ fn turn(simulation: &mut Simulation) -> f64 {
 }
 
 fn main() {
-    let mut sides = [simulation(|_| Plain), simulation(|_| AsyncNode::new(play))].map(|side| (side, Vec::new()));
+    let mut sides = [
+        ("plain nodes", simulation(|_| Plain)),
+        ("async nodes", simulation(|_| AsyncNode::new(play))),
+        ("async nodes with a tick of 1 s", simulation(|_| AsyncNode::new(play).with_tick(Duration::from_secs(1)))),
+    ]
+    .map(|(name, simulation)| (name, simulation, Vec::new()));
     for _ in 0..TURNS {
-        sides.iter_mut().for_each(|(simulation, times)| times.push(turn(simulation)));
+        sides.iter_mut().for_each(|(_, simulation, times)| times.push(turn(simulation)));
     }
-    let [plain, on_tokio] = sides.map(|(_, mut times)| {
+    let medians = sides.map(|(name, _, mut times)| {
         times.sort_by(f64::total_cmp);
-        times[TURNS / 2]
+        (name, times[TURNS / 2])
     });
-    println!("plain nodes  {plain:6.0} ns for each message");
-    println!("async nodes  {on_tokio:6.0} ns for each message, {:.1} times as much", on_tokio / plain);
+    for (name, time) in medians {
+        println!("{name:<32}{time:6.0} ns for each message, {:4.1} times as much", time / medians[0].1);
+    }
 }
