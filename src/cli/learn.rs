@@ -4,17 +4,22 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use clap::Args;
+use serde_json::{Map, Value};
 
-use crate::kernel::Gather;
+use crate::kernel::{Arrange, Gather};
 use crate::report::{shell_word, wrap};
 
 use super::output::{CommandError, Output};
-use crate::course::lessons::{Half, Lesson, halves};
+use crate::course::lessons::{Half, Lesson, Route, Task, halves, route};
 
-/// Lists the lessons of a 90-minute course, or prints one of them.
+/// Says where a teacher gets the course as screens.
+const PLAYGROUND: &str = "The playground shows the lessons in a browser, with nothing to install. It is the file playground.html \
+                          in the archive of each release; in a checkout, src/playground/build writes it.";
+
+/// Lists the lessons of the course, or prints one; playground.html shows them in a browser.
 ///
-/// Each lesson has questions to predict, the commands that answer them, and a question to discuss. The two halves of the
-/// course, on CAP and on resilience, take 45 minutes each and can be taught alone.
+/// Each lesson has questions to predict, the commands that answer them, and a question to discuss. The recommended route
+/// takes 90 minutes, with six lessons and a challenge. The archive of each release contains playground.html.
 #[derive(Args)]
 pub(super) struct LearnArguments {
     /// The number of a lesson.
@@ -34,7 +39,7 @@ pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Resu
         _ if arguments.markdown => output.say(&markdown(&course)),
         _ if arguments.words => output.say(&glossary(&course, output.width)),
         None => {
-            output.say(&contents(&course));
+            output.say(&contents(&course, output.width));
             output.hint(&format!("\nbegin: {program} learn 1"));
         }
         Some(number) => {
@@ -54,22 +59,53 @@ pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Resu
     Ok(0)
 }
 
-/// All lessons, in teaching order.
+/// All lessons, in the order of their numbers.
 fn lessons(course: &[Half]) -> impl Iterator<Item = &Lesson> {
-    course.iter().flat_map(|half| &half.lessons)
+    let mut all: Vec<_> = course.iter().flat_map(|half| &half.lessons).collect();
+    all.arrange_by_key(|lesson| lesson.number);
+    all.into_iter()
 }
 
-/// A heading for each half, and a line for each lesson.
-fn contents(course: &[Half]) -> String {
+/// The minutes of a route's lessons, and those of the whole route.
+fn minutes_of(route: &Route, course: &[Half]) -> (u32, u32) {
+    let chosen = lessons(course).filter(|lesson| route.lessons.contains(&lesson.number));
+    let taught = chosen.map(|lesson| lesson.minutes).sum();
+    (taught, taught + route.discussion + route.challenge.minutes)
+}
+
+/// A sentence for the recommended route and for each half, each with its name in the playground's address.
+fn routes(course: &[Half]) -> Vec<(String, String)> {
+    let listed = |numbers: &[usize]| numbers.iter().map(usize::to_string).collect::<Vec<_>>().join(", ");
+    let route = route();
+    let (taught, total) = minutes_of(&route, course);
+    let recommended = format!(
+        "{} takes {total} minutes: {taught} for lessons {}, {} for discussion, and {} for {}. The other lessons are optional.",
+        route.title,
+        listed(&route.lessons),
+        route.discussion,
+        route.challenge.minutes,
+        route.challenge.name,
+    );
+    let half = |half: &Half| {
+        let numbers: Vec<_> = half.lessons.iter().map(|lesson| lesson.number).collect();
+        (half.name.clone(), format!("{} takes {} minutes: lessons {}.", half.title, half.minutes(), listed(&numbers)))
+    };
+    [(route.name, recommended)].into_iter().chain(course.iter().map(half)).collect()
+}
+
+/// A line for each lesson, the routes through them, and where to get the playground.
+fn contents(course: &[Half], width: usize) -> String {
     let widest = lessons(course).map(|lesson| lesson.title.len()).max().unwrap_or_default();
     let row = |lesson: &Lesson| {
         let Lesson { number, title, minutes, .. } = lesson;
         format!("{number:>3}  {title:<widest$}  {minutes:>2} min  {}\n", lesson.scenario())
     };
-    let part = |half: &Half| {
-        format!("{} ({} minutes)\n{}", half.title, half.minutes(), half.lessons.iter().map(row).collect::<String>())
-    };
-    course.iter().map(part).collect::<Vec<_>>().join("\n")
+    let mut text: String = lessons(course).map(row).collect();
+    text.push('\n');
+    routes(course).iter().for_each(|(_, says)| wrap(&mut text, says, "", width));
+    text.push('\n');
+    wrap(&mut text, PLAYGROUND, "", width);
+    text
 }
 
 /// A command as it is typed to a shell.
@@ -110,20 +146,19 @@ fn glossary(course: &[Half], width: usize) -> String {
 
 /// The whole course in Markdown.
 fn markdown(course: &[Half]) -> String {
-    let minutes: u32 = course.iter().map(Half::minutes).sum();
-    let mut text = format!(
-        "# Workshop\n\n\
-         A course of {minutes} minutes on what consistency costs and how systems are built for failure, as `partita learn --markdown`\n\
-         prints it. Each half can be taught alone. These are the teacher's notes: the right prediction is in bold.\n\n\
+    let mut text = "# Workshop\n\n\
+         A course on what consistency costs and how systems are built for failure, as `partita learn --markdown` prints it.\n\
+         These are the teacher's notes: the right prediction is in bold, and each task has its solution.\n\n\
          [The playground](playground.md#the-course) shows the lessons as screens, with nothing to install; `playground.html#lesson=7`\n\
-         opens lesson 7. `partita learn 7` prints it in a terminal, where `--report lesson.html` makes `run` and `compare` write\n\
-         [a page](page.md) for a projector.\n"
-    );
-    for half in course {
-        let _ = writeln!(text, "\n## {}\n", half.title);
-        let _ = writeln!(text, "{} minutes. This half alone: `playground.html#half={}`.", half.minutes(), half.name);
-        half.lessons.iter().for_each(|lesson| lesson_in_markdown(&mut text, lesson));
+         opens lesson 7. It judges each task on twenty seeds. `partita learn 7` prints the lesson in a terminal, where\n\
+         `--report lesson.html` makes `run` and `compare` write [a page](page.md) for a projector.\n\n\
+         ## Routes\n\n| route | opens with |\n|---|---|\n"
+        .to_owned();
+    for (name, says) in routes(course) {
+        let _ = writeln!(text, "| {says} | `playground.html#route={name}` |");
     }
+    text.push_str("\n## Lessons\n");
+    lessons(course).for_each(|lesson| lesson_in_markdown(&mut text, lesson));
     text.push_str("\n## Words\n\n| word | meaning |\n|---|---|\n");
     for (word, meaning) in words(course) {
         let _ = writeln!(text, "| {word} | {meaning} |");
@@ -147,7 +182,18 @@ fn lesson_in_markdown(text: &mut String, lesson: &Lesson) {
     if let Some(last) = &lesson.terminal {
         step(&last.says, &last.command);
     }
+    task_in_markdown(text, &lesson.task);
     let _ = writeln!(text, "**Discuss:** {discuss}");
+}
+
+fn task_in_markdown(text: &mut String, Task { says, solution, wrong, impossible, found }: &Task) {
+    let settings = |labels: &Map<String, Value>| {
+        let setting = |(control, label): (&String, &Value)| format!("{control} = {}", label.as_str().unwrap_or_default());
+        labels.iter().map(setting).collect::<Vec<_>>().join("; ")
+    };
+    let best = if *impossible { "There is no solution. The closest attempt" } else { "Solution" };
+    let (solution, wrong) = (settings(solution), settings(wrong));
+    let _ = writeln!(text, "**Task:** {says}\n\n- {best}: {solution}.\n- An attempt that fails: {wrong}.\n- {found}\n");
 }
 
 #[cfg(test)]
@@ -168,9 +214,14 @@ mod tests {
     fn each_half_takes_45_minutes_and_each_number_names_one_lesson() {
         let course = halves();
         assert_eq!(course.each_ref().map(Half::minutes), [45, 45]);
-        let mut numbers: Vec<_> = lessons(&course).map(|lesson| lesson.number).collect();
-        numbers.sort_unstable();
+        let numbers: Vec<_> = lessons(&course).map(|lesson| lesson.number).collect();
         assert_eq!(numbers, (1..=numbers.len()).collect::<Vec<_>>());
+        assert!(course.iter().all(|half| half.lessons.is_sorted_by_key(|lesson| lesson.number)));
+    }
+
+    #[test]
+    fn the_recommended_route_takes_90_minutes() {
+        assert_eq!(minutes_of(&route(), &halves()).1, 90);
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The course: two halves, whose lessons are in `cap.json` and `resilience.json`.
+//! The course: two halves, whose lessons are in `cap.json` and `resilience.json`, and the recommended route in `route.json`.
 //!
 //! The playground shows the same files as screens, and `src/playground/web/course/syllabus.js` describes all their fields.
 //! This module reads those that a terminal needs.
@@ -15,8 +15,26 @@ pub(crate) struct Half {
     /// Its name on the command line and in the playground's address.
     pub(crate) name: String,
     pub(crate) title: String,
-    /// In teaching order, which is not the order of their numbers.
+    /// In the order of their numbers.
     pub(crate) lessons: Vec<Lesson>,
+}
+
+/// A selection of lessons that leaves time for discussion and a challenge.
+#[derive(Deserialize)]
+pub(crate) struct Route {
+    /// Its name in the playground's address.
+    pub(crate) name: String,
+    pub(crate) title: String,
+    pub(crate) lessons: Vec<usize>,
+    /// The minutes for discussion, in addition to those of the lessons.
+    pub(crate) discussion: u32,
+    pub(crate) challenge: RouteChallenge,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct RouteChallenge {
+    pub(crate) name: String,
+    pub(crate) minutes: u32,
 }
 
 /// A few experiments on one topic.
@@ -28,6 +46,7 @@ pub(crate) struct Lesson {
     pub(crate) minutes: u32,
     about: String,
     pub(crate) experiments: Vec<LessonExperiment>,
+    pub(crate) task: Task,
     pub(crate) terminal: Option<TerminalStep>,
     pub(crate) discuss: String,
     /// The terms that the lesson introduces, with their definitions.
@@ -63,6 +82,21 @@ struct LessonRun {
     set: Map<String, Value>,
 }
 
+/// A problem that the learner solves with the controls of the playground.
+#[derive(Deserialize)]
+pub(crate) struct Task {
+    pub(crate) says: String,
+    /// The label of a setting by the name of its control.
+    pub(crate) solution: Map<String, Value>,
+    /// A tempting attempt that fails, in the same form.
+    pub(crate) wrong: Map<String, Value>,
+    /// Whether no setting meets all goals. `solution` is then the closest attempt.
+    #[serde(default)]
+    pub(crate) impossible: bool,
+    /// The closing sentence.
+    pub(crate) found: String,
+}
+
 /// A last step that only the command line offers.
 #[derive(Deserialize)]
 pub(crate) struct TerminalStep {
@@ -71,7 +105,10 @@ pub(crate) struct TerminalStep {
     pub(crate) command: Vec<String>,
 }
 
-/// Both halves, in teaching order.
+pub(crate) fn route() -> Route {
+    serde_json::from_str(include_str!("route.json")).expect("the bundled route is valid")
+}
+
 pub(crate) fn halves() -> [Half; 2] {
     [include_str!("cap.json"), include_str!("resilience.json")]
         .map(|text| serde_json::from_str(text).expect("the bundled course is valid"))

@@ -164,7 +164,8 @@ fn the_course_has_numbered_lessons() {
         "If 2 of the 5 replicas crash, how many requests are served?",
         "next: partita learn 2",
     );
-    folder.check("learn 5", 0, "median latency in Singapore", "next: partita learn 13");
+    folder.check("learn 5", 0, "median latency in Singapore", "next: partita learn 6");
+    folder.check("learn", 0, "playground.html", "begin: partita learn 1");
     folder.check("learn --words", 0, "\nmajority: more than half of the replicas", "");
     for wrong in ["0", "99"] {
         folder.check(&format!("learn {wrong}"), 2, "", "there is no lesson");

@@ -3,7 +3,7 @@
 
 import { element } from '../../report/page/web/bus.js';
 import { openChallenges } from './challenges/picker.js';
-import { HALVES, startOf } from './course/syllabus.js';
+import { LESSONS, ROUTES, startOf } from './course/syllabus.js';
 
 /** @typedef {{ name: string, title: string, text: string }} Scenario */
 /** @typedef {{ version: string, scenarios: Scenario[], schema: any, answers: Record<string, string[]> }} Catalogue */
@@ -53,17 +53,18 @@ export class Picker {
         });
     }
 
-    /** Returns the groups of the course: each half with its lessons, and the challenges. */
+    /** Returns the groups of the course: its routes, its lessons, and the challenges. */
     course() {
         const entry = (/** @type {string} */ title, /** @type {string} */ note, /** @type {() => void} */ choose) =>
             element('button', { class: 'offer', onclick: () => (this.dialog.close(), choose()) }, element('span', {}, title), element('span', { class: 'quiet' }, note));
-        const halves = HALVES.map((half) => {
-            const minutes = half.lessons.reduce((sum, { minutes }) => sum + minutes, 0);
-            const alone = entry('Start this half alone', `${minutes} min`, () => this.learn(startOf(half.lessons[0], half)));
-            alone.dataset.half = half.name;
-            return group(`Course: ${half.title}`, [alone, ...half.lessons.map((lesson) => entry(lesson.title, `${lesson.minutes} min`, () => this.learn(startOf(lesson))))]);
+        const routes = ROUTES.map((route) => {
+            const numbers = route.lessons.map(({ number }) => number).join(', ');
+            const start = entry(route.title, `${numbers}${route.challenge ? ' and a challenge' : ''} · ${route.minutes} min`, () => this.learn(startOf(route.lessons[0], route)));
+            start.dataset.route = route.name;
+            return start;
         });
-        return [...halves, group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
+        const lessons = LESSONS.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${ROUTES[0].lessons.includes(lesson) ? '' : 'optional · '}${lesson.minutes} min`, () => this.learn(startOf(lesson))));
+        return [group('Routes through the course', routes), group('Lessons', lessons), group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
     }
 
     /** @param {Catalogue} catalogue */

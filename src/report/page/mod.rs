@@ -18,6 +18,7 @@ mod replicas;
 mod sampled;
 mod texts;
 mod turns;
+mod values;
 mod witness;
 mod wrong;
 
@@ -30,7 +31,10 @@ use super::side_by_side::Side;
 const MODULES: &[&str] = &[
     include_str!("web/model.js"),
     include_str!("web/bus.js"),
+    include_str!("web/theme.js"),
     include_str!("web/amounts.js"),
+    include_str!("web/exchanges.js"),
+    include_str!("web/holdings.js"),
     include_str!("web/wrong.js"),
     include_str!("web/speed.js"),
     include_str!("web/partitions.js"),
@@ -64,6 +68,8 @@ const MODULES: &[&str] = &[
     include_str!("web/picture/plan.js"),
     include_str!("web/picture/seats.js"),
     include_str!("web/picture/marks.js"),
+    include_str!("web/picture/tags.js"),
+    include_str!("web/picture/messages.js"),
     include_str!("web/picture/tally.js"),
     include_str!("web/picture/conditions.js"),
     include_str!("web/picture/journeys.js"),
@@ -78,6 +84,11 @@ const MODULES: &[&str] = &[
     include_str!("web/picture/picture.js"),
     include_str!("web/picture/transport.js"),
     include_str!("web/picture/view.js"),
+    include_str!("web/narration/cast.js"),
+    include_str!("web/narration/requests.js"),
+    include_str!("web/narration/surroundings.js"),
+    include_str!("web/narration/script.js"),
+    include_str!("web/narration/narrator.js"),
     include_str!("web/contrast.js"),
     include_str!("web/both.js"),
     include_str!("web/address.js"),
@@ -90,6 +101,7 @@ pub(super) const STYLE: &str = concat!(
     include_str!("web/page.css"),
     include_str!("web/views.css"),
     include_str!("web/picture/picture.css"),
+    include_str!("web/narration/narration.css"),
 );
 
 const FRAME: &str = include_str!("web/page.html");

@@ -26,6 +26,7 @@ use super::levels::ReplicaLevels;
 use super::moments::moments;
 use super::sampled::sampled;
 use super::texts::TextPool;
+use super::values::values;
 use super::{witness, wrong};
 
 /// The version of the document's format.
@@ -60,6 +61,7 @@ fn run(side: &Side<'_>) -> Value {
     let operations = operations(run, &shown, [&stale, &lost], &mut texts);
     let sampled = sampled(run, scenario.warm_up.as_nanos(), &shown, &moments);
     let requests = requests(name, run, &shown, &sampled, &mut texts);
+    let values = values(scenario, run, &mut texts);
     let census = &run.census;
     let small = json!({
         "name": name,
@@ -97,7 +99,7 @@ fn run(side: &Side<'_>) -> Value {
     });
     with(
         small,
-        [("operations", operations), ("requests", requests.into()), ("events", events), ("texts", texts.json())],
+        [("operations", operations), ("values", values), ("requests", requests.into()), ("events", events), ("texts", texts.json())],
     )
 }
 

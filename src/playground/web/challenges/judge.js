@@ -6,6 +6,9 @@
  * @typedef {import('./list.js').Goal} Goal
  * @typedef {{ name: string, kind: string, phase: string, verdict: { name: string } }} Checked
  *
+ * A challenge, or the task of a lesson.
+ * @typedef {{ name: string, goals: Pick<Goal, 'id' | 'check' | 'phase'>[] }} Judged
+ *
  * The run with one seed; `unmet` has the ids of the goals that it missed.
  * @typedef {{ seed: string, isPassed: boolean, unmet: string[] }} Trial
  */
@@ -16,20 +19,20 @@ export const SEEDS = 20;
 /**
  * Returns the check that decides a goal. If the clients call several services, each has a check such as `lost_writes:inbox`,
  * and the worst one decides.
- * @template {Checked} C @param {Goal} goal @param {C[]} checks
+ * @template {Checked} C @param {Pick<Goal, 'check' | 'phase'>} goal @param {C[]} checks
  */
 export function checkOf({ check, phase }, checks) {
     const own = checks.filter((other) => other.phase === phase && (other.name === check || other.kind === check));
     return own.find(({ verdict }) => verdict.name === 'refuted') ?? own.find(({ verdict }) => verdict.name !== 'holds') ?? own.at(0);
 }
 
-/** Returns the ids of the goals that a run did not meet. @param {Challenge} challenge @param {Checked[]} checks */
+/** Returns the ids of the goals that a run did not meet. @param {Judged} challenge @param {Checked[]} checks */
 export const unmetGoals = ({ goals }, checks) => goals.filter((goal) => checkOf(goal, checks)?.verdict.name !== 'holds').map(({ id }) => id);
 
 /**
  * Runs a design with each seed, and reports each run as it ends.
  * @param {Pick<import('../engine.js').Engine, 'ask'>} engine
- * @param {Challenge} challenge
+ * @param {Judged} challenge
  * @param {string} text
  * @param {(trial: Trial) => void} report
  */

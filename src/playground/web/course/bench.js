@@ -1,5 +1,5 @@
 // @ts-check
-// The desk behind the free play of a lesson. Controls and the Break menu change it as they change the real one, but it shows
+// The desk behind the task of a lesson. Controls and the Break menu change it as they change the real one, but it shows
 // only the picture and leaves the address to the course.
 
 import { element } from '../../../report/page/web/bus.js';
@@ -22,6 +22,12 @@ export class Bench extends Desk {
     /** @param {string} name @param {string} text */
     load(name, text) {
         return this.play({ name, text });
+    }
+
+    /** Whether the learner has added a fault by hand, rather than with a control. */
+    get isBroken() {
+        const ofControls = this.controls.flatMap(({ states }) => states.flatMap(({ changes }) => changes.map(({ value }) => value?.id)));
+        return this.latest.at(-1)?.faults.some(({ id }) => !this.ownFaults.includes(id) && !ofControls.includes(id)) ?? false;
     }
 
     /** Returns the changed scenario for the address, or nothing if it is unchanged. */

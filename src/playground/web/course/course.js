@@ -2,14 +2,19 @@
 // The course: one screen at a time, each with a sentence, a picture and a Next button.
 
 import { element } from '../../../report/page/web/bus.js';
+import { captionParts } from '../../../report/page/web/narration/narrator.js';
+import { scriptOf } from '../../../report/page/web/narration/script.js';
+import { preferredTheme, switchTheme } from '../../../report/page/web/theme.js';
 import { openChallenges } from '../challenges/picker.js';
 import { controls } from '../controls.js';
 import { menu } from '../menu.js';
 import { Bench, undoButtons } from './bench.js';
 import { Runner, sideOf } from './runner.js';
-import { feedback, numbers, playedNumbers, predictions, progress, seedSquares } from './screens.js';
+import { definitions, feedback, numbers, playedNumbers, predictions, progress, seedSquares } from './screens.js';
 import { Stage } from './stage.js';
-import { moved, placeOf, queryOf, screensOf, variantsOf, withSettings } from './syllabus.js';
+import { moved, queryOf, screensOf, variantsOf, withSettings } from './syllabus.js';
+import { TaskJudge, changesFor, variantOfTask } from './task.js';
+import { newTerms } from './terms.js';
 
 /**
  * @typedef {import('./syllabus.js').Position} Position
@@ -20,9 +25,11 @@ import { moved, placeOf, queryOf, screensOf, variantsOf, withSettings } from './
 const TURNS = { PageDown: 1, PageUp: -1, ArrowRight: 1, ArrowLeft: -1 };
 
 /** @type {Record<import('./syllabus.js').Screen['kind'], string>} */
-const HEADINGS = { intro: '', predict: 'Predict', result: '', play: 'Try it', discuss: 'Discuss', end: 'Your turn' };
+const HEADINGS = { intro: '', predict: 'Predict', result: '', task: 'Try it', discuss: 'Discuss', end: 'Your turn' };
 
-const LAST_SENTENCE = 'That was the last lesson: now build systems that survive, in three challenges.';
+const LAST_SENTENCE = 'That was the last lesson: now build a system that survives.';
+
+const PREDICT_FIRST = 'Choose a prediction, or press again to see the result.';
 
 const NOT_HERE = 'You can break things on the “Try it” screen of this lesson, or under Explore.';
 
@@ -40,6 +47,11 @@ export class Course {
         this.runner = new Runner(desk.engine.twin());
         this.stage = new Stage();
         this.bench = new Bench(desk.engine.twin(), this.stage);
+        this.judge = new TaskJudge(desk.engine.twin());
+        /** Whether the learner has solved the task on the screen. */
+        this.isSolved = false;
+        /** Whether Next was pressed on this screen without a prediction. */
+        this.isReminded = false;
         /** Null while the desk is shown. @type {Position | null} */
         this.position = null;
         /** The sides that the screen shows. @type {Result[]} */
@@ -51,23 +63,24 @@ export class Course {
         this.progress = element('span', { class: 'lesson-where' });
         this.figures = element('div', { class: 'lesson-figures' });
         this.sentence = element('h1', { class: 'lesson-sentence' });
+        this.terms = element('div', { class: 'lesson-terms' });
         this.input = element('div', { class: 'lesson-input' });
         this.notice = element('p', { class: 'lesson-notice', role: 'alert', onclick: () => this.notify('') });
         this.back = element('button', { class: 'lesson-back', 'aria-label': 'Back', onclick: () => this.move(-1) }, '←');
         this.next = element('button', { class: 'lesson-next', onclick: () => this.move(1) });
         const explore = element('button', { class: 'tool', 'data-course': 'explore', title: 'Open this run with all tools', onclick: () => this.explore() }, 'Explore');
-        const theme = element('button', { class: 'tool', 'aria-label': 'Light / dark', title: 'Light / dark', onclick: () => setTheme(document.documentElement.dataset.theme !== 'dark') }, '◐');
+        const theme = element('button', { class: 'tool', 'aria-label': 'Light / dark', title: 'Light / dark', onclick: switchTheme }, '◐');
         this.element = element(
             'div',
             { class: 'course', role: 'main', hidden: true },
             element('header', {}, element('span', { class: 'wordmark' }, 'partita'), this.title, this.progress, explore, theme),
-            element('div', { class: 'lesson-text', 'aria-live': 'polite' }, this.notice, this.figures, this.sentence),
+            element('div', { class: 'lesson-text', 'aria-live': 'polite' }, this.notice, this.figures, this.sentence, this.terms),
             element('footer', {}, this.back, this.input, undoButtons(this.bench), this.next),
             this.stage.element,
         );
-        setTheme(window.matchMedia('(prefers-color-scheme: dark)').matches);
+        document.documentElement.dataset.theme = preferredTheme();
         this.menu = menu(this.bench);
-        this.controls = controls(this.bench, () => this.position?.lesson.play.controls ?? []);
+        this.controls = controls(this.bench, () => this.position?.lesson.task.controls ?? []);
         this.bench.on(['page'], () => this.showPlayed());
         this.bench.on(['busy'], () => this.element.classList.toggle('is-running', this.bench.busy));
         this.bench.on(['problems'], () => this.notify(this.bench.failure));
@@ -89,6 +102,8 @@ export class Course {
         const turn = ++this.turn;
         this.desk.hide();
         this.bench.unload();
+        this.judge.stop();
+        [this.isSolved, this.isReminded] = [false, false];
         this.position = position;
         this.element.hidden = false;
         this.element.setAttribute('aria-busy', 'true');
@@ -108,9 +123,8 @@ export class Course {
         this.notify(notice);
         this.element.setAttribute('aria-busy', 'false');
         if (this.bench.page) void this.keepChanges();
-        const next = moved(position, 1);
         // If this fails, it fails again and is reported when that screen is shown.
-        if (next) this.resultsFor(next).catch(() => {});
+        for (const next of [this.following(position), moved(position, 1)]) if (next) this.resultsFor(next).catch(() => {});
     }
 
     /** Shows a notice over the picture for a while. @private @param {string} text */
@@ -125,6 +139,7 @@ export class Course {
         this.turn++;
         this.position = null;
         this.bench.unload();
+        this.judge.stop();
         this.stage.clear();
         this.input.replaceChildren();
         this.results = [];
@@ -135,7 +150,8 @@ export class Course {
     async resultsFor(position) {
         const { kind, index } = screenAt(position);
         const { experiments, aliases } = position.lesson;
-        if (kind === 'play') return [];
+        if (kind === 'task') return [];
+        if (position.part > 0) return [await this.runner.shrunk(experiments[index].run, aliases)];
         const { seeds } = experiments[index];
         const variants = variantsOf(experiments[index]).slice(kind === 'result' ? 0 : -1);
         const result = async (/** @type {import('./syllabus.js').Variant} */ variant) => ({
@@ -147,18 +163,20 @@ export class Course {
 
     /** Draws what all screens have. @private @param {Position} position */
     drawFrame(position) {
-        const { lesson, step } = position;
+        const { lesson, step, part, route } = position;
         const { kind } = screenAt(position);
         const hadFocus = this.input.contains(document.activeElement);
         document.title = `${lesson.title} · Partita`;
-        this.element.dataset.screen = kind;
-        this.title.replaceChildren(lesson.title);
+        this.element.dataset.screen = kind === 'result' && part > 0 ? 'narration' : kind;
+        this.title.replaceChildren(`${lesson.number}. ${lesson.title}`);
         this.progress.replaceChildren(progress(step, screensOf(position).length));
         this.figures.replaceChildren();
         this.input.replaceChildren();
-        this.sentence.dataset.heading = kind === 'intro' ? placeOf(lesson) : HEADINGS[kind];
+        this.terms.replaceChildren(...(part > 0 ? [] : definitions(newTerms(position))));
+        this.sentence.dataset.heading = kind === 'intro' ? `Lesson ${lesson.number}` : HEADINGS[kind];
         this.back.toggleAttribute('disabled', !moved(position, -1));
-        this.next.textContent = kind === 'end' ? 'Challenges' : moved(position, 1)?.step === 0 ? 'Next lesson' : 'Next';
+        const opens = part === 0 && this.following(position)?.part ? (kind === 'task' ? 'Solution' : 'Show me how') : '';
+        this.next.textContent = kind === 'end' ? (route?.challenge ? 'Challenge' : 'Challenges') : opens || (moved(position, 1)?.step === 0 ? 'Next lesson' : 'Next');
         // Not `disabled`: the button would lose the focus.
         this.next.setAttribute('aria-disabled', String(this.awaitsPrediction()));
         if (hadFocus) this.next.focus();
@@ -168,15 +186,8 @@ export class Course {
     async drawScreen(position, turn) {
         const { lesson, picks } = position;
         const { kind, index } = screenAt(position);
-        if (kind === 'play') {
-            const text = await this.runner.text(lesson.play, lesson.aliases);
-            if (turn !== this.turn) return;
-            this.sentence.textContent = lesson.play.says;
-            this.stage.clear();
-            if (await this.bench.load(lesson.play.scenario, text)) this.input.replaceChildren(this.controls, this.menu);
-            else if (this.bench.failure) throw new Error(this.bench.failure);
-            return;
-        }
+        if (kind === 'task') return this.drawTask(position, turn);
+        if (position.part > 0) return this.drawNarration(position);
         const experiment = lesson.experiments[index];
         const { run, file } = this.results[this.results.length - 1];
         const sentences = { intro: lesson.about, predict: experiment.ask, result: experiment.explain, discuss: lesson.discuss, end: LAST_SENTENCE };
@@ -185,6 +196,29 @@ export class Course {
         else if (kind === 'intro' || kind === 'predict') this.stage.preview(run);
         else this.stage.play([run]);
         if (kind === 'predict') this.input.append(predictions(experiment, picks[index] ?? null, (choice) => this.pick(index, choice)));
+    }
+
+    /** @private @param {Position} position @param {number} turn */
+    async drawTask({ lesson: { task, aliases }, part, tried }, turn) {
+        const text = await this.runner.text(variantOfTask(task), aliases);
+        if (turn !== this.turn) return;
+        this.sentence.textContent = part > 0 ? task.found : task.says;
+        if (part > 0) this.sentence.dataset.heading = task.impossible ? 'No solution' : 'Solution';
+        this.stage.clear();
+        if (await this.bench.load(task.scenario, text)) this.input.replaceChildren(this.controls, this.menu);
+        else if (this.bench.failure) throw new Error(this.bench.failure);
+        if (part > 0 && !tried && turn === this.turn) await this.bench.change(changesFor(this.bench.controls, task.solution));
+    }
+
+    /** @private @param {Position} position */
+    drawNarration(position) {
+        const [{ run }] = this.results;
+        const script = scriptOf(run);
+        if (!script) throw new Error('Its shrunk run is too long to narrate.');
+        position.part = Math.min(position.part, script.steps.length);
+        this.sentence.dataset.heading = `The smallest run with this bug · step ${position.part} of ${script.steps.length}`;
+        this.sentence.replaceChildren(...captionParts(script.steps[position.part - 1].says));
+        this.stage.narrate(run, script, position.part - 1);
     }
 
     /** @private @param {import('./syllabus.js').Experiment} experiment @param {number | null} picked */
@@ -199,16 +233,33 @@ export class Course {
         this.input.append(element('p', { class: 'lesson-question' }, withSettings(experiment.ask, last.file)), feedback(experiment, last, picked));
     }
 
-    /** Shows the numbers of free play, before and after the last change. @private */
+    /** Shows the numbers of a task's run, before and after the last change, and judges the setting. @private */
     showPlayed() {
         const { latest, ownFaults } = this.bench;
         if (!this.position || latest.length === 0) return;
-        this.figures.replaceChildren(playedNumbers(latest, this.position.lesson.play.measures, ownFaults));
+        const shown = element('div', { class: 'task-run' }, element('span', {}, 'In the run below:'), playedNumbers(latest, this.position.lesson.task.measures, ownFaults));
+        this.figures.replaceChildren(this.judge.element, shown);
+        void this.judgeTask(this.position);
         // While the screen loads, the address may hold changes that have yet to be run.
         if (this.element.getAttribute('aria-busy') === 'false') void this.keepChanges();
     }
 
-    /** Puts the changes of free play into the address. @private */
+    /** Closes the task with its sentence while the learner's setting meets all goals. @private @param {Position} position */
+    async judgeTask(position) {
+        const { task } = position.lesson;
+        const show = (/** @type {boolean} */ isSolved) => {
+            if (this.position !== position || position.part > 0) return;
+            this.isSolved = isSolved;
+            this.sentence.textContent = isSolved ? task.found : task.says;
+            this.sentence.dataset.heading = isSolved ? 'Solved' : HEADINGS.task;
+            this.next.textContent = isSolved ? 'Next' : 'Solution';
+        };
+        show(false);
+        // A fault of the learner's own can meet a goal by keeping the requests away.
+        if ((await this.judge.judge(task, this.bench.held.text)) && !this.bench.isBroken) show(true);
+    }
+
+    /** Puts the changes of a task into the address. @private */
     async keepChanges() {
         const { turn, bench } = this;
         const { held } = bench;
@@ -224,21 +275,38 @@ export class Course {
         this.position.picks[experiment] = choice;
         history.replaceState(null, '', `#${queryOf(this.position)}`);
         this.next.setAttribute('aria-disabled', 'false');
+        this.notify('');
     }
 
     /** @private */
     awaitsPrediction() {
         const screen = this.position && screenAt(this.position);
-        return screen?.kind === 'predict' && (this.position?.picks[screen.index] ?? null) === null;
+        return screen?.kind === 'predict' && !this.isReminded && (this.position?.picks[screen.index] ?? null) === null;
     }
 
     /** @private @param {1 | -1} by */
     move(by) {
         if (!this.position || this.element.getAttribute('aria-busy') === 'true') return;
-        if (by > 0 && this.awaitsPrediction()) return this.input.querySelector('button')?.focus();
-        const next = moved(this.position, by);
+        const { position } = this;
+        if (by > 0 && this.awaitsPrediction()) {
+            this.isReminded = true;
+            this.next.setAttribute('aria-disabled', 'false');
+            this.notify(PREDICT_FIRST);
+            return this.input.querySelector('button')?.focus();
+        }
+        const next = by > 0 ? this.following(position) : position.part > 0 ? { ...position, part: position.part - 1, tried: '' } : moved(position, -1);
         if (next) void this.go(next);
+        else if (by > 0 && position.route?.challenge) void this.desk.open({ name: position.route.challenge, seed: null, text: null });
         else if (by > 0) openChallenges(this.desk);
+    }
+
+    /** Returns where Next leads: to the solution of an open task, to a step of a narration, or to the next screen. @private @param {Position} position */
+    following(position) {
+        const { kind, index } = screenAt(position);
+        const { part } = position;
+        const hasStep = () => part === 0 || (this.results.length > 0 && part < (scriptOf(this.results[0].run)?.steps.length ?? 0));
+        const hasPart = kind === 'task' ? part === 0 && !this.isSolved : kind === 'result' && position.lesson.experiments[index].narrated && hasStep();
+        return hasPart ? { ...position, part: part + 1, tried: '' } : moved(position, 1);
     }
 
     /** @private @param {KeyboardEvent} event */
@@ -259,13 +327,10 @@ export class Course {
         if (!position) return;
         const { kind, index } = screenAt(position);
         const [side, before] = variantsOf(position.lesson.experiments[index]).map(sideOf).reverse();
-        if (kind === 'play') await desk.openSides({ ...bench.held, name: position.lesson.play.scenario, text: bench.held.text || undefined }, null, queryOf(position));
+        const shrunk = kind === 'result' && position.part > 0 ? this.results[0] : undefined;
+        if (kind === 'task') await desk.openSides({ ...bench.held, name: position.lesson.task.scenario, text: bench.held.text || undefined }, null, queryOf(position));
+        else if (shrunk) await desk.openSides({ name: side.name, text: JSON.stringify(shrunk.file, null, 2), seed: String(shrunk.run.seed) }, null, queryOf(position));
         else await desk.openSides(side, kind === 'result' ? (before ?? null) : null, queryOf(position));
         if (kind !== 'intro' && kind !== 'predict') desk.page?.tell(true);
     }
-}
-
-/** @param {boolean} isDark */
-function setTheme(isDark) {
-    document.documentElement.dataset.theme = isDark ? 'dark' : 'light';
 }

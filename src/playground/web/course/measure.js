@@ -2,7 +2,7 @@
 // The numbers that lessons ask for, computed from the record of a run.
 
 import { magnitude } from '../../../report/page/web/amounts.js';
-import { latencyText, shareText } from '../../../report/page/web/contrast.js';
+import { latencyText, roundedFigure, shareText } from '../../../report/page/web/contrast.js';
 
 /**
  * @typedef {import('../../../report/page/web/model.js').Run} Run
@@ -106,15 +106,20 @@ const MEASURES = {
     unanswered: ({ run }, measure) => count(selected(run, measure).filter((i) => run.operations.outcome[i] > 1).length),
     median: ({ run }, measure) => latency(run, measure, 0.5),
     p99: ({ run }, measure) => latency(run, measure, 0.99),
-    stale: ({ run }) => count(run.operations.stale.length),
+    stale({ run }, measure) {
+        const stale = new Set(run.operations.stale);
+        return count(selected(run, measure).filter((i) => stale.has(i)).length);
+    },
     reverted: ({ run }, measure) => outdatedReads(run, measure, () => true),
     missed_own_write({ run }, measure) {
         const { session } = run.operations;
         return outdatedReads(run, measure, ({ index, isRead }, read) => !isRead && session[index] === session[read]);
     },
     figure({ run }, { name }) {
-        const amount = run.figures.find(({ label }) => label === name)?.amount;
-        return count(amount ? magnitude(amount) : NaN);
+        const figure = run.figures.find(({ label }) => label === name);
+        if (!figure?.amount || figure.amount === 'never') return count(NaN);
+        const value = magnitude(figure.amount);
+        return figure.amount.unit ? { value, text: roundedFigure(figure) ?? '' } : count(Number(value.toFixed(2)));
     },
     check({ run }, { name }) {
         const check = run.checks.find((check) => check.name === name);

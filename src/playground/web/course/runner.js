@@ -10,7 +10,10 @@ import { readDocument } from '../../../report/page/web/model.js';
  */
 
 /** The number of results to keep: those of the previous, the current and the next screen. */
-const KEPT = 6;
+const KEPT = 7;
+
+/** The most runs that shrinking may take. */
+const SHRINKING_BUDGET = 1000;
 
 /** Returns a variant as the engine and the desk take it. @param {Variant} variant @returns {import('../desk.js').Side} */
 export function sideOf({ scenario, set = {} }) {
@@ -34,6 +37,17 @@ export class Runner {
             const reply = await this.ask({ run: { sides: [side] } });
             // The texts of a lesson point into the file with its original names.
             const { text } = aliases ? await this.ask({ read: sideOf(variant) }) : reply.sides[0];
+            return { run: readDocument(reply.page)[0], file: JSON.parse(text) };
+        });
+    }
+
+    /** Returns the smallest run that fails as a variant does. @param {Variant} variant @param {Record<string, string>} [aliases] @returns {Promise<Played>} */
+    shrunk(variant, aliases = {}) {
+        return this.cached(['shrunk', sideOf(variant)], async () => {
+            const name = variant.scenario;
+            const { text, seed, refused } = await this.ask({ shrink: { of: { name, text: await this.renamed(variant, aliases) }, budget: SHRINKING_BUDGET } });
+            if (refused) throw new Error(refused);
+            const reply = await this.ask({ run: { sides: [{ name, text, seed }] } });
             return { run: readDocument(reply.page)[0], file: JSON.parse(text) };
         });
     }

@@ -13,11 +13,16 @@ import { measured, supportedChoice } from './measure.js';
 
 /** Returns the large numbers: of one run, or from the first of two to the second. @param {Evidence[]} sides @param {Measure[]} measures */
 export function numbers(sides, measures) {
-    return contrast(measures.map((measure) => ({ label: measure.label, values: sides.map((side) => measured(side, measure).text) })));
+    const values = (/** @type {Measure} */ measure) => {
+        const all = sides.map((side) => measured(side, measure));
+        // The price of a remedy may be a figure that only the remedy has.
+        return all.filter(({ value }, side) => side === all.length - 1 || !Number.isNaN(value)).map(({ text }) => text);
+    };
+    return contrast(measures.map((measure) => ({ label: measure.label, values: values(measure) })));
 }
 
 /**
- * Returns the numbers of free play. A fault that the learner adds can improve the lesson's number by turning requests away, so
+ * Returns the numbers of the run that a task shows. A fault that the learner adds can improve the lesson's number by turning requests away, so
  * the requests served appear beside it. It does not extend the period that the lesson measures.
  * @param {import('../../../report/page/web/model.js').Run[]} runs before and after the last change
  * @param {Measure[]} measures
@@ -63,6 +68,11 @@ export function feedback({ choices, measures }, evidence, picked) {
     if (picked === shown) return element('p', { class: 'feedback is-right' }, '✓ You predicted it: ', answer);
     const guess = picked === null ? '' : `You predicted “${choices[picked].says}”. `;
     return element('p', { class: 'feedback' }, `${guess}The run shows: `, answer);
+}
+
+/** Returns the definitions of terms. @param {{ term: string, meaning: string }[]} terms */
+export function definitions(terms) {
+    return terms.map(({ term, meaning }) => element('p', {}, element('dfn', {}, term), `: ${meaning}`));
 }
 
 /** Returns a dot for each screen of the lesson. @param {number} step @param {number} count */

@@ -1,7 +1,8 @@
 // @ts-check
-// The middle of a lesson screen: one picture, or two on one clock.
+// The middle of a lesson screen: one picture, two on one clock, or a narration.
 
 import { element } from '../../../report/page/web/bus.js';
+import { Narrator } from '../../../report/page/web/narration/narrator.js';
 import { Clock, beforeOutcome } from '../../../report/page/web/picture/clock.js';
 import { Picture } from '../../../report/page/web/picture/picture.js';
 import { transport } from '../../../report/page/web/picture/transport.js';
@@ -17,6 +18,8 @@ export class Stage {
         this.clock = null;
         /** The run that is playing up to its fault. @type {Run | null} */
         this.previewed = null;
+        /** @type {Narrator | null} */
+        this.narrator = null;
         new ResizeObserver(() => this.arrange()).observe(this.element);
     }
 
@@ -38,6 +41,16 @@ export class Stage {
         const clock = this.mount(runs, captions);
         clock.seek(fault?.at ?? Math.min(...runs.map(beforeOutcome)));
         clock.start(fault);
+    }
+
+    /** Shows a step of a narration. @param {Run} run @param {import('../../../report/page/web/narration/script.js').Script} script @param {number} step */
+    narrate(run, script, step) {
+        if (this.narrator?.run !== run) {
+            this.clear();
+            this.narrator = new Narrator(run, script);
+            this.element.replaceChildren(this.narrator.element);
+        }
+        this.narrator.show(step);
     }
 
     /** @private @param {Run[]} runs @param {Node[]} captions */
@@ -65,7 +78,8 @@ export class Stage {
     clear() {
         this.pictures.forEach((picture) => picture.end());
         this.clock?.end();
-        [this.pictures, this.clock, this.previewed] = [[], null, null];
+        this.narrator?.end();
+        [this.pictures, this.clock, this.previewed, this.narrator] = [[], null, null, null];
         this.element.replaceChildren();
     }
 }

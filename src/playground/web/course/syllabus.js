@@ -3,6 +3,7 @@
 
 import cap from '../../../course/cap.json';
 import resilience from '../../../course/resilience.json';
+import recommended from '../../../course/route.json';
 
 /**
  * A bundled scenario with changed values by JSON Pointer. `label` names it in a comparison.
@@ -14,46 +15,59 @@ import resilience from '../../../course/resilience.json';
  *
  * A question with the run, the comparison or the sweep of `seeds` that answers it. `versus` inherits from `run`.
  * In a `tradeoff` neither side is the fix, so each shows its own numbers. Texts name settings as `{/json/pointer}`.
- * @typedef {{ ask: string, choices: Choice[], run: Variant, versus?: Partial<Variant>, seeds?: number, tradeoff?: boolean,
+ * If it is `narrated`, the result is followed by the narration of `run`, shrunk.
+ * @typedef {{ ask: string, choices: Choice[], run: Variant, versus?: Partial<Variant>, seeds?: number, tradeoff?: boolean, narrated?: boolean,
  *   measures: import('./measure.js').Measure[], explain: string }} Experiment
  *
- * Free play with some controls of a scenario.
- * @typedef {{ says: string, scenario: string, controls: string[], measures: import('./measure.js').Measure[] }} Play
+ * An expectation of a scenario file that a task has to meet. `says` continues "20 of 20 seeds"; `within` is for the phase `after`.
+ * @typedef {{ says: string, phase: string, within?: string, expect: any }} Goal
  *
- * `aliases` are the names under which services appear. Names do not affect a run.
+ * A problem to solve with some controls of a scenario. `solution` and `wrong` have a label by the name of a control, and `found` is the
+ * closing sentence. If the task is `impossible`, `solution` is the closest attempt.
+ * @typedef {Variant & { says: string, controls: string[], measures: import('./measure.js').Measure[], goals: Goal[], impossible?: boolean,
+ *   solution: Record<string, string>, wrong: Record<string, string>, found: string }} Task
+ *
+ * `aliases` are the names under which services appear. Names do not affect a run. `words` are the definitions of its terms.
  * @typedef {{ number: number, title: string, minutes: number, about: string, aliases?: Record<string, string>,
- *   experiments: Experiment[], play: Play, discuss: string }} Lesson
- * @typedef {{ name: string, title: string, lessons: Lesson[] }} Half
+ *   experiments: Experiment[], task: Task, discuss: string, words: Record<string, string> }} Lesson
+ *
+ * Some lessons that are taught together, perhaps with a challenge at the end.
+ * @typedef {{ name: string, title: string, lessons: Lesson[], minutes: number, challenge?: string }} Route
  *
  * `index` is that of the experiment whose runs the screen shows.
- * @typedef {{ kind: 'intro' | 'predict' | 'result' | 'play' | 'discuss' | 'end', index: number }} Screen
+ * @typedef {{ kind: 'intro' | 'predict' | 'result' | 'task' | 'discuss' | 'end', index: number }} Screen
  *
- * Where a learner is. `step` counts from 0, `half` is set if only that half is taught, and `picks` holds the
- * predictions in this lesson by experiment. `tried` is the packed scenario of a "Try it" screen on which something was changed.
- * @typedef {{ lesson: Lesson, step: number, half: Half | null, picks: (number | null)[], tried?: string }} Position
+ * Where a learner is. `step` counts the screens from 0. `part` is 0 for the screen itself; after a result it counts the steps of the
+ * narration, and 1 is the solution of a task. `route` is null in the whole course, and `picks` holds the predictions in this lesson by
+ * experiment. `tried` is the packed scenario of a task in which something was changed.
+ * @typedef {{ lesson: Lesson, step: number, part: number, route: Route | null, picks: (number | null)[], tried?: string }} Position
  */
 
-export const HALVES = /** @type {Half[]} */ (/** @type {unknown} */ ([cap, resilience]));
+const HALVES = /** @type {{ name: string, title: string, lessons: Lesson[] }[]} */ (/** @type {unknown} */ ([cap, resilience]));
 
-export const LESSONS = HALVES.flatMap(({ lessons }) => lessons);
+export const LESSONS = HALVES.flatMap(({ lessons }) => lessons).sort((a, b) => a.number - b.number);
 
-/** Returns the first screen of a lesson. @param {Lesson} lesson @param {Half | null} [half] @returns {Position} */
-export const startOf = (lesson, half = null) => ({ lesson, step: 0, half, picks: [] });
+const minutesOf = (/** @type {Lesson[]} */ lessons) => lessons.reduce((sum, { minutes }) => sum + minutes, 0);
 
-/** Returns the place of a lesson in its half. Its `number` only identifies it, and is not in order. @param {Lesson} lesson */
-export function placeOf(lesson) {
-    const { title, lessons } = HALVES.find(({ lessons }) => lessons.includes(lesson)) ?? HALVES[0];
-    return `${title} · ${lessons.indexOf(lesson) + 1} of ${lessons.length}`;
-}
+const CORE = LESSONS.filter(({ number }) => recommended.lessons.includes(number));
+
+/** The recommended route, and then the halves. @type {Route[]} */
+export const ROUTES = [
+    { ...recommended, lessons: CORE, minutes: minutesOf(CORE) + recommended.discussion + recommended.challenge.minutes, challenge: recommended.challenge.name },
+    ...HALVES.map((half) => ({ ...half, minutes: minutesOf(half.lessons) })),
+];
+
+/** Returns the first screen of a lesson. @param {Lesson} lesson @param {Route | null} [route] @returns {Position} */
+export const startOf = (lesson, route = null) => ({ lesson, step: 0, part: 0, route, picks: [] });
 
 /** Returns the screens of the current lesson. The last lesson ends with the challenges. @param {Position} position @returns {Screen[]} */
-export function screensOf({ lesson, half }) {
+export function screensOf({ lesson, route }) {
     const screen = (/** @type {Screen['kind']} */ kind, /** @type {number} */ index) => ({ kind, index });
-    const isLast = lesson === (half?.lessons ?? LESSONS).at(-1);
+    const isLast = lesson === (route?.lessons ?? LESSONS).at(-1);
     return [
         screen('intro', 0),
         ...lesson.experiments.flatMap((_, index) => [screen('predict', index), screen('result', index)]),
-        screen('play', 0),
+        screen('task', 0),
         screen('discuss', 0),
         ...(isLast ? [screen('end', lesson.experiments.length - 1)] : []),
     ];
@@ -62,11 +76,11 @@ export function screensOf({ lesson, half }) {
 /** Returns the next or the previous position, or null at either end. @param {Position} position @param {1 | -1} by @returns {Position | null} */
 export function moved(position, by) {
     const step = position.step + by;
-    if (screensOf(position)[step]) return { ...position, step, tried: '' };
-    const lessons = position.half?.lessons ?? LESSONS;
+    if (screensOf(position)[step]) return { ...position, step, part: 0, tried: '' };
+    const lessons = position.route?.lessons ?? LESSONS;
     const lesson = lessons[lessons.indexOf(position.lesson) + by];
     if (!lesson) return null;
-    const start = startOf(lesson, position.half);
+    const start = startOf(lesson, position.route);
     return by > 0 ? start : { ...start, step: screensOf(start).length - 1 };
 }
 
@@ -81,23 +95,28 @@ export function lessonWith(name) {
     return lesson ? startOf(lesson) : null;
 }
 
-/** Returns a position as parameters of the address, such as `lesson=7.3&half=resilience&picks=2`. @param {Position} position */
-export function queryOf({ lesson, step, half, picks, tried }) {
+/** Returns a position as parameters of the address, such as `lesson=7.3&route=resilience&picks=2`. @param {Position} position */
+export function queryOf({ lesson, step, part, route, picks, tried }) {
     const picked = Array.from(picks, (pick) => pick ?? '-').join('');
-    return `lesson=${lesson.number}.${step + 1}${half ? `&half=${half.name}` : ''}${picked ? `&picks=${picked}` : ''}${tried ? `&try=${tried}` : ''}`;
+    return `lesson=${lesson.number}.${step + 1}${route ? `&route=${route.name}` : ''}${part ? `&part=${part}` : ''}${picked ? `&picks=${picked}` : ''}${tried ? `&try=${tried}` : ''}`;
 }
 
-/** Returns the position in an address, or null if it names a lesson or a half that does not exist. @param {string} hash @returns {Position | null} */
+/** Returns the position in an address, or null if it names a lesson or a route that does not exist. @param {string} hash @returns {Position | null} */
 export function positionIn(hash) {
     const query = new URLSearchParams(hash.replace(/^#/, ''));
-    const half = HALVES.find(({ name }) => name === query.get('half')) ?? null;
-    if (!query.has('lesson')) return query.has('half') && !half ? null : startOf((half?.lessons ?? LESSONS)[0], half);
+    // Links of earlier releases say `half`.
+    const routeName = query.get('route') ?? query.get('half');
+    const route = ROUTES.find(({ name }) => name === routeName) ?? null;
+    if (!query.has('lesson')) return routeName !== null && !route ? null : startOf((route?.lessons ?? LESSONS)[0], route);
     const [number, step] = (query.get('lesson') ?? '').split('.').map(Number);
     const lesson = LESSONS.find((lesson) => lesson.number === number);
     if (!lesson) return null;
-    const start = startOf(lesson, half?.lessons.includes(lesson) ? half : null);
+    const start = startOf(lesson, route?.lessons.includes(lesson) ? route : null);
     const picks = [...(query.get('picks') ?? '')].map((pick, index) => (lesson.experiments[index]?.choices[Number(pick)] ? Number(pick) : null));
-    return { ...start, step: screensOf(start)[step - 1] ? step - 1 : 0, picks: picks.slice(0, lesson.experiments.length), tried: query.get('try')?.replaceAll(/[^\w-]/g, '') };
+    const { kind, index = 0 } = screensOf(start)[step - 1] ?? {};
+    const mostParts = kind === 'task' ? 1 : kind === 'result' && lesson.experiments[index].narrated ? Infinity : 0;
+    const part = Math.max(0, Math.min(parseInt(query.get('part') ?? '') || 0, mostParts));
+    return { ...start, step: kind ? step - 1 : 0, part, picks: picks.slice(0, lesson.experiments.length), tried: query.get('try')?.replaceAll(/[^\w-]/g, '') };
 }
 
 /**

@@ -23,6 +23,12 @@ export function magnitude(amount) {
     return amount === 'never' ? Infinity : amount.number * (isTimeUnit(amount.unit) ? TIME_UNITS[amount.unit] : 1);
 }
 
+/** Returns the nanoseconds of a duration of a resolved scenario, such as `1500ms`. @param {string} text */
+export function nanosecondsIn(text) {
+    const [, number, unit] = /^([\d.]+)(\w+)$/.exec(text) ?? [];
+    return Number(number) * ({ ...TIME_UNITS, m: 60e9, h: 3600e9, d: 86400e9 }[unit] ?? NaN);
+}
+
 const PLAIN_DIGITS = new Intl.NumberFormat('en-US', { useGrouping: false, maximumFractionDigits: 9 });
 
 /** Prints an amount. @param {Amount} amount @param {string} space stands before any unit but `%` */

@@ -46,7 +46,7 @@ export function latencyText(nanoseconds) {
 }
 
 /** Prints a figure with few digits; null for a wait that did not end. @param {import('./amounts.js').Figure} figure */
-function roundedFigure({ amount, text }) {
+export function roundedFigure({ amount, text }) {
     if (amount === null || amount === 'never') return amount === null ? text : null;
     if (amount.unit === '%') return shareText(amount.number / 100);
     return isTimeUnit(amount.unit) ? latencyText(magnitude(amount)) : amountText(amount);

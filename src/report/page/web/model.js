@@ -56,13 +56,15 @@
  * @typedef {{ operation: number, why: 'slow' | 'unanswered' | 'sampled', legs: Leg[] }} Requested
  * @typedef {{ at: number[], replicas: Record<string, number[] | undefined>[], breakers: [number, number, number[]][] }} Levels
  *   See `src/report/page/levels.rs`.
+ * @typedef {{ name: string, until: number, replicas: Map<number, { at: number, value: string | null, isUnsynced: boolean }[]> }} Values
+ *   The changes of one object on each replica: see `src/report/page/values.rs`.
  * @typedef {{ name: string, title: string, story: string, question: string, answer: Answer | null, asked: Figure[], seed: number | string, digest: string,
  *   verdict: Verdict, warmUp: number, duration: number, end: number, checks: Check[], notes: string[], chaos: string | null,
  *   reached: [string, number][], figures: (Figure & { label: string })[], census: any, zones: string[],
  *   services: { name: string, kind: string, replicas: number }[], nodes: Node[], clients: string[], faults: Fault[],
  *   lanes: Lane[], events: Events, messages: Messages, kinds: { name: string, count: number }[], operations: Operations,
  *   callEvents: Map<number | string, number[]>, effects: (event: number) => Uint32Array, text: (id: number) => string,
- *   series: Series, moments: Moment[], requests: Requested[], sampled: Requested[], levels: Levels,
+ *   series: Series, moments: Moment[], requests: Requested[], sampled: Requested[], levels: Levels, values: Values | null,
  *   described: { services: Record<string, any>, clients: Record<string, any> }, eventsTotal: number, messagesTotal: number, tags: string[],
  *   differences: import('./contrast.js').Difference[] }} Run
  */
@@ -113,6 +115,7 @@ function readRun(data, tags) {
         operations: readOperations(data.operations, data.nodes, data.clients, callEvents, events),
         requests: requests.filter(({ why }) => why !== 'sampled'),
         sampled: requests.filter(({ why }) => why === 'sampled'),
+        values: data.values ? readValues(data.values, text) : null,
         callEvents,
         effects: gatherEffects(events),
         text,
@@ -120,6 +123,12 @@ function readRun(data, tags) {
         messagesTotal: data.events.messages_total,
         tags,
     };
+}
+
+/** @param {any} data @param {(id: number) => string} text @returns {Values} */
+function readValues({ name, until, replicas }, text) {
+    const change = (/** @type {any[]} */ [at, value, isUnsynced]) => ({ at: Number(at), value: value === null ? null : text(value), isUnsynced });
+    return { name, until: until === null ? Infinity : Number(until), replicas: new Map(replicas.map((/** @type {any[]} */ [node, changes]) => [node, changes.map(change)])) };
 }
 
 /** @param {Answer | null} answer */

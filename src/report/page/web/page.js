@@ -8,13 +8,15 @@ import { Bus, element } from './bus.js';
 import { CHARTS } from './charts.js';
 import { DIAGRAM } from './diagram.js';
 import { head, question } from './head.js';
+import { NARRATION } from './narration/narrator.js';
 import { SYSTEM } from './picture/view.js';
 import { REQUESTS } from './requests.js';
 import { STEPS } from './steps.js';
+import { preferredTheme, switchTheme } from './theme.js';
 import { VERDICT } from './verdict.js';
 
 /** The views of a run, in the order of the page. @type {import('./bus.js').View[]} */
-const VIEWS = [SYSTEM, VERDICT, ANOMALY, STEPS, DIAGRAM, CHARTS, REQUESTS];
+const VIEWS = [SYSTEM, NARRATION, VERDICT, ANOMALY, STEPS, DIAGRAM, CHARTS, REQUESTS];
 
 /**
  * @param {import('./model.js').Run} run
@@ -71,8 +73,7 @@ export class Page {
     constructor(runs, lead = element('span', { class: 'wordmark' }, 'partita')) {
         this.runs = runs;
         this.lead = lead;
-        const prefersDark = window.matchMedia('(prefers-color-scheme: dark)').matches;
-        const theme = document.documentElement.dataset.theme ?? (prefersDark ? 'dark' : 'light');
+        const theme = document.documentElement.dataset.theme ?? preferredTheme();
         this.buses = runs.map((run) => newBus(run, theme === 'dark' ? 'dark' : 'light'));
         this.bothBus = newBus(runs[0], theme === 'dark' ? 'dark' : 'light');
         this.main = element('main', {});
@@ -87,7 +88,7 @@ export class Page {
     /** @param {HTMLElement} place where the page goes, in place of what is there */
     start(place) {
         this.links = element('nav', { 'aria-label': 'Sections' });
-        const theme = element('button', { class: 'theme', onclick: () => this.setTheme(this.theme() === 'dark' ? 'light' : 'dark') }, 'Light / dark');
+        const theme = element('button', { class: 'theme', onclick: () => this.setTheme(switchTheme()) }, 'Light / dark');
         const present = element('button', { class: 'present', title: 'The picture and a sentence, large (p)', 'aria-pressed': String(isPresenting()), onclick: () => this.present() }, 'Present');
         const bar = element('div', { class: 'bar' }, this.lead, this.links, this.choice(), present, theme);
         place.replaceChildren(bar, this.main);

@@ -8,6 +8,20 @@ import { Storyline } from './storyline.js';
 /** Keys by which a run is told to a room; remote controls send the first two. @type {Record<string, 1 | -1>} */
 const KEYS = { PageDown: 1, PageUp: -1, ArrowRight: 1, ArrowLeft: -1 };
 
+/** Calls `turn` for each of these keys while the page is presented. Returns the function that ends this. @param {import('./bus.js').Bus} bus @param {(by: 1 | -1) => unknown} turn */
+export function stepByKeys(bus, turn) {
+    const press = (/** @type {KeyboardEvent} */ event) => {
+        const by = KEYS[event.key];
+        // Drawings and fields have arrow keys of their own.
+        const isTaken = event.target instanceof HTMLElement && event.target.matches('canvas, input, select, .charts');
+        if (!by || !bus.get('presenting') || (isTaken && event.key.startsWith('Arrow'))) return;
+        event.preventDefault();
+        turn(by);
+    };
+    document.addEventListener('keydown', press);
+    return () => document.removeEventListener('keydown', press);
+}
+
 /** @type {import('./bus.js').View} */
 export const STEPS = {
     id: 'steps',
@@ -45,16 +59,9 @@ export const STEPS = {
         // At once, so that nothing below it moves later.
         line.draw();
         say(bus.get('step'));
-        const press = (/** @type {KeyboardEvent} */ event) => {
-            const by = KEYS[event.key];
-            // Drawings and fields have arrow keys of their own.
-            const isTaken = event.target instanceof HTMLElement && event.target.matches('canvas, input, select, .charts');
-            if (!by || !bus.get('presenting') || (isTaken && event.key.startsWith('Arrow'))) return;
-            event.preventDefault();
-            go(bus.get('step') + by);
-        };
-        document.addEventListener('keydown', press);
-        const ends = [bus.on('step', say), () => document.removeEventListener('keydown', press), () => line.resize.disconnect()];
+        // A room is told the narration instead, if the run has one.
+        const endKeys = stepByKeys(bus, (by) => document.getElementById('narration') || go(bus.get('step') + by));
+        const ends = [bus.on('step', say), endKeys, () => line.resize.disconnect()];
         return () => ends.forEach((end) => end());
     },
 };

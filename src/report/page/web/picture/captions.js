@@ -7,13 +7,13 @@ import { spoken } from './signs.js';
 import { whereabouts } from './traffic.js';
 
 /** The names of faults that are not in common use. @type {Record<string, string>} */
-const FAULT_NAMES = { partition: 'network partition', clog: 'the network holds messages back', flapping: 'flapping links', loss: 'packet loss' };
+const FAULT_NAMES = { partition: 'network partition', clog: 'the network holds messages back', flapping: 'flapping links', loss: 'packet loss', connections: 'connections break' };
 
 /** @param {import('../model.js').Run} run @param {import('../model.js').Fault} fault */
 export function faultCaption(run, { kind, targets, cuts, holds, settings }) {
     if (kind === 'surge' && settings?.factor) return `load × ${settings.factor}`;
     const name = FAULT_NAMES[kind] ?? spoken(kind);
-    if (cuts.length > 0 || holds.length > 0 || targets.length === 0) return name;
+    if (cuts.length > 0 || holds.length > 0 || kind === 'connections' || targets.length === 0) return name;
     return `${name}: ${targets.length > 3 ? `${targets.length} nodes` : targets.map((node) => nodeName(run, node)).join(', ')}`;
 }
 

@@ -13,7 +13,7 @@ import { ClientShape, ServiceShape } from './stations.js';
  */
 
 /** The faults that are drawn as what they do; the targets of the others get a bolt. */
-const SELF_EVIDENT = ['partition', 'flapping', 'clog', 'crash', 'pause'];
+const SELF_EVIDENT = ['partition', 'flapping', 'clog', 'crash', 'pause', 'message'];
 
 /** Returns the groups of nodes that reach each other, directly or not. @param {number[]} nodes @param {(a: number, b: number) => boolean} isLinked */
 function components(nodes, isLinked) {

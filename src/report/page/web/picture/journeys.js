@@ -1,6 +1,7 @@
 // @ts-check
 // The sampled requests of a run as journeys: the messages that carry each, and the places where it stays.
 
+import { valueWords } from '../holdings.js';
 import { DROP_CAUSES, lowerBound } from '../model.js';
 import { isHeld } from './conditions.js';
 import { wrongAnswers } from './tally.js';
@@ -9,8 +10,9 @@ import { wrongAnswers } from './tally.js';
  * @typedef {import('../model.js').Run} Run
  * @typedef {import('../model.js').Leg} Leg
  * @typedef {'request' | 'copy' | 'answered' | 'failed' | 'wrong'} Cargo `copy` is a message between replicas
- * @typedef {{ from: number, to: number, start: number, end: number, cargo: Cargo, stretch: 'whole' | 'until' | 'held' | 'onwards', death: string }} Hop
+ * @typedef {{ from: number, to: number, start: number, end: number, cargo: Cargo, stretch: 'whole' | 'until' | 'held' | 'onwards', death: string, label?: string }} Hop
  *   A message between two nodes. It covers the whole way, the way `until` an obstacle, or the way `onwards` from there; in between it is `held`.
+ *   `label` says what it carries.
  * @typedef {{ operation: number, client: number, start: number, answered: number, end: number, outcome: Cargo, hops: Hop[], stays: Leg[] }} Journey
  *   `answered` is when the client learned the outcome; the work on a queued message goes on until `end`.
  */
@@ -48,20 +50,30 @@ function sentAt({ messages: { sent, from, to, count } }, a, b, time) {
  * @returns {Journey}
  */
 function journeyOf(run, { operation, legs }, isWrong, latency) {
-    const { node, invoked, completed, outcome } = run.operations;
+    const { node, invoked, completed, outcome, kind, request, answer } = run.operations;
     /** @type {Hop[]} */
     const hops = [];
     /** @type {Leg[]} */
     const stays = [];
     /** By leg: when a caller above it gave up. What happens later is of no use to anyone, and is not shown. @type {number[]} */
     const abandoned = [];
+    /** Returns what the messages of a call carry. Only the request's own answer is known. @param {Leg} call @returns {Partial<Record<Cargo, string>>} */
+    const labelsOf = (call) => {
+        const isAlike = (/** @type {Leg} */ other) => other.kind === 'call' && other.parent === call.parent && run.nodes[other.peer]?.service === run.nodes[call.peer]?.service;
+        const isRetry = legs.some((other) => other !== call && isAlike(other) && other.failure && other.end <= call.start);
+        const asked = call.parent === null ? valueWords(run.text(request[operation])) : call.said.replaceAll('_', ' ');
+        const said = run.text(answer[operation]);
+        const result = call.parent !== null || call.end !== completed[operation] || outcome[operation] !== 0 ? '' : said === 'nil' && run.text(kind[operation]) !== 'read' ? 'ok' : valueWords(said);
+        return { request: isRetry ? `retry: ${asked}` : asked, answered: result, wrong: result };
+    };
     legs.forEach((leg, place) => {
+        const labels = leg.kind === 'call' ? labelsOf(leg) : {};
         const above = leg.parent === null ? Infinity : abandoned[leg.parent];
         const until = (abandoned[place] = leg.kind === 'call' && leg.error === 'timeout' ? Math.min(above, leg.end) : above);
         /** @param {number} from @param {number} to @param {number} start @param {number} end @param {Cargo} cargo */
         const hop = (from, to, start, end, cargo, death = '') => {
             if (from === to || start >= until) return;
-            const whole = { from, to, start, end: Math.max(end, start + 1), cargo, death };
+            const whole = { from, to, start, end: Math.max(end, start + 1), cargo, death, label: labels[cargo] };
             if (!isHeld(run, from, to, start)) return void hops.push({ ...whole, stretch: death ? 'until' : 'whole' });
             const [reached, freed] = [Math.min(start + latency, whole.end), Math.max(whole.end - latency, start + latency)];
             hops.push({ ...whole, end: reached, stretch: 'until', death: '' }, { ...whole, start: reached, end: Math.min(freed, until), stretch: 'held', death: '' });

@@ -2,16 +2,18 @@
 // The picture of a system at the time of a clock. It fills its parent, and can be clicked and used with the keys.
 
 import { element } from '../bus.js';
+import { clipped } from '../ink.js';
 import { prefersStillness, svg } from '../plot.js';
 import { ornamentWidth, wordsOfCall } from './arrows.js';
 import { faultCaption, journeyCaption } from './captions.js';
 import { faultsAt } from './conditions.js';
 import { Drawing } from './drawing.js';
 import { put, putText } from './marks.js';
+import { messageArrows } from './messages.js';
 import { partAt, structureOfRun } from './parts.js';
 import { planned } from './plan.js';
 import { seatingOf } from './seats.js';
-import { CLIENT_SIZE, ServiceShape, wordsOfPart } from './stations.js';
+import { BARE_CLIENT_SIZE, CLIENT_SIZE, ServiceShape, wordsOfPart } from './stations.js';
 import { Traffic } from './traffic.js';
 
 /**
@@ -29,8 +31,11 @@ const LAYER_GAP = { least: 60, laden: 104, extra: 170 };
 /** A small system is enlarged by no more than this. */
 const LARGEST_SCALE = 1.9;
 
-/** Below these scales a long chain may wrap into two rows, and the words are enlarged. */
-const SCALE = { wrapped: 0.8, small: 0.66 };
+/** Below these scales a long chain may wrap into two rows, and ever more words are left out so that the others can be enlarged. */
+const SCALE = { wrapped: 0.8, reduced: 0.9, small: 0.78, tiny: 0.68, minute: 0.5 };
+
+/** The least height of a word on the screen, in pixels. */
+const LEAST_TYPE = 11.1;
 
 /** With more replicas than this, the Tab key stops only at the service. */
 const MOST_TAB_STOPS = 9;
@@ -39,8 +44,15 @@ const MOST_TAB_STOPS = 9;
 const STREAM_SPEED = 0.16;
 
 export class Picture {
-    /** @param {import('../model.js').Run | null} run @param {import('./clock.js').Clock | null} clock @param {Editing} [editing] */
-    constructor(run, clock, editing) {
+    /**
+     * @param {import('../model.js').Run | null} run @param {import('./clock.js').Clock | null} clock @param {Editing} [editing]
+     * @param {{ isNarrated?: boolean }} [options] a narrated picture shows the messages of `showMessages` in place of traffic and counts
+     */
+    constructor(run, clock, editing, { isNarrated = false } = {}) {
+        this.isNarrated = isNarrated;
+        /** @type {import('./messages.js').ShownMessage[]} */
+        this.messages = [];
+        this.overlay = svg('g', {});
         this.run = run;
         this.clock = clock;
         this.editing = editing;
@@ -57,7 +69,8 @@ export class Picture {
         this.svg = svg('svg', { class: editing ? 'sketch' : null, role: 'group', 'aria-label': 'The system' });
         this.faults = element('div', { class: 'active-faults' });
         this.caption = element('p', { class: 'following', role: 'status' });
-        this.element = element('div', { class: `picture${hasOwnSize ? ' edited' : ''}` }, this.svg, ...(editing ? [] : [this.faults, this.caption]));
+        const key = run?.values?.replicas.size ? element('p', { class: 'value-key' }, `Values of ${run.values.name}`) : null;
+        this.element = element('div', { class: `picture${hasOwnSize ? ' edited' : ''}${isNarrated ? ' is-narrated' : ''}` }, this.svg, ...(editing ? [] : [key, this.faults, this.caption]));
         this.isVisible = false;
         this.ended = new AbortController();
         clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
@@ -72,7 +85,7 @@ export class Picture {
         ];
         this.observers.forEach((observer) => observer.observe(this.element));
         if (hasOwnSize) this.showAtFullSize();
-        if (!editing) this.listen();
+        if (!editing && !isNarrated) this.listen();
     }
 
     /** Returns the nodes of a part and their places. @param {import('./parts.js').Part} part @param {number} size */
@@ -85,7 +98,7 @@ export class Picture {
 
     /** @param {boolean} isDown @param {number} gap @param {number} [fold] */
     plan(isDown, gap, fold = 0) {
-        const sizeOf = (/** @type {import('./parts.js').Part} */ { at }) => this.members.get(at)?.seating ?? CLIENT_SIZE;
+        const sizeOf = (/** @type {import('./parts.js').Part} */ { at }) => this.members.get(at)?.seating ?? (this.isNarrated ? BARE_CLIENT_SIZE : CLIENT_SIZE);
         return planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown, fold });
     }
 
@@ -118,7 +131,6 @@ export class Picture {
         const { clientWidth: width, clientHeight: height } = this.svg;
         if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
         const { plan: tight, scale } = this.largestPlan();
-        this.element.classList.toggle('is-small', scale < SCALE.small);
         const spare = (tight.isDown ? height / scale - tight.height : width / scale - tight.width) / tight.gaps;
         const gap = tight.gap + Math.floor(Math.max(0, Math.min(spare, LAYER_GAP.extra)) / 10) * 10;
         const known = this.drawing?.plan;
@@ -126,17 +138,40 @@ export class Picture {
         if (plan !== known) this.draw(plan);
         const [wide, tall] = [width / scale, height / scale];
         put(this.svg, 'viewBox', [(plan.width - wide) / 2, (plan.height - tall) / 2, wide, tall].map((length) => length.toFixed(1)).join(' '));
+        this.keepLegible(scale);
+    }
+
+    /** Tells the style sheet how large words have to be at a scale, and shortens the titles that no longer fit. @param {number} scale */
+    keepLegible(scale) {
+        // An editor has to show all its settings.
+        const tiers = this.editing ? /** @type {const} */ (['small']) : /** @type {const} */ (['reduced', 'small', 'tiny', 'minute']);
+        for (const tier of tiers) this.element.classList.toggle(`is-${tier}`, scale < SCALE[this.editing ? 'tiny' : tier]);
+        if (this.editing) return;
+        const least = LEAST_TYPE / scale;
+        this.element.style.setProperty('--least', least.toFixed(2));
+        for (const title of this.svg.querySelectorAll('.title')) {
+            const whole = title.getAttribute('data-whole') ?? '';
+            putText(title, scale < SCALE.small ? clipped(whole, Math.max(3, Math.floor(Number(title.getAttribute('data-room')) / (0.62 * least)))) : whole);
+        }
+    }
+
+    /** Draws the messages of a step of a narration. @param {import('./messages.js').ShownMessage[]} messages */
+    showMessages(messages) {
+        this.messages = messages;
+        // The walls decide the ways of the messages.
+        this.paint();
+        this.overlay.replaceChildren(this.drawing ? messageArrows(this.drawing, messages) : '');
     }
 
     /** @param {import('./plan.js').Plan} plan */
     draw(plan) {
         const { run, clock, editing } = this;
         const drawing = (this.drawing = new Drawing(plan, run, this.members, this.worth));
-        this.traffic = run && clock && new Traffic(drawing, run, clock);
+        this.traffic = this.isNarrated ? null : run && clock && new Traffic(drawing, run, clock);
         const names = (/** @type {number[]} */ nodes) => nodes.map((node) => run?.nodes[node]?.name ?? '');
         const nameOf = (/** @type {string} */ at) => this.structure.parts.find((part) => part.at === at)?.name ?? '';
         /** @param {SVGElement} shape @param {string} label @param {Record<string, string | number>} more */
-        const control = (shape, label, more) => Object.entries({ role: 'button', tabindex: 0, 'aria-label': label, ...more }).forEach(([name, value]) => put(shape, name, value));
+        const control = (shape, label, more) => this.isNarrated || Object.entries({ role: 'button', tabindex: 0, 'aria-label': label, ...more }).forEach(([name, value]) => put(shape, name, value));
         /** What a click on a shape breaks. @type {Map<Element, object>} */
         const targets = (this.targets = new Map());
         for (const station of drawing.stations) {
@@ -170,10 +205,10 @@ export class Picture {
         }
         const controls = () => [...this.svg.querySelectorAll('[role="button"]')];
         const focused = controls().find((shape) => shape === document.activeElement)?.getAttribute('aria-label');
-        this.svg.replaceChildren(drawing.element, ...(this.traffic ? [this.traffic.element] : []));
+        this.svg.replaceChildren(drawing.element, ...(this.traffic ? [this.traffic.element] : []), this.overlay);
         // Another layout must not take the focus away.
         if (focused) /** @type {SVGElement | undefined} */ (controls().find((shape) => shape.getAttribute('aria-label') === focused))?.focus({ preventScroll: true });
-        this.paint();
+        this.showMessages(this.messages);
     }
 
     listen() {
@@ -211,7 +246,7 @@ export class Picture {
         drawing?.update(time, streams ? clock.position * STREAM_SPEED : null);
         traffic?.update(time);
         if (!run) return;
-        const faults = [...new Set(faultsAt(run, time).map((fault) => faultCaption(run, fault)))];
+        const faults = [...new Set(faultsAt(run, time).filter(({ kind }) => !this.isNarrated || kind !== 'message').map((fault) => faultCaption(run, fault)))];
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
         if (this.faults.textContent !== shown.join('')) this.faults.replaceChildren(...shown.map((words) => element('span', {}, words)));
         putText(this.caption, clock?.followed?.run === run ? journeyCaption(run, clock.followed.journey, time) : '');

@@ -1,12 +1,14 @@
 // @ts-check
 // The boxes of the picture: clients with their counts, and services with their replicas.
 
+import { membershipAt, refusedCommitsAt } from '../holdings.js';
 import { clipped } from '../ink.js';
 import { svg } from '../plot.js';
 import { IDLE, complaintOf, conditionOf, groupLagOf } from './conditions.js';
 import { GLYPHS, brickWall, moved, put, putText, textWidth, thousands } from './marks.js';
 import { Heap, bandsOf } from './seats.js';
 import { SIGNS, guardSign, roleName, spoken } from './signs.js';
+import { HoldingsShape } from './tags.js';
 import { tallyOf } from './tally.js';
 
 /**
@@ -16,6 +18,9 @@ import { tallyOf } from './tally.js';
  */
 
 export const CLIENT_SIZE = { width: 164, height: 142 };
+
+/** The size of a client without its counts, as in a narration. */
+export const BARE_CLIENT_SIZE = { width: 130, height: 46 };
 
 /** The number of bars in the strip of a client. */
 const STRIP_BARS = 35;
@@ -41,7 +46,7 @@ function shellOf({ part, width, height }, says) {
         svg('title', {}, `${part.name}: ${wordsOfPart(part)}`),
         svg('rect', { class: 'shell', width, height, rx: 12 }),
         svg('path', { class: 'sign of-role', d: SIGNS[part.role], transform: 'translate(11 8)' }),
-        svg('text', { class: 'title', x: 33, y: 21, style: `--large: ${large.toFixed(1)}px` }, title),
+        svg('text', { class: 'title', x: 33, y: 21, style: `--large: ${large.toFixed(1)}px`, 'data-whole': title, 'data-room': width - 14 - 16 * signs.length }, title),
         svg('text', { class: 'subtitle', x: 33, y: 35 }, clipped(says, Math.floor((width - 38) / 6.2))),
         ...signs,
     ];
@@ -58,12 +63,12 @@ export class ClientShape {
         this.rows = kinds.map((kind, row) => {
             const count = svg('tspan', { class: 'tally-count', 'data-count': kind }, '0');
             const mark = svg('path', { d: GLYPHS[kind], transform: 'translate(0 -4.5) scale(0.9)' });
-            const word = svg('tspan', {}, ` ${kind}`);
-            return { kind, count, word, row: svg('g', { class: `tally is-${kind} none`, transform: moved({ x: 19, y: top + 57 + 19 * row }) }, mark, svg('text', { x: 14 }, count, word)) };
+            const word = svg('tspan', { class: 'tally-word' }, ` ${kind}`);
+            return { kind, count, word, row: svg('g', { class: `tally is-${kind} none`, style: `--row: ${row}`, transform: moved({ x: 19, y: top + 57 + 19 * row }) }, mark, svg('text', { x: 14 }, count, word)) };
         });
         this.bars = kinds.map((kind) => svg('path', { class: `bars is-${kind}` }));
         this.stripWidth = box.width - 24;
-        const strip = svg('g', { transform: moved({ x: 12, y: top + 131 }) }, svg('rect', { class: 'strip-ground', y: -26, width: this.stripWidth, height: 26, rx: 2 }), ...this.bars);
+        const strip = svg('g', { class: 'history', transform: moved({ x: 12, y: top + 131 }) }, svg('rect', { class: 'strip-ground', y: -26, width: this.stripWidth, height: 26, rx: 2 }), ...this.bars);
         this.bolt = svg('path', { class: 'bolt', d: GLYPHS.bolt, transform: `translate(${box.width - 3} 3) scale(1.7)` });
         const says = [wordsOfPart(box.part), this.run?.nodes[node].zone].filter(Boolean).join(' · ');
         this.handle = svg('g', {}, ...shellOf(box, says), ...this.rows.map(({ row }) => row), strip, this.bolt);
@@ -93,6 +98,7 @@ export class ClientShape {
             // Before the first one, the kind would give the outcome away.
             if (kind === 'wrong') putText(word, ` ${counts.wrong > 0 ? tally.wrongWord : kind}`);
             row.classList.toggle('none', counts[kind] === 0);
+            row.classList.toggle('is-partial', kind === 'wrong' && !tally.isWrongComplete);
         }
         const [paths, pitch] = [['', '', ''], this.stripWidth / STRIP_BARS];
         for (let bar = 0; bar < STRIP_BARS && this.edges[bar] <= time; bar++) {
@@ -119,10 +125,14 @@ class ReplicaShape {
         this.zone = zone;
         /** How far the text below it may reach to the right of its centre. */
         this.reach = isRing ? Infinity : radius + 2;
+        /** Whether it shares one side of a partition with others, so that its words have little room. */
+        this.isBanded = false;
         this.isTight = !isRing && pile.width + 2 * radius < 90;
         this.level = svg('path', { class: 'level' });
         this.pile = svg('path', { class: 'pile', transform: `translate(${-radius - 1} 0)`, 'stroke-width': heap.size });
         this.words = svg('text', { class: 'words', y: radius + 14, display: hasWords ? null : 'none' });
+        this.secondWords = svg('text', { class: 'words second', y: radius + 14, dy: '1.05em', display: hasWords ? null : 'none' });
+        this.holdings = hasWords ? new HoldingsShape(radius, number !== '') : null;
         this.sign = svg('path', { class: 'life-sign', transform: `scale(${radius / 11})` });
         this.body = svg(
             'g',
@@ -130,24 +140,25 @@ class ReplicaShape {
             svg('circle', { class: 'disc', r: radius }),
             this.level,
             svg('circle', { class: 'rim', r: radius }),
-            svg('text', { class: 'digit', y: radius * 0.24, 'font-size': radius * 0.68 }, hasWords ? number : ''),
+            svg('text', { class: 'digit', y: radius * 0.24, style: `--size: ${(radius * 0.68).toFixed(1)}px` }, hasWords ? number : ''),
             this.sign,
             svg('path', { class: 'crown', d: GLYPHS.crown, transform: `translate(0 ${-radius * 1.18}) scale(${radius / 12})` }),
+            this.holdings?.element ?? '',
         );
         const bolt = svg('path', { class: 'bolt', d: GLYPHS.bolt, transform: `translate(${radius * 0.9} ${-radius * 0.75}) scale(${radius / 15})` });
         const fence = svg('circle', { class: 'fence', r: radius + 5, pathLength: 12 });
-        this.element = svg('g', { class: 'replica' }, svg('circle', { class: 'ghost', r: radius }), this.pile, fence, this.body, bolt, this.words);
+        this.element = svg('g', { class: 'replica' }, svg('circle', { class: 'ghost', r: radius }), this.pile, fence, this.body, bolt, this.words, this.secondWords);
         /** The condition that is drawn. */
         this.drawn = '';
     }
 
-    /** @param {import('./conditions.js').Condition} condition @param {boolean} isStruck @param {boolean} isFenced */
-    update(condition, isStruck, isFenced) {
+    /** @param {import('./conditions.js').Condition} condition @param {boolean} isStruck @param {boolean} isFenced @param {{ hasValue: boolean, isAlarming: boolean, words: string }} held */
+    update(condition, isStruck, isFenced, held) {
         const { life, fill, isSaturated, waiting, behind, role, leads } = condition;
-        const now = Object.values(condition).join() + isStruck + isFenced;
+        const now = Object.values(condition).join() + isStruck + isFenced + held.hasValue + held.words + this.isBanded;
         if (now === this.drawn) return;
         this.drawn = now;
-        const flags = { saturated: isSaturated, crowded: waiting > 9, behind: behind > 0, leads, struck: isStruck, fenced: isFenced };
+        const flags = { saturated: isSaturated, crowded: waiting > 9, behind: behind > 0, leads, struck: isStruck, fenced: isFenced, banded: this.isBanded, valued: held.hasValue, noted: held.isAlarming };
         put(this.element, 'data-state', [life, ...Object.entries(flags).flatMap(([name, is]) => (is ? [name] : []))].join(' '));
         const { radius } = this;
         const y = radius * (1 - 2 * Math.min(fill, 0.999));
@@ -159,9 +170,12 @@ class ReplicaShape {
         const counted = (/** @type {number} */ count, /** @type {string} */ what) => (this.isTight && count > 99 ? thousands(count) : `${thousands(count)} ${what}`);
         const usual = /^(leader|primary|candidate|fenced|witness)$/.test(role) ? role : '';
         const state = { up: isSaturated ? 'full' : '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
-        const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 ? counted(behind, 'behind') : [usual, this.zone].filter(Boolean).join(' · '));
-        putText(this.words, words);
-        put(this.words, 'x', Math.min(0, this.reach - textWidth(words, 12) / 2).toFixed(0));
+        const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 ? counted(behind, 'behind') : '');
+        const lines = words ? [life === 'paused' && held.words ? `${words}, ${held.words}` : words] : [held.words, usual, this.zone].filter(Boolean);
+        const [first = '', second = ''] = this.isBanded ? lines : [held.words && !words ? held.words : lines.join(' · ')];
+        putText(this.words, first);
+        putText(this.secondWords, second);
+        put(this.words, 'x', Math.min(0, this.reach - textWidth(first, 12) / 2).toFixed(0));
     }
 }
 
@@ -185,10 +199,11 @@ export class ServiceShape {
         /** The nodes that are cut off without being on a side. @type {Set<number>} */
         this.fenced = new Set();
         this.lag = svg('text', { class: 'lag', x: box.width / 2, y: -6 });
+        this.refused = svg('text', { class: 'lag refused', x: box.width / 2, y: box.height, dy: '1.15em' });
         const says = seating.head < 30 ? '' : part.shards > 1 ? `${part.shards} shards` : (KIND_NAMES[part.kind] ?? spoken(part.kind));
         this.handle = svg('g', {}, ...shellOf(box, says));
         const inside = svg('g', { transform: moved(this.middle) }, ...this.shardBands(), ...this.links.map(({ element }) => element), this.walls, ...this.replicas.map(({ element }) => element));
-        this.element = svg('g', { class: `station ${part.role}`, transform: moved(box) }, this.handle, inside, this.lag);
+        this.element = svg('g', { class: `station ${part.role}`, transform: moved(box) }, this.handle, inside, this.lag, this.refused);
         this.seat(seating.spots);
     }
 
@@ -229,6 +244,7 @@ export class ServiceShape {
         const places = sides.map((side) => side.map((node) => nodes.indexOf(node)));
         const { spots, middles, walls } = sides.length > 1 ? bandsOf(seating, places, isDown) : { spots: seating.spots, middles: [], walls: [] };
         this.seat(spots);
+        places.forEach((side) => side.forEach((place) => (this.replicas[place].isBanded = sides.length > 1 && side.length > 1)));
         const length = (isDown ? box.height - seating.head + 12 : box.width + 24) + (isDown ? 0 : reach);
         const across = walls.map((at) => brickWall(isDown ? { x: at, y: 6, angle: 0 } : { x: -reach / 2, y: at, angle: 90 }, length));
         const onLinks = this.links.flatMap(({ a, b, element }) => {
@@ -250,7 +266,13 @@ export class ServiceShape {
         // A replica without peers leads nobody.
         const hasPeers = nodes.length > Math.max(1, this.box.part.shards);
         const named = (/** @type {import('./conditions.js').Condition} */ condition) => ({ ...condition, role: roleName(this.box.part.kind, condition.role) });
-        this.replicas.forEach((replica, place) => replica.update(hasPeers ? named(conditions[place]) : { ...conditions[place], role: '', leads: false }, struck.has(nodes[place]), this.fenced.has(nodes[place])));
+        this.replicas.forEach((replica, place) => {
+            const node = nodes[place];
+            const held = (run && node >= 0 && replica.holdings?.update(run, node, time)) || { hasValue: false, isAlarming: false, words: '' };
+            const membership = run ? membershipAt(run, node, time) : '';
+            const condition = hasPeers ? named(conditions[place]) : { ...conditions[place], role: '', leads: false };
+            replica.update(condition, struck.has(node), this.fenced.has(node), membership ? { ...held, isAlarming: true, words: membership } : held);
+        });
         for (const { a, b, element } of this.links) put(element, 'data-state', conditions[a].life === 'down' || conditions[b].life === 'down' ? 'dead' : '');
         const present = conditions.filter(({ life }) => life !== 'absent');
         const isAll = (/** @type {(condition: import('./conditions.js').Condition) => boolean} */ is) => present.length > 0 && present.every(is);
@@ -258,5 +280,7 @@ export class ServiceShape {
         const lag = run ? groupLagOf(run, nodes, time) : 0;
         const words = `${thousands(lag)} messages behind`;
         putText(this.lag, lag > 9 ? (textWidth(words, 12) < this.box.width ? words : `${thousands(lag)} behind`) : '');
+        const refused = run ? refusedCommitsAt(run, nodes, time) : 0;
+        putText(this.refused, refused > 0 ? `${thousands(refused)} ${refused === 1 ? 'commit' : 'commits'} refused` : '');
     }
 }

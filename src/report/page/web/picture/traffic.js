@@ -1,15 +1,17 @@
 // @ts-check
 // What moves in the picture: the sampled requests, the marks of their outcomes, and the other messages in flight.
 
+import { clipped } from '../ink.js';
 import { lowerBound } from '../model.js';
 import { svg } from '../plot.js';
 import { usualLatency } from './journeys.js';
 import { GLYPHS, moved, put } from './marks.js';
+import { Tag } from './tags.js';
 
 /**
  * @typedef {import('./journeys.js').Journey} Journey
  * @typedef {import('./journeys.js').Hop} Hop
- * @typedef {import('./plan.js').Spot & { kind: string, operation: number, mark?: string, fade?: number }} Token
+ * @typedef {import('./plan.js').Spot & { kind: string, operation: number, mark?: string, fade?: number, label?: string }} Token
  */
 
 /** For how long the mark of an outcome stays, in milliseconds. */
@@ -18,6 +20,10 @@ const LINGERS = 900;
 /** Other messages are drawn if they take this long on the screen, in milliseconds; and at most this many of them. */
 const NOTICEABLE = 200;
 const MOST_OTHERS = 24;
+
+/** The most requests that show what they carry at one time, and the most letters of each. */
+const MOST_CARGO_LABELS = 3;
+const LONGEST_CARGO_LABEL = 26;
 
 /** Returns the message or the stay in which a request is at an instant. @param {Journey} journey @param {number} time */
 export function whereabouts({ hops, stays }, time) {
@@ -39,7 +45,8 @@ export class Traffic {
         this.trail = svg('path', { class: 'trail' });
         this.others = svg('path', { class: 'others' });
         this.tokens = svg('g', {});
-        this.element = svg('g', { class: 'traffic', 'aria-hidden': 'true' }, this.trail, this.others, this.tokens);
+        this.labels = Array.from({ length: MOST_CARGO_LABELS }, () => new Tag('cargo'));
+        this.element = svg('g', { class: 'traffic', 'aria-hidden': 'true' }, this.trail, this.others, this.tokens, ...this.labels.map(({ element }) => element));
     }
 
     /** Returns where a message is after a share of its time. @param {Hop} hop @param {number} share */
@@ -65,7 +72,7 @@ export class Traffic {
         for (const hop of moving) {
             // The pace changes during a hop when others overlap it. By the position of the playback, it moves evenly.
             const [first, last] = [clock.pace.positionOf(hop.start), clock.pace.positionOf(hop.end)];
-            add(this.spotOf(hop, Math.max(0, Math.min(1, (clock.position - first) / (last - first || 1)))), hop.cargo);
+            add(this.spotOf(hop, Math.max(0, Math.min(1, (clock.position - first) / (last - first || 1)))), hop.cargo, { label: hop.label });
         }
         for (const { node, kind, said } of resting) {
             const spot = at(node);
@@ -114,6 +121,9 @@ export class Traffic {
             put(shape, 'opacity', (token.fade ?? 1).toFixed(1));
             put(shape.children[2], 'd', token.mark ?? (token.kind === 'failed' || token.kind === 'wrong' ? GLYPHS[token.kind] : ''));
         });
+        // Of labels that would cover each other, the first is shown.
+        const labelled = tokens.filter(({ label }) => label).filter((token, i, all) => all.slice(0, i).every(({ x, y }) => Math.abs(x - token.x) > 130 || Math.abs(y - token.y) > 22));
+        this.labels.forEach((tag, i) => tag.show(clipped(labelled[i]?.label ?? '', LONGEST_CARGO_LABEL), labelled[i]?.x, labelled[i]?.y - 22));
         put(this.others, 'd', clock.followed ? '' : this.othersAt(time, journeys));
         const passed = clock.followed?.run === run ? clock.followed.journey.hops.filter(({ start, stretch }) => start <= time && stretch === 'whole') : [];
         put(this.trail, 'd', [...new Set(passed.map(({ from, to }) => this.drawing.wayOf(Math.min(from, to), Math.max(from, to))?.line.path() ?? ''))].join(''));

@@ -1,0 +1,69 @@
+// @ts-check
+// The task of a lesson: its scenario, its solution, and the judgement of a setting on the seeds that the challenges use.
+
+import { element } from '../../../report/page/web/bus.js';
+import { SEEDS, judge } from '../challenges/judge.js';
+import { Stopped } from '../engine.js';
+import { seedSquares } from './screens.js';
+
+/** @typedef {import('./syllabus.js').Task} Task */
+
+/** @param {Task} task */
+function hypothesisOf({ goals }) {
+    /** @type {Record<string, any>} */
+    const hypothesis = {};
+    for (const { phase, within, expect } of goals) (phase === 'after' ? (hypothesis.after ??= { within, hold: [] }).hold : (hypothesis[phase] ??= [])).push(expect);
+    return hypothesis;
+}
+
+/** Returns the scenario of a task, with its goals as the hypothesis. @param {Task} task @returns {import('./syllabus.js').Variant} */
+export const variantOfTask = (task) => ({ scenario: task.scenario, set: { ...task.set, '/hypothesis': hypothesisOf(task) } });
+
+/** Returns the changes that set some controls. @param {import('../desk.js').Control[]} controls @param {Record<string, string>} labels by the name of the control */
+export function changesFor(controls, labels) {
+    return controls.flatMap(({ name, states }) => states.find(({ label }) => label === labels[name])?.changes ?? []);
+}
+
+/** Shows for each goal of a task on how many seeds a setting meets it. */
+export class TaskJudge {
+    /** @param {import('../engine.js').Engine} engine */
+    constructor(engine) {
+        this.engine = engine;
+        this.element = element('div', { class: 'task-goals' });
+    }
+
+    /**
+     * Runs a setting with each seed. Returns whether all of them meet all goals, or null if another judgement has replaced this one.
+     * @param {Task} task @param {string} text the scenario
+     */
+    async judge(task, text) {
+        const kindOf = (/** @type {any} */ expect) => (typeof expect === 'string' ? expect : (Object.keys(expect).find((key) => key !== 'of') ?? ''));
+        const goals = task.goals.map(({ says, phase, expect }) => ({ id: says, check: kindOf(expect), phase }));
+        /** @type {import('../challenges/judge.js').Trial[]} */
+        const trials = [];
+        const draw = () => this.element.replaceChildren(...goals.map(({ id }) => goalLine(id, trials.map(({ unmet }) => !unmet.includes(id)))));
+        this.element.setAttribute('aria-busy', 'true');
+        draw();
+        // A link may hold a scenario with another hypothesis.
+        const judged = JSON.stringify({ ...JSON.parse(text), hypothesis: hypothesisOf(task) });
+        try {
+            await judge(this.engine, { name: task.scenario, goals }, judged, (trial) => (trials.push(trial), draw()));
+        } catch (error) {
+            if (error instanceof Stopped) return null;
+            this.element.replaceChildren(`The seeds cannot run. ${error}`);
+        }
+        this.element.setAttribute('aria-busy', 'false');
+        return trials.length === SEEDS && trials.every(({ unmet }) => unmet.length === 0);
+    }
+
+    stop() {
+        this.engine.stop();
+    }
+}
+
+/** @param {string} says @param {boolean[]} outcomes of the seeds that have run */
+function goalLine(says, outcomes) {
+    const met = outcomes.filter(Boolean).length;
+    const squares = seedSquares(Array.from({ length: SEEDS }, (_, seed) => (seed >= outcomes.length ? 'open' : outcomes[seed] ? 'holds' : 'refuted')));
+    return element('div', { class: 'task-goal', 'data-met': met }, element('p', {}, element('b', {}, `${met} of ${SEEDS}`), ` seeds ${says}`), squares);
+}

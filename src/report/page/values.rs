@@ -1,0 +1,145 @@
+//! The value of one object on each replica over a run, for the picture and for the narration of an anomaly.
+//!
+//! A replay inspects a replica after each of its events, so every change has its exact instant. An inspection copies all objects of
+//! the replica, so a run with many events and many objects exhausts a budget, and its values end there.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value as Json, json};
+
+use crate::check::{Class, Verdict};
+use crate::host::{Key, NodeId, Simulation, Tag, Value};
+use crate::kernel::{Record, Time};
+use crate::scenario::{Run, Scenario};
+
+use super::super::json::integer;
+use super::checks::evidence;
+use super::texts::TextPool;
+use super::witness::written;
+
+/// The number of bytes of values that the inspections of a run may copy.
+const BUDGET: u64 = 40_000_000;
+
+/// The cost of an inspection apart from its values, in the same unit.
+const INSPECTION: u64 = 200;
+
+/// What a replica holds for the object.
+#[derive(Clone, PartialEq, Default)]
+struct Holding {
+    /// `None` while the replica is down or recovering.
+    value: Option<Value>,
+    /// Whether its disk has had unsynced writes ever since the value changed.
+    is_unsynced: bool,
+}
+
+#[derive(Default)]
+struct Track {
+    changes: Vec<(Time, Holding)>,
+    /// Whether the replica reports its objects, so that a missing entry means a missing object.
+    reports: bool,
+}
+
+/// Returns null if the run writes no object, and else:
+///
+/// - `name`: the object;
+/// - `until`: the instant from which the values are unknown, or null;
+/// - `replicas`: `[replica, changes]` for each that could hold the object. A change is `[instant, value, unsynced]`, and its value is
+///   in the table of texts, or null while the replica is down or recovering.
+pub(super) fn values(scenario: &Scenario, run: &Run, texts: &mut TextPool) -> Json {
+    let groups = groups(scenario);
+    let Some(key) = subject(run).filter(|_| !groups.is_empty()) else { return Json::Null };
+    let mut tracks: BTreeMap<NodeId, Track> =
+        groups.iter().flat_map(|(_, nodes)| nodes).map(|&node| (node, Track::default())).collect();
+    // A panic may have ended the run, and would end the replay too.
+    let is_of_replica = |Record { fact, .. }: &&Record| {
+        let is_about_node = Tag::from_number(fact.tag).is_some_and(Tag::is_about_nodes);
+        is_about_node && fact.time < run.simulated && tracks.contains_key(&NodeId(fact.a))
+    };
+    let records = run.trace.records().iter().filter(is_of_replica);
+    let mut events: Vec<_> = records.map(|record| (record.fact.time, NodeId(record.fact.a))).collect();
+    events.dedup();
+    let mut until = events.get((BUDGET / INSPECTION) as usize).map(|&(at, _)| at);
+    events.truncate((BUDGET / INSPECTION) as usize);
+    let instants: Vec<_> = events.iter().map(|&(at, _)| at).collect();
+    let (mut nodes, mut spent) = (events.iter().map(|&(_, node)| node), 0);
+    // The scenario has run before, so it can be built.
+    let _ = scenario.replay_to(run.seed, &instants, |at, simulation, _| {
+        let Some(node) = nodes.next().filter(|_| spent <= BUDGET) else { return };
+        spent += tracks.entry(node).or_default().inspect(simulation, node, key, at);
+        if spent > BUDGET {
+            until = Some(at);
+        }
+    });
+    let mut replicas = Vec::new();
+    for (is_shard, nodes) in &groups {
+        let any = |test: fn(&Track) -> bool| nodes.iter().any(|node| test(&tracks[node]));
+        // The other shards are not responsible for the object.
+        if any(|track| track.reports) && (!is_shard || any(Track::has_held)) {
+            replicas.extend(nodes.iter().map(|node| json!([node.0, tracks[node].json(texts)])));
+        }
+    }
+    let until = until.map(|at| integer(at.as_nanos()));
+    json!({ "name": key.to_string(), "until": until, "replicas": replicas })
+}
+
+/// Returns the object of the first safety violation, or else the one that is written most often.
+fn subject(run: &Run) -> Option<Key> {
+    let operations = &run.history().operations;
+    let violated = run.checks.iter().filter(|check| check.verdict == Verdict::Refuted(Class::Safety));
+    violated.flat_map(evidence).find_map(|index| operations.get(index)?.request.key()).or_else(|| {
+        let mut writes: BTreeMap<Key, usize> = BTreeMap::new();
+        let requests = operations.iter().map(|operation| &operation.request);
+        for key in requests.filter_map(|request| written(request).and(request.key())) {
+            *writes.entry(key).or_default() += 1;
+        }
+        writes.into_iter().rev().max_by_key(|&(_, count)| count).map(|(key, _)| key)
+    })
+}
+
+/// Returns the replicas that store data, by service or shard, and whether each group is a shard.
+fn groups(scenario: &Scenario) -> Vec<(bool, Vec<NodeId>)> {
+    let (mut groups, mut first) = (Vec::new(), 0);
+    for (_, what) in scenario.services() {
+        let (shards, declaration) = (what.shards().unwrap_or(1), what.declaration());
+        let size = what.replicas() / shards;
+        for shard in (0..shards).filter(|_| !declaration.is_router() && !declaration.is_cache()) {
+            let holders = (0..size).filter(|&replica| !declaration.is_witness(replica as usize));
+            groups.push((shards > 1, holders.map(|replica| NodeId(first + shard * size + replica)).collect()));
+        }
+        first += what.replicas();
+    }
+    groups
+}
+
+impl Track {
+    /// Records a change of the replica's holding, and returns the cost of the inspection.
+    fn inspect(&mut self, simulation: &Simulation, node: NodeId, key: Key, at: Time) -> u64 {
+        let before = self.changes.last().map(|(_, holding)| holding);
+        let (mut now, mut cost) = (Holding::default(), INSPECTION);
+        if simulation.is_up(node) && simulation.is_ready(node) {
+            let view = simulation.inspect(node);
+            cost += view.entries.iter().map(|(.., value)| u64::from(value.size_bytes())).sum::<u64>();
+            self.reports |= !view.hides_objects && (view.applied.is_some() || !view.entries.is_empty());
+            let value = view.entries.into_iter().find(|(held, ..)| *held == key).map(|(.., value)| value);
+            let value = value.unwrap_or_default();
+            let is_recent = before
+                .is_some_and(|before| before.is_unsynced || before.value.as_ref().is_some_and(|old| *old != value));
+            now = Holding { value: Some(value), is_unsynced: is_recent && simulation.disk(node).unsynced_bytes() > 0 };
+        }
+        if before != Some(&now) {
+            self.changes.push((at, now));
+        }
+        cost
+    }
+
+    fn has_held(&self) -> bool {
+        self.changes.iter().any(|(_, holding)| holding.value.as_ref().is_some_and(|value| *value != Value::Nil))
+    }
+
+    fn json(&self, texts: &mut TextPool) -> Json {
+        let change = |(at, Holding { value, is_unsynced }): &(Time, Holding)| {
+            json!([integer(at.as_nanos()), value.as_ref().map(|value| texts.id(&value.in_brief())), is_unsynced])
+        };
+        self.changes.iter().map(change).collect()
+    }
+}

@@ -1,0 +1,67 @@
+// @ts-check
+// The choice of the operations that a narration follows, and its last sentence.
+
+import { valueWords } from '../holdings.js';
+
+/**
+ * @typedef {import('../model.js').Run} Run
+ * @typedef {{ check: import('../model.js').Check, requests: import('../model.js').Requested[] }} Cast The requests are in the order of invocation.
+ */
+
+/** With at most this many operations on the object, a narration follows them all. */
+const MOST_NARRATED = 6;
+
+/** Returns the operations that show the first safety violation; null unless the page has the legs of every operation. @param {Run} run @returns {Cast | null} */
+export function castOf(run) {
+    const { key, total, finalReads, invoked } = run.operations;
+    const check = run.checks.find(({ verdict, operations }) => verdict.name === 'refuted' && verdict.class === 'safety' && operations.length > 0);
+    const loaded = total - finalReads;
+    const known = run.sampled.filter(({ operation }) => operation < loaded);
+    if (!check || known.length < loaded) return null;
+    const lost = check.edges.find(({ kind }) => kind === 'lost');
+    const witnesses = lost ? [lost.from] : check.operations;
+    const related = known.filter(({ operation }) => witnesses.some((witness) => key[witness] === key[operation] || key[witness] === null));
+    const chosen = related.length <= MOST_NARRATED ? related : related.filter((request) => witnesses.includes(request.operation) || (lost && erases(run, request, lost.from)));
+    if (chosen.length === 0 || chosen.length > MOST_NARRATED) return null;
+    return { check, requests: chosen.sort((a, b) => invoked[a.operation] - invoked[b.operation] || a.operation - b.operation) };
+}
+
+/** Whether a replica was serving a request at an instant. @param {import('../model.js').Requested} request @param {number} node @param {number} time */
+export const isServing = ({ legs }, node, time) => legs.some((leg) => leg.kind === 'serve' && leg.node === node && leg.start <= time && time <= leg.end);
+
+/** Whether a request removed the value of a write from the first replica that lost it. @param {Run} run @param {import('../model.js').Requested} request @param {number} write */
+function erases(run, request, write) {
+    const wrote = run.operations.wrote[write];
+    const has = (/** @type {string | null | undefined} */ value) => wrote !== null && Boolean(value?.match(/-?\d+/g)?.some((number) => number === run.text(wrote)));
+    const losses = [...(run.values?.replicas ?? [])].flatMap(([node, changes]) => changes.filter(({ value }, i) => value !== null && has(changes[i - 1]?.value) && !has(value)).map(({ at }) => ({ node, at })));
+    const [first] = losses.sort((a, b) => a.at - b.at);
+    return Boolean(first) && isServing(request, first.node, first.at);
+}
+
+/**
+ * Returns the sentence that states the anomaly, and the operation that it is about. `usesIds` says that the sentence is the check's own,
+ * which names operations by their ids.
+ * @param {Run} run @param {Cast} cast
+ */
+export function conclusionOf(run, { check, requests }) {
+    const { kind, key, outcome, invoked, completed, wrote, answer } = run.operations;
+    const followed = requests.map(({ operation }) => operation);
+    const number = (/** @type {number} */ operation) => followed.indexOf(operation) + 1;
+    const lost = check.edges.find(({ kind }) => kind === 'lost')?.from ?? -1;
+    if (check.kind === 'lost_writes' && check.lateWrites === 0 && followed.includes(lost)) {
+        return { says: `Request ${number(lost)} was acknowledged, but its write is lost.`, operation: lost, usesIds: false };
+    }
+    const isRead = (/** @type {number} */ operation) => run.text(kind[operation]) === 'read';
+    const accesses = followed.filter((operation) => outcome[operation] === 0 && (isRead(operation) || run.text(kind[operation]) === 'write'));
+    const valueOf = (/** @type {number} */ operation) => run.text((isRead(operation) ? answer : wrote)[operation] ?? 0);
+    for (const read of accesses.filter((operation) => isRead(operation) && check.operations.includes(operation)).reverse()) {
+        const own = accesses.filter((operation) => key[operation] === key[read]);
+        const firstSeen = valueOf(read) === 'nil' ? -1 : Math.min(...own.filter((operation) => valueOf(operation) === valueOf(read)).map((operation) => completed[operation]));
+        const newer = own.findLast((operation) => invoked[operation] > firstSeen && completed[operation] < invoked[read] && valueOf(operation) !== valueOf(read));
+        if (newer === undefined) continue;
+        const proof = isRead(newer) ? `request ${number(newer)} had returned ${valueWords(valueOf(newer))}` : `the write of ${valueWords(valueOf(newer))} had been acknowledged`;
+        const found = valueOf(read) === 'nil' ? 'found nothing' : `returned the older value ${valueWords(valueOf(read))}`;
+        return { says: `Request ${number(read)} began after ${proof}, and yet it ${found}.`, operation: read, usesIds: false };
+    }
+    return { says: check.mainCause[0] ?? check.observed, operation: -1, usesIds: true };
+}

@@ -1,0 +1,83 @@
+// @ts-check
+// The picture of a narration with the list of its requests, and the view that shows both on the page of a run.
+
+import { element, withCode } from '../bus.js';
+import { valueWords } from '../holdings.js';
+import { operationId } from '../model.js';
+import { Clock } from '../picture/clock.js';
+import { Picture } from '../picture/picture.js';
+import { stepByKeys } from '../steps.js';
+import { scriptOf } from './script.js';
+
+/** Returns the parts of a caption, in which no name breaks at its hyphen. @param {string} says */
+export function captionParts(says) {
+    const unbroken = (/** @type {string} */ text) => text.split(/(\S+-\d+)/).map((part, place) => (place % 2 ? element('span', { class: 'unbroken' }, part) : part));
+    return withCode(says).flatMap((part) => (typeof part === 'string' ? unbroken(part) : [part]));
+}
+
+export class Narrator {
+    /** @param {import('../model.js').Run} run @param {import('./script.js').Script} script */
+    constructor(run, script) {
+        this.run = run;
+        this.script = script;
+        this.clock = new Clock([run]);
+        this.picture = new Picture(run, this.clock, undefined, { isNarrated: true });
+        this.requests = element('ol', { class: 'narrated-requests', 'aria-label': 'The requests so far' });
+        this.element = element('div', { class: 'narrator' }, element('div', { class: 'narrated-picture' }, this.picture.element), this.requests);
+    }
+
+    /** @param {number} step */
+    show(step) {
+        const { run, script: { steps, operations, culprit, usesIds } } = this;
+        const { at, messages } = steps[step];
+        const { request, answer, kind, outcome, invoked, completed } = run.operations;
+        this.clock.seek(at);
+        this.picture.showMessages(messages);
+        const item = (/** @type {number} */ operation, /** @type {number} */ place) => {
+            const said = valueWords(run.text(answer[operation]));
+            const isBare = said === 'empty' && run.text(kind[operation]) !== 'read';
+            const result = completed[operation] > at ? 'waiting' : [isBare ? 'acknowledged' : said, 'refused', 'error', 'error'][outcome[operation]];
+            const id = usesIds ? ` (${operationId(run, operation)})` : '';
+            // Later requests keep their room, so that the picture does not move.
+            const state = invoked[operation] > at ? 'later' : step === steps.length - 1 && operation === culprit ? 'wrong' : '';
+            return element('li', { 'data-state': state }, element('b', {}, String(place + 1)), `${valueWords(run.text(request[operation]))}${id} → `, element('strong', {}, result));
+        };
+        this.requests.replaceChildren(...operations.map(item));
+    }
+
+    end() {
+        this.picture.end();
+        this.clock.end();
+    }
+}
+
+/** @type {import('../bus.js').View} */
+export const NARRATION = {
+    id: 'narration',
+    title: 'How it happens',
+    lead: '',
+    isWanted: (run) => scriptOf(run) !== null,
+    mount(place, run, bus) {
+        const script = scriptOf(run);
+        if (!script) return;
+        const narrator = new Narrator(run, script);
+        const caption = element('p', { class: 'narrated-caption', 'aria-live': 'polite' });
+        const count = element('span', { class: 'quiet' });
+        let shown = 0;
+        const go = (/** @type {number} */ step) => {
+            if (!script.steps[step]) return;
+            narrator.show((shown = step));
+            caption.replaceChildren(...captionParts(script.steps[step].says));
+            count.textContent = `${step + 1} of ${script.steps.length}`;
+            // Not `disabled`: a button would lose the focus.
+            back.setAttribute('aria-disabled', String(step === 0));
+            next.setAttribute('aria-disabled', String(step === script.steps.length - 1));
+        };
+        const back = element('button', { class: 'tool', 'data-narration': 'back', onclick: () => go(shown - 1) }, '← Back');
+        const next = element('button', { class: 'tool', 'data-narration': 'next', onclick: () => go(shown + 1) }, 'Next →');
+        place.append(caption, narrator.element, element('div', { class: 'narrated-tools' }, back, count, next));
+        go(0);
+        const endKeys = stepByKeys(bus, (by) => bus.get('told') && go(shown + by));
+        return () => (endKeys(), narrator.end());
+    },
+};

@@ -1,0 +1,129 @@
+// @ts-check
+// The beats of a narration that belong to one request: its calls, its delayed and lost messages, and its answer.
+
+import { exchangesOf } from '../exchanges.js';
+import { coordinationOf, holdingAt, valueWords } from '../holdings.js';
+import { nodeName, timeWords } from '../model.js';
+import { usualLatency } from '../picture/journeys.js';
+
+/**
+ * @typedef {import('../model.js').Run} Run
+ * @typedef {import('../model.js').Leg} Leg
+ * @typedef {import('../exchanges.js').Exchange} Exchange
+ * @typedef {import('../picture/messages.js').ShownMessage} ShownMessage
+ *
+ * One thing that happens. A change of the value on `node` that comes next joins the beat. `lasting` are messages that stay in the
+ * picture of later beats until they arrive.
+ * @typedef {{ at: number, says: string, node?: number, messages?: ShownMessage[], lasting?: (ShownMessage & { until: number })[], answers?: number }} Beat
+ */
+
+/** A message is delayed if it takes this many times the usual latency. */
+const DELAY_FACTOR = 8;
+
+/** Joins words as in "a, b and c". @param {string[]} words */
+export const joinedWords = (words) => (words.length > 1 ? `${words.slice(0, -1).join(', ')} and ${words.at(-1)}` : (words[0] ?? ''));
+
+/** @param {Run} run @param {number[]} nodes */
+export const joinedNames = (run, nodes) => joinedWords([...new Set(nodes)].sort((a, b) => a - b).map((node) => nodeName(run, node)));
+
+/** @param {Run} run @param {import('../model.js').Requested} request @param {number} number its place in the narration, from 1 @returns {Beat[]} */
+export function requestBeats(run, { operation, legs }, number) {
+    const all = legs.filter(({ kind }) => kind === 'call').sort((a, b) => a.start - b.start).map((leg) => ({ leg, exchange: exchangeOfLeg(run, leg) }));
+    const calls = all.filter(({ exchange }) => !exchange?.reply?.isRedirect);
+    const last = calls.findLast(({ leg }) => leg.parent === null);
+    const beats = calls.flatMap(({ leg, exchange }, place) => {
+        const earlier = calls.slice(0, place).filter((other) => other.leg.parent === leg.parent && other.exchange?.request === exchange?.request);
+        const isRetry = earlier.some((other) => other.leg.failure && other.leg.end <= leg.start);
+        return callBeats(run, leg, exchange, { number, isRetry, isLast: leg === last?.leg });
+    });
+    // A call that is repeated with the same result, as by a replica that polls for a lock, is told once.
+    const distinct = beats.filter(({ says }, place) => beats.findIndex((other) => other.says === says) === place);
+    return [...distinct, ...hinderedBeats(run, legs), answerBeat(run, operation, legs, last?.exchange, number)];
+}
+
+/** Returns the call of a leg. A node may send several at one instant. @param {Run} run @param {Leg} leg */
+function exchangeOfLeg(run, { node, peer, start, end, said }) {
+    const sent = exchangesOf(run).filter(({ from, to, sent, kind }) => from === node && to === peer && sent === start && kind === said);
+    return sent.find(({ reply }) => reply?.arrived === end) ?? sent.at(0);
+}
+
+/** @param {Run} run @param {Leg} leg @param {Exchange | undefined} exchange @param {{ number: number, isRetry: boolean, isLast: boolean }} place @returns {Beat[]} */
+function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
+    const { node: from, peer: to } = leg;
+    const isOwn = leg.parent === null;
+    const hasOneClient = run.nodes.filter(({ service }) => service === null).length === 1;
+    const caller = isOwn ? `Request ${number}: a client${hasOneClient ? '' : ` of ${nodeName(run, from)}`}` : nodeName(run, from);
+    const [callee, label, reply] = [nodeName(run, to), valueWords(exchange?.request ?? leg.said), exchange?.reply];
+    const asks = `${caller} ${isRetry ? 'retries, and asks' : 'asks'} ${callee} to ${label}`;
+    const arrived = exchange?.arrived ?? null;
+    if (arrived === null) {
+        const isDown = run.lanes[to].down.some((down) => down.from <= leg.end && leg.start < down.to);
+        return [{ at: leg.start, says: `${asks}, but ${isDown ? `${callee} is down` : 'the request does not arrive'}.`, messages: [{ from, to, label, fate: 'lost' }] }];
+    }
+    /** @param {string} label @returns {ShownMessage[]} */
+    const back = (label) => [{ from: to, to: from, label, fate: 'arrived' }];
+    if (!isOwn && reply && !leg.failure) {
+        if (leg.said === 'release' || leg.said === 'renew') return [];
+        if (leg.said === 'acquire' && reply.status === 'No') return [{ at: reply.arrived, says: `${caller} asks for the lock, but it is taken.`, messages: back('taken') }];
+        const hold = coordinationOf(run).locks.find((hold) => hold.node === from && hold.from === reply.arrived);
+        if (hold) return [{ at: reply.arrived, says: `${caller} gets the lock on ${hold.key}${Number.isFinite(hold.lease) ? `, with a lease of ${timeWords(hold.lease)}` : ''}.`, messages: back('granted') }];
+        // The picture has to show the value that is read, which the callee may get only after the request has arrived.
+        const at = (holdingAt(run, to, arrived)?.value ?? reply.value) === reply.value ? arrived : reply.sent;
+        if (leg.said === 'read' && reply.status === 'Ok') return [{ at, says: `${asks}. The answer is: ${valueWords(reply.value)}.`, messages: back(valueWords(reply.value)) }];
+    }
+    /** @type {Beat[]} */
+    const beats = [{ at: arrived - 1, says: `${asks}.`, node: to, messages: [{ from, to, label, fate: 'arrived' }] }];
+    if (isLast) return beats;
+    if (leg.failure) beats.push({ at: leg.end, says: `The call from ${nodeName(run, from)} to ${callee} fails: ${leg.failure}.`, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
+    else if (reply?.status === 'No') beats.push({ at: reply.arrived, says: `${callee} refuses to ${label}.`, messages: back('no') });
+    return beats;
+}
+
+/** Returns a beat for the first messages of each sender and kind that are lost, or delayed. @param {Run} run @param {Leg[]} legs @returns {Beat[]} */
+function hinderedBeats(run, legs) {
+    const limit = DELAY_FACTOR * usualLatency(run);
+    const hindered = legs.filter(({ kind, death, start, end }) => kind === 'message' && (death || end - start > limit)).sort((a, b) => a.start - b.start);
+    const isAlike = (/** @type {Leg} */ a, /** @type {Leg} */ b) => a.node === b.node && a.said === b.said && a.death === b.death;
+    return hindered.filter((leg) => hindered.find((other) => isAlike(leg, other)) === leg).map((first) => {
+        const group = hindered.filter((leg) => isAlike(leg, first) && leg.start === first.start);
+        const { node, said, death, start } = first;
+        const them = group.length > 1 ? 'them' : 'it';
+        const sends = `${nodeName(run, node)} sends ${group.length > 1 ? 'its messages' : 'its message'} “${said.replaceAll('_', ' ')}” to ${joinedNames(run, group.map(({ peer }) => peer))}`;
+        const fate = !death ? `the network delays ${them}` : death === 'partition' ? `the partition stops ${them}` : `the network drops ${them} (${death})`;
+        const beat = { at: start, says: `${sends}, but ${fate}.`, node };
+        if (death) return { ...beat, messages: group.map(({ peer }) => ({ from: node, to: peer, label: '', fate: /** @type {const} */ ('lost') })) };
+        return { ...beat, lasting: group.map(({ peer, end }) => ({ from: node, to: peer, label: 'delayed', fate: /** @type {const} */ ('delayed'), until: end })) };
+    });
+}
+
+/** @param {Run} run @param {number} operation @param {Leg[]} legs @param {Exchange | undefined} exchange the last attempt @param {number} number @returns {Beat} */
+function answerBeat(run, operation, legs, exchange, number) {
+    const { outcome, answer, completed, kind, node: clients } = run.operations;
+    const [at, said, isRead] = [completed[operation], valueWords(run.text(answer[operation])), run.text(kind[operation]) === 'read'];
+    const reply = exchange?.reply;
+    /** @param {string} label @returns {ShownMessage[]} */
+    const back = (label) => (exchange && reply ? [{ from: exchange.to, to: clients[operation], label, fate: outcome[operation] > 1 ? 'wrong' : 'arrived' }] : []);
+    if (outcome[operation] > 1 || !exchange || !reply) return { at, answers: operation, says: `Request ${number} ends${outcome[operation] > 1 ? ' with an error' : ''}: ${said}.`, messages: back('error') };
+    const server = nodeName(run, exchange.to);
+    if (outcome[operation] === 1) return { at, answers: operation, says: `${server} refuses request ${number}, as it finds: ${said}.`, messages: back('no') };
+    if (!isRead && said === 'empty') {
+        const isUnsynced = holdingAt(run, exchange.to, reply.sent)?.isUnsynced;
+        return { at, answers: operation, says: `${server} acknowledges request ${number}${isUnsynced ? ', before it has synced its disk' : ''}.`, messages: back('ok') };
+    }
+    const heard = heardFrom(run, legs, exchange.to, reply.cause);
+    const reports = heard.map(({ node, start }) => ({ node, value: holdingAt(run, node, start)?.value }));
+    const named = reports.map(({ node, value }) => `${nodeName(run, node)}${value ? ` (${valueWords(value)})` : ''}`);
+    const asked = legs.filter(({ kind, node, peer }) => kind === 'message' && node === exchange.to && peer !== node).map(({ peer }) => peer);
+    const others = asked.filter((peer) => !heard.some(({ node }) => node === peer));
+    const basis = heard.length > 0 ? ` hears from ${joinedWords(named)}${others.length > 0 ? `, does not wait for ${joinedNames(run, others)},` : ''} and` : '';
+    const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? valueWords(value) : '', fate: /** @type {const} */ ('arrived') }));
+    return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.`, messages: [...arrows, ...back(said)] };
+}
+
+/** Returns the last message of a request from each other replica that reached the server up to an event. @param {Run} run @param {Leg[]} legs @param {number} server @param {number} event */
+function heardFrom({ messages }, legs, server, event) {
+    // Messages of one instant have an order, which only the events tell.
+    const isInTime = (/** @type {Leg} */ leg) => messages.event.some((end, i) => end <= event && messages.to[i] === server && messages.from[i] === leg.node && messages.sent[i] === leg.start && messages.ended[i] === leg.end);
+    const heard = legs.filter((leg) => leg.kind === 'message' && !leg.death && leg.peer === server && leg.node !== server && isInTime(leg));
+    return [...new Map(heard.sort((a, b) => a.end - b.end).map((leg) => [leg.node, leg])).values()];
+}

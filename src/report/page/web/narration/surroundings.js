@@ -1,0 +1,89 @@
+// @ts-check
+// The beats of a narration that belong to no request: faults, elections, leases, and changes of the object on the replicas.
+
+import { coordinationOf, holdingAt, valueWords } from '../holdings.js';
+import { nodeName } from '../model.js';
+import { faultCaption } from '../picture/captions.js';
+import { conditionOf } from '../picture/conditions.js';
+import { roleName } from '../picture/signs.js';
+import { isServing } from './cast.js';
+import { joinedNames } from './requests.js';
+
+/**
+ * @typedef {import('../model.js').Run} Run
+ * @typedef {import('./requests.js').Beat} Beat
+ */
+
+/** Returns the beats of the crashes, pauses and other faults that last beyond an instant. @param {Run} run @param {number} since @returns {Beat[]} */
+export function faultBeats(run, since) {
+    const ofLanes = run.lanes.flatMap(({ down, paused }, node) => {
+        const name = nodeName(run, node);
+        const crashes = down.filter(({ to }) => to >= since).flatMap(({ from, to, silent }) => {
+            const unsynced = holdingAt(run, node, from - 1)?.isUnsynced ? ', and its disk is still not synced' : '';
+            return [{ at: from, says: `${name} ${silent ? 'loses power' : 'crashes'}${unsynced}.` }, ...(to < run.end ? [{ at: to, says: `${name} restarts.`, node }] : [])];
+        });
+        const pauses = paused.filter(({ to }) => to >= since).flatMap(({ from, to }) => [{ at: from, says: `${name} is paused.` }, ...(to < run.end ? [{ at: to, says: `${name} resumes where it had stopped.` }] : [])]);
+        return [...crashes, ...pauses];
+    });
+    // A fault of a single message is told with that message.
+    const others = run.faults.filter(({ started, kind, to }) => started && to >= since && !['crash', 'restart', 'pause', 'message'].includes(kind));
+    const ofFaults = others.flatMap((fault) => {
+        const isCut = fault.kind === 'partition' && fault.cuts.length > 0;
+        const [one] = fault.cuts[0] ?? [];
+        const apart = fault.cuts.filter(([from]) => from === one).map(([, to]) => to);
+        const begins = isCut ? `A partition cuts ${nodeName(run, one)} off from ${joinedNames(run, apart)}.` : `A fault begins (${faultCaption(run, fault)}).`;
+        const ends = isCut ? 'The partition heals.' : `A fault ends (${faultCaption(run, fault)}).`;
+        return [{ at: fault.from, says: begins }, ...(fault.isOpen ? [] : [{ at: fault.to, says: ends }])];
+    });
+    return [...ofLanes, ...ofFaults];
+}
+
+/** Returns a beat for each replica that takes over from another leader after an instant, and for the end of that rivalry. @param {Run} run @param {number} since @returns {Beat[]} */
+export function electionBeats(run, since) {
+    const terms = run.lanes.flatMap(({ roles }, node) => roles.filter(({ role }) => role === 'leader').map(({ from }) => ({ node, at: from }))).sort((a, b) => a.at - b.at);
+    return terms.flatMap(({ node, at }, place) => {
+        const { service, shard } = run.nodes[node];
+        const former = terms.slice(0, place).findLast((term) => run.nodes[term.node].service === service && run.nodes[term.node].shard === shard);
+        if (at < since || !former || former.node === node) return [];
+        const role = roleName(run.services.find(({ name }) => name === service)?.kind ?? '', 'leader');
+        const value = holdingAt(run, node, at)?.value;
+        const copy = value ? ` Its copy of ${run.values?.name} is ${valueWords(value)}.` : '';
+        const [name, rival] = [nodeName(run, node), nodeName(run, former.node)];
+        if (!conditionOf(run, former.node, at).leads) return [{ at, says: `${name} becomes the ${role}.${copy}` }];
+        const next = run.lanes[former.node].roles.find(({ from }) => from > at);
+        const stepsDown = next && next.role !== 'leader' && conditionOf(run, former.node, next.from - 1).leads;
+        return [
+            { at, says: `${name} becomes the ${role}.${copy} ${rival} still acts as the ${role} too.` },
+            ...(stepsDown ? [{ at: next.from, says: `${rival} steps down as the ${role}.`, node: former.node }] : []),
+        ];
+    });
+}
+
+/** Returns a beat for each lease that ends before its lock is released. @param {Run} run @returns {Beat[]} */
+export function leaseBeats(run) {
+    const overdue = coordinationOf(run).locks.map((hold) => ({ hold, at: hold.expiries[hold.expiries.length - 1].at })).filter(({ hold, at }) => at < hold.to);
+    return overdue.map(({ hold: { node }, at }) => ({ at, says: `The lease of ${nodeName(run, node)} runs out${conditionOf(run, node, at).life === 'paused' ? ' while it is paused' : ''}.` }));
+}
+
+/**
+ * Returns the changes of the object that are news: a replica is the first to take a value, or gives up one that no other ever had.
+ * The picture alone shows replicas that catch up.
+ * @param {Run} run @param {import('../model.js').Requested[]} followed @returns {(Beat & { isChange: true })[]}
+ */
+export function changeBeats(run, followed) {
+    const replicas = [...(run.values?.replicas ?? [])];
+    return replicas.flatMap(([node, all]) => {
+        const peers = replicas.filter(([other]) => other !== node && run.nodes[other].service === run.nodes[node].service);
+        const changes = all.flatMap(({ at, value }) => (value === null ? [] : [{ at, value }]));
+        return changes.flatMap(({ at, value }, i) => {
+            const old = changes[i - 1]?.value ?? value;
+            const isFirst = !peers.some(([peer]) => holdingAt(run, peer, at - (peer < node ? 0 : 1))?.value === value);
+            const wasOnlyCopy = old !== 'nil' && !peers.some(([, theirs]) => theirs.some((change) => change.at <= at && change.value === old));
+            const isForeign = !followed.some((request) => isServing(request, node, at)) && run.sampled.some((request) => isServing(request, node, at));
+            if (value === old || isForeign || !(isFirst || wasOnlyCopy)) return [];
+            const name = nodeName(run, node);
+            const says = value === 'nil' ? `${name} no longer has ${valueWords(old)}: its copy of ${run.values?.name} is empty.` : `${name} now holds ${valueWords(value)}${old === 'nil' ? '' : ` instead of ${valueWords(old)}`}.`;
+            return [{ at, says, node, isChange: /** @type {const} */ (true) }];
+        });
+    });
+}

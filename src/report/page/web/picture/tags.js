@@ -1,0 +1,82 @@
+// @ts-check
+// The tags in the picture: a short text on a rounded ground, and the value and the lock on a replica.
+
+import { holdingAt, lockAt, valueWords } from '../holdings.js';
+import { svg } from '../plot.js';
+import { put, putText, textWidth } from './marks.js';
+import { SIGNS } from './signs.js';
+
+/** The colours that tell values apart, as numbers of the palette. */
+const VALUE_COLOURS = [3, 2, 5, 4];
+
+/** The most letters of a value. A longer list shows its end. */
+const LONGEST_VALUE = 11;
+
+export class Tag {
+    /** @param {string} kind its class */
+    constructor(kind) {
+        this.ground = svg('rect', { y: -9, height: 18, rx: 9 });
+        this.text = svg('text', { y: 4.2 });
+        // The style sheet enlarges the inner group in a small picture.
+        this.element = svg('g', { class: `tag ${kind}`, display: 'none' }, svg('g', {}, this.ground, this.text));
+    }
+
+    /** Shows a text at a place; an empty text hides the tag. @param {string} text @param {number} x @param {number} y */
+    show(text, x, y) {
+        put(this.element, 'display', text ? 'inline' : 'none');
+        putText(this.text, text);
+        if (!text) return this;
+        const width = textWidth(text, 12.5) + 12;
+        put(this.element, 'transform', `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
+        put(this.ground, 'x', (-width / 2).toFixed(1));
+        put(this.ground, 'width', width.toFixed(1));
+        return this;
+    }
+}
+
+/** @type {WeakMap<import('../model.js').Run, Map<string, number>>} */
+const VALUE_ORDERS = new WeakMap();
+
+/** Returns a colour that differs between successive values. @param {import('../model.js').Run} run @param {string} value */
+function colourOfValue(run, value) {
+    let order = VALUE_ORDERS.get(run);
+    if (!order) {
+        const changes = [...(run.values?.replicas.values() ?? [])].flat().sort((a, b) => a.at - b.at);
+        const written = new Set(changes.flatMap(({ value }) => (value === null || value === 'nil' ? [] : [value])));
+        VALUE_ORDERS.set(run, (order = new Map([...written].map((value, place) => [value, place]))));
+    }
+    return `var(--k${VALUE_COLOURS[(order.get(value) ?? 0) % VALUE_COLOURS.length]})`;
+}
+
+/** @param {string} value */
+function shortValue(value) {
+    const words = valueWords(value);
+    if (words.length <= LONGEST_VALUE) return words;
+    const last = /([\d…]+)\]/.exec(words);
+    return last ? `[…, ${last[1]}]` : `${words.slice(0, LONGEST_VALUE - 1)}…`;
+}
+
+/** The value of a replica, and the lock that it holds inside a ring that runs out with the lease. */
+export class HoldingsShape {
+    /** @param {number} radius of the replica @param {boolean} hasNumber whether the replica shows its number */
+    constructor(radius, hasNumber) {
+        this.y = hasNumber ? radius * 0.48 : 0;
+        this.value = new Tag('held-value');
+        this.lease = svg('circle', { class: 'lease', r: 12, pathLength: 100, transform: 'rotate(-90)' });
+        const sign = svg('path', { class: 'sign', d: SIGNS.lock, transform: 'translate(-8 -8.5)' });
+        this.lock = svg('g', { class: 'held-lock', display: 'none', transform: `translate(${-radius - 6} ${-radius * 0.45})` }, svg('circle', { r: 12 }), this.lease, sign);
+        this.element = svg('g', {}, this.value.element, this.lock);
+    }
+
+    /** Returns the words that explain what it now shows, and whether that includes a value. @param {import('../model.js').Run} run @param {number} node @param {number} time */
+    update(run, node, time) {
+        const [holding, lock] = [holdingAt(run, node, time), lockAt(run, node, time)];
+        this.value.show(holding ? shortValue(holding.value) : '', 0, this.y);
+        put(this.value.element, 'data-state', holding?.isUnsynced ? 'unsynced' : holding?.value === 'nil' ? 'empty' : '');
+        put(this.value.element, 'style', holding && holding.value !== 'nil' ? `--tag: ${colourOfValue(run, holding.value)}` : '');
+        put(this.lock, 'display', lock ? 'inline' : 'none');
+        put(this.lock, 'data-state', lock?.left === 0 ? 'expired' : '');
+        put(this.lease, 'stroke-dasharray', `${Math.ceil((lock?.left ?? 0) * 100)} 100`);
+        return { hasValue: holding !== null, isAlarming: Boolean(holding?.isUnsynced) || lock?.left === 0, words: holding?.isUnsynced ? 'not synced' : !lock ? '' : lock.left > 0 ? 'has the lock' : 'lease over' };
+    }
+}
