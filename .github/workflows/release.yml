@@ -12,17 +12,34 @@ defaults:
     shell: bash
 
 jobs:
+  # Every archive contains the same playground.
+  playground:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
+      - run: .ci/release playground
+      - uses: actions/upload-artifact@v4
+        with:
+          name: playground
+          path: target/dist/
+          if-no-files-found: error
+
   # Profile-guided optimisation has to run the program, so each platform builds its own.
   build:
+    needs: playground
     strategy:
       matrix:
         include:
           # A program needs the glibc that it was linked with, or a later one. These containers have 2.35.
-          - { os: ubuntu-24.04, container: "ubuntu:22.04", part: program }
-          - { os: ubuntu-24.04-arm, container: "ubuntu:22.04", part: program }
-          - { os: macos-latest, part: program }
-          - { os: windows-latest, part: program }
-          - { os: ubuntu-latest, part: playground }
+          - { os: ubuntu-24.04, container: "ubuntu:22.04" }
+          - { os: ubuntu-24.04-arm, container: "ubuntu:22.04" }
+          - { os: macos-latest }
+          - { os: windows-latest }
     runs-on: ${{ matrix.os }}
     container: ${{ matrix.container }}
     timeout-minutes: 120
@@ -35,16 +52,16 @@ jobs:
           curl --proto '=https' --tlsv1.2 -sSf https://sh.rustup.rs | sh -s -- -y --no-modify-path --default-toolchain none
           echo "$HOME/.cargo/bin" >>"$GITHUB_PATH"
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        if: matrix.part == 'playground'
+      - uses: actions/download-artifact@v4
         with:
-          node-version: 22
+          name: playground
+          path: target/dist
       - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
-      - run: .ci/release ${{ matrix.part }}
+      - run: .ci/release program
       - uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.part }}-${{ matrix.os }}
-          path: target/dist/
+          name: program-${{ matrix.os }}
+          path: target/dist/*.tar.gz
           if-no-files-found: error
 
   draft:

@@ -188,12 +188,14 @@ fn lesson_in_markdown(text: &mut String, lesson: &Lesson) {
 
 fn task_in_markdown(text: &mut String, Task { says, solution, wrong, impossible, found }: &Task) {
     let settings = |labels: &Map<String, Value>| {
-        let setting = |(control, label): (&String, &Value)| format!("{control} = {}", label.as_str().unwrap_or_default());
+        let setting =
+            |(control, label): (&String, &Value)| format!("{control} = {}", label.as_str().unwrap_or_default());
         labels.iter().map(setting).collect::<Vec<_>>().join("; ")
     };
     let best = if *impossible { "There is no solution. The closest attempt" } else { "Solution" };
     let (solution, wrong) = (settings(solution), settings(wrong));
-    let _ = writeln!(text, "**Task:** {says}\n\n- {best}: {solution}.\n- An attempt that fails: {wrong}.\n- {found}\n");
+    let _ =
+        writeln!(text, "**Task:** {says}\n\n- {best}: {solution}.\n- An attempt that fails: {wrong}.\n- {found}\n");
 }
 
 #[cfg(test)]

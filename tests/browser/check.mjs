@@ -7,6 +7,7 @@ import { anomalies } from './anomalies.mjs';
 import { Browser, drawn, hasColour, oddPage, pageOf, pixels, withFolder } from './browser.mjs';
 import { learner } from './learner.mjs';
 import { looks } from './looks.mjs';
+import { narration } from './narration.mjs';
 import { frames, images } from './pictures.mjs';
 import { reworded } from './reworded.mjs';
 import { room } from './room.mjs';
@@ -427,6 +428,7 @@ const tests = {
     },
 
     ...learner,
+    ...narration,
     ...system,
     ...views,
     ...room,

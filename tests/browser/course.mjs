@@ -9,11 +9,16 @@ const HALVES = ['cap', 'resilience'].map((name) => JSON.parse(readFileSync(join(
 
 const LESSONS = HALVES.flatMap(({ lessons }) => lessons);
 
+const ROUTE = JSON.parse(readFileSync(join(ROOT, 'src/course/route.json'), 'utf8'));
+
 /** A phone, a laptop and a projector. */
 const SIZES = [[390, 844], [1366, 650], [1920, 1080]];
 
 /** The least height of a picture that can still be read, in pixels. */
 const LEAST_PICTURE = 140;
+
+/** The least size of any text, in pixels. */
+const LEAST_TYPE = 11;
 
 const ready = (page) => page.locator('.course[aria-busy="false"]:not(.is-running)').waitFor({ timeout: 90_000 });
 
@@ -57,21 +62,25 @@ async function assertFits(page) {
     // Starting with the current size saves a resize.
     for (const [width, height] of page.viewportSize().width === SIZES[0][0] ? SIZES : SIZES.toReversed()) {
         await page.setViewportSize({ width, height });
-        const faults = await page.evaluate((least) => {
+        await drawn(page);
+        const faults = await page.evaluate(([least, leastType]) => {
             const box = (part) => part.getBoundingClientRect();
             const all = (selector) => [...document.querySelectorAll(selector)].filter((part) => part.checkVisibility());
             const isOutside = ({ left, top, right, bottom }) => left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
             const rows = ['header', '.lesson-text', '.lesson-stage', 'footer'].flatMap((row) => all(`.course > ${row}`));
+            const isDrawn = (part) => box(part).width > 0 && [...part.childNodes].some((child) => child.nodeType === Node.TEXT_NODE && child.data.trim());
+            const typeOf = (part) => parseFloat(getComputedStyle(part).fontSize) * (part.getScreenCTM ? Math.hypot(part.getScreenCTM().a, part.getScreenCTM().b) : 1);
             const { scrollWidth, scrollHeight } = document.documentElement;
             return [
                 ...(scrollWidth > innerWidth || scrollHeight > innerHeight ? ['the page scrolls'] : []),
                 ...all('.course :is(header, footer) button, .lesson-sentence, .contrast p, .feedback, .control').filter((part) => isOutside(box(part))).map((part) => `outside: ${part.textContent}`),
                 ...rows.filter((row, index) => index > 0 && box(row).top < box(rows[index - 1]).bottom).map((row) => `covered: ${row.className}`),
                 ...all('.lesson-side figcaption').filter((part) => part.scrollWidth > part.clientWidth).map((part) => `cut off: ${part.textContent}`),
-                ...all('.lesson-picture').filter((part) => box(part).height < least).map((part) => `a picture of ${box(part).height} px`),
-                ...(all('.lesson-picture').length === 0 ? ['no picture'] : []),
+                ...all('.course *').filter((part) => isDrawn(part) && typeOf(part) < leastType).map((part) => `${typeOf(part).toFixed(1)} px: ${part.textContent}`),
+                ...all('.course .picture').filter((part) => box(part).height < least).map((part) => `a picture of ${box(part).height} px`),
+                ...(all('.course .picture').length === 0 ? ['no picture'] : []),
             ];
-        }, LEAST_PICTURE);
+        }, [LEAST_PICTURE, LEAST_TYPE]);
         assert.deepEqual(faults, [], `${await hashOf(page)} at ${width}x${height}`);
     }
     const [words] = await textsOf(page, '.lesson-text');
@@ -79,7 +88,7 @@ async function assertFits(page) {
 }
 
 /** Predicts what the teacher's notes say, and checks that the run agrees. */
-async function walkExperiment(page, { choices, run, versus }) {
+async function walkExperiment(page, { choices, run, versus, narrated }) {
     await assertFits(page);
     const right = choices.findIndex(({ right }) => right);
     assert.equal(choices.filter(({ right }) => right).length, 1);
@@ -92,15 +101,61 @@ async function walkExperiment(page, { choices, run, versus }) {
     // Aliases do not change a run.
     if (!run.set) assert.equal(await page.evaluate(() => window.course.results[0].run.digest), GOLDEN.get(run.scenario).digest);
     await turn(page);
+    assert.equal((await hashOf(page)).includes('part=1'), Boolean(narrated));
+    while ((await hashOf(page)).includes('part=')) {
+        await assertFits(page);
+        await turn(page);
+    }
 }
 
-async function walkLesson(page, { experiments, play }) {
+const headingOf = (page) => page.locator('.lesson-sentence').getAttribute('data-heading');
+
+/** Waits for the twenty seeds of a task, and returns how many meet each goal. */
+async function judged(page) {
+    await ready(page);
+    await page.locator('.task-goals[aria-busy="false"]').waitFor({ timeout: 90_000 });
+    return page.locator('.task-goal').evaluateAll((goals) => goals.map(({ dataset }) => Number(dataset.met)));
+}
+
+/** Resets a task, and sets its controls by their labels as a learner does. */
+async function attempt(page, labels) {
+    await page.locator('[data-course="reset"]').dispatchEvent('click');
+    for (const [name, label] of Object.entries(labels)) {
+        await ready(page);
+        const { kind, now, states } = await page.evaluate((name) => window.course.bench.controls.find((control) => control.name === name), name);
+        const state = states.findIndex((state) => state.label === label);
+        assert.ok(state >= 0, `${name} has no setting ${label}`);
+        const control = page.locator(`.course [data-control="${name}:${kind === 'choice' ? state : 0}"]`);
+        if (state !== now) await (kind === 'range' ? control.fill(String(state)) : control.click());
+    }
+    return judged(page);
+}
+
+/** Plays the start, the wrong attempt and the solution of the teacher's notes, and goes on to the discussion. */
+async function walkTask(page, { controls, says, wrong, solution, impossible, found }) {
+    const meetsAll = (counts) => counts.every((count) => count === 20);
+    assert.deepEqual((await textsOf(page, '.course .control .name')).sort(), [...controls].sort());
+    assert.ok(!meetsAll(await judged(page)), 'the task starts unsolved');
+    await assertFits(page);
+    assert.ok(!meetsAll(await attempt(page, wrong)), 'the wrong attempt fails');
+    assert.deepEqual([await headingOf(page), ...(await textsOf(page, '.lesson-sentence'))], ['Try it', says]);
+    const counts = await attempt(page, solution);
+    assert.equal(meetsAll(counts), !impossible, `the solution meets the goals with ${counts} seeds`);
+    if (impossible) {
+        await turn(page);
+        assert.deepEqual(await judged(page), counts);
+    }
+    assert.deepEqual([await headingOf(page), ...(await textsOf(page, '.lesson-sentence'))], [impossible ? 'No solution' : 'Solved', found]);
+    await assertFits(page);
+    await turn(page);
+    assert.equal(await headingOf(page), 'Discuss');
+}
+
+async function walkLesson(page, { experiments, task }) {
     await assertFits(page);
     await turn(page);
     for (const experiment of experiments) await walkExperiment(page, experiment);
-    assert.deepEqual((await textsOf(page, '.course .control .name')).sort(), [...play.controls].sort());
-    await assertFits(page);
-    await turn(page);
+    await walkTask(page, task);
     await assertFits(page);
     await turn(page);
 }
@@ -109,33 +164,87 @@ async function walkLesson(page, { experiments, play }) {
 const walks = HALVES.flatMap(({ name, lessons }) => {
     let opened = null;
     const walk = async ({ browser, file }, lesson, next) => {
-        const hash = `#lesson=${lesson.number}.1&half=${name}`;
+        const hash = `#lesson=${lesson.number}.1&route=${name}`;
         const { page, complaints } = (opened ??= await browser.open(file, { hash, reveal: false, motion: 'reduce' }));
         // After a lesson that failed or was left out.
         if ((await hashOf(page)) !== hash) await turn(page, () => page.evaluate((hash) => (location.hash = hash), hash));
         await ready(page);
         await walkLesson(page, lesson);
         assert.deepEqual(complaints.splice(0), []);
-        if (next) return assert.equal(await hashOf(page), `#lesson=${next.number}.1&half=${name}`);
+        if (next) return assert.equal(await hashOf(page), `#lesson=${next.number}.1&route=${name}`);
         await assertFits(page);
         await page.getByRole('button', { name: 'Challenges' }).click();
         await page.locator('dialog[open]').waitFor();
         await page.close();
     };
-    return lessons.map((lesson, index) => [`lesson ${lesson.number} fits every screen, and its runs show the right choices`, (context) => walk(context, lesson, lessons[index + 1])]);
+    return lessons.map((lesson, index) => [`lesson ${lesson.number} fits every screen, its runs show the right choices, and its task has the stated solution`, (context) => walk(context, lesson, lessons[index + 1])]);
 });
 
 export const course = {
     ...Object.fromEntries(walks),
 
     async 'the texts of a lesson are single sentences without typed numbers'() {
-        for (const { about, experiments, play, discuss } of LESSONS) {
+        for (const { about, experiments, task, discuss } of LESSONS) {
             const labels = experiments.flatMap(({ run, versus, measures }) => [run.label, versus?.label, ...measures.map(({ label }) => label)]);
-            for (const text of [about, play.says, discuss, ...experiments.flatMap(({ ask, explain }) => [ask, explain]), ...labels.filter(Boolean)]) {
+            for (const text of [about, task.says, task.found, discuss, ...experiments.flatMap(({ ask, explain }) => [ask, explain]), ...labels.filter(Boolean)]) {
                 assert.doesNotMatch(text.replaceAll(/\{.+?\}|p99/g, ''), /\d|[.?!] /, text);
             }
         }
     },
+
+    async 'no fixed strategy wins more than half of the predictions'() {
+        const places = [() => 0, (count) => (count - 1) >> 1, (count) => count >> 1, (count) => count - 1];
+        for (const lessons of [LESSONS, ...HALVES.map(({ lessons }) => lessons), LESSONS.filter(({ number }) => ROUTE.lessons.includes(number))]) {
+            const experiments = lessons.flatMap(({ experiments }) => experiments);
+            // A strategy has one place for single runs, and one for comparisons.
+            for (const [single, compared] of places.flatMap((one) => places.map((other) => [one, other]))) {
+                const wins = experiments.filter(({ choices, versus }) => choices[(versus ? compared : single)(choices.length)].right).length;
+                assert.ok(2 * wins <= experiments.length, `${single} and ${compared} win ${wins} of ${experiments.length}`);
+            }
+        }
+    },
+
+    'a term is defined on the first screen of a route that uses it': (context) =>
+        withCourse(context, '#lesson=4.1&route=short', async (page) => {
+            assert.match((await textsOf(page, '.lesson-terms p'))[0], /^CAP: consistency, availability, partition tolerance/);
+            await turn(page);
+            assert.ok(!(await textsOf(page, '.lesson-terms dfn')).includes('partition'));
+            await visit(page, '7.6');
+            assert.deepEqual(await textsOf(page, '.lesson-terms dfn'), ['circuit breaker']);
+            // Lesson 2 defines it, but is not on this route.
+            await visit(page, '13.1&route=short');
+            const shown = await textsOf(page, '.lesson-terms dfn');
+            await visit(page, '4.6&route=short');
+            assert.deepEqual([shown, await textsOf(page, '.lesson-terms dfn')], [['primary', 'failover'].sort(), ['acknowledged']]);
+        }, { motion: 'reduce' }),
+
+    'the solution of a task is one press away, and the theme survives a reload': (context) =>
+        withCourse(context, '#lesson=1.8', async (page) => {
+            assert.deepEqual(await judged(page), [0]);
+            await turn(page, () => page.getByRole('button', { name: 'Solution' }).click());
+            assert.deepEqual([await judged(page), await textsOf(page, '.choices [aria-pressed="true"]')], [[20], ['7']]);
+            await page.getByRole('button', { name: 'Light / dark' }).click();
+            await page.reload();
+            assert.deepEqual([await judged(page), await page.evaluate(() => document.documentElement.dataset.theme)], [[20], 'dark']);
+        }, { motion: 'reduce' }),
+
+    'a second press shows the result without a prediction': (context) =>
+        withCourse(context, '#lesson=1.2', async (page) => {
+            await page.keyboard.press('PageDown');
+            assert.match(await page.locator('.lesson-notice').innerText(), /press again/);
+            await turn(page, () => page.keyboard.press('PageDown'));
+            assert.deepEqual(await textsOf(page, '.feedback'), ['The run shows: All of them']);
+        }, { motion: 'reduce' }),
+
+    'the stale reads above a picture are those of its clients': (context) =>
+        withCourse(context, '#lesson=5.5', async (page) => {
+            await page.evaluate(() => window.course.stage.clock.seek(Infinity));
+            await drawn(page);
+            const numbers = async (selector) => (await textsOf(page, selector)).map((text) => parseInt(text.replace(',', '')));
+            const [above] = await numbers('.lesson-side:last-child .contrast b');
+            assert.ok(above > 0);
+            assert.equal((await numbers('.lesson-side:last-child [data-count="wrong"]')).reduce((sum, count) => sum + count), above);
+        }, { motion: 'reduce' }),
 
     'the first screen plays up to the fault, and a prediction comes before the result': (context) =>
         withCourse(context, '', async (page) => {
@@ -172,7 +281,7 @@ export const course = {
 
     'a reload keeps the screen, also on the way through the desk': (context) =>
         withCourse(context, '#lesson=7.7&half=resilience&picks=--0', async (page) => {
-            const shown = () => textsOf(page, '.lesson-figures, .lesson-side figcaption, .feedback');
+            const shown = () => textsOf(page, '.lesson-figures p:first-child, .lesson-side figcaption, .feedback');
             const shares = await page.evaluate(() => window.course.results.map(({ run }) => Math.round(run.figures.find(({ label }) => label === 'availability of shoppers during faults').amount.number)));
             const expected = [`${shares[0]}% → ${shares[1]}% served`, '✓ You predicted it: Almost all', 'No circuit breaker', 'Circuit breaker'];
             assert.deepEqual(await shown(), expected);
@@ -186,7 +295,7 @@ export const course = {
             await page.locator('#both').waitFor();
             assert.deepEqual(await page.evaluate(() => window.partita.runs.map(({ digest }) => digest)), ['hanging-dependency', 'circuit-breaker'].map((name) => GOLDEN.get(`patterns/${name}`).digest));
             await turn(page, () => page.locator('[data-course="return"]').click());
-            assert.deepEqual([await shown(), await hashOf(page)], [expected, '#lesson=7.7&half=resilience&picks=--0']);
+            assert.deepEqual([await shown(), await hashOf(page)], [expected, '#lesson=7.7&route=resilience&picks=--0']);
         }, { motion: 'reduce' }),
 
     'a control and the Break menu show before and after in place': (context) =>
@@ -196,11 +305,11 @@ export const course = {
                 await assertFits(page);
             };
             // Three requests come before the crash.
-            await page.locator('[data-control="Replicas:0"]').click();
-            await figures('10 of 10 → 3 of 10');
             await page.locator('[data-control="Replicas:2"]').click();
+            await figures('3 of 10 → 3 of 10');
+            await page.locator('[data-control="Replicas:3"]').click();
             await figures('3 of 10 → 10 of 10');
-            // Of six replicas two are down. While a third is down, at least the requests at 5 s and 6 s find no majority.
+            // Of seven replicas three are down. While a fourth is down, at least the requests at 5 s and 6 s find no majority.
             await page.evaluate(() => window.course.stage.clock.seek(4.7e9));
             await drawn(page);
             await page.locator('.course [data-node="4"][tabindex]').press('Enter');
@@ -212,21 +321,21 @@ export const course = {
             assert.ok(time >= 4.7e9 && time < 6.7e9, `the still is at ${time}`);
             // The changes survive a reload and a visit to the desk.
             await page.waitForFunction((packed) => location.hash === `#lesson=1.8&try=${packed}`, await page.evaluate(() => window.course.bench.packed()));
-            const changed = await textsOf(page, '.lesson-figures');
+            const changed = (await textsOf(page, '.task-run b'))[0];
             await page.reload();
             await ready(page);
-            assert.deepEqual(await textsOf(page, '.lesson-figures'), changed);
+            assert.deepEqual(await textsOf(page, '.task-run b'), [changed]);
             await page.locator('[data-course="explore"]').click();
             await turn(page, () => page.locator('[data-course="return"]').click());
-            assert.deepEqual(await textsOf(page, '.lesson-figures'), changed);
+            assert.deepEqual(await textsOf(page, '.task-run b'), [changed]);
             await page.locator('[data-course="reset"]').click();
-            await figures(/[5-8] of 10 → 10 of 10/);
+            await figures(/[5-8] of 10 → 3 of 10/);
             await page.waitForFunction(() => location.hash === '#lesson=1.8');
             await page.locator('[data-course="undo"]').click();
-            await figures(/10 of 10 → [5-8] of 10/);
+            await figures(/3 of 10 → [5-8] of 10/);
             await visit(page, '1.8&try=AAAA');
             assert.match(await page.locator('.lesson-notice').innerText(), /cannot be run/);
-            assert.deepEqual(await textsOf(page, '.lesson-figures'), ['10 of 10 requests served']);
+            assert.deepEqual(await textsOf(page, '.task-run .contrast'), ['3 of 10 requests served']);
         }, { motion: 'reduce' }),
 
     'a Break shows its cost, and does not extend the period that the lesson measures': (context) =>
@@ -245,7 +354,7 @@ export const course = {
             assert.ok(Math.abs(before - after - 40) < 20, `${before} → ${after}`);
             await visit(page, '7.10');
             // The recommendations have recovered by then.
-            const [[share, later]] = await cutOff('recommendations-0', 17);
+            const [[share, later]] = await cutOff('recommendations-0', 9);
             assert.equal(later, share);
         }, { motion: 'reduce' }),
 
@@ -264,21 +373,26 @@ export const course = {
             await visit(page, '15.5');
             await page.setViewportSize({ width: 1366, height: 650 });
             await drawn(page);
-            const sizes = await page.locator('.course .station .title').evaluateAll((all) => all.map((title) => parseFloat(getComputedStyle(title).fontSize) * title.getScreenCTM().a));
-            assert.ok(Math.min(...sizes) >= 9, `${sizes}`);
+            const scales = await page.locator('.course .station .title').evaluateAll((all) => all.map((title) => title.getScreenCTM().a));
+            assert.ok(Math.min(...scales) >= 0.4, `${scales}`);
         }, { motion: 'reduce' }),
 
-    'a teacher chooses a half, and a wrong link is reported': (context) =>
+    'a teacher chooses a route, and a wrong link is reported': (context) =>
         withCourse(context, '#lesson=99', async (page) => {
             assert.match(await page.locator('.lesson-notice').innerText(), /does not exist/);
             await page.locator('.lesson-title').click();
-            await turn(page, () => page.locator('[data-half="resilience"]').click());
-            assert.equal(await hashOf(page), '#lesson=6.1&half=resilience');
+            await turn(page, () => page.locator('[data-route="resilience"]').click());
+            assert.equal(await hashOf(page), '#lesson=6.1&route=resilience');
             assert.ok(await page.locator('.lesson-back').isDisabled());
             assert.equal(await page.locator('.lesson-notice').isVisible(), false);
-            // Without a half, the last lesson on CAP leads to the first on resilience.
-            await visit(page, '14.7');
-            await turn(page);
-            assert.equal(await hashOf(page), '#lesson=6.1');
+            // Without a route, the lessons follow their numbers. A link may still say `half`.
+            for (const [last, next] of [['5.7', '6.1'], ['5.7&half=cap', '13.1&route=cap'], ['4.9&route=short', '6.1&route=short']]) {
+                await visit(page, last);
+                await turn(page);
+                assert.equal(await hashOf(page), `#lesson=${next}`);
+            }
+            await visit(page, '13.8&route=short');
+            await page.getByRole('button', { name: 'Challenge', exact: true }).click();
+            await page.waitForFunction(() => location.hash.startsWith('#play=challenges/orders'));
         }),
 };

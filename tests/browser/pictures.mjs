@@ -37,6 +37,10 @@ export async function images(browser, folder) {
         await save(page, name, '#anomaly figure:last-of-type');
         await page.close();
     }
+    const { page: narrated } = await browser.open(pageOf(folder, 'outages/unfenced-lock').file, { width: 1240, motion: 'reduce' });
+    for (let step = 0; step < 7; step++) await narrated.locator('[data-narration="next"]').click();
+    await save(narrated, 'narration', '#narration');
+    await narrated.close();
     const { page: told } = await browser.open(pageOf(folder, 'raft/figure-8').file, { height: 1000 });
     for (let step = 0; step < 6; step++) await told.locator('[data-step="next"]').click();
     await save(told, 'steps', '#steps');

@@ -342,6 +342,10 @@ async function picture(browser, file) {
     await stopAt(page, 6e9);
     await drawn(page);
     await page.screenshot({ path: join(ROOT, 'docs/images/playground.png') });
+    const { page: lesson } = await browser.open(file, { hash: '#lesson=3.3&part=6', reveal: false, width: 1240, height: 700, motion: 'reduce' });
+    await lesson.locator('.course[aria-busy="false"]').waitFor();
+    await drawn(lesson);
+    await lesson.screenshot({ path: join(ROOT, 'docs/images/playground-narration.png') });
 }
 
 /** Prints the time from opening the file to its first picture, and from a click to the next: at once, and after the pointer has rested. */

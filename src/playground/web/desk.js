@@ -247,7 +247,8 @@ export class Desk extends EventTarget {
             sides.forEach(({ name, text, changes }, index) => text === undefined && !changes?.length && this.originals.set(name, reply.sides[index].text));
             const isAsCame = side.name !== this.came.name || (ran.text === this.came.text && ran.verdict === this.verdictCame && this.held.seed === this.came.seed);
             runs.forEach((run, index) => {
-                const isChanged = this.isVariant(sides[index].name, reply.sides[index].text) || (index === runs.length - 1 && !isAsCame);
+                run.isVariant = this.isVariant(sides[index].name, reply.sides[index].text);
+                const isChanged = run.isVariant || (index === runs.length - 1 && !isAsCame);
                 if (isChanged) Object.assign(run, { question: '', answer: outcome(run) });
             });
             this.show(runs, touched);

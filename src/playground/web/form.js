@@ -2,7 +2,7 @@
 // A form for any place in a scenario file, derived from the schema: its rows, and the change that each control makes.
 
 import { namesAt } from './names.js';
-import { MAIN, OWNERS, STARTS } from './prominent.js';
+import { MAIN, NEEDED, OWNERS, STARTS } from './prominent.js';
 import { choices, fits, isName } from './schema.js';
 import { read } from './syntax.js';
 import { valueAt } from './system.js';
@@ -154,7 +154,7 @@ export class Form {
         const row = { at: pointer(path), label, meaning: rules[0]?.description, options: [], chosen: 0, rows: [], offers: [] };
         if (shapes.length === 1 && shapes[0].sort === 'scalar') return { ...row, ...this.scalar(slot, shapes[0].rule, mayBeAbsent) };
         if (shapes.length === 1 && shapes[0].sort === 'object' && mayBeAbsent) {
-            row.toggle = { isOn: shape !== undefined, changes: write(shape ? undefined : this.start(shapes[0], path)) };
+            row.toggle = { isOn: shape !== undefined, changes: write(shape ? undefined : this.withNeeded(this.start(shapes[0], path), path)) };
         } else if (shapes.length > 1 || shapes[0]?.sort === 'word') {
             const starts = shapes.map((other) => ({ other, start: this.start(other, path, value) })).filter(({ other, start }) => start !== undefined || other.label === shape?.label);
             const options = starts.map(({ other, start }) => ({ label: other.label, changes: write(start) }));
@@ -166,6 +166,13 @@ export class Form {
         if (shape?.sort === 'choice') return this.choice(row, slot, shape, value);
         if (shape?.sort === 'list' || shapes[0]?.sort === 'list') return { ...row, ...this.elements({ ...slot, value: value ?? [] }, (shape ?? shapes[0]).rule) };
         return row;
+    }
+
+    /** Adds to a new group of settings the fields without which its service would be invalid. @param {any} group @param {Slot['path']} path */
+    withNeeded(group, path) {
+        const needed = NEEDED.find(([where]) => where.test(pointer(path)))?.[1];
+        if (!needed) return group;
+        return { ...group, ...needed(valueAt(this.file, pointer([...path.slice(0, -1), 'replicas'])) ?? this.schema.replicasOf(String(path.at(-2)))) };
     }
 
     /** @param {Slot} slot @param {Rule} rule @param {boolean} mayBeAbsent @returns {Partial<Row>} */

@@ -27,7 +27,7 @@ export function guardList(guards, guarded, kinds, act) {
         element(
             'li',
             {},
-            element('button', { class: 'offered', 'data-key': `add-${kind}`, onclick: () => act((system) => addGuard(system, guarded, kind)) }, signOf(kind), element('span', {}, element('b', {}, spoken(kind)), ` ${GUARDS[kind].does}`)),
+            element('button', { class: 'offered', 'data-key': `add-${kind}`, title: `It ${GUARDS[kind].does}.`, onclick: () => act((system) => addGuard(system, guarded, kind)) }, signOf(kind), spoken(kind)),
         );
     return [
         ...(rows.length > 0 ? [element('ol', { class: 'guards', 'aria-label': 'Guards, the outermost first' }, ...rows)] : []),
@@ -49,7 +49,7 @@ function row(guard, place, act) {
     const name = spoken(kind);
     return element(
         'li',
-        { 'data-guard': kind },
+        { 'data-guard': kind, title: does && `It ${does}; ${harms}.` },
         element(
             'div',
             { class: 'head' },

@@ -41,6 +41,12 @@ export const OWNERS = {
     ...Object.fromEntries(['group', 'batch', 'commit_every', 'max_poll', 'session_timeout', 'on_failure'].map((name) => [name, ['topic', 'changes']])),
 };
 
+/**
+ * The fields that a group of settings needs from the start, by the end of its pointer, given the replicas of its service.
+ * @type {[RegExp, (replicas: number) => object][]}
+ */
+export const NEEDED = [[/\/primary_replica\/failover$/, (replicas) => (replicas === 2 ? { witnesses: 1 } : {})]];
+
 /** First values by the end of their pointers, where the example of the schema would be odd. @type {[RegExp, any][]} */
 export const STARTS = [
     [/\/shards\/count$/, 4],

@@ -99,7 +99,13 @@ fn run(side: &Side<'_>) -> Value {
     });
     with(
         small,
-        [("operations", operations), ("values", values), ("requests", requests.into()), ("events", events), ("texts", texts.json())],
+        [
+            ("operations", operations),
+            ("values", values),
+            ("requests", requests.into()),
+            ("events", events),
+            ("texts", texts.json()),
+        ],
     )
 }
 

@@ -226,3 +226,26 @@ fn the_main_cause_leaves_out_a_lesser_one() {
         |field: &str| ["first", "second"].map(|id| check[field].to_string().contains(&format!("\\\"{id}\\\"")));
     assert_eq!((faults_in("cause"), faults_in("mainCause")), ([true, true], [true, false]), "{check}");
 }
+
+#[test]
+fn a_value_is_unsynced_until_the_disk_has_synced_it() {
+    let scenario = json!({
+        "version": 1, "title": "One write", "duration": "2s", "network": { "latency": "1ms" },
+        "services": { "store": {
+            "single": { "without": ["sync_before_ack"] }, "host": { "disk": { "write": "2ms", "sync": "100ms" } },
+        } },
+        "clients": { "writer": {
+            "calls": "store", "operations": { "script": [{ "at": "1s", "write": { "key": 3, "value": 7 } }] },
+        } },
+        "hypothesis": { "always": ["linearizable"] },
+    });
+    let (document, _) = document_of(scenario.to_string().as_bytes());
+    let values = &document["values"];
+    assert_eq!((&values["name"], &values["until"]), (&json!("k3"), &Value::Null));
+    let changes = values["replicas"][0][1].as_array().expect("the changes of the only replica");
+    let [.., empty, written, synced] = changes.as_slice() else { panic!("{changes:?}") };
+    // The request takes 1 ms, the write 2 ms, and the sync 100 ms.
+    assert_eq!((&written[0], &written[2]), (&json!(1_003_000_000), &json!(true)));
+    assert_eq!(synced, &json!([1_103_000_000, written[1], false]));
+    assert_ne!(empty[1], written[1]);
+}

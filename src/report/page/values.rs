@@ -124,7 +124,8 @@ impl Track {
             let value = value.unwrap_or_default();
             let is_recent = before
                 .is_some_and(|before| before.is_unsynced || before.value.as_ref().is_some_and(|old| *old != value));
-            now = Holding { value: Some(value), is_unsynced: is_recent && simulation.disk(node).unsynced_bytes() > 0 };
+            now =
+                Holding { value: Some(value), is_unsynced: is_recent && simulation.disk(node).unsynced_bytes() > 0 };
         }
         if before != Some(&now) {
             self.changes.push((at, now));

@@ -17,6 +17,8 @@ export class Bench extends Desk {
         this.latest = [];
         /** The ids of the faults that the lesson has, without those that the learner added. @type {string[]} */
         this.ownFaults = [];
+        /** The ids of the faults that its controls can add. @type {string[]} */
+        this.controlledFaults = [];
     }
 
     /** @param {string} name @param {string} text */
@@ -26,8 +28,7 @@ export class Bench extends Desk {
 
     /** Whether the learner has added a fault by hand, rather than with a control. */
     get isBroken() {
-        const ofControls = this.controls.flatMap(({ states }) => states.flatMap(({ changes }) => changes.map(({ value }) => value?.id)));
-        return this.latest.at(-1)?.faults.some(({ id }) => !this.ownFaults.includes(id) && !ofControls.includes(id)) ?? false;
+        return this.latest.at(-1)?.faults.some(({ id }) => !this.ownFaults.includes(id) && !this.controlledFaults.includes(id)) ?? false;
     }
 
     /** Returns the changed scenario for the address, or nothing if it is unchanged. */
@@ -55,7 +56,10 @@ export class Bench extends Desk {
 
     /** @param {Run[]} runs @param {import('../desk.js').Touched | null} touched */
     show(runs, touched) {
-        if (this.latest.length === 0) this.ownFaults = runs[0].faults.map(({ id }) => id);
+        if (this.latest.length === 0) {
+            this.ownFaults = runs[0].faults.map(({ id }) => id);
+            this.controlledFaults = this.controls.flatMap(({ states }) => states.flatMap(({ changes }) => changes.flatMap(({ value }) => value?.id ?? [])));
+        }
         this.latest = [...this.latest.slice(-1), ...runs];
         this.stage.play(runs, { fault: touched });
         // The Break menu reads the runs and the clock. As in a comparison, there is no diagram to lead to.

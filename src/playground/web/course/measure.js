@@ -125,6 +125,7 @@ const MEASURES = {
         const check = run.checks.find((check) => check.name === name);
         return count(check?.verdict.name === 'holds' ? 0 : (check?.count ?? NaN));
     },
+    messages: ({ run }) => count(Number(run.census.sent)),
     seeds: ({ verdicts = [] }) => outOf(verdicts.filter((verdict) => verdict === 'holds').length, verdicts.length),
 };
 

@@ -6,7 +6,8 @@ import { LESSONS, screensOf, variantsOf } from './syllabus.js';
 /** @typedef {import('./syllabus.js').Position} Position */
 
 const TERMS = LESSONS.flatMap(({ words }) => Object.entries(words)).map(([term, meaning]) => {
-    const stem = term.replace(/(ed|ing|e)$/, '');
+    // "acknowledged" is also found as "acknowledges".
+    const stem = term.replace(/(?<=\w{5})(ed|ing)$/, '');
     // An abbreviation is in capitals, so that "CAP" is not found in "cap".
     return { term, meaning, pattern: new RegExp(`\\b${stem}(e|es|ed|ing|s)?\\b`, term === term.toUpperCase() ? '' : 'i') };
 });

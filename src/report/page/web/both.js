@@ -33,6 +33,13 @@ export function countsOf(run) {
     ];
 }
 
+/** Returns one question for two runs. If each has its own, it asks for the figures that lead the comparison. @param {import('./model.js').Run[]} runs */
+export function sharedQuestion(runs) {
+    const [first, second] = runs.map(({ question }) => question);
+    if (!first || !second || first === second) return second || first;
+    return `How do A and B compare: ${contrastsOf(runs.map(summaryOf)).map(({ label }) => label).join('; ')}?`;
+}
+
 export class Both {
     /**
      * @param {HTMLElement} place
@@ -53,7 +60,7 @@ export class Both {
             element('div', { class: 'lead-figures verdict-of', tabindex: '-1' }, contrast(contrastsOf(runs.map(summaryOf)))),
             element('div', { class: 'beside' }, ...runs.map((_, side) => this.card(side))),
             transport(this.clock),
-            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), ...withCode(` ${answerText(run.answer)}`)))),
+            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), run.answer && run.question !== sharedQuestion(runs) && element('span', { class: 'quiet' }, ...withCode(` ${run.question}`)), ...withCode(` ${answerText(run.answer)}`)))),
             this.race,
             element('details', { class: 'twin verdict-of' }, element('summary', {}, 'Verdicts, figures and counts, as tables'), this.differences(), this.countTables()),
         );

@@ -127,8 +127,10 @@ export function sideLabels(runs) {
     const [first, second] = runs;
     if (first.title !== second.title) return runs.map(({ title }) => title);
     const visible = first.differences.filter(({ values }) => settingText(values[0]) !== settingText(values[1]));
-    if (visible.length === 0) return first.seed === second.seed ? ['Before the change', 'After the change'] : runs.map(({ seed }) => `seed ${seed}`);
+    if (visible.length === 0 && first.seed !== second.seed) return runs.map(({ seed }) => `seed ${seed}`);
+    // A service that is added or changes its kind has no setting that would name the sides.
+    const isRebuilt = visible.some(({ path }) => path[0] === 'services' && path.length <= 3);
+    if (visible.length === 0 || visible.length > 2 || isRebuilt) return ['Before the change', 'After the change'];
     const setting = (/** @type {Difference} */ { path, values }, /** @type {number} */ side) => `${path.findLast((key) => !/^\d+$/.test(key))}: ${settingText(values[side])}`.replaceAll('_', ' ');
-    const more = visible.length > 2 ? `; and ${visible.length - 2} more` : '';
-    return runs.map((_, side) => visible.slice(0, 2).map((difference) => setting(difference, side)).join('; ') + more);
+    return runs.map((_, side) => visible.map((difference) => setting(difference, side)).join('; '));
 }

@@ -66,7 +66,8 @@
  *   callEvents: Map<number | string, number[]>, effects: (event: number) => Uint32Array, text: (id: number) => string,
  *   series: Series, moments: Moment[], requests: Requested[], sampled: Requested[], levels: Levels, values: Values | null,
  *   described: { services: Record<string, any>, clients: Record<string, any> }, eventsTotal: number, messagesTotal: number, tags: string[],
- *   differences: import('./contrast.js').Difference[] }} Run
+ *   differences: import('./contrast.js').Difference[], isVariant?: boolean }} Run
+ *   `isVariant` says that the playground has changed the scenario since its title and its story were written.
  */
 
 /** Why messages die, by number. */

@@ -3,7 +3,7 @@
 
 import { keepAddress, readAddress } from './address.js';
 import { ANOMALY } from './anomaly.js';
-import { Both } from './both.js';
+import { Both, sharedQuestion } from './both.js';
 import { Bus, element } from './bus.js';
 import { CHARTS } from './charts.js';
 import { DIAGRAM } from './diagram.js';
@@ -106,6 +106,8 @@ export class Page {
         window.addEventListener('afterprint', () => this.print(false), { signal });
         if (moment && this.runs[moment.run]) this.showMoment(moment);
         else this.show(this.runs.length > 1 ? this.runs.length : 0);
+        // The answer is beside the picture, so the browser must not scroll to the section of that name.
+        if (location.hash === '#verdict') history.replaceState(null, '', location.pathname + location.search);
     }
 
     /** The clock of the picture, or of both pictures of a comparison. */
@@ -184,8 +186,7 @@ export class Page {
         const place = element('div', { class: 'view' });
         const [first, second] = this.runs;
         const title = element('h1', { id: 'both-title' }, first.title === second.title ? 'One scenario, two runs' : 'Two designs on one clock');
-        // The second run is the news, so its question comes first.
-        const asked = second.question || first.question;
+        const asked = sharedQuestion(this.runs);
         this.main.replaceChildren(element('section', { id: 'both', 'aria-labelledby': 'both-title' }, title, asked && question(asked, second.answer !== null, () => this.reveal()), place));
         this.links?.replaceChildren();
         const both = new Both(place, this.runs, this.bothBus);

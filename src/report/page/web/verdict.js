@@ -49,7 +49,7 @@ export const VERDICT = {
         const held = run.checks.filter(({ verdict }) => verdict.name === 'holds').length;
         const says = `All expectations (${held} of ${run.checks.length} hold), faults and figures`;
         // Without a question or an answer, the verdict is what a reader has come for.
-        const all = element('details', { class: 'all', open: !(run.question || run.answer) || location.hash === '#verdict' }, element('summary', {}, says));
+        const all = element('details', { class: 'all', open: !(run.question || run.answer) }, element('summary', {}, says));
         place.append(all);
         const order = ['refuted', 'nondeterministic', 'inconclusive', 'holds'];
         const checks = [...run.checks].sort((a, b) => order.indexOf(a.verdict.name) - order.indexOf(b.verdict.name));

@@ -65,7 +65,7 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     if (!isOwn && reply && !leg.failure) {
         if (leg.said === 'release' || leg.said === 'renew') return [];
         if (leg.said === 'acquire' && reply.status === 'No') return [{ at: reply.arrived, says: `${caller} asks for the lock, but it is taken.`, messages: back('taken') }];
-        const hold = coordinationOf(run).locks.find((hold) => hold.node === from && hold.from === reply.arrived);
+        const hold = leg.said === 'acquire' && coordinationOf(run).locks.find((hold) => hold.node === from && hold.from === reply.arrived);
         if (hold) return [{ at: reply.arrived, says: `${caller} gets the lock on ${hold.key}${Number.isFinite(hold.lease) ? `, with a lease of ${timeWords(hold.lease)}` : ''}.`, messages: back('granted') }];
         // The picture has to show the value that is read, which the callee may get only after the request has arrived.
         const at = (holdingAt(run, to, arrived)?.value ?? reply.value) === reply.value ? arrived : reply.sent;
@@ -115,7 +115,8 @@ function answerBeat(run, operation, legs, exchange, number) {
     const named = reports.map(({ node, value }) => `${nodeName(run, node)}${value ? ` (${valueWords(value)})` : ''}`);
     const asked = legs.filter(({ kind, node, peer }) => kind === 'message' && node === exchange.to && peer !== node).map(({ peer }) => peer);
     const others = asked.filter((peer) => !heard.some(({ node }) => node === peer));
-    const basis = heard.length > 0 ? ` hears from ${joinedWords(named)}${others.length > 0 ? `, does not wait for ${joinedNames(run, others)},` : ''} and` : '';
+    const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
+    const basis = heard.length > 0 ? `${own ? ` (${valueWords(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, does not wait for ${joinedNames(run, others)},` : ''} and` : '';
     const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? valueWords(value) : '', fate: /** @type {const} */ ('arrived') }));
     return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.`, messages: [...arrows, ...back(said)] };
 }

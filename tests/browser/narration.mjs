@@ -1,0 +1,120 @@
+// The data on the picture, and the narration of a run with few operations.
+
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { drawn, pageOf } from './browser.mjs';
+
+/** A write reaches only the replica that coordinates it. One read asks that replica, and a later read hears from the other two. */
+const REGISTER = {
+    version: 1, title: 'A slow write', duration: '1s', network: { latency: '1ms' },
+    services: { store: { majority_register: { replicas: 3, resend_after: '900ms', timeout: '2s', without: ['read_write_back'] } } },
+    clients: Object.fromEntries([
+        ['writer', 'store-0', { at: '10ms', write: { key: 1, value: 7 } }],
+        ['early', 'store-0', { at: '50ms', read: { key: 1 } }],
+        ['late', 'store-2', { at: '100ms', read: { key: 1 } }],
+    ].map(([name, prefer, operation]) => [name, { calls: 'store', prefer, timeout: '2s', operations: { script: [operation] } }])),
+    faults: [['store', 'store-1'], ['store', 'store-2'], ['found', 'store-2']].map(([kind, to], place) => ({ id: `slow-${place}`, message: { from: 'store-0', to, kind, nth: 1, delay: '500ms' } })),
+    hypothesis: { always: ['linearizable'] },
+};
+
+const visibleTexts = (page, selector) => page.locator(selector).evaluateAll((all) => all.filter((part) => part.getBoundingClientRect().width > 0).map((part) => part.textContent));
+
+/** Presses a key through the whole narration, and returns the caption and the picture of each step. */
+async function presented(page) {
+    await page.keyboard.press('p');
+    const steps = [];
+    for (let isLast = false; !isLast; await page.keyboard.press('PageDown')) {
+        await drawn(page);
+        const [[says], values, labels, words] = await Promise.all(['.narrated-caption', '.held-value', '.message-label', '.words'].map((selector) => visibleTexts(page, `#narration ${selector}`)));
+        steps.push({ says, values, labels, words, locks: (await visibleTexts(page, '#narration .held-lock')).length });
+        isLast = (await page.locator('[data-narration="next"]').getAttribute('aria-disabled')) === 'true';
+    }
+    return steps;
+}
+
+async function stillAt(page, time) {
+    await page.evaluate((time) => (window.partita.clock.pause(), window.partita.clock.seek(time)), time);
+    await drawn(page);
+}
+
+export const narration = {
+    async 'the narration of a register shows which replica has the value'({ browser, folder }) {
+        const path = join(folder, 'register.json');
+        writeFileSync(path, JSON.stringify(REGISTER));
+        const { page, complaints } = await browser.open(pageOf(folder, path).file, { width: 1366, height: 768, motion: 'reduce' });
+        const steps = await presented(page);
+        assert.deepEqual(steps[0].values, ['empty', 'empty', 'empty']);
+        assert.deepEqual(steps[0].labels, ['write k1 = 7']);
+        assert.match(steps[1].says, /^store-0 sends .* to store-1 and store-2, but the network delays them/);
+        assert.deepEqual(steps.at(-2).values, ['7', 'empty', 'empty']);
+        assert.equal(steps.at(-2).says, 'store-2 (empty) hears from store-1 (empty), does not wait for store-0, and answers request 3: empty.');
+        assert.equal(steps.at(-1).says, 'Request 3 began after request 2 had returned 7, and yet it found nothing.');
+        assert.deepEqual(await visibleTexts(page, '.narrated-requests strong'), ['waiting', '7', 'empty']);
+        assert.ok(await page.locator('.narrated-tools').evaluate((tools) => tools.getBoundingClientRect().bottom <= innerHeight));
+        assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'the narration of the unfenced lock has the expiry, the second holder and the overwrite'({ browser, folder }) {
+        const { page, complaints } = await browser.open(pageOf(folder, 'outages/unfenced-lock').file, { motion: 'reduce' });
+        const steps = await presented(page);
+        const story = [/^api-0 gets the lock/, /^api-0 is paused/, /^The lease of api-0 runs out/, /^api-1 gets the lock/, /^api-1 asks .* write .*6\]/, /^api-0 resumes/, /^api-0 asks .* write .*5\].* instead of/, /its write is lost/];
+        const places = story.map((pattern) => steps.findIndex(({ says }) => pattern.test(says)));
+        assert.ok(places.every((place, i) => place > (places[i - 1] ?? -1)), steps.map(({ says }) => says).join('\n'));
+        const [first, , , second] = places.map((place) => steps[place]);
+        assert.deepEqual([first.locks, second.locks], [1, 2]);
+        assert.ok(second.words.includes('paused, lease over') && second.words.includes('has the lock'), `${second.words}`);
+        assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'a run with many operations or without an anomaly has no narration'({ browser, folder }) {
+        for (const name of ['first/read-write-back', 'first/ten-requests']) {
+            const { page } = await browser.open(pageOf(folder, name).file, { motion: 'reduce' });
+            assert.equal(await page.locator('#narration').count(), 0);
+            await page.close();
+        }
+    },
+
+    async 'the picture shows a rebalance'({ browser, folder }) {
+        const { page } = await browser.open(pageOf(folder, 'outages/rebalances').file, { motion: 'reduce' });
+        await stillAt(page, 2e9);
+        assert.deepEqual([await visibleTexts(page, '#system .words'), await visibleTexts(page, '#system .refused')].map((texts) => texts.filter((text) => /group|refused/.test(text))), [[], []]);
+        // The ledger pauses from 3 s to 13 s, and a consumer leaves after 4 s without a poll. Then each tries to commit its batch.
+        await stillAt(page, 10e9);
+        assert.equal((await visibleTexts(page, '#system .words')).filter((words) => words === 'out of the group').length, 3);
+        await stillAt(page, 13.5e9);
+        assert.deepEqual(await visibleTexts(page, '#system .refused'), ['3 commits refused']);
+        await page.close();
+    },
+
+    async 'a request shows what it carries, and a second attempt says so'({ browser, folder }) {
+        const path = join(folder, 'retry.json');
+        const client = { calls: 'store', attempt_timeout: '100ms', attempts: 2, resend_writes: true, operations: { script: [{ at: '10ms', write: { key: 1, value: 7 } }] } };
+        const faults = [{ id: 'rain', loss: { share: '100%', at: '0s', for: '50ms' } }];
+        writeFileSync(path, JSON.stringify({ version: 1, title: 'A retry', duration: '2s', network: { latency: '10ms' }, services: { store: { single: {} } }, clients: { writer: client }, faults, hypothesis: { always: ['linearizable'] } }));
+        const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
+        const arrived = await page.evaluate(() => window.partita.runs[0].sampled[0].legs.find(({ kind }) => kind === 'serve').start);
+        await stillAt(page, arrived - 5e6);
+        assert.deepEqual([await visibleTexts(page, '#system .cargo'), await visibleTexts(page, '#system .held-value')], [['retry: write k1 = 7'], ['empty']]);
+        await stillAt(page, 1.9e9);
+        assert.deepEqual(await visibleTexts(page, '#system .held-value'), ['7']);
+        await page.close();
+    },
+
+    async 'the words of replicas on one side of a partition are apart'({ browser, folder }) {
+        const { page } = await browser.open(pageOf(folder, 'outages/two-primaries').file, { width: 1366, height: 768, motion: 'reduce' });
+        await stillAt(page, 5.9e9);
+        const boxes = await page.locator('#system .words:not(.second)').evaluateAll((all) => all.map((words) => words.getBoundingClientRect().toJSON()));
+        assert.equal(boxes.length, 3);
+        for (const [i, a] of boxes.entries()) assert.ok(boxes.slice(0, i).every((b) => a.right < b.left || b.right < a.left || a.bottom < b.top || b.bottom < a.top));
+        await page.close();
+    },
+
+    async 'a link to the verdict opens at the picture and the answer'({ browser, folder }) {
+        const { page } = await browser.open(pageOf(folder, 'outages/two-primaries').file, { width: 1366, height: 768, hash: '#verdict', reveal: false, motion: 'reduce' });
+        assert.deepEqual([await page.evaluate(() => scrollY), await page.locator('.answer').isVisible(), await page.locator('.check').first().isVisible()], [0, true, false]);
+        await page.close();
+    },
+};
