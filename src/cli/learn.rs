@@ -79,7 +79,7 @@ fn routes(course: &[Half]) -> Vec<(String, String)> {
     let route = route();
     let (taught, total) = minutes_of(&route, course);
     let recommended = format!(
-        "{} takes {total} minutes: {taught} for lessons {}, {} for discussion, and {} for {}. The other lessons are optional.",
+        "{} takes {total} minutes: {taught} for its lessons ({}), {} for discussion and {} for {}. The other lessons are optional.",
         route.title,
         listed(&route.lessons),
         route.discussion,

@@ -13,7 +13,7 @@ const REGISTER = {
         ['writer', 'store-0', { at: '10ms', write: { key: 1, value: 7 } }],
         ['early', 'store-0', { at: '50ms', read: { key: 1 } }],
         ['late', 'store-2', { at: '100ms', read: { key: 1 } }],
-    ].map(([name, prefer, operation]) => [name, { calls: 'store', prefer, timeout: '2s', operations: { script: [operation] } }])),
+    ].map(([name, prefer, operation]) => [name, { calls: 'store', prefer, timeout: '2s', operations: { script: [{ number: 0, ...operation }] } }])),
     faults: [['store', 'store-1'], ['store', 'store-2'], ['found', 'store-2']].map(([kind, to], place) => ({ id: `slow-${place}`, message: { from: 'store-0', to, kind, nth: 1, delay: '500ms' } })),
     hypothesis: { always: ['linearizable'] },
 };
@@ -91,7 +91,7 @@ export const narration = {
 
     async 'a request shows what it carries, and a second attempt says so'({ browser, folder }) {
         const path = join(folder, 'retry.json');
-        const client = { calls: 'store', attempt_timeout: '100ms', attempts: 2, resend_writes: true, operations: { script: [{ at: '10ms', write: { key: 1, value: 7 } }] } };
+        const client = { calls: 'store', attempt_timeout: '100ms', attempts: 2, resend_writes: true, operations: { script: [{ number: 0, at: '10ms', write: { key: 1, value: 7 } }] } };
         const faults = [{ id: 'rain', loss: { share: '100%', at: '0s', for: '50ms' } }];
         writeFileSync(path, JSON.stringify({ version: 1, title: 'A retry', duration: '2s', network: { latency: '10ms' }, services: { store: { single: {} } }, clients: { writer: client }, faults, hypothesis: { always: ['linearizable'] } }));
         const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });

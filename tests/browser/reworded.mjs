@@ -48,7 +48,7 @@ function decisionsOf(json) {
         marks: [...wrongOf(run)],
         drawings: refuted.flatMap((check) => storiesOf(run, check)).map(({ rows, arrows }) => ({ rows, arrows })),
         contrasts: contrastsOf([summaryOf(run), summaryOf(run)]),
-        hops: journeysOf(run).flatMap(({ hops }) => hops),
+        hops: journeysOf(run).flatMap(({ hops }) => hops).map(({ label, ...hop }) => ({ ...hop, isRetry: label?.startsWith('retry') })),
         lead,
     };
 }

@@ -127,9 +127,17 @@ pub fn page(sides: &[Side<'_>]) -> String {
     page + rest
 }
 
-/// Joins all modules into one script.
+/// Joins all modules into one script, without the comments that have lines of their own.
 fn script() -> String {
-    let lines = MODULES.iter().flat_map(|module| module.lines()).filter(|line| !line.starts_with("import "));
+    let mut is_in_comment = false;
+    let is_code = |line: &&str| {
+        let text = line.trim();
+        let is_block =
+            is_in_comment || (text.starts_with("/*") && text.find("*/").is_none_or(|end| end + 2 == text.len()));
+        is_in_comment = is_block && !text.ends_with("*/");
+        !is_block && !text.starts_with("//") && !line.starts_with("import ")
+    };
+    let lines = MODULES.iter().flat_map(|module| module.lines()).filter(is_code);
     lines.flat_map(|line| [line.strip_prefix("export ").unwrap_or(line), "\n"]).collect()
 }
 

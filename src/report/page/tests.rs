@@ -235,7 +235,7 @@ fn a_value_is_unsynced_until_the_disk_has_synced_it() {
             "single": { "without": ["sync_before_ack"] }, "host": { "disk": { "write": "2ms", "sync": "100ms" } },
         } },
         "clients": { "writer": {
-            "calls": "store", "operations": { "script": [{ "at": "1s", "write": { "key": 3, "value": 7 } }] },
+            "calls": "store", "operations": { "script": [{ "number": 0, "at": "1s", "write": { "key": 3, "value": 7 } }] },
         } },
         "hypothesis": { "always": ["linearizable"] },
     });

@@ -30,7 +30,7 @@ export function holdingAt({ values }, node, time) {
 }
 
 /** Prints a value for a learner. A generated value has thirteen digits, of which the zeros in the middle are left out. @param {string} text */
-export const valueWords = (text) => (text === 'nil' ? 'empty' : text.replaceAll(/\b([1-9]\d{0,2}?)0{6,}(\d+)\b/g, '$1…$2'));
+export const plainValue = (text) => (text === 'nil' ? 'empty' : text.replaceAll(/\b([1-9]\d{0,2}?)0{6,}(\d+)\b/g, '$1…$2'));
 
 /** @type {WeakMap<Run, { locks: LockHold[], memberships: Map<number, MembershipChange[]>, refusedCommits: { node: number, at: number }[] }>} */
 const COORDINATION = new WeakMap();

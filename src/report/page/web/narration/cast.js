@@ -1,7 +1,7 @@
 // @ts-check
 // The choice of the operations that a narration follows, and its last sentence.
 
-import { valueWords } from '../holdings.js';
+import { plainValue } from '../holdings.js';
 
 /**
  * @typedef {import('../model.js').Run} Run
@@ -59,8 +59,8 @@ export function conclusionOf(run, { check, requests }) {
         const firstSeen = valueOf(read) === 'nil' ? -1 : Math.min(...own.filter((operation) => valueOf(operation) === valueOf(read)).map((operation) => completed[operation]));
         const newer = own.findLast((operation) => invoked[operation] > firstSeen && completed[operation] < invoked[read] && valueOf(operation) !== valueOf(read));
         if (newer === undefined) continue;
-        const proof = isRead(newer) ? `request ${number(newer)} had returned ${valueWords(valueOf(newer))}` : `the write of ${valueWords(valueOf(newer))} had been acknowledged`;
-        const found = valueOf(read) === 'nil' ? 'found nothing' : `returned the older value ${valueWords(valueOf(read))}`;
+        const proof = isRead(newer) ? `request ${number(newer)} had returned ${plainValue(valueOf(newer))}` : `the write of ${plainValue(valueOf(newer))} had been acknowledged`;
+        const found = valueOf(read) === 'nil' ? 'found nothing' : `returned the older value ${plainValue(valueOf(read))}`;
         return { says: `Request ${number(read)} began after ${proof}, and yet it ${found}.`, operation: read, usesIds: false };
     }
     return { says: check.mainCause[0] ?? check.observed, operation: -1, usesIds: true };

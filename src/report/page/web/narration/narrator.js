@@ -2,7 +2,7 @@
 // The picture of a narration with the list of its requests, and the view that shows both on the page of a run.
 
 import { element, withCode } from '../bus.js';
-import { valueWords } from '../holdings.js';
+import { plainValue } from '../holdings.js';
 import { operationId } from '../model.js';
 import { Clock } from '../picture/clock.js';
 import { Picture } from '../picture/picture.js';
@@ -34,13 +34,13 @@ export class Narrator {
         this.clock.seek(at);
         this.picture.showMessages(messages);
         const item = (/** @type {number} */ operation, /** @type {number} */ place) => {
-            const said = valueWords(run.text(answer[operation]));
+            const said = plainValue(run.text(answer[operation]));
             const isBare = said === 'empty' && run.text(kind[operation]) !== 'read';
             const result = completed[operation] > at ? 'waiting' : [isBare ? 'acknowledged' : said, 'refused', 'error', 'error'][outcome[operation]];
             const id = usesIds ? ` (${operationId(run, operation)})` : '';
             // Later requests keep their room, so that the picture does not move.
             const state = invoked[operation] > at ? 'later' : step === steps.length - 1 && operation === culprit ? 'wrong' : '';
-            return element('li', { 'data-state': state }, element('b', {}, String(place + 1)), `${valueWords(run.text(request[operation]))}${id} → `, element('strong', {}, result));
+            return element('li', { 'data-state': state }, element('b', {}, String(place + 1)), `${plainValue(run.text(request[operation]))}${id} → `, element('strong', {}, result));
         };
         this.requests.replaceChildren(...operations.map(item));
     }

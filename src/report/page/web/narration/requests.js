@@ -2,7 +2,7 @@
 // The beats of a narration that belong to one request: its calls, its delayed and lost messages, and its answer.
 
 import { exchangesOf } from '../exchanges.js';
-import { coordinationOf, holdingAt, valueWords } from '../holdings.js';
+import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
 import { nodeName, timeWords } from '../model.js';
 import { usualLatency } from '../picture/journeys.js';
 
@@ -53,7 +53,7 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     const isOwn = leg.parent === null;
     const hasOneClient = run.nodes.filter(({ service }) => service === null).length === 1;
     const caller = isOwn ? `Request ${number}: a client${hasOneClient ? '' : ` of ${nodeName(run, from)}`}` : nodeName(run, from);
-    const [callee, label, reply] = [nodeName(run, to), valueWords(exchange?.request ?? leg.said), exchange?.reply];
+    const [callee, label, reply] = [nodeName(run, to), plainValue(exchange?.request ?? leg.said), exchange?.reply];
     const asks = `${caller} ${isRetry ? 'retries, and asks' : 'asks'} ${callee} to ${label}`;
     const arrived = exchange?.arrived ?? null;
     if (arrived === null) {
@@ -69,7 +69,7 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
         if (hold) return [{ at: reply.arrived, says: `${caller} gets the lock on ${hold.key}${Number.isFinite(hold.lease) ? `, with a lease of ${timeWords(hold.lease)}` : ''}.`, messages: back('granted') }];
         // The picture has to show the value that is read, which the callee may get only after the request has arrived.
         const at = (holdingAt(run, to, arrived)?.value ?? reply.value) === reply.value ? arrived : reply.sent;
-        if (leg.said === 'read' && reply.status === 'Ok') return [{ at, says: `${asks}. The answer is: ${valueWords(reply.value)}.`, messages: back(valueWords(reply.value)) }];
+        if (leg.said === 'read' && reply.status === 'Ok') return [{ at, says: `${asks}. The answer is: ${plainValue(reply.value)}.`, messages: back(plainValue(reply.value)) }];
     }
     /** @type {Beat[]} */
     const beats = [{ at: arrived - 1, says: `${asks}.`, node: to, messages: [{ from, to, label, fate: 'arrived' }] }];
@@ -99,7 +99,7 @@ function hinderedBeats(run, legs) {
 /** @param {Run} run @param {number} operation @param {Leg[]} legs @param {Exchange | undefined} exchange the last attempt @param {number} number @returns {Beat} */
 function answerBeat(run, operation, legs, exchange, number) {
     const { outcome, answer, completed, kind, node: clients } = run.operations;
-    const [at, said, isRead] = [completed[operation], valueWords(run.text(answer[operation])), run.text(kind[operation]) === 'read'];
+    const [at, said, isRead] = [completed[operation], plainValue(run.text(answer[operation])), run.text(kind[operation]) === 'read'];
     const reply = exchange?.reply;
     /** @param {string} label @returns {ShownMessage[]} */
     const back = (label) => (exchange && reply ? [{ from: exchange.to, to: clients[operation], label, fate: outcome[operation] > 1 ? 'wrong' : 'arrived' }] : []);
@@ -112,12 +112,12 @@ function answerBeat(run, operation, legs, exchange, number) {
     }
     const heard = heardFrom(run, legs, exchange.to, reply.cause);
     const reports = heard.map(({ node, start }) => ({ node, value: holdingAt(run, node, start)?.value }));
-    const named = reports.map(({ node, value }) => `${nodeName(run, node)}${value ? ` (${valueWords(value)})` : ''}`);
+    const named = reports.map(({ node, value }) => `${nodeName(run, node)}${value ? ` (${plainValue(value)})` : ''}`);
     const asked = legs.filter(({ kind, node, peer }) => kind === 'message' && node === exchange.to && peer !== node).map(({ peer }) => peer);
     const others = asked.filter((peer) => !heard.some(({ node }) => node === peer));
     const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
-    const basis = heard.length > 0 ? `${own ? ` (${valueWords(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, does not wait for ${joinedNames(run, others)},` : ''} and` : '';
-    const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? valueWords(value) : '', fate: /** @type {const} */ ('arrived') }));
+    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, does not wait for ${joinedNames(run, others)},` : ''} and` : '';
+    const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? plainValue(value) : '', fate: /** @type {const} */ ('arrived') }));
     return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.`, messages: [...arrows, ...back(said)] };
 }
 

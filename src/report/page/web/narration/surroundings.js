@@ -1,7 +1,7 @@
 // @ts-check
 // The beats of a narration that belong to no request: faults, elections, leases, and changes of the object on the replicas.
 
-import { coordinationOf, holdingAt, valueWords } from '../holdings.js';
+import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
 import { nodeName } from '../model.js';
 import { faultCaption } from '../picture/captions.js';
 import { conditionOf } from '../picture/conditions.js';
@@ -47,7 +47,7 @@ export function electionBeats(run, since) {
         if (at < since || !former || former.node === node) return [];
         const role = roleName(run.services.find(({ name }) => name === service)?.kind ?? '', 'leader');
         const value = holdingAt(run, node, at)?.value;
-        const copy = value ? ` Its copy of ${run.values?.name} is ${valueWords(value)}.` : '';
+        const copy = value ? ` Its copy of ${run.values?.name} is ${plainValue(value)}.` : '';
         const [name, rival] = [nodeName(run, node), nodeName(run, former.node)];
         if (!conditionOf(run, former.node, at).leads) return [{ at, says: `${name} becomes the ${role}.${copy}` }];
         const next = run.lanes[former.node].roles.find(({ from }) => from > at);
@@ -82,7 +82,7 @@ export function changeBeats(run, followed) {
             const isForeign = !followed.some((request) => isServing(request, node, at)) && run.sampled.some((request) => isServing(request, node, at));
             if (value === old || isForeign || !(isFirst || wasOnlyCopy)) return [];
             const name = nodeName(run, node);
-            const says = value === 'nil' ? `${name} no longer has ${valueWords(old)}: its copy of ${run.values?.name} is empty.` : `${name} now holds ${valueWords(value)}${old === 'nil' ? '' : ` instead of ${valueWords(old)}`}.`;
+            const says = value === 'nil' ? `${name} no longer has ${plainValue(old)}: its copy of ${run.values?.name} is empty.` : `${name} now holds ${plainValue(value)}${old === 'nil' ? '' : ` instead of ${plainValue(old)}`}.`;
             return [{ at, says, node, isChange: /** @type {const} */ (true) }];
         });
     });

@@ -1,7 +1,7 @@
 // @ts-check
 // The sampled requests of a run as journeys: the messages that carry each, and the places where it stays.
 
-import { valueWords } from '../holdings.js';
+import { plainValue } from '../holdings.js';
 import { DROP_CAUSES, lowerBound } from '../model.js';
 import { isHeld } from './conditions.js';
 import { wrongAnswers } from './tally.js';
@@ -61,9 +61,9 @@ function journeyOf(run, { operation, legs }, isWrong, latency) {
     const labelsOf = (call) => {
         const isAlike = (/** @type {Leg} */ other) => other.kind === 'call' && other.parent === call.parent && run.nodes[other.peer]?.service === run.nodes[call.peer]?.service;
         const isRetry = legs.some((other) => other !== call && isAlike(other) && other.failure && other.end <= call.start);
-        const asked = call.parent === null ? valueWords(run.text(request[operation])) : call.said.replaceAll('_', ' ');
+        const asked = call.parent === null ? plainValue(run.text(request[operation])) : call.said.replaceAll('_', ' ');
         const said = run.text(answer[operation]);
-        const result = call.parent !== null || call.end !== completed[operation] || outcome[operation] !== 0 ? '' : said === 'nil' && run.text(kind[operation]) !== 'read' ? 'ok' : valueWords(said);
+        const result = call.parent !== null || call.end !== completed[operation] || outcome[operation] !== 0 ? '' : said === 'nil' && run.text(kind[operation]) !== 'read' ? 'ok' : plainValue(said);
         return { request: isRetry ? `retry: ${asked}` : asked, answered: result, wrong: result };
     };
     legs.forEach((leg, place) => {

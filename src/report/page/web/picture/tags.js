@@ -1,7 +1,7 @@
 // @ts-check
 // The tags in the picture: a short text on a rounded ground, and the value and the lock on a replica.
 
-import { holdingAt, lockAt, valueWords } from '../holdings.js';
+import { holdingAt, lockAt, plainValue } from '../holdings.js';
 import { svg } from '../plot.js';
 import { put, putText, textWidth } from './marks.js';
 import { SIGNS } from './signs.js';
@@ -50,7 +50,7 @@ function colourOfValue(run, value) {
 
 /** @param {string} value */
 function shortValue(value) {
-    const words = valueWords(value);
+    const words = plainValue(value);
     if (words.length <= LONGEST_VALUE) return words;
     const last = /([\d…]+)\]/.exec(words);
     return last ? `[…, ${last[1]}]` : `${words.slice(0, LONGEST_VALUE - 1)}…`;
