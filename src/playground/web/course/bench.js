@@ -58,7 +58,7 @@ export class Bench extends Desk {
     show(runs, touched) {
         if (this.latest.length === 0) {
             this.ownFaults = runs[0].faults.map(({ id }) => id);
-            this.controlledFaults = this.controls.flatMap(({ states }) => states.flatMap(({ changes }) => changes.flatMap(({ value }) => value?.id ?? [])));
+            this.controlledFaults = this.controls.flatMap(({ states }) => states.flatMap(({ changes }) => changes.flatMap(({ value }) => value).flatMap((fault) => fault?.id ?? [])));
         }
         this.latest = [...this.latest.slice(-1), ...runs];
         this.stage.play(runs, { fault: touched });
