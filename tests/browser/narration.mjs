@@ -48,7 +48,7 @@ export const narration = {
         assert.deepEqual(steps[0].labels, ['write k1 = 7']);
         assert.match(steps[1].says, /^store-0 sends .* to store-1 and store-2, but the network delays them/);
         assert.deepEqual(steps.at(-2).values, ['7', 'empty', 'empty']);
-        assert.equal(steps.at(-2).says, 'store-2 (empty) hears from store-1 (empty), does not wait for store-0, and answers request 3: empty.');
+        assert.equal(steps.at(-2).says, 'store-2 (empty) hears from store-1 (empty), but not from store-0, and answers request 3: empty.');
         assert.equal(steps.at(-1).says, 'Request 3 began after request 2 had returned 7, and yet it found nothing.');
         assert.deepEqual(await visibleTexts(page, '.narrated-requests strong'), ['waiting', '7', 'empty']);
         assert.ok(await page.locator('.narrated-tools').evaluate((tools) => tools.getBoundingClientRect().bottom <= innerHeight));
@@ -66,6 +66,20 @@ export const narration = {
         assert.deepEqual([first.locks, second.locks], [1, 2]);
         assert.ok(second.words.includes('paused, lease over') && second.words.includes('has the lock'), `${second.words}`);
         assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'a stale read does not make the current read after it look stale'({ browser, folder }) {
+        const access = (name, prefer, script, more) => [name, { calls: 'db', prefer, operations: { script: script.map((operation, number) => ({ number, ...operation })) }, ...more }];
+        // The replica takes a second to apply each write, so at 2.5 s it has only the first.
+        const clients = Object.fromEntries([
+            access('writer', 'db-0', [{ at: '1s', write: { key: 1, value: 5 } }, { at: '1100ms', write: { key: 1, value: 6 } }, { at: '2600ms', read: { key: 1 } }]),
+            access('reader', 'db-1', [{ at: '2500ms', read: { key: 1 } }], { reads: 'replicas' }),
+        ]);
+        const path = join(folder, 'lag.json');
+        writeFileSync(path, JSON.stringify({ version: 1, title: 'Lag', duration: '5s', services: { db: { primary_replica: { replicas: 2, apply: '1s' } } }, clients, hypothesis: { always: ['linearizable'] } }));
+        const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
+        assert.equal((await presented(page)).at(-1).says, 'Request 3 began after the write of 6 had been acknowledged, and yet it returned the older value 5.');
         await page.close();
     },
 

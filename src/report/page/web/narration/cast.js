@@ -54,10 +54,16 @@ export function conclusionOf(run, { check, requests }) {
     const isRead = (/** @type {number} */ operation) => run.text(kind[operation]) === 'read';
     const accesses = followed.filter((operation) => outcome[operation] === 0 && (isRead(operation) || run.text(kind[operation]) === 'write'));
     const valueOf = (/** @type {number} */ operation) => run.text((isRead(operation) ? answer : wrote)[operation] ?? 0);
-    for (const read of accesses.filter((operation) => isRead(operation) && check.operations.includes(operation)).reverse()) {
+    /** Returns an access that had replaced the value of a read before the read began. @param {number} read @returns {number | undefined} */
+    const overtaker = (read) => {
         const own = accesses.filter((operation) => key[operation] === key[read]);
         const firstSeen = valueOf(read) === 'nil' ? -1 : Math.min(...own.filter((operation) => valueOf(operation) === valueOf(read)).map((operation) => completed[operation]));
-        const newer = own.findLast((operation) => invoked[operation] > firstSeen && completed[operation] < invoked[read] && valueOf(operation) !== valueOf(read));
+        const between = own.filter((operation) => invoked[operation] > firstSeen && completed[operation] < invoked[read] && valueOf(operation) !== valueOf(read));
+        // A read that is outdated itself proves nothing.
+        return between.findLast((operation) => !isRead(operation) || overtaker(operation) === undefined);
+    };
+    for (const read of accesses.filter((operation) => isRead(operation) && check.operations.includes(operation))) {
+        const newer = overtaker(read);
         if (newer === undefined) continue;
         const proof = isRead(newer) ? `request ${number(newer)} had returned ${plainValue(valueOf(newer))}` : `the write of ${plainValue(valueOf(newer))} had been acknowledged`;
         const found = valueOf(read) === 'nil' ? 'found nothing' : `returned the older value ${plainValue(valueOf(read))}`;

@@ -3,8 +3,7 @@
 
 import { exchangesOf } from '../exchanges.js';
 import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
-import { nodeName, timeWords } from '../model.js';
-import { usualLatency } from '../picture/journeys.js';
+import { nodeName, splitLabel, timeWords } from '../model.js';
 
 /**
  * @typedef {import('../model.js').Run} Run
@@ -37,7 +36,7 @@ export function requestBeats(run, { operation, legs }, number) {
         return callBeats(run, leg, exchange, { number, isRetry, isLast: leg === last?.leg });
     });
     // A call that is repeated with the same result, as by a replica that polls for a lock, is told once.
-    const distinct = beats.filter(({ says }, place) => beats.findIndex((other) => other.says === says) === place);
+    const distinct = beats.filter(({ says }, place) => says !== beats[place - 1]?.says);
     return [...distinct, ...hinderedBeats(run, legs), answerBeat(run, operation, legs, last?.exchange, number)];
 }
 
@@ -54,7 +53,7 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     const hasOneClient = run.nodes.filter(({ service }) => service === null).length === 1;
     const caller = isOwn ? `Request ${number}: a client${hasOneClient ? '' : ` of ${nodeName(run, from)}`}` : nodeName(run, from);
     const [callee, label, reply] = [nodeName(run, to), plainValue(exchange?.request ?? leg.said), exchange?.reply];
-    const asks = `${caller} ${isRetry ? 'retries, and asks' : 'asks'} ${callee} to ${label}`;
+    const asks = `${caller} ${isRetry ? 'retries, and asks' : 'asks'} ${callee} to ${leg.said === 'transaction' ? 'run the ' : ''}${label}`;
     const arrived = exchange?.arrived ?? null;
     if (arrived === null) {
         const isDown = run.lanes[to].down.some((down) => down.from <= leg.end && leg.start < down.to);
@@ -74,14 +73,16 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     /** @type {Beat[]} */
     const beats = [{ at: arrived - 1, says: `${asks}.`, node: to, messages: [{ from, to, label, fate: 'arrived' }] }];
     if (isLast) return beats;
-    if (leg.failure) beats.push({ at: leg.end, says: `The call from ${nodeName(run, from)} to ${callee} fails: ${leg.failure}.`, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
+    if (leg.failure) beats.push({ at: leg.end, says: `The call from ${nodeName(run, from)} to ${callee} fails (${leg.error ?? leg.failure}).`, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
     else if (reply?.status === 'No') beats.push({ at: reply.arrived, says: `${callee} refuses to ${label}.`, messages: back('no') });
     return beats;
 }
 
 /** Returns a beat for the first messages of each sender and kind that are lost, or delayed. @param {Run} run @param {Leg[]} legs @returns {Beat[]} */
 function hinderedBeats(run, legs) {
-    const limit = DELAY_FACTOR * usualLatency(run);
+    const { sent, ended, fate: fates } = run.messages;
+    const latencies = sent.map((at, i) => ended[i] - at).filter((_, i) => fates[i] === 0).sort();
+    const limit = DELAY_FACTOR * (latencies[latencies.length >> 1] ?? Infinity);
     const hindered = legs.filter(({ kind, death, start, end }) => kind === 'message' && (death || end - start > limit)).sort((a, b) => a.start - b.start);
     const isAlike = (/** @type {Leg} */ a, /** @type {Leg} */ b) => a.node === b.node && a.said === b.said && a.death === b.death;
     return hindered.filter((leg) => hindered.find((other) => isAlike(leg, other)) === leg).map((first) => {
@@ -111,20 +112,27 @@ function answerBeat(run, operation, legs, exchange, number) {
         return { at, answers: operation, says: `${server} acknowledges request ${number}${isUnsynced ? ', before it has synced its disk' : ''}.`, messages: back('ok') };
     }
     const heard = heardFrom(run, legs, exchange.to, reply.cause);
-    const reports = heard.map(({ node, start }) => ({ node, value: holdingAt(run, node, start)?.value }));
+    // A message reports the value of its sender only if it contains it.
+    const reports = heard.map(({ node, start, content }) => {
+        const value = holdingAt(run, node, start)?.value;
+        return { node, value: value && content.includes(value === 'nil' ? 'Nil' : value.startsWith('[') ? value : `(${value})`) ? value : undefined };
+    });
     const named = reports.map(({ node, value }) => `${nodeName(run, node)}${value ? ` (${plainValue(value)})` : ''}`);
     const asked = legs.filter(({ kind, node, peer }) => kind === 'message' && node === exchange.to && peer !== node).map(({ peer }) => peer);
     const others = asked.filter((peer) => !heard.some(({ node }) => node === peer));
     const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
-    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, does not wait for ${joinedNames(run, others)},` : ''} and` : '';
+    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, but not from ${joinedNames(run, others)},` : ''} and` : '';
     const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? plainValue(value) : '', fate: /** @type {const} */ ('arrived') }));
     return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.`, messages: [...arrows, ...back(said)] };
 }
 
 /** Returns the last message of a request from each other replica that reached the server up to an event. @param {Run} run @param {Leg[]} legs @param {number} server @param {number} event */
-function heardFrom({ messages }, legs, server, event) {
-    // Messages of one instant have an order, which only the events tell.
-    const isInTime = (/** @type {Leg} */ leg) => messages.event.some((end, i) => end <= event && messages.to[i] === server && messages.from[i] === leg.node && messages.sent[i] === leg.start && messages.ended[i] === leg.end);
-    const heard = legs.filter((leg) => leg.kind === 'message' && !leg.death && leg.peer === server && leg.node !== server && isInTime(leg));
-    return [...new Map(heard.sort((a, b) => a.end - b.end).map((leg) => [leg.node, leg])).values()];
+function heardFrom(run, legs, server, event) {
+    const { event: ends, from, to, sent, ended } = run.messages;
+    const heard = legs.filter((leg) => leg.kind === 'message' && !leg.death && leg.peer === server && leg.node !== server).sort((a, b) => a.end - b.end).flatMap(({ node, start, end }) => {
+        // Messages of one instant have an order, which only the events tell.
+        const delivery = ends.find((delivery, i) => delivery <= event && to[i] === server && from[i] === node && sent[i] === start && ended[i] === end);
+        return delivery === undefined ? [] : [{ node, start, content: splitLabel(run.text(run.events.label[delivery]))[1] }];
+    });
+    return [...new Map(heard.map((message) => [message.node, message])).values()];
 }

@@ -48,6 +48,7 @@ function writeScript(run) {
     const joined = [];
     for (const beat of beats) {
         const last = joined.at(-1);
+        if (last?.at === beat.at && last.says === beat.says) continue;
         if ('isChange' in beat && last && last.node === beat.node) joined[joined.length - 1] = { ...last, at: beat.at, says: `${last.says} ${beat.says}`, node: undefined };
         else joined.push(beat);
     }
