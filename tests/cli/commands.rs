@@ -157,7 +157,7 @@ fn a_bundled_scenario_is_copied_to_be_edited() {
 fn the_course_has_numbered_lessons() {
     let folder = Folder::new("learn");
     folder.check("learn", 0, "\n  3  Two reads during a write ", "begin: partita learn 1");
-    folder.check("learn 3", 0, "\n  partita run first/read-write-back\n", "next: partita learn 4");
+    folder.check("learn 2", 0, "\n  partita run first/unsynced\n", "next: partita learn 3");
     folder.check(
         "learn 1",
         0,
