@@ -1,5 +1,5 @@
 // @ts-check
-// The desk behind the free play of a lesson. Controls and the Break menu change it as they change the real one, but it shows
+// The desk behind the task of a lesson. Controls and the Break menu change it as they change the real one, but it shows
 // only the picture and leaves the address to the course.
 
 import { element } from '../../../report/page/web/bus.js';
@@ -17,11 +17,18 @@ export class Bench extends Desk {
         this.latest = [];
         /** The ids of the faults that the lesson has, without those that the learner added. @type {string[]} */
         this.ownFaults = [];
+        /** The ids of the faults that its controls can add. @type {string[]} */
+        this.controlledFaults = [];
     }
 
     /** @param {string} name @param {string} text */
     load(name, text) {
         return this.play({ name, text });
+    }
+
+    /** Whether the learner has added a fault by hand, rather than with a control. */
+    get isBroken() {
+        return this.latest.at(-1)?.faults.some(({ id }) => !this.ownFaults.includes(id) && !this.controlledFaults.includes(id)) ?? false;
     }
 
     /** Returns the changed scenario for the address, or nothing if it is unchanged. */
@@ -49,7 +56,10 @@ export class Bench extends Desk {
 
     /** @param {Run[]} runs @param {import('../desk.js').Touched | null} touched */
     show(runs, touched) {
-        if (this.latest.length === 0) this.ownFaults = runs[0].faults.map(({ id }) => id);
+        if (this.latest.length === 0) {
+            this.ownFaults = runs[0].faults.map(({ id }) => id);
+            this.controlledFaults = this.controls.flatMap(({ states }) => states.flatMap(({ changes }) => changes.flatMap(({ value }) => value).flatMap((fault) => fault?.id ?? [])));
+        }
         this.latest = [...this.latest.slice(-1), ...runs];
         this.stage.play(runs, { fault: touched });
         // The Break menu reads the runs and the clock. As in a comparison, there is no diagram to lead to.
