@@ -408,7 +408,7 @@ mod random {
                 let again = drawn(&strategy, seed, &Registry::standard()).expect("it is right");
                 assert_eq!(scenario.resolved, again.resolved);
                 assert!(scenario.resolved["faults"].to_string().contains(family));
-                let run = scenario.run(RunOptions { seed, keep_trace: false }).expect("a run");
+                let run = scenario.run(crate::scenario::RunOptions { seed, keep_trace: false }).expect("a run");
                 assert!(Row::new(0, 0, &run, crate::explore::Detail::default()).invoked > 0);
             }
         }

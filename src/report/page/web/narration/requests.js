@@ -123,7 +123,10 @@ function answerBeat(run, operation, legs, exchange, number) {
     const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
     const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, but not from ${joinedNames(run, others)},` : ''} and` : '';
     const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? plainValue(value) : '', fate: /** @type {const} */ ('arrived') }));
-    return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.`, messages: [...arrows, ...back(said)] };
+    const kept = holdingAt(run, exchange.to, reply.sent)?.value;
+    const isReported = reports.some(({ value }) => value && plainValue(value) === said);
+    const unrepaired = isRead && isReported && kept && kept === own && plainValue(kept) !== said ? ` Its own copy stays ${plainValue(kept)}.` : '';
+    return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.${unrepaired}`, messages: [...arrows, ...back(said)] };
 }
 
 /** Returns the last message of a request from each other replica that reached the server up to an event. @param {Run} run @param {Leg[]} legs @param {number} server @param {number} event */

@@ -82,7 +82,10 @@ export function changeBeats(run, followed) {
             const isForeign = !followed.some((request) => isServing(request, node, at)) && run.sampled.some((request) => isServing(request, node, at));
             if (value === old || isForeign || !(isFirst || wasOnlyCopy)) return [];
             const name = nodeName(run, node);
-            const says = value === 'nil' ? `${name} no longer has ${plainValue(old)}: its copy of ${run.values?.name} is empty.` : `${name} now holds ${plainValue(value)}${old === 'nil' ? '' : ` instead of ${plainValue(old)}`}.`;
+            const [leader] = peers.find(([peer]) => conditionOf(run, peer, at).leads && holdingAt(run, peer, at)?.value === value) ?? [];
+            const kind = run.services.find((service) => service.name === run.nodes[node].service)?.kind ?? '';
+            const likeLeader = leader === undefined ? '' : `, like that of the ${roleName(kind, 'leader')} ${nodeName(run, leader)}`;
+            const says = value === 'nil' ? `${name} no longer has ${plainValue(old)}: its copy of ${run.values?.name} is now empty${likeLeader}.` : `${name} now holds ${plainValue(value)}${old === 'nil' ? '' : ` instead of ${plainValue(old)}`}.`;
             return [{ at, says, node, isChange: /** @type {const} */ (true) }];
         });
     });
