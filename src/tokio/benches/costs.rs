@@ -25,6 +25,10 @@ impl Message for Ball {
     fn kind(&self) -> &'static str {
         "ball"
     }
+
+    fn size_bytes(&self) -> u32 {
+        8
+    }
 }
 
 const fn next(node: NodeId) -> NodeId {
