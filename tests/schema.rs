@@ -102,6 +102,10 @@ fn examples_keep_to_the_schema_but_for_their_own_kinds() {
                 service.as_object().and_then(|service| service.values().find_map(|kind| kind["replicas"].as_u64()));
             *service = json!({ "majority_register": { "replicas": replicas.map_or(3, |replicas| replicas.max(3)) } });
         }
+        // The expectation that examples/async registers.
+        if let Some(Value::Array(always)) = scenario.pointer_mut("/hypothesis/always") {
+            always.iter_mut().filter(|it| it.get("true_lists").is_some()).for_each(|it| *it = json!("convergence"));
+        }
         assert_eq!(validator::violation(schema(), &scenario), None, "{}", file.display());
     }
 }
