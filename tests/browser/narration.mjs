@@ -83,6 +83,20 @@ export const narration = {
         await page.close();
     },
 
+    async 'a request that is handled after its timeout is sent before it fails'({ browser, folder }) {
+        const guards = [{ retry: { attempts: 2, resend_writes: true, backoff: { initial: '1ms', jitter: 'none' } } }, { timeout: '100ms' }];
+        const services = { api: { handler: { steps: [{ call: 'db', guards }] } }, db: { single: {} } };
+        const clients = { writer: { calls: 'api', operations: { script: [{ number: 0, at: '100ms', append: { key: 0, element: 7 } }] } } };
+        const faults = [{ pause: { where: ['db-0'], at: '90ms', for: '150ms' } }];
+        const path = join(folder, 'late.json');
+        writeFileSync(path, JSON.stringify({ version: 1, title: 'Late', duration: '2s', services, clients, faults, hypothesis: { always: ['doubled'] } }));
+        const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
+        const captions = (await presented(page)).map(({ says }) => says);
+        const places = [/^api-0 asks db-0 .* held up/, /fails \(timeout\)/, /^db-0 now handles/].map((pattern) => captions.findIndex((says) => pattern.test(says)));
+        assert.ok(places.every((place, i) => place > (places[i - 1] ?? -1)), captions.join('\n'));
+        await page.close();
+    },
+
     async 'a run with many operations or without an anomaly has no narration'({ browser, folder }) {
         for (const name of ['first/read-write-back', 'first/ten-requests']) {
             const { page } = await browser.open(pageOf(folder, name).file, { motion: 'reduce' });

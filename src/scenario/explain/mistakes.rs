@@ -56,13 +56,21 @@ pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
     notes
 }
 
-/// Returns a note for each service into which chaos injects no faults. Run reports show the scenario's warning instead.
+/// Returns a note for each service into which chaos injects no faults, or no crashes. Run reports show the scenario's warning instead.
 pub(crate) fn spared_by_chaos(scenario: &Scenario) -> impl Iterator<Item = String> {
-    let spared = scenario.services().filter(|(_, service)| service.tolerates() == Tolerance::NOTHING);
-    spared.filter(|(name, _)| scenario.chaos.as_ref().is_some_and(|chaos| chaos.targets(name))).map(|(name, _)| {
-        format!(
-            "Chaos injects no faults into \"{name}\", because its kind tolerates none. Declare the faults to test in \
-             `Protocol::tolerates`."
-        )
+    scenario.services().filter_map(|(name, service)| {
+        let chaos = scenario.chaos.as_ref().filter(|chaos| chaos.targets(name))?;
+        if service.tolerates() == Tolerance::NOTHING {
+            return Some(format!(
+                "Chaos injects no faults into \"{name}\", because its kind tolerates none. Declare the faults to test in \
+                 `Protocol::tolerates`."
+            ));
+        }
+        chaos.lacks_spare_replica(name, service).then(|| {
+            format!(
+                "Chaos crashes and pauses no replica of \"{name}\", because it spares a majority. Use the level \"harsh\", or at \
+                 least three replicas."
+            )
+        })
     })
 }

@@ -119,7 +119,7 @@ pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)],
     }
 }
 
-/// Warns about services that chaos skips because their kinds declare that they tolerate no faults.
+/// Warns about services that chaos skips because their kinds tolerate no faults, and about those that are too small to get a crash.
 pub(crate) fn spared_by_chaos(
     chaos: &Chaos,
     services: &[(Spanned<String>, Option<WrittenService>)],
@@ -131,6 +131,14 @@ pub(crate) fn spared_by_chaos(
         let name = quoted(&service.value);
         let says = format!("chaos spares the replicas of {name}: their kind tolerates no fault");
         warnings.add(Problem::new(&service.place, says).help("`Protocol::tolerates` declares the tolerated faults"));
+    }
+    for (service, deployed) in services {
+        if deployed.as_ref().is_some_and(|(what, ..)| chaos.lacks_spare_replica(&service.value, &**what)) {
+            let says =
+                format!("chaos crashes and pauses no replica of {}: it spares a majority", quoted(&service.value));
+            warnings
+                .add(Problem::new(&service.place, says).help("use the level \"harsh\", or at least three replicas"));
+        }
     }
 }
 

@@ -3,7 +3,10 @@
 use partita_fault::Nemesis;
 use partita_host::NodeId;
 use partita_kernel::Time;
+use partita_store::Crashes;
 use serde_json::Value;
+
+use crate::model::deployable::Deployable;
 
 /// A nemesis, with the fields that its faults have in a scenario file.
 #[derive(Clone)]
@@ -36,6 +39,15 @@ impl Chaos {
     /// Whether a service gets faults.
     pub(crate) fn targets(&self, service: &str) -> bool {
         self.services.is_empty() || self.services.iter().any(|name| name == service)
+    }
+
+    /// Whether a service that tolerates crashes gets none, because the level spares a majority and that takes all its replicas.
+    pub(crate) fn lacks_spare_replica(&self, service: &str, what: &dyn Deployable) -> bool {
+        let is_too_small = what.replicas() / what.shards().unwrap_or(1) < 3;
+        self.targets(service)
+            && self.level != Intensity::Harsh
+            && is_too_small
+            && what.tolerates().crashes == Crashes::All
     }
 }
 

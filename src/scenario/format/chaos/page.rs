@@ -29,7 +29,8 @@ a logarithmic scale. The draws are printed, and the resolved scenario lists the 
   slower protocols, and `duration` with it: a fault that ends before any timeout tests little.
 - **Overlap.** Only faults of `slow`, `gray`, `disk-slow` and `surge` wait for the previous one of their family; their factors would multiply.
 - **Budget.** Calm and realistic chaos spare a majority of every service (`"keep": "majority"`) from crashes, pauses, cuts, clogs, and
-  disks that stall or fail. Harsh chaos does so only for crashes, where a service tolerates no more.
+  disks that stall or fail. With fewer than three replicas that is all of them, which gets a warning. Harsh chaos spares a majority only from
+  crashes, where a service tolerates no more.
 - **Conditions.** `step`, `offset`, `strobe` and `sure` need a kind that reads wall clocks, `sure` also clocks that report an error, and
   `no-time` hosts with `clock_sync`. `drift` stays within the tolerated bound. `settings` and `upgrade` lengthen the timings that may differ
   between replicas. `memory` needs a kind that states its memory (`Protocol::memory_bytes`), `zone` several zones, and a partition by

@@ -306,3 +306,21 @@ fn a_wrong_target_or_time_factor_is_refused() {
     check(json!({ "swarm": { "time_factor": 2 } }), "without a \"level\" has no faults");
     check(json!({ "swarm": { "level": "calm", "time_factor": 0 } }), "0.01");
 }
+
+#[test]
+fn a_service_that_is_too_small_for_a_crash_gets_a_warning() {
+    for (replicas, level, is_spared) in
+        [(1, "calm", true), (2, "realistic", true), (3, "realistic", false), (2, "harsh", false)]
+    {
+        let api = json!({ "handler": { "replicas": replicas, "steps": [{ "work": "1ms" }] } });
+        let scenario = scenario(api, json!({ "chaos": level }));
+        let run = scenario.run(crate::RunOptions { seed: 1, keep_trace: false }).expect("a run");
+        let has_crash = run
+            .faults
+            .iter()
+            .any(|fault| ["crash", "restart", "pause"].contains(&fault.kind) && !fault.targets.is_empty());
+        let has_warning = scenario.warnings.to_string().contains("it spares a majority");
+        let has_note = run.details().mistakes.iter().any(|note| note.contains("it spares a majority"));
+        assert_eq!((!has_crash, has_warning, has_note), (is_spared, is_spared, is_spared), "{replicas} {level}");
+    }
+}

@@ -59,6 +59,14 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
         const isDown = run.lanes[to].down.some((down) => down.from <= leg.end && leg.start < down.to);
         return [{ at: leg.start, says: `${asks}, but ${isDown ? `${callee} is down` : 'the request does not arrive'}.`, messages: [{ from, to, label, fate: 'lost' }] }];
     }
+    const fails = { at: leg.end, says: `The call from ${nodeName(run, from)} to ${callee} fails (${leg.error ?? leg.failure}).` };
+    if (leg.failure && arrived > leg.end) {
+        return [
+            { at: leg.start, says: `${asks}, but the request is held up.`, lasting: [{ from, to, label: 'delayed', fate: 'delayed', until: arrived - 1 }] },
+            ...(isLast ? [] : [fails]),
+            { at: arrived - 1, says: `${callee} now handles the request to ${label}, although its caller has given up.`, node: to, messages: [{ from, to, label, fate: 'arrived' }] },
+        ];
+    }
     /** @param {string} label @returns {ShownMessage[]} */
     const back = (label) => [{ from: to, to: from, label, fate: 'arrived' }];
     if (!isOwn && reply && !leg.failure) {
@@ -73,7 +81,7 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     /** @type {Beat[]} */
     const beats = [{ at: arrived - 1, says: `${asks}.`, node: to, messages: [{ from, to, label, fate: 'arrived' }] }];
     if (isLast) return beats;
-    if (leg.failure) beats.push({ at: leg.end, says: `The call from ${nodeName(run, from)} to ${callee} fails (${leg.error ?? leg.failure}).`, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
+    if (leg.failure) beats.push({ ...fails, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
     else if (reply?.status === 'No') beats.push({ at: reply.arrived, says: `${callee} refuses to ${label}.`, messages: back('no') });
     return beats;
 }
