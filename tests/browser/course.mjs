@@ -63,7 +63,9 @@ async function assertFits(page) {
     for (const [width, height] of page.viewportSize().width === SIZES[0][0] ? SIZES : SIZES.toReversed()) {
         await page.setViewportSize({ width, height });
         await drawn(page);
-        const faults = await page.evaluate(([least, leastType]) => {
+        const faults = await page.evaluate(async ([least, leastType]) => {
+            // A judgement can change the layout between two frames. A new observer runs after the picture's own, as the frame is painted.
+            await new Promise((done) => new ResizeObserver((_, observer) => done(observer.disconnect())).observe(document.body));
             const box = (part) => part.getBoundingClientRect();
             const all = (selector) => [...document.querySelectorAll(selector)].filter((part) => part.checkVisibility());
             const isOutside = ({ left, top, right, bottom }) => left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
