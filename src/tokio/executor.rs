@@ -149,8 +149,8 @@ mod unstable {
     use super::{Arc, Builder, Signals, Stop};
 
     pub(super) fn configure(_: &mut Builder, _: [u8; 8], _: Arc<Signals>) -> Result<(), Stop> {
-        let says = "runs on tokio, whose `select!` can be seeded only with an unstable feature. Put these two lines into \
-                    .cargo/config.toml, and unset RUSTFLAGS, which overrides them:\n[build]\nrustflags = [\"--cfg\", \"tokio_unstable\"]";
+        let says = "runs on tokio, whose `select!` can be seeded only with an unstable feature. Put the two lines `[build]` and \
+                    `rustflags = [\"--cfg\", \"tokio_unstable\"]` into .cargo/config.toml, and unset RUSTFLAGS, which overrides them.";
         Err(Stop::Unsupported(says.to_owned()))
     }
 
