@@ -454,7 +454,10 @@ fn what_chaos_switches_on_replays_and_may_miss() {
             assert!(first.checks.iter().all(|check| !check.name.starts_with("maybe:")), "{store}");
             let again = run(&first.resolved, 11, false);
             assert_eq!(again.digest().value(), first.digest().value(), "{store}");
-            assert_eq!((&again.points, &again.checks, &again.notes), (&first.points, &first.checks, &first.notes));
+            // This warning is about the field `chaos`, which the resolved scenario has replaced by its faults.
+            let notes: Vec<_> =
+                first.notes.iter().filter(|it| !it.contains("it spares a majority")).cloned().collect();
+            assert_eq!((&again.points, &again.checks, &again.notes), (&first.points, &first.checks, &notes));
             assert_eq!(again.resolved, first.resolved);
         }
     }
