@@ -70,11 +70,15 @@ pub(crate) fn with_hidden_harm(
     }
 }
 
+/// Whether a fault has killed a process.
+fn is_kill(fault: &FaultReport) -> bool {
+    fault.touched > 0 && harm(fault.kind) == Some(Harm::Kills)
+}
+
 /// Returns the times of the crashes in which a service on the route of the writes may forget acknowledged ones. Stores that list their
 /// discarded writes, and queues, are judged exactly.
 fn forgetful_crashes(run: &FinishedRun<'_>, service: &ServiceEvidence<'_>) -> Vec<Time> {
     let FinishedRun { scenario, simulation, .. } = run;
-    let is_kill = |fault: &FaultReport| fault.touched > 0 && harm(fault.kind) == Some(Harm::Kills);
     if !run.faults.iter().any(is_kill) {
         return Vec::new();
     }
@@ -104,7 +108,7 @@ fn unread_after_crash<'a>(
     let FinishedRun { scenario, simulation, .. } = run;
     let replicas =
         || service.scope.stores.iter().flat_map(|&store| simulation.replicas(&scenario.services[store].name));
-    let kills = run.faults.iter().filter(|fault| fault.touched > 0 && harm(fault.kind) == Some(Harm::Kills));
+    let kills = run.faults.iter().filter(|fault| is_kill(fault));
     let crash =
         kills.filter(|fault| replicas().any(|it| fault.targets.contains(&it))).filter_map(|it| it.start).max();
     let crash = crash.filter(|_| replicas().any(|replica| simulation.inspect(replica).hides_objects));
