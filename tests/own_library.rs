@@ -189,9 +189,9 @@ fn a_second_reply_is_named_unless_the_request_was_duplicated() {
 #[test]
 fn a_kind_that_tolerates_nothing_is_named_under_chaos() {
     let mut scenario = scenario("none");
-    assert_eq!(run(&scenario, 1).details().mistakes, [""; 0]);
+    assert_eq!(run(&scenario, 1).details().spared_by_chaos, [""; 0]);
     scenario["swarm"] = json!("harsh");
-    assert!(run(&scenario, 1).details().mistakes[0].contains("`Protocol::tolerates`"));
+    assert!(run(&scenario, 1).details().spared_by_chaos[0].contains("`Protocol::tolerates`"));
     let (_, output) = command("sweep", &scenario, &["--seeds", "0..2"]);
     assert!(output.contains("`Protocol::tolerates`"), "{output}");
 }

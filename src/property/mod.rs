@@ -213,9 +213,10 @@ impl Property {
         for case in cases {
             let run = tester.run(&case?)?;
             if !has_warned {
-                let mistakes = &run.details().mistakes;
-                mistakes.iter().for_each(|mistake| warn(&format!("{}, seed {}: {mistake}", tester.name, run.seed)));
-                has_warned = !mistakes.is_empty();
+                for note in run.details().mistakes.iter().chain(&run.details().spared_by_chaos) {
+                    warn(&format!("{}, seed {}: {note}", tester.name, run.seed));
+                    has_warned = true;
+                }
             }
             tally.add(&run);
             if run.verdict != Verdict::Holds {

@@ -145,8 +145,8 @@ fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
         let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.details().finding(check)));
     }
-    for mistake in &run.details().mistakes {
-        let _ = writeln!(text, "\nnote: {mistake}");
+    for note in run.details().mistakes.iter().chain(&run.details().spared_by_chaos) {
+        let _ = writeln!(text, "\nnote: {note}");
     }
 }
 

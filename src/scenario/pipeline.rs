@@ -121,14 +121,14 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
     let findings: Vec<_> = explained.map(|finding| (finding.check(), finding)).collect();
     let checks: Vec<_> = findings.iter().map(|(check, _)| check.clone()).collect();
 
-    let mut mistakes = mistakes(run);
+    let mistakes = mistakes(run);
     let (mut all_notes, mut latency_note, mut judged_histories) = Default::default();
     if detail == Detail::Full {
         latency_note = explainer.as_ref().and_then(Explainer::slowest);
         all_notes = mistakes.iter().cloned().chain(notes(run)).chain(latency_note.clone()).collect();
         judged_histories = ServiceEvidence::exported(&services, &checks);
     }
-    mistakes.extend(spared_by_chaos(run.scenario));
+    let spared_by_chaos = spared_by_chaos(run.scenario).collect();
     let load = run.load_in(Phase::Always);
     let replica_loads = load.loads(&load.nodes(None));
     drop(services);
@@ -146,6 +146,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
         spans,
         latency_note,
         mistakes,
+        spared_by_chaos,
         judged_histories,
         overdue: std::mem::take(&mut finished.overdue),
         replica_loads,

@@ -23,6 +23,8 @@ pub struct RunDetails {
     pub latency_note: Option<String>,
     /// The notes on mistakes in the code of a kind, which property tests print.
     pub mistakes: Vec<String>,
+    /// The notes on services that chaos spares, which property tests print after the mistakes.
+    pub spared_by_chaos: Vec<String>,
     /// The histories that an application's data checks judged, as tuples of service name, store names and history.
     pub judged_histories: Vec<(String, String, History)>,
     /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
@@ -44,6 +46,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     spans: None,
     latency_note: None,
     mistakes: Vec::new(),
+    spared_by_chaos: Vec::new(),
     judged_histories: Vec::new(),
     overdue: Vec::new(),
     replica_loads: Vec::new(),
