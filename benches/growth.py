@@ -1,10 +1,16 @@
-"""How time and memory grow with ten times the duration, the load and the number of services, for every bundled scenario.
+"""How time and memory grow with ten times the size. It needs Linux.
 
     python3 benches/growth.py target/release/partita [WORD]
 
-For each folder of scenarios it prints the factors by which the time and the memory of an event grow, as median (maximum): 1 is
-linear, and 10 quadratic; less than 1 means that the original is too small to measure.
-WORD selects the files whose paths contain it. Each run is listed on the standard error. It needs Linux.
+prints a row for each count of `series.py`, with the factors by which a whole command grows: 10 is linear, and 100 quadratic.
+
+    python3 benches/growth.py target/release/partita --bundled [WORD]
+
+multiplies the duration, the load and the services of every bundled scenario. For each folder it prints the factors by which an event
+grows, as median (maximum): 1 is linear, and 10 quadratic. Each run is listed on the standard error.
+
+WORD selects the series or files whose names contain it. Smaller factors than these mean that the original is too small to measure,
+or that most of its cost does not depend on the count.
 """
 
 import json
@@ -18,6 +24,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
+
+from series import SERIES, Job
 
 Scenario = dict[str, Any]
 
@@ -110,7 +118,33 @@ def summary(runs: list[tuple[float, float]]) -> str:
     return ", ".join(f"{statistics.median(factors):.1f} ({max(factors):.1f})" for factors in zip(*runs))
 
 
-def main(program: str, word: str = "") -> None:
+def job_cost(program: str, job: Job) -> tuple[float, float]:
+    """Returns the least user time of a few runs in seconds, and the peak memory in megabytes."""
+    costs: list[tuple[float, float]] = []
+    while len(costs) < 3 and sum(seconds for seconds, _ in costs) < 1:
+        with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+") as errors:
+            for name, text in (job.files | {"s.json": json.dumps(job.scenario, indent=1)}).items():
+                Path(folder, name).write_text(text)
+            command = [str(Path(program).resolve()), *job.command.split()]
+            with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=errors) as process:
+                _, status, usage = os.wait4(process.pid, 0)
+            # A run may be refuted or inconclusive, but the command must be valid.
+            if os.waitstatus_to_exitcode(status) not in (0, 1, 3):
+                errors.seek(0)
+                sys.exit(f"partita {job.command} failed:\n{errors.read(2000)}")
+        costs.append((max(usage.ru_utime, 0.001), usage.ru_maxrss / 1000))
+    return min(costs)
+
+
+def print_series(program: str, word: str = "") -> None:
+    print("| what grows | from | seconds | factor of time | factor of memory |\n|---|---|---|---|---|")
+    for series in (series for series in SERIES if word in series.name):
+        small, large = (job_cost(program, series.job(size)) for size in (series.size, FACTOR * series.size))
+        factors = f"{large[0] / small[0]:.1f} | {large[1] / small[1]:.1f}"
+        print(f"| {series.name} | {series.size} | {small[0]:.3f} | {factors} |", flush=True)
+
+
+def print_bundled(program: str, word: str = "") -> None:
     idle = cost(program, json.loads((SCENARIOS / "first/read-write-back.json").read_text()))
     if idle is None:
         sys.exit(f"{program} does not run scenarios")
@@ -131,4 +165,5 @@ def main(program: str, word: str = "") -> None:
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    show = print_bundled if "--bundled" in sys.argv else print_series
+    show(*(argument for argument in sys.argv[1:] if argument != "--bundled"))
