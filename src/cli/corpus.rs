@@ -19,7 +19,7 @@ use super::ending::{cancelled, interrupted, pause};
 use super::files::Chosen;
 use super::inputs;
 use super::lock::{Attempt, Lock};
-use super::many::Rows;
+use super::many::{Rows, by_point};
 use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
 use super::writing;
@@ -127,8 +127,8 @@ pub(super) fn add_failures(
     output: &mut Output<'_>,
 ) -> Result<(), CommandError> {
     let mut entries = Vec::new();
-    for (number, point) in sweep.points.iter().enumerate() {
-        let of_point = || rows.values().filter(move |row| row.point == number);
+    for (point, rows) in sweep.points.iter().zip(by_point(rows, sweep.points.len())) {
+        let of_point = || rows.iter().copied();
         // The confidence level is arbitrary: it affects only intervals, and failure groups have none.
         for group in Summary::of(of_point(), 0.95).failures {
             if group.failure.class != Verdict::Inconclusive.name() {

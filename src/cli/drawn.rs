@@ -14,7 +14,7 @@ use crate::report::{
 use crate::scenario::{closest, duration};
 
 use super::journal::JournalHeader;
-use super::many::Rows;
+use super::many::{Rows, by_point};
 use super::output::CommandError;
 use super::protection;
 use super::writing;
@@ -27,7 +27,8 @@ pub(super) fn drawn(
     confidence: f64,
     scenario: &Value,
 ) -> Vec<(String, String)> {
-    let of = |point: usize| rows.values().filter(move |row| row.point == point);
+    let rows = by_point(rows, points.len());
+    let of = |point: usize| rows[point].iter().copied();
     let latencies: Vec<_> = (0..points.len()).map(|point| pooled(of(point))).collect();
     let bucket = header.detail.bucket_ns.map(Span::from_nanos);
     let moments = |point| bucket.map_or_else(Vec::new, |width| over_time(of(point), width, confidence));

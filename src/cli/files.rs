@@ -74,46 +74,74 @@ pub(super) fn with_document(
     changes: &[String],
     varied: &[(String, String)],
 ) -> Result<(Document, Scenario), CommandError> {
-    let bytes = source(name)?;
-    let shown = if name == STDIN { "<stdin>" } else { name };
-    let written = Document::parse(shown, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
-    let wrong = |says| CommandError::usage(format!("error: --set {says}"));
-    let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
-    let set = changes.iter().map(|(pointer, json)| ("--set", &**pointer, &**json));
-    let flags: Vec<_> = set.chain(varied.iter().map(|(pointer, json)| ("--vary", &**pointer, &**json))).collect();
-    let check = |document: &Document| {
-        let wrong = |flag: &str, says| CommandError::usage(format!("error: {flag}: {says}"));
-        flags.iter().try_for_each(|(flag, pointer, _)| {
-            document.check_parameter(pointer, false).map_err(|says| wrong(flag, says))
-        })
-    };
-    check(&written)?;
-    let mut document = written.set_all(changes.iter().map(|(pointer, json)| (&**pointer, &**json))).map_err(wrong)?;
-    for (pointer, json) in varied {
-        let wrong = |says| CommandError::usage(format!("error: --vary {pointer}: {says}"));
-        document = document.set(pointer, json).map_err(wrong)?;
+    let file = ChangedFile::open(name, changes)?;
+    file.read(registry, file.document.clone(), varied)
+}
+
+/// A scenario file with the changes of --set.
+pub(super) struct ChangedFile<'a> {
+    name: &'a str,
+    /// The changes, as pointers and JSON texts.
+    changes: Vec<(String, String)>,
+    pub(super) document: Document,
+}
+
+impl<'a> ChangedFile<'a> {
+    pub(super) fn open(name: &'a str, changes: &[String]) -> Result<Self, CommandError> {
+        let bytes = source(name)?;
+        let shown = if name == STDIN { "<stdin>" } else { name };
+        let written =
+            Document::parse(shown, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
+        let wrong = |says| CommandError::usage(format!("error: --set {says}"));
+        let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
+        check_parameters(&written, "--set", &changes)?;
+        let document = written.set_all(changes.iter().map(|(pointer, json)| (&**pointer, &**json))).map_err(wrong)?;
+        Ok(Self { name, changes, document })
     }
-    // A flag may have chosen a variant.
-    check(&document)?;
-    for file in document.schedule_files() {
-        let path = Path::new(name).parent().unwrap_or(Path::new("")).join(&file);
-        let rates = inputs::read_once(&path).and_then(|bytes| rates::read(&file, &bytes));
-        document.include(file, rates);
+
+    /// Sets the values of --vary in the file's document, or in a narrower one, and reads the scenario.
+    pub(super) fn read(
+        &self,
+        registry: &Registry,
+        mut document: Document,
+        varied: &[(String, String)],
+    ) -> Result<(Document, Scenario), CommandError> {
+        check_parameters(&document, "--vary", varied)?;
+        for (pointer, json) in varied {
+            let wrong = |says| CommandError::usage(format!("error: --vary {pointer}: {says}"));
+            document = document.set(pointer, json).map_err(wrong)?;
+        }
+        // A flag may have chosen a variant.
+        let flags = [("--set", &*self.changes), ("--vary", varied)];
+        flags.iter().try_for_each(|(flag, values)| check_parameters(&document, flag, values))?;
+        for file in document.schedule_files() {
+            let path = Path::new(self.name).parent().unwrap_or(Path::new("")).join(&file);
+            let rates = inputs::read_once(&path).and_then(|bytes| rates::read(&file, &bytes));
+            document.include(file, rates);
+        }
+        let scenario = Scenario::read(&document, registry).map_err(|problems| {
+            let mut all = document.problems();
+            problems.iter().for_each(|problem| all.add(with_origin(problem.clone(), &flags)));
+            CommandError::Problems(Box::new(all))
+        })?;
+        Ok((document, scenario.cancelled_by(cancelled())))
     }
-    let scenario = Scenario::read(&document, registry).map_err(|problems| {
-        let mut all = document.problems();
-        problems.iter().for_each(|problem| all.add(with_origin(problem.clone(), &flags)));
-        CommandError::Problems(Box::new(all))
-    })?;
-    Ok((document, scenario.cancelled_by(cancelled())))
+}
+
+/// Refuses a flag that sets a parameter without an effect.
+fn check_parameters(document: &Document, flag: &str, values: &[(String, String)]) -> Result<(), CommandError> {
+    let checked = values.iter().try_for_each(|(pointer, _)| document.check_parameter(pointer, false));
+    checked.map_err(|says| CommandError::usage(format!("error: {flag}: {says}")))
 }
 
 /// Adds the flag that set the wrong value, if any, to the message, because the line that is shown is then not in the file. Each
-/// flag comes with its pointer and JSON text.
-fn with_origin(mut problem: Problem, flags: &[(&str, &str, &str)]) -> Problem {
+/// flag comes with its pointers and JSON texts.
+fn with_origin(mut problem: Problem, flags: &[(&str, &[(String, String)])]) -> Problem {
     let place = format!("{}/", problem.place.pointer);
-    let origin =
-        flags.iter().rfind(|(_, pointer, json)| json.trim() != "null" && place.starts_with(&format!("{pointer}/")));
+    let origin = flags
+        .iter()
+        .flat_map(|(flag, values)| values.iter().map(move |(pointer, json)| (flag, pointer, json)))
+        .rfind(|(_, pointer, json)| json.trim() != "null" && place.starts_with(&format!("{pointer}/")));
     if let Some((flag, pointer, _)) = origin {
         problem.says = format!("{} (from {flag} {pointer})", problem.says);
     }

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::explore::GridPoint;
-use crate::scenario::{Dimension, Grid, Registry, Scenario, check_pointer, pointer_of, range_values};
+use crate::scenario::{Dimension, Grid, Problems, Registry, Scenario, check_pointer, pointer_of, range_values};
 
-use super::files;
+use super::files::{self, ChangedFile};
 use super::output::CommandError;
 
 /// The maximum number of points in a grid. A larger grid is assumed to be a mistake.
@@ -17,6 +17,7 @@ pub(super) struct PlannedGrid {
     pub(super) points: Vec<GridPoint>,
     pub(super) seeds: Option<Range<u64>>,
     pub(super) plotted: Vec<String>,
+    pub(super) warnings: Option<Problems>,
 }
 
 /// Returns the scenario at every point of its grid, and the seeds that its file asks for. For the same pointer, --vary
@@ -27,16 +28,20 @@ pub(super) fn points(
     changes: &[String],
     varied: &[String],
 ) -> Result<PlannedGrid, CommandError> {
-    let base = files::scenario(registry, name, changes)?;
+    let file = ChangedFile::open(name, changes)?;
+    let (_, base) = file.read(registry, file.document.clone(), &[])?;
     let last = |grid: &Grid| {
         let says = "error: \"repeat\" goes beyond the last seed, 2^64 - 1";
         base.seed.checked_add(grid.repeat).ok_or_else(|| CommandError::usage(says))
     };
     let seeds = base.grid.as_ref().map(|grid| Ok(base.seed..last(grid)?)).transpose()?;
     let values = combinations(&dimensions(base.grid.as_ref(), varied, &fixed(changes, false))?);
-    let points: Result<_, _> =
-        values.into_iter().map(|values| point(registry, name, (&base, changes), values)).collect();
-    Ok(PlannedGrid { points: points?, seeds, plotted: base.plotted().to_vec() })
+    let points = points_of(registry, &file, values)?;
+    // The points of a grid mostly have the same warnings.
+    let large = points.iter().rfind(|point| point.scenario.has_large_load());
+    let warned = large.or_else(|| points.iter().find(|point| !point.scenario.warnings.is_empty()));
+    let warnings = warned.map(|point| as_in_the_file(registry, &file, &point.values)).transpose()?;
+    Ok(PlannedGrid { points, seeds, plotted: base.plotted().to_vec(), warnings: warnings.map(|it| it.warnings) })
 }
 
 /// Returns the pointers that some changes set: all of them, or only those of parameters and of the variant.
@@ -83,17 +88,29 @@ pub(super) fn dimensions(
     Ok(dimensions)
 }
 
-/// Builds the scenario at one grid point.
-pub(super) fn point(
+/// Builds the scenario at each grid point.
+pub(super) fn points_of(
     registry: &Registry,
-    name: &str,
-    (base, changes): (&Scenario, &[String]),
-    values: Vec<(String, String)>,
-) -> Result<GridPoint, CommandError> {
+    file: &ChangedFile<'_>,
+    combinations: Vec<Vec<(String, String)>>,
+) -> Result<Vec<GridPoint>, CommandError> {
+    let narrower = file.document.narrower();
+    let point = |values: Vec<_>| {
+        let narrow = file.read(registry, narrower(&values), &values).map(|(_, scenario)| scenario);
+        Ok(GridPoint { scenario: narrow.or_else(|_| as_in_the_file(registry, file, &values))?, values })
+    };
+    combinations.into_iter().map(point).collect()
+}
+
+/// Reads the scenario at a point with all variants in place, for errors and warnings that show lines of the file.
+fn as_in_the_file(
+    registry: &Registry,
+    file: &ChangedFile<'_>,
+    values: &[(String, String)],
+) -> Result<Scenario, CommandError> {
     // The grid was already checked, so remove it from the point's scenario.
-    let alone = base.grid.as_ref().map(|_| "/sweep={}".to_owned());
-    let changes: Vec<_> = changes.iter().cloned().chain(alone).collect();
-    Ok(GridPoint { scenario: files::varied(registry, name, &changes, &values)?, values })
+    let alone = file.document.tree().get("sweep").and_then(|_| file.document.set("/sweep", "{}").ok());
+    file.read(registry, alone.unwrap_or_else(|| file.document.clone()), values).map(|(_, scenario)| scenario)
 }
 
 /// Every combination of values; the last dimension changes fastest.

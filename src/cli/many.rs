@@ -21,6 +21,13 @@ use super::timed::quietly;
 /// Rows by their place in the sweep.
 pub(super) type Rows = BTreeMap<u64, Row>;
 
+/// Returns the rows of each of the first `points` points.
+pub(super) fn by_point(rows: &Rows, points: usize) -> Vec<Vec<&Row>> {
+    let mut of_points = vec![Vec::new(); points];
+    rows.values().filter(|row| row.point < points).for_each(|row| of_points[row.point].push(row));
+    of_points
+}
+
 /// The option `--jobs`.
 #[derive(Args)]
 pub(super) struct Jobs {

@@ -14,6 +14,7 @@ use crate::scenario::{Registry, Scenario};
 
 use super::ending::INTERRUPTED;
 use super::files;
+use super::files::ChangedFile;
 use super::grid;
 use super::layout::{COMPARED_RUNS, COMPARISON, DIFFERENCES, Layout};
 use super::many::{self, Effort, Rows};
@@ -79,12 +80,12 @@ pub(super) fn paired(
         )));
     }
     let combinations = grid::combinations(&dimensions);
-    let point = |values: &Vec<_>, side: usize| {
-        grid::point(registry, compared.names[side], (&bases[side], &compared.changes_of(side)), values.clone())
+    let side = |side: usize| {
+        let file = ChangedFile::open(compared.names[side], &compared.changes_of(side))?;
+        grid::points_of(registry, &file, combinations.clone())
     };
     // The two sides of a point follow each other.
-    let points =
-        combinations.iter().flat_map(|values| [point(values, 0), point(values, 1)]).collect::<Result<_, _>>()?;
+    let points = side(0)?.into_iter().zip(side(1)?).flat_map(<[_; 2]>::from).collect();
     let recheck_one_in = effort.recheck_one_in();
     let sweep =
         Sweep { points, seeds: seeds.clone(), shard: Shard::WHOLE, recheck_one_in, detail: Detail::default() };

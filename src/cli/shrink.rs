@@ -21,7 +21,7 @@ use super::ending::{TimeLimit, interrupted};
 use super::files::{self, Chosen};
 use super::inputs;
 use super::layout::{self, SHRUNK};
-use super::many::Rows;
+use super::many::{Rows, by_point};
 use super::output::{CommandError, Output};
 use super::writing;
 
@@ -165,9 +165,9 @@ pub(super) fn lowest_of_groups(
     writing::create_folder(&folder)?;
     let (mut reduced, mut left) = (Vec::new(), 0);
     let is_over = || interrupted().load(Ordering::Relaxed);
-    for (number, point) in sweep.points.iter().enumerate() {
+    for (number, (point, rows)) in sweep.points.iter().zip(by_point(rows, sweep.points.len())).enumerate() {
         // The confidence level is arbitrary: it affects only intervals, and failure groups have none.
-        let groups = Summary::of(rows.values().filter(|row| row.point == number), 0.95).failures;
+        let groups = Summary::of(rows.iter().copied(), 0.95).failures;
         for group in groups.into_iter().filter(|group| group.failure.class != Verdict::Inconclusive.name()) {
             if is_over() {
                 left += 1;

@@ -112,18 +112,14 @@ pub(super) fn sweep(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let effort = &arguments.effort;
-    let PlannedGrid { points, seeds: asked, plotted } =
+    let PlannedGrid { points, seeds: asked, plotted, warnings } =
         points(registry, &arguments.scenario, &arguments.changes, &arguments.varied)?;
     let Some(seeds) = arguments.seeds.clone().or(asked) else {
         return Err(CommandError::usage(
             "error: the seeds are missing: add --seeds A..B, or \"sweep\": { \"repeat\": N } in the file",
         ));
     };
-    // The points of a grid mostly have the same warnings.
-    let large = points.iter().rfind(|point| point.scenario.has_large_load());
-    if let Some(point) = large.or_else(|| points.iter().find(|point| !point.scenario.warnings.is_empty())) {
-        output.warn(&point.scenario.warnings);
-    }
+    warnings.iter().for_each(|warnings| output.warn(warnings));
     let is_open =
         [(arguments.until_width.is_some(), "--until-width"), (arguments.until_plateau.is_some(), "--until-plateau")];
     if let Some((_, name)) = is_open.into_iter().find(|&(is_asked, _)| is_asked && points.len() > 1) {

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use crate::explore::{Coverage, Summary, histogram_log, pooled};
+use crate::explore::{Coverage, Row, Summary, histogram_log, pooled};
 use crate::kernel::{Span, stable_hash_str};
 use crate::report::{
     PointSummary, Runs, SummarySubject, figures_table, integer, requests, results, series, sweep_document,
@@ -10,7 +10,7 @@ use crate::report::{
 
 use super::journal::{self, JournalHeader};
 use super::layout::{FIGURES, LATENCIES, MANIFEST, REQUESTS, RESULTS, ROWS, SERIES};
-use super::many::Rows;
+use super::many::{Rows, by_point};
 use super::output::CommandError;
 use super::resolved::ResolvedFile;
 use super::results_folder::Staging;
@@ -37,10 +37,10 @@ pub(super) fn stage(
     if header.detail.requests {
         staging.write(REQUESTS, requests(runs))?;
     }
-    let of = |point: usize| pooled(rows.values().filter(move |row| row.point == point));
     // Tools that read the log expect an untagged line, unless they are given a tag.
-    let tag = |point| if header.values.len() == 1 { String::new() } else { format!("point-{point}") };
-    let histograms: Vec<_> = (0..header.values.len()).map(|point| (tag(point), of(point))).collect();
+    let tag = |point: usize| if header.values.len() == 1 { String::new() } else { format!("point-{point}") };
+    let histograms: Vec<_> =
+        (0..).zip(by_point(rows, points.len())).map(|(point, rows)| (tag(point), pooled(rows))).collect();
     let log = histogram_log(
         histograms.iter().map(|(tag, latencies)| (tag.clone(), latencies)),
         Span::from_nanos(header.duration_ns),
@@ -66,9 +66,9 @@ pub(super) fn coverage(header: &JournalHeader, rows: &Rows) -> Coverage {
 
 /// Returns the summary of the runs at each point.
 pub(super) fn summaries(header: &JournalHeader, rows: &Rows, confidence: f64) -> Vec<PointSummary> {
-    let point = |(point, values): (usize, &Vec<String>)| PointSummary {
+    let point = |(values, rows): (&Vec<String>, Vec<&Row>)| PointSummary {
         values: header.varied.iter().cloned().zip(values.iter().cloned()).collect(),
-        summary: Summary::of(rows.values().filter(|row| row.point == point), confidence),
+        summary: Summary::of(rows.iter().copied(), confidence),
     };
-    header.values.iter().enumerate().map(point).collect()
+    header.values.iter().zip(by_point(rows, header.values.len())).map(point).collect()
 }

@@ -4,7 +4,7 @@ use crate::explore::{Row, Sweep};
 use crate::scenario::RunOptions;
 
 use super::journal::JournalHeader;
-use super::many::Rows;
+use super::many::{Rows, by_point};
 use super::output::CommandError;
 use super::timed::quietly;
 
@@ -19,8 +19,7 @@ pub(super) fn check_alike(
         return Ok(());
     }
     let rows = rows()?;
-    let first = |point: usize| rows.values().find(|row| row.point == point);
-    for row in (0..sweep.points.len()).filter_map(first) {
+    for &row in by_point(&rows, sweep.points.len()).iter().filter_map(|rows| rows.first()) {
         let options = RunOptions { seed: row.seed, keep_trace: false };
         let (run, _) = quietly(|| sweep.points[row.point].scenario.run(options))?;
         let now = Row::new(row.index, row.point, &run, sweep.detail);

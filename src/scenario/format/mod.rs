@@ -1,5 +1,6 @@
 //! The fields of a scenario file, and their assembly into a checked `Scenario`.
 
+mod alternatives;
 pub(crate) mod assemble;
 pub(crate) mod balance;
 pub(crate) mod chaos;

@@ -20,10 +20,12 @@ use crate::reader::tree::escaped;
 impl WrittenGrid {
     /// Validates each variant and grid value on its own. Combinations of values are not read until the sweep begins.
     pub(crate) fn check(&self, document: &Document, registry: &Registry, problems: &mut Problems) {
-        let says_of =
-            |found: Problems| found.iter().map(|problem| problem.says.as_str()).collect::<Vec<_>>().join("; ");
+        let narrower = document.narrower();
+        let changed =
+            |pointer: &str, json: &str| narrower(&[(pointer.to_owned(), json.to_owned())]).set(pointer, json);
         for label in &self.variants {
-            if let Err(says) = with(document, registry, [("/variant", &Value::from(label.as_str()))]) {
+            let variant = changed("/variant", &Value::from(label.as_str()).to_string());
+            if let Err(says) = variant.and_then(|variant| read(&variant, registry)) {
                 let span = document
                     .tree()
                     .pointer(&format!("/variants/{}", escaped(label)))
@@ -40,12 +42,11 @@ impl WrittenGrid {
             }
             for value in values {
                 let json = value.value.to_string();
-                match document.set(&pointer, &json) {
+                match changed(&pointer, &json) {
                     Err(says) => problems.add(Problem::new(&key.place, says)),
                     Ok(changed) => {
-                        let Err(found) = Scenario::read_base(&changed, registry) else { continue };
-                        problems
-                            .add(Problem::new(&value.place, format!("{json} at {}: {}", key.value, says_of(found))));
+                        let Err(says) = read(&changed, registry) else { continue };
+                        problems.add(Problem::new(&value.place, format!("{json} at {}: {says}", key.value)));
                     }
                 }
             }
@@ -137,10 +138,14 @@ fn with<'a>(
     registry: &Registry,
     values: impl IntoIterator<Item = (&'a str, &'a Value)>,
 ) -> Result<Scenario, String> {
-    let document = set(document, values)?;
+    read(&set(document, values)?, registry)
+}
+
+/// Reads the scenario with the values that are written in the document. The error has the sentences of all its problems.
+fn read(document: &Document, registry: &Registry) -> Result<Scenario, String> {
     let says =
         |problems: Problems| problems.iter().map(|problem| problem.says.clone()).collect::<Vec<_>>().join("; ");
-    Scenario::read_base(&document, registry).map(|base| base.scenario).map_err(says)
+    Scenario::read_base(document, registry).map(|base| base.scenario).map_err(says)
 }
 
 fn set<'a>(document: &Document, values: impl IntoIterator<Item = (&'a str, &'a Value)>) -> Result<Document, String> {
