@@ -140,7 +140,7 @@ impl View {
 #[doc(hidden)]
 pub const GROUP_LAG: &str = "lag";
 
-/// A consumer group that reads a service.
+/// A consumer group that reads a service. The list of them is sorted by source and name.
 #[derive(Clone, Debug)]
 pub(crate) struct DeclaredGroup {
     /// The first replica of the service that it reads.
@@ -156,7 +156,8 @@ impl Simulation {
     pub fn declare_group(&mut self, source: &str, name: &str, member: Option<&str>) {
         let Some(NodeId(source)) = self.replicas(source).next() else { return };
         let measured_at = member.and_then(|member| self.replicas(member).next());
-        self.core.groups.push(DeclaredGroup { source, name: name.into(), measured_at });
+        let place = self.core.groups.partition_point(|group| (group.source, &*group.name) <= (source, name));
+        self.core.groups.insert(place, DeclaredGroup { source, name: name.into(), measured_at });
     }
 }
 
@@ -166,7 +167,6 @@ impl<N: Node> Context<'_, N> {
     pub fn consumer_groups(&self) -> Vec<Arc<str>> {
         let own = self.core.groups.iter().filter(|group| group.source == self.first);
         let mut names: Vec<_> = own.map(|group| Arc::clone(&group.name)).collect();
-        names.sort_unstable();
         names.dedup();
         names
     }
@@ -174,9 +174,12 @@ impl<N: Node> Context<'_, N> {
     /// Reports how many messages a consumer group of this service has not committed, and the totals of its counts since the start of
     /// the run. They become the gauge `lag` and figures of the services in the group, and outlast crashes.
     pub fn report_group(&mut self, group: &str, lag: u64, totals: &[(&'static str, u64)]) {
-        for place in 0..self.core.groups.len() {
-            let DeclaredGroup { source, name, measured_at } = &self.core.groups[place];
-            let Some(node) = measured_at.filter(|_| *source == self.first && **name == *group) else { continue };
+        let wanted = (self.first, group);
+        for place in self.core.groups.partition_point(|it| (it.source, &*it.name) < wanted).. {
+            let Some(declared) = self.core.groups.get(place).filter(|it| (it.source, &*it.name) == wanted) else {
+                break;
+            };
+            let Some(node) = declared.measured_at else { continue };
             self.core.set_gauge(node, GROUP_LAG, lag);
             totals.iter().for_each(|&(name, total)| self.core.raise_count(node, name, total));
         }

@@ -76,7 +76,6 @@ impl PrimaryReplicaNode {
             GroupCoordinator::new(feed, Time::from_nanos(cx.monotonic_now()))
         });
         let steps = coordinator.advance(feed, cx);
-        feed.report(cx);
         steps.into_iter().for_each(|step| self.append_step(None, step, cx));
     }
 

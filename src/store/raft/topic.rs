@@ -64,7 +64,6 @@ impl RaftNode {
         let now = Time::from_nanos(cx.monotonic_now());
         let new = || Box::new(TopicLeadership { coordinator: GroupCoordinator::new(state, now), expiry: 0 });
         let steps = self.topic.get_or_insert_with(new).coordinator.advance(state, cx);
-        state.report(cx);
         steps.into_iter().for_each(|step| self.append_step(step, cx));
     }
 

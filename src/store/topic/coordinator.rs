@@ -10,7 +10,7 @@ use partita_host::{Context, GroupAction, GroupReply, Node, NotDone, Reply, Reque
 use partita_kernel::{Span, Time};
 
 use super::TopicSafeguard;
-use super::state::{StoredGroup, TopicState};
+use super::state::{GroupMeasures, StoredGroup, TopicState};
 use super::step::{GroupMember, MemberId, TopicStep};
 
 const SESSION_EXPIRED: &str = "topic.session_expired";
@@ -20,10 +20,17 @@ pub(crate) const PATHS: [&str; 2] = [SESSION_EXPIRED, TOO_SLOW_TO_JOIN];
 /// How long an empty group waits for further members, so that replicas that start together need one rebalance.
 const FIRST_JOIN_DELAY: Span = Span::from_millis(250);
 
+/// The time after which unchanged groups are reported again, because a deposed coordinator may have overwritten their measures.
+const REPORT_AGAIN_AFTER: Span = Span::from_millis(50);
+
 /// The memory of the replica that coordinates.
 #[derive(Clone, Debug)]
 pub(crate) struct GroupCoordinator {
     groups: Vec<LiveGroup>,
+    /// The number of messages that had been published at the last [`Self::advance`].
+    published: u64,
+    /// When all groups are reported next, whether they have changed or not.
+    next_full_report: Time,
 }
 
 #[derive(Clone, Debug)]
@@ -32,6 +39,9 @@ struct LiveGroup {
     generation: u64,
     stage: GroupStage,
     sessions: BTreeMap<MemberId, MemberSession>,
+    /// Until this time, only a request, a new message or a new generation gives the group work.
+    idle_until: Time,
+    reported: Option<GroupMeasures>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -135,6 +145,17 @@ impl LiveGroup {
         Some(self.sessions.values().map(|session| session.member).collect())
     }
 
+    /// Returns the time at which a session expires or a held request has to be answered. A rebalance always has work.
+    fn next_deadline(&self) -> Time {
+        let of_session = |MemberSession { member, heard_at, held, .. }: &MemberSession| {
+            (*heard_at + member.session_timeout).min(held.as_ref().map_or(Time::MAX, |held| held.until))
+        };
+        match self.stage {
+            GroupStage::Stable => self.sessions.values().map(of_session).min().unwrap_or(Time::MAX),
+            GroupStage::Joining(_) | GroupStage::Storing => Time::ZERO,
+        }
+    }
+
     /// Answers the held requests that can or must be answered.
     fn answer_held<N: Node>(&mut self, state: &TopicState, stored: &StoredGroup, now: Time, cx: &mut Context<'_, N>) {
         for (&member, session) in &mut self.sessions {
@@ -162,8 +183,10 @@ impl GroupCoordinator {
             generation: stored.generation,
             stage: GroupStage::Stable,
             sessions: stored.members.iter().map(|&member| (member.id, MemberSession::new(member, now))).collect(),
+            idle_until: Time::ZERO,
+            reported: None,
         };
-        Self { groups: state.groups().iter().map(live).collect() }
+        Self { groups: state.groups().iter().map(live).collect(), published: 0, next_full_report: now }
     }
 
     /// Takes the request of a member; call [`Self::advance`] afterwards. Returns the step whose result is the answer, if there is one.
@@ -174,12 +197,13 @@ impl GroupCoordinator {
         cx: &mut Context<'_, N>,
     ) -> Option<TopicStep> {
         let Request::Group { group, member, generation, action } = request else { return None };
-        let Some((place, stored)) = (0..).zip(state.groups()).find(|(_, stored)| stored.name == *group) else {
+        let Ok(place) = state.groups().binary_search_by(|stored| stored.name.cmp(group)) else {
             cx.reply(id, Reply::NotDone(NotDone::Unsupported));
             return None;
         };
         let (now, member) = (Time::from_nanos(cx.monotonic_now()), MemberId { node: id.from(), process: *member });
-        let group = &mut self.groups[place as usize];
+        let (stored, group) = (&state.groups()[place], &mut self.groups[place]);
+        group.idle_until = Time::ZERO;
         let held = |wait: Span| HeldRequest { id, until: now + wait, action: (**action).clone() };
         group.sessions.entry(member).and_modify(|session| session.heard_at = now);
         let is_listed = group.sessions.contains_key(&member) && stored.members.iter().any(|it| it.id == member);
@@ -201,7 +225,11 @@ impl GroupCoordinator {
                 return None;
             }
             GroupAction::Commit(offsets) if is_current || !state.settings().has(TopicSafeguard::GenerationCheck) => {
-                return Some(TopicStep::Commit { group: place, generation: *generation, offsets: offsets.clone() });
+                return Some(TopicStep::Commit {
+                    group: place as u32,
+                    generation: *generation,
+                    offsets: offsets.clone(),
+                });
             }
             GroupAction::Heartbeat if is_current => Reply::Ok(Value::Nil),
             GroupAction::Leave if group.sessions.contains_key(&member) => {
@@ -218,9 +246,12 @@ impl GroupCoordinator {
     /// Does what the time and the stored state call for. Returns the steps to append to the log.
     pub(crate) fn advance<N: Node>(&mut self, state: &TopicState, cx: &mut Context<'_, N>) -> Vec<TopicStep> {
         let (now, mut steps) = (Time::from_nanos(cx.monotonic_now()), Vec::new());
+        let has_new_messages = std::mem::replace(&mut self.published, state.published()) != self.published;
         for ((place, group), stored) in (0..).zip(&mut self.groups).zip(state.groups()) {
             if stored.generation != group.generation {
                 group.adopt(stored, now);
+            } else if now < group.idle_until && !has_new_messages {
+                continue;
             }
             if group.remove(|session| now.since(session.heard_at) >= session.member.session_timeout, cx) {
                 cx.reached(SESSION_EXPIRED);
@@ -229,8 +260,24 @@ impl GroupCoordinator {
             let members = group.end_rebalance(stored, now, cx);
             steps.extend(members.map(|members| TopicStep::Generation { group: place, members }));
             group.answer_held(state, stored, now, cx);
+            group.idle_until = group.next_deadline();
         }
+        self.report(state, now, cx);
         steps
+    }
+
+    /// Reports the lag and the counts of the groups to the host.
+    fn report<N: Node>(&mut self, state: &TopicState, now: Time, cx: &mut Context<'_, N>) {
+        let is_full = now >= self.next_full_report;
+        if is_full {
+            self.next_full_report = now + REPORT_AGAIN_AFTER;
+        }
+        for (group, stored) in self.groups.iter_mut().zip(state.groups()) {
+            let measures = state.measures(stored);
+            if group.reported.replace(measures) != Some(measures) || is_full {
+                measures.report(&stored.name, cx);
+            }
+        }
     }
 
     /// Gives all held requests this reply, because the replica no longer coordinates.

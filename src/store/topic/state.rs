@@ -71,6 +71,20 @@ pub(crate) struct StoredGroup {
     expired: u64,
 }
 
+/// What the host measures of a group.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct GroupMeasures {
+    lag: u64,
+    rebalances: u64,
+    expired: u64,
+}
+
+impl GroupMeasures {
+    pub(super) fn report<N: Node>(self, group: &str, cx: &mut Context<'_, N>) {
+        cx.report_group(group, self.lag, &[(REBALANCES, self.rebalances), (EXPIRED_MESSAGES, self.expired)]);
+    }
+}
+
 impl TopicPartition {
     fn end(&self) -> u64 {
         self.start + self.messages.len() as u64
@@ -93,6 +107,7 @@ impl StoredGroup {
 }
 
 impl TopicState {
+    /// Returns an empty topic with these groups, which are in alphabetical order.
     pub(crate) fn new(settings: &TopicSpec, groups: Vec<Arc<str>>) -> Self {
         let group = |name| StoredGroup {
             name,
@@ -122,6 +137,11 @@ impl TopicState {
     /// Returns the number of messages in memory.
     pub(crate) fn len(&self) -> usize {
         self.partitions.iter().map(|partition| partition.messages.len()).sum()
+    }
+
+    /// Returns the number of messages that the topic has ever stored.
+    pub(super) fn published(&self) -> u64 {
+        self.partitions.iter().map(TopicPartition::end).sum()
     }
 
     fn lag(&self, group: &StoredGroup) -> u64 {
@@ -176,7 +196,7 @@ impl TopicState {
     fn publish(&mut self, index: u64, item: QueueItem) {
         let choice = match item.request.key().filter(|_| self.settings.has(TopicSafeguard::PartitionByKey)) {
             Some(key) => stable_hash(&key),
-            None => self.partitions.iter().map(TopicPartition::end).sum(),
+            None => self.published(),
         };
         self.recognised.add(item.idempotency, Known::new(0, 0, self.now));
         let partition = (choice % u64::from(self.settings.partitions)) as usize;
@@ -261,11 +281,12 @@ impl TopicState {
         messages
     }
 
-    /// Reports the lag and the counts of each group to the host.
-    pub(crate) fn report<N: Node>(&self, cx: &mut Context<'_, N>) {
-        for group in &self.groups {
-            let totals = [(REBALANCES, group.assignments.saturating_sub(1)), (EXPIRED_MESSAGES, group.expired)];
-            cx.report_group(&group.name, self.lag(group), &totals);
+    #[inline]
+    pub(super) fn measures(&self, group: &StoredGroup) -> GroupMeasures {
+        GroupMeasures {
+            lag: self.lag(group),
+            rebalances: group.assignments.saturating_sub(1),
+            expired: group.expired,
         }
     }
 
