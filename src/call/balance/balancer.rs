@@ -170,6 +170,9 @@ impl Balancer {
         {
             return (!self.has_no_ready_replica()).then_some(*only);
         }
+        if let Some(next) = self.next_in_turn(query) {
+            return Some(next);
+        }
         let mut candidates = self.usable(now);
         candidates.retain(|&index| !query.refused.contains(&self.replicas[index]));
         candidates.first()?;
@@ -195,6 +198,23 @@ impl Balancer {
         let after = after_refusal.or_else(|| Some(self.index(query.pinned?)? + 1));
         let chosen = self.apply_rule(&candidates, query.key, after, draws)?;
         let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
+        Some(self.replicas[chosen])
+    }
+
+    /// Makes the choice of a round robin without a pass over the replicas, if all listed ones are candidates.
+    fn next_in_turn(&mut self, query: ReplicaQuery<'_>) -> Option<NodeId> {
+        let is_plain = self.by == BalanceBy::RoundRobin
+            && (self.slow_start, self.near, query.pinned) == (None, None, None)
+            && self.outliers.is_none()
+            && query.refused.is_empty()
+            && query.occupied.is_empty()
+            && !(query.needs_leader && self.leader.is_some());
+        if !is_plain || self.has_no_ready_replica() {
+            return None;
+        }
+        let turn = self.turns[0].unwrap_or(self.listed[self.first % self.listed.len()]);
+        let chosen = self.listed[self.listed.partition_point(|&index| index < turn) % self.listed.len()];
+        self.turns[0] = Some(chosen + 1);
         Some(self.replicas[chosen])
     }
 
@@ -334,6 +354,11 @@ impl Balancer {
     }
 
     fn index(&self, replica: NodeId) -> Option<usize> {
-        self.replicas.iter().position(|&other| other == replica)
+        // The replicas of a service usually have consecutive numbers.
+        let guess = replica.0.wrapping_sub(self.replicas[0].0) as usize;
+        match self.replicas.get(guess) == Some(&replica) {
+            true => Some(guess),
+            false => self.replicas.iter().position(|&other| other == replica),
+        }
     }
 }
