@@ -47,23 +47,22 @@ impl Metrics {
     /// The metrics of a window.
     #[must_use]
     pub fn of(history: &History, windows: &Windows, phase: Phase) -> Self {
-        Self::of_some(history, windows, phase, |_| true)
+        Self::in_phase(history.operations.iter(), windows, phase)
     }
 
     /// The metrics of a window for one client, by its place in the history.
     #[must_use]
     pub fn of_client(history: &History, windows: &Windows, phase: Phase, client: u32) -> Self {
-        Self::of_some(history, windows, phase, |operation| operation.client == client)
+        Self::in_phase(history.operations.iter().filter(|operation| operation.client == client), windows, phase)
     }
 
-    pub(super) fn of_some(
-        history: &History,
+    /// Returns the metrics of the operations that were due in a phase.
+    pub(super) fn in_phase<'a>(
+        operations: impl Iterator<Item = &'a Operation>,
         windows: &Windows,
         phase: Phase,
-        is_one: impl Fn(&Operation) -> bool,
     ) -> Self {
-        let in_window = |operation: &&Operation| windows.contains(phase, operation.intended) && is_one(operation);
-        Self::of_operations(history.operations.iter().filter(in_window))
+        Self::of_operations(operations.filter(|operation| windows.contains(phase, operation.intended)))
     }
 
     /// The metrics of some operations.

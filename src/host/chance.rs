@@ -2,6 +2,7 @@
 
 use partita_kernel::{Draw, FateKey, Purpose, SplitMix64, stable_hash};
 
+use crate::calls::key_table::LANES;
 use crate::core::Core;
 use crate::{Context, IdempotencyKey, Node, NodeId, Simulation};
 
@@ -9,9 +10,17 @@ use crate::{Context, IdempotencyKey, Node, NodeId, Simulation};
 const NO_KEY: IdempotencyKey = IdempotencyKey { session: 0, number: 0 };
 
 impl Core {
-    /// A field of what the service of a node remembers of an operation.
-    pub(crate) fn remembered(&mut self, node: NodeId, key: IdempotencyKey, field: u32) -> &mut u32 {
-        self.keys.entry(stable_hash(&(self.nodes[node.0 as usize].service, key)), field)
+    /// Changes a field of what the service of a node remembers of an operation, and returns its earlier value.
+    #[inline]
+    pub(crate) fn remember(
+        &mut self,
+        (node, key): (NodeId, IdempotencyKey),
+        field: u32,
+        change: impl FnOnce(u32) -> u32,
+    ) -> u32 {
+        let (block, lane) = (key.number / LANES as u64, key.number as usize % LANES);
+        let hash = stable_hash(&(self.nodes[node.0 as usize].service, key.session, block));
+        self.keys.update((hash, lane), field, change)
     }
 
     /// See [`Context::chance`]; `service` is given by its first replica.
@@ -24,15 +33,15 @@ impl Core {
     ) -> SplitMix64 {
         let (node, key) = (NodeId(service), key.unwrap_or(NO_KEY));
         let fates = FateKey::new(self.seed, purpose).of(self.part(node).name_hash).link(key.session, key.number);
-        let times = if key == NO_KEY {
+        let earlier_draws = if key == NO_KEY {
             // All places of a service would share one list of fields.
-            self.keys.entry(fates.draw(place), 0)
+            self.keys.update((fates.draw(place), 0), 0, |times| times + 1)
         } else {
             // The counts of attempts have field 0.
-            self.remembered(node, key, (stable_hash(&(purpose.id(), service, place)) as u32).max(1))
+            let field = (stable_hash(&(purpose.id(), service, place)) as u32).max(1);
+            self.remember((node, key), field, |times| times + 1)
         };
-        *times += 1;
-        fates.draws(place + (u64::from(*times) << u32::BITS))
+        fates.draws(place + (u64::from(earlier_draws + 1) << u32::BITS))
     }
 }
 

@@ -33,15 +33,32 @@ impl NodeSet {
         self.others.iter_mut().zip(&other.others).for_each(|(word, bits)| *word |= bits);
     }
 
+    /// Takes this set as the running nodes, and returns those that `contact` can reach if it is `cut_off` from some.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reachable_from(&self, contact: NodeId, cut_off: &Self) -> Self {
+        if !self.contains(contact) {
+            return Self::default();
+        }
+        let mut reachable = Self { first: self.first & !cut_off.first, others: self.others.clone() };
+        reachable.others.iter_mut().zip(&cut_off.others).for_each(|(word, bits)| *word &= !bits);
+        reachable.trim();
+        reachable
+    }
+
+    fn trim(&mut self) {
+        while self.others.last() == Some(&0) {
+            self.others.pop();
+        }
+    }
+
     /// Removes a node, and returns whether it was present.
     pub fn remove(&mut self, node: NodeId) -> bool {
         let was_in = self.contains(node);
         if was_in {
             let (word, bit) = place(node);
             *self.word(word) &= !bit;
-            while self.others.last() == Some(&0) {
-                self.others.pop();
-            }
+            self.trim();
         }
         was_in
     }

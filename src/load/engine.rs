@@ -159,6 +159,12 @@ impl Load {
         self.names_operations = true;
     }
 
+    /// Leaves the contacts, the calls and the script out of the recording. Call this before the first operation ends.
+    #[doc(hidden)]
+    pub const fn omit_details(&mut self) {
+        self.recording.omits_details = true;
+    }
+
     /// Gives the operations of a client's script their endpoints, by their numbers.
     #[doc(hidden)]
     pub fn set_endpoints(&mut self, client: NodeId, endpoints: BTreeMap<u64, EndpointId>) {

@@ -6,6 +6,7 @@
 //! Absent here: JSON, checkers, stores. A client knows of a service only what it answers.
 
 mod arrivals;
+mod by_client;
 mod client;
 mod custom;
 mod engine;

@@ -9,6 +9,7 @@ use std::sync::Arc;
 use partita_host::{CallId, EndpointId, NodeId};
 use partita_kernel::{Arrange, Span, Time, permute};
 
+use super::by_client::OperationsByClient;
 use super::plan::Planned;
 use super::session::EndedOperation;
 use super::{History, Operation, ScriptedOperation};
@@ -25,6 +26,11 @@ pub struct Recording {
     /// For each operation of the history: its session, as its client counts them, and how many replicas it wanted to
     /// answer, if it said so itself.
     scripted: Vec<(u32, Option<u32>)>,
+    /// For each operation of the history: the number of its attempts.
+    attempts: Vec<u32>,
+    /// Whether `contacts`, `calls` and `scripted` stay empty. No figure and no check needs them.
+    pub(super) omits_details: bool,
+    by_client: OperationsByClient,
     unstarted: Vec<UnstartedOperation>,
     /// The endpoints of the operations that have one, by client and number.
     endpoints: BTreeMap<(u32, u64), EndpointId>,
@@ -82,19 +88,22 @@ fn capacity(count: usize, now: Time, stop: Time) -> usize {
 impl Recording {
     /// How many operations have ended.
     pub(super) const fn ended(&self) -> usize {
-        self.scripted.len()
+        self.attempts.len()
     }
 
     /// Grows, if it is full, for the operations that are to be expected from `now` until `stop`.
     pub(super) fn make_room(&mut self, now: Time, stop: Time) {
         let count = self.ended();
-        if count == self.scripted.capacity() && count >= SAMPLE && stop < Time::MAX {
+        if count == self.attempts.capacity() && count >= SAMPLE && stop < Time::MAX {
             let more = capacity(count, now, stop) - count;
             // It is only a forecast: without that much address space, the lists grow as usual.
             let _ = self.history.operations.try_reserve_exact(more);
-            let _ = self.contacts.try_reserve_exact(more);
-            let _ = self.calls.try_reserve_exact(more);
-            let _ = self.scripted.try_reserve_exact(more);
+            let _ = self.attempts.try_reserve_exact(more);
+            if !self.omits_details {
+                let _ = self.contacts.try_reserve_exact(more);
+                let _ = self.calls.try_reserve_exact(more);
+                let _ = self.scripted.try_reserve_exact(more);
+            }
         }
     }
 
@@ -110,13 +119,29 @@ impl Recording {
         self.endpoints.get(&(client, number)).copied()
     }
 
+    /// Returns the operations of a client in the order of the history, each with its index.
+    #[doc(hidden)]
+    pub fn operations_of(&self, client: u32) -> impl Iterator<Item = (usize, &Operation)> + Clone {
+        self.by_client.of(client).map(|index| (index, &self.history.operations[index]))
+    }
+
+    /// Returns the number of attempts of each operation of the history.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn attempts(&self) -> &[u32] {
+        &self.attempts
+    }
+
     /// Adds an operation that has ended, in whatever order.
     pub(super) fn add(&mut self, client: u32, ended: EndedOperation) {
         let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome, .. } = ended;
         let Planned { number, at: intended, request, answers, .. } = planned;
-        self.scripted.push((session, answers));
-        self.contacts.push(contacts);
-        self.calls.push(calls);
+        self.attempts.push(contacts.len() as u32);
+        if !self.omits_details {
+            self.scripted.push((session, answers));
+            self.contacts.push(contacts);
+            self.calls.push(calls);
+        }
         // One place's sessions, told apart until all are numbered.
         let session = u64::from(session) << u32::BITS | u64::from(replaced);
         let operation = Operation { client, number, session, request, intended, invoked, completed, outcome };
@@ -130,9 +155,12 @@ impl Recording {
         // In place: a long history leaves no room for a second one.
         permute(order, &mut |one, other| {
             operations.swap(one, other);
-            self.contacts.swap(one, other);
-            self.calls.swap(one, other);
-            self.scripted.swap(one, other);
+            self.attempts.swap(one, other);
+            if !self.omits_details {
+                self.contacts.swap(one, other);
+                self.calls.swap(one, other);
+                self.scripted.swap(one, other);
+            }
         });
         // Numbered in the order of their first operations, sessions are unique in the whole history.
         let mut ids = BTreeMap::new();
@@ -141,15 +169,20 @@ impl Recording {
             operation.session = *ids.entry((operation.client, operation.session)).or_insert(unused);
         }
         self.history.clients = clients;
+        self.by_client.extend(&self.history.operations);
         Self { unstarted, ..self }
     }
 
     /// Adds what other clients did after all that is here: they are numbered, and so are their sessions, after those.
     pub fn append(&mut self, later: Self) {
         let first_client = self.history.append(later.history);
-        self.contacts.extend(later.contacts);
-        self.calls.extend(later.calls);
-        self.scripted.extend(later.scripted);
+        self.by_client.extend(&self.history.operations);
+        self.attempts.extend(later.attempts);
+        if !self.omits_details {
+            self.contacts.extend(later.contacts);
+            self.calls.extend(later.calls);
+            self.scripted.extend(later.scripted);
+        }
         let unstarted =
             later.unstarted.into_iter().map(|it| UnstartedOperation { client: first_client + it.client, ..it });
         self.unstarted.extend(unstarted);

@@ -46,7 +46,8 @@ impl Scenario {
         self.complete_run(options, Detail::Full)
     }
 
-    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario and the hash of the final state.
+    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario, the hash of the final state, and the
+    /// contacts and calls of each operation.
     #[doc(hidden)]
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
         self.complete_run(RunOptions { seed, keep_trace: false }, Detail::Figures)
@@ -89,6 +90,9 @@ impl Scenario {
         let run = self.with_active_run(options, |mut active| {
             active.simulation.keep_spans(detail == Detail::Full);
             active.simulation.keep_misuse(detail == Detail::Full);
+            if detail == Detail::Figures {
+                active.load.omit_details();
+            }
             let ended_early = active.drive(|_| ());
             conclude(active, ended_early, detail)
         })?;

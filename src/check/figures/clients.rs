@@ -63,8 +63,17 @@ pub fn load_figures_from(
     let mut figures: Vec<Figure> = counts.map(figure).into();
     figures.extend(served(&Subject::Run, metrics, overdue_in(overdue, windows, Phase::Always, None)));
     let has_faults = !windows.of(Phase::During).is_empty();
+    // The operations of a single client need no list of their own.
+    let mut by_client =
+        vec![Vec::new(); if history.clients.len() > 1 { clients.min(history.clients.len()) } else { 0 }];
+    for operation in &history.operations {
+        by_client.get_mut(operation.client as usize).into_iter().for_each(|own| own.push(operation));
+    }
     for (index, name) in (0..).zip(history.clients.iter().take(clients)) {
-        let of = |phase| Metrics::of_client(history, windows, phase, index);
+        let of = |phase| match by_client.get(index as usize) {
+            Some(own) => Metrics::in_phase(own.iter().copied(), windows, phase),
+            None => Metrics::of_client(history, windows, phase, index),
+        };
         let overdue = |phase| overdue_in(overdue, windows, phase, Some(index));
         let own = (history.clients.len() > 1).then(|| of(Phase::Always));
         figures.extend(served(
@@ -168,17 +177,11 @@ pub fn served_by_column(
     rows
 }
 
-/// Returns the figures of one client's operations that pass a test, under a name of their own. `overdue` has the
+/// Returns the figures of some operations of one client, under a name of their own. `overdue` has the
 /// operations of that part which count as unanswered without having started.
 #[must_use]
-pub fn figures_of_part(
-    name: &str,
-    history: &History,
-    windows: &Windows,
-    is_meant: &dyn Fn(&Operation) -> bool,
-    overdue: &[Overdue],
-) -> Vec<Figure> {
-    let of = |phase| Metrics::of_some(history, windows, phase, is_meant);
+pub fn figures_of_part(name: &str, operations: &[&Operation], windows: &Windows, overdue: &[Overdue]) -> Vec<Figure> {
+    let of = |phase| Metrics::in_phase(operations.iter().copied(), windows, phase);
     let (subject, always) = (Subject::Client(name.to_owned()), of(Phase::Always));
     let mut figures =
         vec![Figure { name: "operations", subject: subject.clone(), quantity: Quantity::Count(always.invoked) }];

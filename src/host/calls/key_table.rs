@@ -1,22 +1,35 @@
 //! What the host remembers of each operation at each service until the end of a run, since it may always be repeated.
 
-/// A map from a hash and a field to 32 bits, without removal. A hash takes about 22 bytes, and each of its fields 12.
+/// A map from a key and a field to a number below `u32::MAX`, without removal.
 ///
-/// In a long run, the first access to a hash misses the cache. Its fields are a linked list in an array that only grows at its end, so
-/// that further accesses do not. The hashes are in shards that grow separately, so that growth never holds two copies of all of them.
+/// A key is a hash and a lane. The operations of a session have consecutive numbers, so [`LANES`] of them share a hash, and only the
+/// first one misses the cache. A hash takes about 22 bytes, and each of its fields 16 as long as its values are small.
+///
+/// The fields of a hash are a linked list in an array that only grows at its end. The hashes are in shards that grow separately, so
+/// that growth never holds two copies of all of them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct KeyTable {
     shards: Vec<KeyShard>,
     fields: Vec<KeyField>,
+    /// The cells of the fields whose values have outgrown a byte.
+    wide_cells: Vec<[u32; LANES]>,
+    len: u64,
 }
+
+/// The number of keys that can share a hash.
+pub(crate) const LANES: usize = 8;
 
 #[derive(Clone, Copy, Debug)]
 struct KeyField {
     name: u32,
-    value: u32,
     /// The index of the next field of the same hash.
     next: u32,
+    /// For each lane, zero if it is unused, and otherwise its value plus one. If the first cell is [`WIDE`], the last four are an
+    /// index of `wide_cells` instead.
+    cells: [u8; LANES],
 }
+
+const WIDE: u8 = u8::MAX;
 
 /// The end of a list of fields.
 const NO_FIELD: u32 = u32::MAX;
@@ -39,8 +52,31 @@ struct KeySlot {
 const SHARDS: usize = 16;
 
 impl KeyTable {
-    /// The value of a field of a hash; zero if it is new.
-    pub(crate) fn entry(&mut self, hash: u64, name: u32) -> &mut u32 {
+    /// Changes the value of a key's field, and returns its earlier value. A new field has the value zero.
+    #[inline]
+    pub(crate) fn update(&mut self, (hash, lane): (u64, usize), name: u32, change: impl FnOnce(u32) -> u32) -> u32 {
+        let field = self.field(hash, name);
+        let cells = &mut self.fields[field].cells;
+        let wide_index = |cells: &[u8; LANES]| u32::from_le_bytes([cells[4], cells[5], cells[6], cells[7]]) as usize;
+        let cell = if cells[0] == WIDE { self.wide_cells[wide_index(cells)][lane] } else { cells[lane].into() };
+        self.len += u64::from(cell == 0);
+        let before = cell.saturating_sub(1);
+        let cell = change(before) + 1;
+        if cells[0] != WIDE {
+            if cell < WIDE.into() {
+                cells[lane] = cell as u8;
+                return before;
+            }
+            // There are no more wide cells than fields, whose number fits.
+            let [a, b, c, d] = (self.wide_cells.len() as u32).to_le_bytes();
+            self.wide_cells.push(std::mem::replace(cells, [WIDE, 0, 0, 0, a, b, c, d]).map(u32::from));
+        }
+        self.wide_cells[wide_index(cells)][lane] = cell;
+        before
+    }
+
+    /// Returns the index of a field of a hash, which is added if it is new.
+    fn field(&mut self, hash: u64, name: u32) -> usize {
         if self.shards.is_empty() {
             self.shards.resize_with(SHARDS, KeyShard::default);
         }
@@ -52,14 +88,14 @@ impl KeyTable {
         if index == NO_FIELD as usize {
             index = self.fields.len();
             let number = u32::try_from(index).expect("the memory limit ends a run earlier");
-            self.fields.push(KeyField { name, value: 0, next: std::mem::replace(first, number) });
+            self.fields.push(KeyField { name, next: std::mem::replace(first, number), cells: [0; LANES] });
         }
-        &mut self.fields[index].value
+        index
     }
 
-    /// The number of all fields.
+    /// The number of fields of all keys.
     pub(crate) const fn len(&self) -> u64 {
-        self.fields.len() as u64
+        self.len
     }
 
     pub(crate) fn clear(&mut self) {
@@ -108,7 +144,11 @@ impl KeyShard {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use partita_kernel::stable_hash;
+    use proptest::collection::vec;
+    use proptest::prelude::*;
 
     use super::*;
 
@@ -117,8 +157,23 @@ mod tests {
         let mut table = KeyTable::default();
         // The fields of a hash are added at different times.
         let all = || (0..3u32).flat_map(|field| (0..10_000u32).map(move |key| (key, field)));
-        all().for_each(|(key, field)| *table.entry(stable_hash(&key), field) += 3 * key + field);
-        assert!(all().all(|(key, field)| *table.entry(stable_hash(&key), field) == 3 * key + field));
+        let mut replace = |key: u32, field, value| table.update((stable_hash(&key), 0), field, |_| value);
+        assert!(all().all(|(key, field)| replace(key, field, 3 * key + field) == 0));
+        assert!(all().all(|(key, field)| replace(key, field, 0) == 3 * key + field));
         assert_eq!(table.len(), 30_000);
+    }
+
+    proptest! {
+        #[test]
+        fn it_is_a_map_for_small_and_large_values(
+            writes in vec((1..4u64, 0..LANES, 0..2u32, prop_oneof![8 => 0..4u32, 2 => 252..257u32, 1 => 0..u32::MAX]), 0..200),
+        ) {
+            let (mut table, mut model) = (KeyTable::default(), BTreeMap::new());
+            for (hash, lane, name, value) in writes {
+                let before = model.insert((hash, lane, name), value).unwrap_or(0);
+                prop_assert_eq!(table.update((hash, lane), name, |_| value), before);
+                prop_assert_eq!(table.len(), model.len() as u64);
+            }
+        }
     }
 }

@@ -109,12 +109,22 @@ impl Simulation {
     /// includes `contact` if that node is running.
     #[must_use]
     pub fn reachable(&self, contact: NodeId) -> NodeSet {
-        if self.is_taken_out(contact) {
-            return NodeSet::default();
-        }
+        self.running_nodes().reachable_from(contact, &self.cut_off_from(contact))
+    }
+
+    /// Returns the nodes that no fault keeps down or pauses.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn running_nodes(&self) -> NodeSet {
+        self.nodes().filter(|&node| !self.is_taken_out(node)).collect()
+    }
+
+    /// Returns the nodes with which `contact` cannot exchange messages in both directions.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn cut_off_from(&self, contact: NodeId) -> NodeSet {
         let is_caller = self.core.nodes[contact.0 as usize].service == CLIENT;
-        let cut_off = self.core.network.faults.cut_off_from(contact, is_caller, self.now());
-        self.nodes().filter(|&node| !cut_off.contains(node) && !self.is_taken_out(node)).collect()
+        self.core.network.faults.cut_off_from(contact, is_caller, self.now())
     }
 
     /// Whether a packet that would arrive does not: its link is cut, or clogged.

@@ -169,6 +169,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         limits: written.limits,
         memory_limit: written.memory_limit,
         holders: holders(&services, &routes),
+        read_at_end: Vec::new(),
         object_scopes: Vec::new(),
         routes,
         is_changed: false,
@@ -193,6 +194,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         cleared_faults: Default::default(),
     };
     if problems.is_empty() {
+        scenario.read_at_end = scenario.find_read_at_end();
         let places: Vec<_> = written_clients.iter().map(|(name, _)| &name.place).collect();
         check_requests(&scenario, &places, problems).into_iter().for_each(|warning| scenario.warnings.add(warning));
         scenario.hypothesis.check_endpoints(&scenario.endpoint_names().collect::<Vec<_>>(), problems);

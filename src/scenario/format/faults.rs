@@ -10,7 +10,7 @@ mod replicas;
 mod settings;
 mod staged;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
 use partita_kernel::{Gather, Span, Time};
@@ -116,6 +116,9 @@ pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
 /// those of the faults that one of the `nemeses` generates.
 pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layout, problems: &mut Problems) -> Plan {
     let mut ids = BTreeSet::new();
+    let explicit_ids: BTreeSet<_> =
+        written.iter().filter_map(|fault| Some(fault.id.as_ref()?.value.clone())).gather();
+    let mut last_numbers = BTreeMap::new();
     let mut faults = Vec::new();
     for fault in written {
         let before = problems.len();
@@ -134,14 +137,19 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
                 id.value.clone()
             }
             None => {
-                let free = (1u32..).map(|n| format!("{}-{n}", what.kind())).find(|id| !taken(written, &ids, id));
-                let id = free.unwrap_or_default();
+                let number: &mut usize = last_numbers.entry(what.kind()).or_default();
+                let id = loop {
+                    *number += 1;
+                    let id = format!("{}-{number}", what.kind());
+                    if !explicit_ids.contains(&id) {
+                        break id;
+                    }
+                };
                 if let Some(nemesis) = nemeses.iter().find(|nemesis| is_of(&id, nemesis)) {
                     let says =
                         format!("this fault gets the id \"{id}\", which one of the nemesis \"{nemesis}\" may have");
                     problems.add(Problem::new(&fault.place, says).help("give it an \"id\""));
                 }
-                ids.insert(id.clone());
                 id
             }
         };
@@ -206,11 +214,6 @@ pub(crate) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut
         problems.add(Problem::new(&keep.place, says));
     }
     Some(keep.value)
-}
-
-/// Whether an id is already assigned to an earlier fault, or is the explicit id of any fault in the file.
-fn taken(written: &[WrittenFault], ids: &BTreeSet<String>, id: &str) -> bool {
-    ids.contains(id) || written.iter().filter_map(|fault| fault.id.as_ref()).any(|named| named.value == id)
 }
 
 /// Whether a nemesis of this name may give a fault this id.

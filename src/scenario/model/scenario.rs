@@ -68,6 +68,8 @@ pub struct Scenario {
     pub(crate) memory_limit: Option<u64>,
     /// The result of [`Self::holder`] for each service.
     pub(crate) holders: Vec<usize>,
+    /// The services that receive the final reads.
+    pub(crate) read_at_end: Vec<usize>,
     pub(crate) routes: Routes,
     /// For each service, its requests grouped by the objects that they address.
     pub(crate) object_scopes: Vec<ObjectScopes>,
@@ -252,7 +254,7 @@ impl Scenario {
 
     /// Returns the services that receive the final reads. An endpoint or a side call may do anything in response to a read, so in
     /// a scenario with either, the final reads go directly to the stores.
-    pub(crate) fn read_at_end(&self) -> Vec<usize> {
+    pub(crate) fn find_read_at_end(&self) -> Vec<usize> {
         let called = self.called();
         if !self.has_unsafe_reads() {
             return called;
@@ -311,18 +313,18 @@ impl Scenario {
     }
 
     /// Returns the service that a client in a history calls. The scenario's clients come first, followed by the clients that make
-    /// the final reads, in the order of [`Self::read_at_end`].
+    /// the final reads, in the order of `read_at_end`.
     pub(crate) fn service_of(&self, client: u32) -> Option<usize> {
         let client = client as usize;
         match self.clients.get(client) {
             Some(client) => Some(client.service),
-            None => self.read_at_end().get(client - self.clients.len()).copied(),
+            None => self.read_at_end.get(client - self.clients.len()).copied(),
         }
     }
 
     /// Returns [`Self::service_of`] for every client in a history.
     pub(crate) fn services_of_clients(&self) -> Vec<usize> {
-        self.clients.iter().map(|client| client.service).chain(self.read_at_end()).collect()
+        self.clients.iter().map(|client| client.service).chain(self.read_at_end.iter().copied()).collect()
     }
 
     /// Returns the services with their names.

@@ -11,8 +11,10 @@ use crate::model::scenario::{ClientSpec, Scenario};
 pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: Time) -> Vec<BatchProgress<'a>> {
     let of_client = |(index, client): (u32, &'a ClientSpec)| {
         let job = client.written.batch?;
-        let own = || recording.history.operations.iter().filter(|operation| operation.client == index);
+        let own = || recording.operations_of(index).map(|(_, operation)| operation);
         let (started, answered) = (own().count(), own().filter(|it| it.outcome.is_answered()).count());
+        let unstarted = recording.unstarted().iter().filter(|it| it.client == index);
+        let due = own().map(|operation| operation.intended).chain(unstarted.map(|it| it.planned.at));
         Some(BatchProgress {
             client: &client.name,
             items: job.items,
@@ -21,7 +23,7 @@ pub(crate) fn progress<'a>(scenario: &'a Scenario, recording: &Recording, end: T
             answered: answered as u64,
             degraded: own().filter(|it| it.is_degraded()).count() as u64,
             failed: (started - answered) as u64,
-            lost: recording.script(index).iter().filter(|item| item.at < end).count().saturating_sub(started) as u64,
+            lost: due.filter(|&at| at < end).count().saturating_sub(started) as u64,
             last_end: own().map(|operation| operation.completed).max().unwrap_or(job.start),
         })
     };

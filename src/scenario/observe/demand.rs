@@ -28,7 +28,7 @@ pub(crate) fn overdue<'r>(
 /// Returns the guard that refused a client's operation, if that is the client's own limit and no attempt was sent.
 pub(crate) fn own_limit_of(recording: &Recording, index: usize) -> Option<String> {
     let Outcome::Fail(reason) = &recording.history.operations[index].outcome else { return None };
-    let is_unsent = recording.contacts[index].is_empty();
+    let is_unsent = recording.attempts()[index] == 0;
     is_unsent.then(|| Reason::parse(reason).own_limit().map(str::to_owned))?
 }
 

@@ -1,6 +1,6 @@
 //! The operations and figures of single endpoints.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Figure, Windows, figures_of_part};
 use partita_host::{EndpointId, Headers, Request, Simulation};
@@ -18,18 +18,20 @@ pub(crate) fn figures(scenario: &Scenario, recording: &Recording, windows: &Wind
     for (index, client) in (0..).zip(&scenario.clients) {
         // Sort by name, because a script lists its endpoints in the order of their first use.
         let endpoints: BTreeSet<_> = client.written.endpoints.names.iter().map(|name| &name.value).gather();
+        if endpoints.is_empty() {
+            continue;
+        }
+        let mut parts: BTreeMap<_, (Vec<_>, Vec<_>)> = BTreeMap::new();
+        for (_, operation) in recording.operations_of(index) {
+            parts.entry(recording.endpoint(index, operation.number)).or_default().0.push(operation);
+        }
+        for UnstartedOperation { planned, .. } in demand::overdue(scenario, recording).filter(|it| it.client == index)
+        {
+            parts.entry(recording.endpoint(index, planned.number)).or_default().1.push((index, planned.at));
+        }
         for endpoint in endpoints {
-            let callers = CallerFilter {
-                named: Some(Named::Client(index)),
-                endpoint: Some(EndpointId::new(endpoint)),
-                shard: None,
-            };
-            let is_meant = |operation: &Operation| callers.contains(scenario, recording, operation);
-            let name = format!("{}/{endpoint}", client.name);
-            let overdue =
-                demand::overdue(scenario, recording).filter(|it| callers.contains_unstarted(scenario, recording, it));
-            let overdue: Vec<_> = overdue.map(|it| (it.client, it.planned.at)).collect();
-            figures.extend(figures_of_part(&name, &recording.history, windows, &is_meant, &overdue));
+            let (operations, overdue) = parts.remove(&Some(EndpointId::new(endpoint))).unwrap_or_default();
+            figures.extend(figures_of_part(&format!("{}/{endpoint}", client.name), &operations, windows, &overdue));
         }
     }
     figures

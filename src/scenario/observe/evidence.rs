@@ -269,7 +269,12 @@ pub(crate) fn places(
         let is_own = is_own || source == Some(called) && scope.has_message(endpoint(), &operation.request);
         is_own && !operation.is_degraded() && is_about_objects(&operation.request)
     };
-    (0..history.operations.len()).filter(is_meant).collect()
+    let may_be_meant = |called: usize| called == service || called == scope.holder || source == Some(called);
+    let clients = (0..).zip(&called).filter(|&(_, &called)| may_be_meant(called));
+    let operations = clients.flat_map(|(client, _)| recording.operations_of(client));
+    let mut places: Vec<_> = operations.map(|(index, _)| index).filter(is_meant).collect();
+    places.sort_unstable();
+    places
 }
 
 /// Returns evidence that consists of a history alone.

@@ -31,6 +31,8 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) recording: Recording,
     /// The number of final reads.
     pub(crate) final_reads: usize,
+    /// When the first of them was due, or [`Time::MAX`].
+    pub(crate) final_reads_start: Time,
     /// The span trees of the requests, if the run kept them.
     pub(crate) spans: Option<SpanTrees>,
     /// The mistakes in the code of nodes, if the run looked for them.
@@ -78,12 +80,14 @@ impl<'a> FinishedRun<'a> {
             recording.append(reads);
         }
 
+        let final_reads = &recording.history.operations[load_operations..];
         let faults = injector.report(&simulation);
         let windows = windows(scenario, &faults);
         let overdue = demand::overdue(scenario, &recording).map(|it| (it.client, it.planned.at));
         Self {
             overdue: overdue.filter(|&(_, at)| windows.contains(Phase::Always, at)).collect(),
-            final_reads: recording.history.operations.len() - load_operations,
+            final_reads: final_reads.len(),
+            final_reads_start: final_reads.iter().map(|read| read.intended).min().unwrap_or(Time::MAX),
             metrics: Metrics::of(&recording.history, &windows, Phase::Always),
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
             batches: batches::progress(scenario, &recording, now),

@@ -292,10 +292,16 @@ impl<'a> LoadWindow<'a> {
 
     /// Returns the number of requests that one client or all clients sent, and the number of their operations.
     pub(crate) fn attempts_of(&self, client: Option<Named>) -> (u64, u64) {
-        let is_meant = |of: u32| if let Some(Named::Client(client)) = client { of == client } else { true };
-        let operations = self.run.recording.history.operations.iter().zip(&self.run.recording.contacts);
-        let mine = operations.filter(|(operation, _)| is_meant(operation.client) && self.counts(operation.intended));
-        mine.fold((0, 0), |(sent, operations), (_, contacts)| (sent + contacts.len() as u64, operations + 1))
+        let recording = &self.run.recording;
+        let clients = match client {
+            Some(Named::Client(client)) => client..client + 1,
+            _ => 0..recording.history.clients.len() as u32,
+        };
+        let counted =
+            clients.flat_map(|client| recording.operations_of(client)).filter(|(_, it)| self.counts(it.intended));
+        counted.fold((0, 0), |(sent, operations), (index, _)| {
+            (sent + u64::from(recording.attempts()[index]), operations + 1)
+        })
     }
 
     /// Counts the calls that a client has sent, or that services have received.

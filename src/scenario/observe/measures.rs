@@ -87,7 +87,7 @@ fn has_load_figures(load: &LoadWindow<'_>) -> bool {
 
 fn of_client(load: &LoadWindow<'_>, client: u32) -> NamedQuantities {
     let (sent, operations) = load.attempts_of(Some(Named::Client(client)));
-    let operations_of = load.run.recording.history.operations.iter().filter(|operation| operation.client == client);
+    let operations_of = load.run.recording.operations_of(client).map(|(_, operation)| operation);
     let reads = operations_of.filter(|operation| operation.request.is_read() && load.counts(operation.intended));
     let answered = reads.clone().filter(|read| read.outcome.is_answered()).count() as u64;
     let degraded = reads.filter(|read| read.is_degraded()).count() as u64;
@@ -106,9 +106,8 @@ fn of_callers(load: &LoadWindow<'_>, service: usize, shard: Option<u32>) -> Name
         false => (calls.inner_calls, calls.inner_calls_answered),
     };
     // Final reads come after the window.
-    let has_clients = scenario.clients.iter().any(|client| client.service == service);
-    let operations = if has_clients { &recording.history.operations[..] } else { &[] };
-    for (index, operation) in operations.iter().enumerate() {
+    let clients = (0..).zip(&scenario.clients).filter(|(_, client)| client.service == service);
+    for (index, operation) in clients.flat_map(|(client, _)| recording.operations_of(client)) {
         let is_meant = callers.contains(scenario, recording, operation) && load.counts(operation.intended);
         if is_meant && demand::own_limit_of(recording, index).is_none() {
             asked += 1;
@@ -164,10 +163,8 @@ fn node_counts(
     guards: &[GuardUse],
 ) -> NamedQuantities {
     let simulation = &load.run.simulation;
-    let is_final_read = |operation: &&Operation| operation.client as usize >= load.run.scenario.clients.len();
-    let final_reads = load.run.recording.history.operations.iter().rev().take_while(is_final_read);
-    let end = final_reads.map(|read| read.intended).min().unwrap_or(Time::MAX);
-    let (loaded, to_the_end) = (load.window(), [Range { start: Time::ZERO + load.run.scenario.warm_up, end }]);
+    let (loaded, to_the_end) =
+        (load.window(), [Range { start: Time::ZERO + load.run.scenario.warm_up, end: load.run.final_reads_start }]);
     let (mut sums, mut longest) = (BTreeMap::<&str, u64>::new(), BTreeMap::<&str, Span>::new());
     let ends_with_load = |name: &str| FigureSpec::named(name).is_some_and(|row| row.ends_with_load);
     for &node in nodes {
@@ -226,8 +223,7 @@ fn total_time(load: &LoadWindow<'_>, (named, nodes): (Named, &[NodeId]), waits: 
             received.time.as_nanos().max(sent.time.as_nanos().saturating_add(waits))
         }
         Named::Client(client) => {
-            let operations =
-                load.run.recording.history.operations.iter().filter(|operation| operation.client == client);
+            let operations = load.run.recording.operations_of(client).map(|(_, operation)| operation);
             let times = operations.map(|operation| operation.completed.since(operation.invoked.max(window[0].start)));
             times.fold(Span::ZERO, |sum, span| sum + span).as_nanos().max(waits)
         }

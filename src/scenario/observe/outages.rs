@@ -28,23 +28,26 @@ struct Demand {
 pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let FinishedRun { scenario, recording, .. } = run;
     let (start, end) = (Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration);
-    let started = recording.history.operations.iter().map(|it| Demand {
-        client: it.client,
-        is_write: !it.request.is_read(),
-        due: it.intended,
-        end: it.completed,
-        is_answered: it.outcome.is_answered(),
-    });
-    let overdue = demand::overdue(scenario, recording).map(|it| Demand {
-        client: it.client,
-        is_write: !it.planned.request.is_read(),
-        due: it.planned.at,
-        end: it.planned.at + it.waited,
-        is_answered: false,
-    });
-    let is_measured = |it: &Demand| (it.client as usize) < scenario.clients.len() && it.end >= start;
-    let mut all: Vec<_> = started.chain(overdue).filter(is_measured).collect();
-    all.arrange_by_key(|it| it.due);
+    let (operations, overdue) =
+        (&recording.history.operations, demand::overdue(scenario, recording).collect::<Vec<_>>());
+    // A long history leaves no room for a copy, so the lists below hold indices of the operations, followed by the overdue ones.
+    let demand = |&index: &u32| match operations.get(index as usize) {
+        Some(it) => Demand {
+            client: it.client,
+            is_write: !it.request.is_read(),
+            due: it.intended,
+            end: it.completed,
+            is_answered: it.outcome.is_answered(),
+        },
+        None => {
+            let it = overdue[index as usize - operations.len()];
+            let (is_write, due) = (!it.planned.request.is_read(), it.planned.at);
+            Demand { client: it.client, is_write, due, end: due + it.waited, is_answered: false }
+        }
+    };
+    let mut all: Vec<u32> = (0..(operations.len() + overdue.len()) as u32).collect();
+    all.retain(|index| (demand(index).client as usize) < scenario.clients.len() && demand(index).end >= start);
+    all.arrange_by_key(|index| demand(index).due);
     let end_of = |fault: &FaultReport| fault.started.then(|| fault.end.unwrap_or(Time::MAX));
     // A muted fault must not hide a slow recovery from an earlier one.
     let last_end =
@@ -54,14 +57,16 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let before =
         recording.history.operations.iter().filter(|it| it.completed < first_start && it.outcome.is_answered());
     let too_slow = before.map(|it| it.completed.since(it.intended)).max().unwrap_or_default() + HELD_UP;
-    let measure = |demands: &[Demand]| {
-        let writes: Vec<_> = demands.iter().copied().filter(|it| it.is_write).collect();
-        let recovery = healed.map_or(Quantity::Nothing, |healed| recovered_after(demands, too_slow, healed, end));
-        [longest_outage(demands, start, end), longest_outage(&writes, start, end), recovery]
+    let measure = |indices: &[u32]| {
+        let demands = || indices.iter().map(demand);
+        let writes: Vec<_> = indices.iter().copied().filter(|index| demand(index).is_write).collect();
+        let recovery = healed.map_or(Quantity::Nothing, |healed| recovered_after(demands(), too_slow, healed, end));
+        [longest_outage(demands(), start, end), longest_outage(writes.iter().map(demand), start, end), recovery]
     };
     let whole = measure(&all);
     let mut by_client = vec![Vec::new(); if scenario.clients.len() > 1 { scenario.clients.len() } else { 0 }];
-    all.iter().for_each(|&it| by_client.get_mut(it.client as usize).into_iter().for_each(|own| own.push(it)));
+    all.iter()
+        .for_each(|&it| by_client.get_mut(demand(&it).client as usize).into_iter().for_each(|own| own.push(it)));
     let of_clients = scenario.clients.iter().enumerate().map(|(index, client)| {
         (Subject::Client(client.name.clone()), by_client.get(index).map_or(whole, |own| measure(own)))
     });
@@ -75,18 +80,20 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
 /// Returns the longest time from `start` on in which operations were due and none was answered. An outage begins with an answer
 /// that leaves another operation open, or else when the next one is due. If no answer ends it, it lasts until the last failure, but
 /// not beyond the `end` of the load. `demands` is sorted by due time.
-fn longest_outage(demands: &[Demand], start: Time, end: Time) -> Quantity {
-    let mut answers: Vec<_> = demands.iter().filter(|it| it.is_answered).map(|it| it.end).collect();
-    answers.arrange();
-    let Some(last_end) = demands.iter().map(|it| it.end).max() else { return Quantity::Nothing };
-    let (mut longest, mut since, mut open_until, mut rest) = (Span::ZERO, start, Time::ZERO, demands);
+fn longest_outage(demands: impl ExactSizeIterator<Item = Demand> + Clone, start: Time, end: Time) -> Quantity {
+    let (mut answers, mut last_end) = (Vec::with_capacity(demands.len()), None);
+    for demand in demands.clone() {
+        answers.extend(demand.is_answered.then_some(demand.end));
+        last_end = last_end.max(Some(demand.end));
+    }
+    answers.sort_unstable();
+    let Some(last_end) = last_end else { return Quantity::Nothing };
+    let (mut longest, mut since, mut open_until, mut rest) = (Span::ZERO, start, Time::ZERO, demands.peekable());
     for until in answers.into_iter().chain([last_end.min(end)]) {
-        while let [first, others @ ..] = rest
-            && first.due < since
-        {
-            (open_until, rest) = (open_until.max(first.end), others);
+        while let Some(first) = rest.next_if(|first| first.due < since) {
+            open_until = open_until.max(first.end);
         }
-        let begin = if open_until > since { Some(since) } else { rest.first().map(|next| next.due) };
+        let begin = if open_until > since { Some(since) } else { rest.peek().map(|next| next.due) };
         longest = longest.max(begin.filter(|&begin| begin < until).map_or(Span::ZERO, |begin| until.since(begin)));
         since = since.max(until);
     }
@@ -94,9 +101,9 @@ fn longest_outage(demands: &[Demand], start: Time, end: Time) -> Quantity {
 }
 
 /// Returns the time from the end of the last fault until the last failure, or the last answer that the faults have held up.
-fn recovered_after(demands: &[Demand], too_slow: Span, healed: Time, end: Time) -> Quantity {
+fn recovered_after(demands: impl Iterator<Item = Demand>, too_slow: Span, healed: Time, end: Time) -> Quantity {
     let is_held_up = |it: &Demand| it.due <= healed && it.end.since(it.due) > too_slow;
-    match demands.iter().filter(|it| !it.is_answered || is_held_up(it)).map(|it| it.end).max() {
+    match demands.filter(|it| !it.is_answered || is_held_up(it)).map(|it| it.end).max() {
         Some(last) if last + LAST_STRETCH > end => Quantity::Never,
         last => Quantity::Time(last.filter(|&last| last > healed).map_or(Span::ZERO, |last| last.since(healed))),
     }

@@ -20,8 +20,15 @@ pub(crate) struct Reach {
     contacts: Vec<NodeId>,
     /// The replicas of each service.
     replicas: Vec<Vec<NodeId>>,
-    /// The start time of each epoch, with the nodes that each contact could reach during that epoch.
-    epochs: Vec<(Time, Vec<NodeSet>)>,
+    /// The start time of each epoch, with its connections.
+    epochs: Vec<(Time, Epoch)>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+struct Epoch {
+    running: NodeSet,
+    /// The contacts that are cut off from any node, in ascending order, each with those nodes.
+    cuts: Vec<(NodeId, NodeSet)>,
 }
 
 impl Reach {
@@ -42,7 +49,9 @@ impl Reach {
 
     /// Records the current connections. Call this after any event that may have changed them.
     pub(crate) fn look(&mut self, simulation: &Simulation) {
-        let now: Vec<_> = self.contacts.iter().map(|&node| simulation.reachable(node)).collect();
+        let cuts = self.contacts.iter().map(|&node| (node, simulation.cut_off_from(node)));
+        let now =
+            Epoch { running: simulation.running_nodes(), cuts: cuts.filter(|(_, cut)| !cut.is_empty()).collect() };
         match self.epochs.last_mut() {
             Some((_, last)) if *last == now => {}
             Some((at, last)) if *at == simulation.now() => *last = now,
@@ -50,8 +59,14 @@ impl Reach {
         }
     }
 
-    fn reachable(&self, epoch: &[NodeSet], from: NodeId) -> NodeSet {
-        self.contacts.binary_search(&from).map(|index| epoch[index].clone()).unwrap_or_default()
+    fn reachable(&self, Epoch { running, cuts }: &Epoch, from: NodeId) -> NodeSet {
+        if self.contacts.binary_search(&from).is_err() {
+            return NodeSet::default();
+        }
+        match cuts.binary_search_by_key(&from, |&(contact, _)| contact) {
+            Ok(index) => running.reachable_from(from, &cuts[index].1),
+            Err(_) => running.reachable_from(from, &NodeSet::default()),
+        }
     }
 
     /// The replicas of a service.
@@ -67,7 +82,7 @@ impl Reach {
 
     /// Returns the time within an interval in which one of the `replicas` could talk to one of the `callers`.
     pub(crate) fn time_in_reach(&self, (replicas, callers): (&[NodeId], &[NodeId]), interval: &Range<Time>) -> Span {
-        let time = |(index, (from, epoch)): (usize, &(Time, Vec<NodeSet>))| {
+        let time = |(index, (from, epoch)): (usize, &(Time, Epoch))| {
             let until = self.epochs.get(index + 1).map_or(interval.end, |&(at, _)| at.min(interval.end));
             let mut reached = callers.iter().map(|&caller| self.reachable(epoch, caller));
             let is_in_reach = reached.any(|nodes| replicas.iter().any(|&replica| nodes.contains(replica)));
@@ -79,7 +94,7 @@ impl Reach {
     /// Returns for each operation whether it was unavailable by design: it was not answered, and at some instant while it was
     /// open, no replica that its client could reach could have served it.
     pub(crate) fn unavailable_by_design(&self, scenario: &Scenario, recording: &Recording, end: Time) -> Vec<bool> {
-        let servable = |operation: &partita_load::Operation, epoch: &[NodeSet]| {
+        let servable = |operation: &partita_load::Operation, epoch: &Epoch| {
             let Some(client) = scenario.clients.get(operation.client as usize) else { return true };
             let reachable = |node| self.reachable(epoch, node);
             let seen = Connections { scenario, replicas: &self.replicas, reachable: &reachable, at_first: false };
@@ -87,13 +102,14 @@ impl Reach {
             let asked = RoutedRequest { request: operation.request.clone(), endpoint };
             seen.serves((client.node, client.service), &asked, &mut BTreeMap::new())
         };
-        let until = |index: usize| self.epochs.get(index + 1).map_or(end, |&(at, _)| at);
         let judge = |operation: &partita_load::Operation| {
-            let overlaps = |(index, (from, _)): &(usize, &(Time, Vec<NodeSet>))| {
-                *from <= operation.completed && operation.invoked <= until(*index)
-            };
-            !operation.outcome.is_answered()
-                && self.epochs.iter().enumerate().filter(overlaps).any(|(_, (_, epoch))| !servable(operation, epoch))
+            if operation.outcome.is_answered() || operation.invoked > end {
+                return false;
+            }
+            // An epoch includes the instant at which the next one begins.
+            let first = self.epochs.partition_point(|&(since, _)| since < operation.invoked).saturating_sub(1);
+            let mut overlapping = self.epochs[first..].iter().take_while(|&&(since, _)| since <= operation.completed);
+            overlapping.any(|(_, epoch)| !servable(operation, epoch))
         };
         recording.history.operations.iter().map(judge).collect()
     }

@@ -41,6 +41,8 @@ pub(crate) struct Settling {
     reads: Option<FinalReads>,
     /// The final reads of the earlier stores, if the stores are read one after the other.
     earlier_reads: Vec<Recording>,
+    /// The keys that any client has requested, once the final reads of the stores have begun.
+    requested: Option<BTreeSet<Key>>,
 }
 
 /// Reads of every key through every replica.
@@ -61,7 +63,17 @@ impl Settling {
         let called: Vec<_> =
             scenario.called().into_iter().map(|service| (service, scenario.holder(service))).collect();
         let agreed = vec![None; called.len()];
-        Self { healed, apart, next_look: healed, seen: None, called, agreed, reads: None, earlier_reads: Vec::new() }
+        Self {
+            healed,
+            apart,
+            next_look: healed,
+            seen: None,
+            called,
+            agreed,
+            reads: None,
+            earlier_reads: Vec::new(),
+            requested: None,
+        }
     }
 
     /// When the replicas are to be compared next.
@@ -129,7 +141,7 @@ impl Settling {
         load: &Load,
         simulation: &mut Simulation,
     ) -> bool {
-        let stores = if scenario.has_unsafe_reads() { scenario.read_at_end() } else { Vec::new() };
+        let stores = if scenario.has_unsafe_reads() { &scenario.read_at_end[..] } else { &[] };
         let Some(client) = scenario.clients.iter().find(|client| simulation.is_up(client.node)) else { return false };
         if !stores.is_empty() {
             // The pools of the services may hold all connections.
@@ -137,7 +149,7 @@ impl Settling {
         }
         for &store in stores.iter().skip(self.earlier_reads.len() + usize::from(self.reads.is_some())) {
             self.earlier_reads.extend(self.reads.take().map(|reads| reads.load.finish(simulation.now())));
-            let mut keys = requested_keys(load, |_| true);
+            let mut keys = self.requested.get_or_insert_with(|| requested_keys(load, |_| true)).clone();
             let replicas = live_replicas(scenario, store, simulation).unwrap_or_default();
             keys.extend(replicas.iter().flat_map(|replica| &replica.entries).map(|entry| entry.0));
             let at = start_of_reads(scenario, simulation);

@@ -158,13 +158,14 @@ impl Core {
 
     /// Counts a read by the result of an attempt, unless an earlier attempt had a result that is at least as great.
     fn count_read(&mut self, (cache, read): (NodeId, Option<u64>), period: u32, result: ReadResult) {
-        let mut own = 0;
-        let state = read.map_or(&mut own, |read| self.keys.entry(read, 0));
-        let (earlier_result, earlier_period) = (*state % (1 << RESULT_BITS), *state >> RESULT_BITS);
+        let improved = |state| {
+            if state % (1 << RESULT_BITS) < result as u32 { period << RESULT_BITS | result as u32 } else { state }
+        };
+        let state = read.map_or(0, |read| self.keys.update((read, 0), 0, improved));
+        let (earlier_result, earlier_period) = (state % (1 << RESULT_BITS), state >> RESULT_BITS);
         if earlier_result >= result as u32 {
             return;
         }
-        *state = period << RESULT_BITS | result as u32;
         for (result, period, change) in [(earlier_result, earlier_period, -1), (result as u32, period, 1)] {
             if result == ReadResult::HeldBack as u32 {
                 self.corrections(cache, period).held_back += change;

@@ -79,15 +79,25 @@ pub(super) struct CallMeasures {
     early_answers: Vec<EarlyAnswer>,
 }
 
-/// The field of an operation at a service that holds 1 + the period of its first attempt, and the flags below.
+/// The field of an operation at a service that holds the flags below, and above them 1 + the period of its first attempt.
 const ATTEMPTS: u32 = 0;
 
 /// An attempt of the operation has got an answer; an attempt of another service has got one that counts for availability.
-const HAS_ANSWER: u32 = 1 << 31;
-const IS_SERVED: u32 = 1 << 30;
+const HAS_ANSWER: u32 = 1;
+const IS_SERVED: u32 = 1 << 1;
 /// The caller withheld the first attempt. For availability, the operation then counts in the period in the field [`WITHHELD_IN`].
-const WAS_WITHHELD: u32 = 1 << 29;
-const PERIOD: u32 = WAS_WITHHELD - 1;
+const WAS_WITHHELD: u32 = 1 << 2;
+const FLAG_BITS: u32 = 3;
+
+/// The state of an operation whose first attempt is in this period.
+const fn attempted_in(period: u32) -> u32 {
+    (period + 1) << FLAG_BITS
+}
+
+/// The period of an operation's first attempt, if it has had one.
+const fn first_period(state: u32) -> Option<u32> {
+    (state >> FLAG_BITS).checked_sub(1)
+}
 
 const WITHHELD_IN: u32 = u32::MAX;
 
@@ -125,11 +135,6 @@ impl Accumulators {
 }
 
 impl Core {
-    /// The state of a call's operation, if it has a key.
-    fn operation(&mut self, call: &MeasuredCall) -> Option<&mut u32> {
-        Some(self.remembered(call.callee, call.key?, ATTEMPTS))
-    }
-
     fn is_inner(&self, call: &MeasuredCall) -> bool {
         self.nodes[call.caller.0 as usize].service != CLIENT
     }
@@ -146,11 +151,9 @@ impl Core {
         self.follow_read(id, (caller, callee), request, terms.idempotency);
         let (period, made, key, is_read) = (self.period(), self.now(), terms.idempotency, request.is_read());
         let call = MeasuredCall { caller, callee, key, made, period, is_read, has_reply: false, has_failed: false };
-        let before = self.operation(&call).map_or(0, |state| {
-            std::mem::replace(state, if *state & PERIOD == 0 { *state | (period + 1) } else { *state })
-        });
-        let (is_first, first_period) =
-            if before & PERIOD == 0 { (true, period) } else { (false, (before & PERIOD) - 1) };
+        let attempted = |state| if first_period(state).is_none() { state | attempted_in(period) } else { state };
+        let before = key.map_or(0, |key| self.remember((callee, key), ATTEMPTS, attempted));
+        let (is_first, first_period) = (first_period(before).is_none(), first_period(before).unwrap_or(period));
         let is_inner = self.is_inner(&call);
         self.measures.count_call(&call, |counts| counts.calls += 1).inner_calls += u64::from(is_inner);
         let counts = self.measures.received(callee, first_period);
@@ -168,10 +171,10 @@ impl Core {
             return;
         }
         let period = self.period();
-        let is_first = key.is_none_or(|key| *self.remembered(callee, key, ATTEMPTS) == 0);
+        let withheld = |state| if state == 0 { WAS_WITHHELD } else { state };
+        let is_first = key.is_none_or(|key| self.remember((callee, key), ATTEMPTS, withheld) == 0);
         if let Some(key) = key.filter(|_| is_first) {
-            *self.remembered(callee, key, ATTEMPTS) = WAS_WITHHELD;
-            *self.remembered(callee, key, WITHHELD_IN) = period;
+            self.remember((callee, key), WITHHELD_IN, |_| period);
         }
         let counts = self.measures.received(callee, period);
         counts.inner_calls += 1;
@@ -224,8 +227,8 @@ impl Core {
         let is_served =
             is_answer && self.is_inner(&call) && (call.is_read || !matches!(result, Ok(Reply::Degraded(_))));
         let flags = if is_served { HAS_ANSWER | IS_SERVED } else { HAS_ANSWER };
-        let state = if is_answer { self.operation(&call) } else { None };
-        let before = state.map_or(call.period + 1, |state| std::mem::replace(state, *state | flags));
+        let answered = |key| self.remember((call.callee, key), ATTEMPTS, |state| state | flags);
+        let before = call.key.filter(|_| is_answer).map_or(attempted_in(call.period), answered);
         // The call that follows a redirect takes its place.
         let is_replaced = self.is_inner(&call) && matches!(result, Ok(Reply::NotDone(NotDone::Redirect(Some(_)))));
         let received = self.measures.count_call(&call, |counts| {
@@ -238,8 +241,10 @@ impl Core {
         if is_served {
             received.inner_calls_answered += 1;
             let withheld = call.key.filter(|_| before & WAS_WITHHELD != 0);
-            let period =
-                withheld.map_or((before & PERIOD) - 1, |key| *self.remembered(call.callee, key, WITHHELD_IN));
+            let period = match withheld {
+                Some(key) => self.remember((call.callee, key), WITHHELD_IN, |period| period),
+                None => first_period(before).unwrap_or(call.period),
+            };
             let first = self.measures.received(call.callee, period);
             first.inner_operations_answered += u64::from(before & IS_SERVED == 0);
         }
