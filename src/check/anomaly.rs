@@ -1,29 +1,31 @@
 //! The kinds of violation that several checkers find, by the names of the literature where it has one.
 //!
-//! A name says of what kind a violation is and nothing of this one: no number, no node, no value. So runs that fail alike can be told by
-//! it, and it stays what it is while a failure is made smaller. A stale read, a new-old inversion and two values at once are therefore one
-//! kind: which of them shows depends on who happened to read when, and one bug shows as all of them. Transactions have names of
-//! their own ([`super::transactions::AnomalyKind`]), queues theirs ([`super::QueueAnomaly`]).
+//! A name contains no number, node or value. It therefore groups runs that fail alike, and stays the same while a
+//! failure shrinks. A stale read, a new-old inversion and two values at once share one kind, because one bug can show
+//! as any of them, depending on who reads when. Transactions and queues have their own names:
+//! [`super::transactions::AnomalyKind`] and [`super::QueueAnomaly`].
 //!
-//! With a kind for each of these three, a failure shrank to 8 faults and 6 operations, and with one kind to 4 and 2.
+//! Separate kinds for these three would hinder shrinking: one failure shrinks to 8 faults and 6 operations with them,
+//! and to 4 and 2 with a single kind.
 
 use super::transactions::AnomalyKind;
 
-/// No order of the operations explains the answers, although each could have been given.
+/// Each answer is possible by itself, but no order of the operations explains them all.
 pub(super) const NO_ORDER: &str = "no order";
 /// A value was read that was never written (Elle).
 pub(super) const GARBAGE_READ: &str = "garbage read";
-/// Something was read that certainly was not written: its write failed (Adya's G1a).
+/// A read returned the value of a failed write (Adya's G1a).
 pub(super) const ABORTED_READ: &str = "aborted read";
-/// Something was read before it was written.
+/// A value was read before it was written.
 pub(super) const FUTURE_READ: &str = "future read";
-/// What was put in once is there twice (Elle).
+/// An element that was added once appears twice (Elle).
 pub(super) const DUPLICATE_ELEMENT: &str = "duplicate element";
-/// An answer that no object gives, whatever happened before.
+/// An answer that is impossible in every state of the object.
 pub(super) const CONTRADICTORY_ANSWER: &str = "contradictory answer";
 
-/// Whether two kinds of violation may be of one bug. That there is no order is all that some operations show; with others among them, or with
-/// fewer, a model may have a name for it, and transactions have one for each shape of a cycle. What a single answer shows is always of its own kind.
+/// Whether two kinds of violation may come from the same bug. With more or fewer operations, "no order" may turn into
+/// a named anomaly, and one kind of transaction cycle into another. An anomaly that a single answer shows matches
+/// only itself.
 pub fn may_be_one(one: &str, other: &str) -> bool {
     const OF_ONE_ANSWER: [&str; 5] =
         [GARBAGE_READ, ABORTED_READ, FUTURE_READ, DUPLICATE_ELEMENT, CONTRADICTORY_ANSWER];

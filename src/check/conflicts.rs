@@ -3,7 +3,7 @@
 use partita_host::Value;
 use partita_load::{History, Outcome};
 
-/// The answered reads of a history that found siblings, by index: values that the store could not put in order.
+/// Returns the indices of the reads that returned siblings: values that the store could not order.
 #[must_use]
 pub fn conflicting_reads(history: &History) -> Vec<usize> {
     let is_conflicting = |&index: &usize| {

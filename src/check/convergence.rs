@@ -8,30 +8,30 @@ use super::writes::{InferredKind, Kinds};
 use partita_host::{Key, Value};
 use partita_load::History;
 
-/// What one live replica holds at the end, as it says itself.
+/// The final state that one live replica reports.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replica {
-    /// Its name.
+    /// The name of the replica's node.
     pub node: String,
-    /// The objects that it knows, each with the version by which its store orders values. An object that is
-    /// missing was never written there: it holds nil at version 0.
+    /// The replica's objects, each with the version by which its store orders values. A missing object was never
+    /// written there, and counts as nil at version 0.
     pub entries: Vec<(Key, u64, Value)>,
-    /// The objects that others are to hold and this one is not.
+    /// The objects that are assigned only to other replicas.
     pub elsewhere: BTreeSet<Key>,
 }
 
-/// An object of which the replicas hold different values.
+/// An object on whose value the replicas disagree.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Divergence {
     /// The object.
     pub key: Key,
-    /// Who holds what: node, version, value; in the order of the replicas.
+    /// The node, version and value of each replica, in the order of the replicas.
     pub held: Vec<(String, u64, Value)>,
 }
 
-/// What each replica holds of each object that any of them knows.
+/// Returns every replica's version and value of each object that any replica has.
 pub(super) fn held(replicas: &[Replica]) -> BTreeMap<Key, Vec<(u64, Value)>> {
     let nothing = || vec![(0, Value::Nil); replicas.len()];
     let mut held: BTreeMap<Key, Vec<(u64, Value)>> = BTreeMap::new();
@@ -43,8 +43,9 @@ pub(super) fn held(replicas: &[Replica]) -> BTreeMap<Key, Vec<(u64, Value)>> {
     held
 }
 
-/// The objects of which the replicas of one service hold different values, those apart that are not to hold it. Versions are
-/// shown, not compared: a store may number the same value differently in two places. An empty log or set is nil.
+/// Returns the objects on which the replicas of a service disagree, ignoring replicas that an object is not assigned
+/// to. Versions are not compared, because replicas may number the same value differently. An empty log or set equals
+/// nil.
 #[must_use]
 pub fn diverged(replicas: &[Replica]) -> Vec<Divergence> {
     let is_same = |a: &Value, b: &Value| a == b || (elements(a) == Some(&[]) && elements(b) == Some(&[]));
@@ -58,7 +59,7 @@ pub fn diverged(replicas: &[Replica]) -> Vec<Divergence> {
     held(replicas).into_iter().filter_map(divergence).collect()
 }
 
-/// The same by what clients asked of the objects: a counter of 0 is one that a replica does not know.
+/// As [`diverged`], but infers from the history which objects are counters. A counter at 0 equals a missing one.
 pub fn diverged_as_asked(history: &History, replicas: &[Replica]) -> Vec<Divergence> {
     let mut diverged = diverged(replicas);
     if diverged.iter().any(is_without_sum) {
@@ -70,7 +71,7 @@ pub fn diverged_as_asked(history: &History, replicas: &[Replica]) -> Vec<Diverge
     diverged
 }
 
-/// Whether an object that is a counter has one sum everywhere, which is 0.
+/// Whether every replica holds either nil or 0.
 fn is_without_sum(divergence: &Divergence) -> bool {
     divergence.held.iter().all(|(_, _, value)| matches!(value, Value::Nil | Value::Int(0)))
 }

@@ -37,7 +37,8 @@ impl FinalState {
         self.nodes.is_empty()
     }
 
-    /// Returns the replicas that hold an object or are to hold it, in their order, each with its value; nil where it was never written.
+    /// Returns the replicas that hold an object or are assigned it, each with its value, which is nil if it was never
+    /// written there.
     fn holders(&self, key: Key) -> impl Iterator<Item = (&String, &Value)> {
         let held = self.held.get(&key);
         self.nodes.iter().zip(&self.elsewhere).enumerate().filter_map(move |(place, (node, elsewhere))| {
@@ -51,7 +52,7 @@ impl FinalState {
         self.holders(key).map(|(_, value)| value).collect()
     }
 
-    /// Whether a live replica holds the object or is to hold it.
+    /// Whether a live replica holds the object or is assigned it.
     pub(super) fn shows(&self, key: Key) -> bool {
         self.holders(key).next().is_some()
     }
@@ -114,7 +115,7 @@ impl WriteAnomaly {
 pub struct LostWrites {
     /// The lost writes, by index.
     pub lost: Vec<LostWrite>,
-    /// How many acknowledged writes there were for which there is later evidence, lost or not.
+    /// The number of acknowledged writes that later evidence could have shown to be lost.
     pub examined: usize,
 }
 
@@ -311,13 +312,13 @@ impl ObjectWrites<'_> {
         seen
     }
 
-    /// When the last operation that wrote the value was over.
+    /// Returns the time at which the last write of the value completed.
     fn written_at(&self, value: &Value) -> Option<Time> {
         let writers = self.writers.of(value);
         writers.iter().map(|&writer| self.history.operations[writer].completed).max()
     }
 
-    /// Why `value` counts as older than `write`, to end a sentence.
+    /// Returns the end of a sentence that explains why `value` is older than `write`.
     fn origin(&self, value: &Value, write: usize) -> Text {
         if self.element(write).is_some() {
             return ".".into();

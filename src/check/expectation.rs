@@ -30,7 +30,7 @@ use partita_load::History;
 
 pub use load::Strain;
 
-/// How many operations a check names.
+/// The maximum number of operations that a check lists.
 const NAMED: usize = 10;
 
 /// The number of bad operations that the smallest conclusive window tolerates: availability needs `1/(1-target)` operations.
@@ -67,7 +67,7 @@ pub enum Expectation {
     /// Reads return one of the last versions that were acknowledged before they began (k-staleness; Bailis et al., VLDB 2012,
     /// section 2.1).
     VersionsBehind {
-        /// How many newer versions there may be.
+        /// The number of versions by which a read may be behind.
         at_most: u64,
     },
     /// Answers are not too far behind the state of a service. Only a scenario's run judges this, since two services are
@@ -97,7 +97,7 @@ pub enum Expectation {
         /// [`BILLION`](super::BILLION).
         at_least: u64,
     },
-    /// All live replicas hold the same at the end.
+    /// All live replicas have the same state at the end.
     Convergence,
     /// The invariants that the kind of service declares for its internal state hold after every event.
     Invariants,
@@ -106,7 +106,7 @@ pub enum Expectation {
         /// The time limit.
         within: Span,
     },
-    /// The objects are registers that are together consistent in this way. Always judged on the whole history.
+    /// The objects are registers that together satisfy this consistency model. Always judged on the whole history.
     Consistent(Consistency),
     /// Every enqueued element is dequeued exactly once and in order, with anomalies up to these limits.
     Queue(QueueLimits),
@@ -121,7 +121,7 @@ pub enum Expectation {
     MutualExclusion,
     /// No id is given out twice ([`GENERATE`](super::GENERATE)).
     UniqueIds,
-    /// In no epoch two replicas declare themselves leader ([`Context::role`](partita_host::Context::role)).
+    /// No two replicas declare themselves leader in the same epoch ([`Context::role`](partita_host::Context::role)).
     OneLeaderPerEpoch,
     /// Limits the number of replicas in a role at once, as they declare ([`Context::role`](partita_host::Context::role)).
     InRole(RoleLimit),
@@ -205,7 +205,7 @@ pub struct Evidence<'a> {
     pub budget: Budget,
 }
 
-/// The isolation of a history, once it was judged.
+/// A cache for the isolation report of a history.
 pub type JudgedIsolation = std::cell::OnceCell<Result<IsolationReport, TransactionError>>;
 
 impl Expectation {

@@ -1,8 +1,7 @@
 //! The meaning of the events of Jepsen's bank test: transfers between accounts, and reads of all accounts.
 //!
-//! A transfer is a transaction that adds to one account what it takes from another. A read is one that reads each
-//! account that it tells: `{0 90, 1 110}`, `[90 110]` or, as other transactions are written, `[[:r 0 90] [:r 1
-//! 110]]`.
+//! A transfer becomes a transaction that subtracts from one account and adds to another. A read becomes a transaction
+//! that reads every account in its result, which may be `{0 90, 1 110}`, `[90 110]` or `[[:r 0 90] [:r 1 110]]`.
 
 use super::calls::ImportedCall;
 use super::edn::{Edn, EdnForm};
@@ -14,23 +13,23 @@ use super::teller::{Teller, still_open};
 use partita_host::{Request, Value};
 use partita_load::Outcome;
 
-/// What an event says of accounts.
+/// The bank operation that an event describes.
 enum BankDeed {
     Transfer {
         from: EdnForm,
         to: EdnForm,
         amount: i64,
     },
-    /// The accounts and their balances, none in an invocation.
+    /// The accounts and their balances. Empty in an invocation.
     Read(Vec<(EdnForm, EdnForm)>),
 }
 
-/// Tells the operations that these calls are; answers the accounts.
+/// Converts the calls to operations, and returns the keys of the accounts.
 pub(super) fn operations(calls: &[ImportedCall], teller: &mut Teller<'_>) -> Result<Keying, Flaw> {
     let mut deeds = Vec::with_capacity(calls.len());
     for call in calls {
         let asked = deed(&call.asked)?;
-        // A read names its accounts in its answer.
+        // Only the completion of a read lists its accounts.
         let answered = call.end.as_ref().map(|(_, end)| end).filter(|end| unanswered(end).is_none());
         let deed = match (answered, asked) {
             (Some(end), BankDeed::Read(_)) => deed(end)?,
@@ -76,7 +75,7 @@ fn no_transfer(value: &EdnForm) -> Flaw {
     Flaw::new(value.at, format!("a transfer is a map, as in {{:from 0, :to 1, :amount 5}}, not {value}"))
 }
 
-/// The accounts with their balances.
+/// Parses the result of a read into pairs of an account and its balance.
 fn balances(value: &EdnForm) -> Result<Vec<(EdnForm, EdnForm)>, Flaw> {
     let of_part = |part: &EdnForm| match part.elements() {
         Some([_, account, balance]) => Some((account.clone(), balance.clone())),
@@ -99,7 +98,7 @@ fn balances(value: &EdnForm) -> Result<Vec<(EdnForm, EdnForm)>, Flaw> {
 }
 
 impl BankDeed {
-    /// What is asked for, and what its answer says.
+    /// Returns the request, and the value that it returns if it succeeds.
     fn request(&self, keys: &Keying) -> Result<(Request, Value), Flaw> {
         let balance = |balance: &EdnForm| match balance.value {
             Edn::Nil => Ok(Value::Nil),

@@ -1,13 +1,12 @@
 //! Pairing of events into calls: each invocation with its completion.
 //!
-//! A process runs one operation at a time, and none after an `info`. Three kinds of recording say less, or say it
-//! otherwise:
+//! A process runs one operation at a time, and none after an `info`. Three kinds of recording need special handling:
 //!
-//! - Only ends are recorded. Each operation began at some time after the end before it of its process.
-//! - No event names its process. An end belongs to an open invocation that asks for what it answers. Where several ask for the
-//!   same, each may be the one, so the operation is taken to have begun with the first of them.
-//! - A drain of a queue is recorded as the takings that it consists of, with invocations of their own (Jepsen's test of Disque) or
-//!   without (that of RabbitMQ), until an end of the drain itself says that nothing was left.
+//! - Only completions are recorded. Each operation is assumed to begin after the previous completion of its process.
+//! - No event names its process. A completion is matched with an open invocation of the same function and a
+//!   compatible value. If several match, the operation is assumed to begin with the earliest of them.
+//! - A drain of a queue is recorded as its single dequeues, either with their own invocations (Jepsen's Disque test)
+//!   or without (its RabbitMQ test). The completion of the drain itself means that the queue was empty.
 
 use std::collections::BTreeMap;
 
@@ -18,23 +17,23 @@ use super::meaning::{DEQUEUE, DRAIN};
 use super::times::EventTimes;
 use partita_kernel::Arrange;
 
-/// An invocation, and its end as far as it is known. Places are those of events in the file.
+/// An invocation and its completion, if there is one. Positions are indices of events in the file.
 pub(super) struct ImportedCall {
-    /// `None`: a process of its own, since nothing says which.
+    /// `None` if the file names no process; the call then gets its own.
     pub(super) process: Option<u64>,
-    /// What tells it from the other calls of its process.
+    /// Distinguishes the call from the other calls of its process.
     pub(super) number: usize,
-    /// It began with this event, or at some time after it.
+    /// The index of the earliest event at which the call may have begun.
     pub(super) from: usize,
     pub(super) asked: ImportedEvent,
     pub(super) end: Option<(usize, ImportedEvent)>,
 }
 
-/// All calls of a history in the order in which they began, and what the file leaves open.
+/// All calls of a history, sorted by their start, with the times of their events.
 pub(super) struct ImportedCalls {
     pub(super) calls: Vec<ImportedCall>,
     pub(super) clock: EventTimes,
-    /// What the file does not say, in sentences.
+    /// Notes on the assumptions made where the file lacks information.
     pub(super) notes: Vec<String>,
 }
 
@@ -42,7 +41,7 @@ pub(super) const ONLY_ENDS: &str = "Only completions are recorded: each operatio
      process.";
 pub(super) const NO_PROCESS: &str = "No event has a process, so each operation has a process of its own.";
 
-/// What was invoked and has not ended.
+/// An invocation that has not completed yet.
 struct OpenInvocation {
     number: usize,
     from: usize,
@@ -56,13 +55,13 @@ impl OpenInvocation {
     }
 }
 
-/// What one process does.
+/// The pairing state of one process.
 #[derive(Default)]
 struct ProcessState {
     open: Option<OpenInvocation>,
-    /// A drain some of whose takings are recorded. What it takes next it takes after `from`.
+    /// A drain in progress whose dequeues are recorded one by one. Its next dequeue starts after `from`.
     drain: Option<OpenInvocation>,
-    /// The end of its last operation.
+    /// The index of the event that completed the process's last operation.
     last_end: usize,
     is_retired: bool,
 }
@@ -83,7 +82,7 @@ impl ProcessState {
             (Some(_), _) => {
                 return fault(format!("process {process} invokes :{function} before its previous operation ended"));
             }
-            // A drain that says between its takings that it goes on.
+            // Some recordings repeat the drain's invocation between its dequeues.
             (None, Some(_)) if function == DRAIN => return Ok(()),
             (None, Some(_)) if function != DEQUEUE => {
                 return fault(format!("process {process} invokes :{function} before its drain ended"));
@@ -94,12 +93,12 @@ impl ProcessState {
         Ok(())
     }
 
-    /// What an event ends; `None` if nothing was invoked.
+    /// Returns the invocation that an event completes, or `None` if none is open.
     fn end(&mut self, process: u64, place: usize, event: &ImportedEvent) -> Result<Option<OpenInvocation>, Flaw> {
         let function = event.function.as_str();
-        // A drain goes on after a taking of unknown outcome.
+        // An unknown outcome retires the process, except for a dequeue within a drain.
         self.is_retired |= event.stage == EventStage::Info && !(self.drain.is_some() && function == DEQUEUE);
-        // What a taking that failed has seen, its drain has seen since the taking began.
+        // After a failed dequeue, the drain may have found the queue empty at any time since that dequeue began.
         let drained_from = |from: usize| if event.stage == EventStage::Fail { from } else { place };
         let taking = |number: usize, drain: &OpenInvocation| {
             let asked = ImportedEvent { function: DEQUEUE.to_owned(), ..drain.asked.clone() };
@@ -111,7 +110,7 @@ impl ProcessState {
                 self.drain = drain.map(|drain| OpenInvocation { from: drained_from(open.from), ..drain });
                 open
             }
-            // A taking without an invocation of its own: the first one has that of the drain.
+            // The drain's first dequeue has no invocation of its own, so it uses the drain's.
             (Some(drain), None) if drain.asked.function == DRAIN && function == DEQUEUE => {
                 let taking = taking(drain.number, &drain);
                 self.drain = Some(OpenInvocation { from: drained_from(drain.from), ..drain });
@@ -123,7 +122,7 @@ impl ProcessState {
                 taking
             }
             (None, Some(drain)) if function == DRAIN => OpenInvocation { number: place, ..drain },
-            // The drain was given up during a taking.
+            // The drain was abandoned during a dequeue.
             (Some(taking), Some(drain)) if function == DRAIN && event.stage != EventStage::Ok => {
                 OpenInvocation { asked: drain.asked, ..taking }
             }
@@ -137,7 +136,7 @@ impl ProcessState {
     }
 }
 
-/// Pairs invocations with their ends.
+/// Pairs invocations with their completions.
 pub(super) fn calls(events: impl Iterator<Item = Result<ImportedEvent, Flaw>>) -> Result<ImportedCalls, Flaw> {
     let mut pairing = Pairing::default();
     let mut clock = EventTimes::new();
@@ -160,25 +159,24 @@ pub(super) fn calls(events: impl Iterator<Item = Result<ImportedEvent, Flaw>>) -
 struct Pairing {
     ended: Vec<ImportedCall>,
     sessions: BTreeMap<u64, ProcessState>,
-    /// What is open of events that name no process.
+    /// The open invocations that name no process.
     unnamed: Vec<OpenInvocation>,
     has_invocations: bool,
-    /// The first event of a process, and the first that names none.
+    /// The byte offsets of the first event with a process and of the first without one.
     named: Option<usize>,
     nameless: Option<usize>,
-    /// The first end of what was never invoked.
+    /// The error for the first completion without an invocation. It is raised only if the file has invocations.
     unasked: Option<Flaw>,
 }
 
 impl Pairing {
-    /// Notes that something is invoked. An end before it that answers nothing is a mistake then: the file has more
-    /// than ends.
+    /// Records that the file has invocations. Fails if an earlier completion had none.
     fn invokes(&mut self) -> Result<(), Flaw> {
         self.has_invocations = true;
         self.unasked.take().map_or(Ok(()), Err)
     }
 
-    /// Notes an end of what was never invoked, which is right if nothing ever is.
+    /// Records a completion without an invocation, which is valid only in a file that has no invocations at all.
     fn ends_unasked(&mut self, fault: Flaw) -> Result<(), Flaw> {
         if self.has_invocations {
             return Err(fault);
@@ -187,7 +185,7 @@ impl Pairing {
         Ok(())
     }
 
-    /// An event of a client that the file names.
+    /// Handles an event that names its process.
     fn of_process(&mut self, process: u64, place: usize, event: ImportedEvent) -> Result<(), Flaw> {
         self.named.get_or_insert(event.at);
         self.are_all_named()?;
@@ -211,7 +209,7 @@ impl Pairing {
         Ok(())
     }
 
-    /// An event that names no process.
+    /// Handles an event that names no process.
     fn of_unnamed(&mut self, place: usize, event: ImportedEvent) -> Result<(), Flaw> {
         self.nameless.get_or_insert(event.at);
         self.are_all_named()?;
@@ -230,7 +228,7 @@ impl Pairing {
                 self.ends_unasked(Flaw::new(event.at, "this event completes an operation that was never invoked"))?;
                 OpenInvocation { number: place, from: 0, asked }
             }
-            // Where nothing else can be meant, an answer may say anything, such as why it failed.
+            // With only one open invocation the completion may have any value, such as an error message.
             ([], [_]) => self.unnamed.remove(0),
             ([], _) => return Err(Flaw::new(event.at, "this event matches none of the open invocations")),
             ([first, .., last], _) if !is_answered_by(&first.asked.value, &last.asked.value) => {
@@ -249,7 +247,7 @@ impl Pairing {
         Ok(())
     }
 
-    /// All events of clients name their process, or none does.
+    /// Fails if some client events name their process and others do not.
     fn are_all_named(&self) -> Result<(), Flaw> {
         match (self.named, self.nameless) {
             (Some(_), Some(nameless)) => {
@@ -264,7 +262,7 @@ impl Pairing {
         notes.into_iter().filter(|(is_so, _)| *is_so).map(|(_, note)| note.to_owned()).collect()
     }
 
-    /// All calls, with those that are open at the end.
+    /// Returns all calls, including those still open at the end of the file.
     fn finish(self) -> Vec<ImportedCall> {
         let mut calls = self.ended;
         for (process, ProcessState { open, drain, .. }) in self.sessions {
@@ -275,13 +273,13 @@ impl Pairing {
     }
 }
 
-/// Whether an end answers this invocation: it says the same, or something in the place of nil.
+/// Whether the value of a completion matches that of an invocation. Nil matches anything.
 fn is_answered_by(asked: &EdnForm, answer: &EdnForm) -> bool {
     if asked.value == Edn::Nil || answer.value == Edn::Nil {
         return true;
     }
     match (asked.elements(), answer.elements()) {
-        // The read of a transaction may leave out what it does not know yet: [:r 3].
+        // A read within a transaction may omit its value: [:r 3].
         (Some(asked), Some(answer)) => {
             let is_of_length = asked.len() == answer.len() || matches!((asked.len(), answer.len()), (2, 3) | (3, 2));
             is_of_length && asked.iter().zip(answer).all(|(asked, answer)| is_answered_by(asked, answer))

@@ -6,14 +6,14 @@ use super::forms::{Forms, Syntax};
 use super::imported::Format;
 use partita_kernel::packed;
 
-/// What to do with bytes that are no text, if they are of a known kind.
+/// Returns advice for a binary file of a known type.
 pub(super) fn binary(bytes: &[u8]) -> Option<&'static str> {
     let is_test = bytes.starts_with(b"JEPSEN");
     packed(bytes)
         .or(is_test.then_some("this is Jepsen's binary file of a whole test; its history is also in history.edn"))
 }
 
-/// Whether a file in JSON that begins like this has events of Jepsen: its first object is one.
+/// Whether the beginning of a file is JSON whose first object is a Jepsen event.
 #[must_use]
 pub fn begins_as_events(beginning: &[u8]) -> bool {
     let length = std::str::from_utf8(beginning).map_or_else(|error| error.valid_up_to(), str::len);
@@ -21,7 +21,7 @@ pub fn begins_as_events(beginning: &[u8]) -> bool {
     is_json(text) && events(text, Syntax::Json).next().is_some_and(|event| event.is_ok())
 }
 
-/// Which format a text looks like: values in brackets are events of Jepsen or our own lines, everything else is a log.
+/// Detects the format of a text. Anything that is neither JSON nor EDN is treated as a log.
 pub(super) fn format_of(text: &str) -> Format {
     if is_json(text) {
         return if is_ours(text) { Format::Jsonl } else { Format::Json };
@@ -32,12 +32,12 @@ pub(super) fn format_of(text: &str) -> Format {
     if is_edn { Format::Edn } else { Format::Log }
 }
 
-/// Whether a text begins with a tag or a comment of EDN, as in `#jepsen.history.Op{`. A hash alone may begin anything.
+/// Whether a text begins with an EDN tag, set or discard, as in `#jepsen.history.Op{`. A `#` alone is not enough.
 pub(super) fn is_tagged(start: &str) -> bool {
     start.strip_prefix('#').is_some_and(|rest| rest.starts_with(|c: char| c.is_alphabetic() || "_{".contains(c)))
 }
 
-/// Whether a text begins with an object of JSON, alone or in an array: its names are texts.
+/// Whether a text begins with a JSON object, alone or in an array. Quoted field names distinguish it from EDN.
 fn is_json(text: &str) -> bool {
     let start = text.trim_start();
     let object = start.strip_prefix('[').unwrap_or(start).trim_start();

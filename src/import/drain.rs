@@ -1,10 +1,10 @@
 //! Expansion of a queue drain into consecutive dequeues of one process, until one finds the queue empty.
 //!
-//! The takings of a drain share its session and its interval, since the time of each within it is unknown, and count
-//! up from 0 under a client of their own; so [`Operation::is_in_series_with`] knows them.
+//! The time of each dequeue within a drain is unknown, so all share the drain's session and interval. They get their
+//! own client and are numbered from 0, which is how [`Operation::is_in_series_with`] recognizes them.
 //!
-//! The last taking found nothing, which proves that a missing element is lost, as in Jepsen's `total-queue`. That checker refuses
-//! a history with a drain of unknown outcome; here such a drain is judged too.
+//! The last dequeue finds the queue empty, which proves that a missing element is lost, as in Jepsen's `total-queue`.
+//! Unlike that checker, Partita also judges a drain of unknown outcome.
 
 use std::collections::BTreeMap;
 
@@ -13,17 +13,18 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::Gather;
 use partita_load::{Operation, Outcome};
 
-/// The largest number of takes reported for drains of unknown outcome.
+/// The maximum number of dequeues that drains of unknown outcome may expand to.
 const MOST: usize = 1_000_000;
 
-/// The takings of a drain that took these elements in this order, and then found nothing. `drain` says when, and who.
+/// Expands a drain into one dequeue per element, and a last one that finds the queue empty. All copy the client and
+/// the times of `drain`.
 pub(super) fn takings(drain: &Operation, elements: Vec<i64>) -> impl Iterator<Item = Operation> {
     let found = elements.into_iter().map(Value::Int).chain([Value::Nil]);
     (0..).zip(found).map(|(number, found)| Operation { number, outcome: Outcome::Ok(found), ..drain.clone() })
 }
 
-/// Puts takings of unknown outcome in the place of each drain of unknown outcome (by place, and where it is in the file): as many as
-/// the queue had elements that no taking is known to have taken, because it may have taken all of these or any.
+/// Expands each drain of unknown outcome into dequeues of unknown outcome, one for each element that it may have
+/// removed. `drains` has the index of each drain and its byte offset in the file.
 pub(super) fn unknown_takings(operations: Vec<Operation>, drains: &[(usize, usize)]) -> Result<Vec<Operation>, Flaw> {
     let Some(&(_, at)) = drains.first() else { return Ok(operations) };
     let left = left(&operations);
@@ -53,7 +54,7 @@ pub(super) fn unknown_takings(operations: Vec<Operation>, drains: &[(usize, usiz
     Ok(told)
 }
 
-/// How many elements were put into each queue, or may have been, that no taking is known to have taken.
+/// Counts for each queue the elements that were, or may have been, enqueued and that no dequeue returned.
 fn left(operations: &[Operation]) -> BTreeMap<Key, usize> {
     let mut counts: BTreeMap<(Key, i64), i64> = BTreeMap::new();
     for operation in operations {

@@ -11,26 +11,26 @@ pub(super) struct EdnForm {
     pub(super) value: Edn,
 }
 
-/// A value.
+/// An EDN value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Edn {
     Nil,
     Integer(i64),
     Text(String),
-    /// Without its colon.
+    /// A keyword, without its colon.
     Keyword(String),
-    /// Everything else that has no parts, as it is written: symbols, booleans, characters, fractions.
+    /// The source text of any other atom: a symbol, boolean, character or fraction.
     Other(String),
     /// A list or a vector.
     Sequence(Vec<EdnForm>),
     Set(Vec<EdnForm>),
-    /// Keys and values in turn.
+    /// Alternating keys and values.
     Map(Vec<EdnForm>),
-    /// A value that a tag says more of: `#inst "2026-11-23"`.
+    /// A tagged value: `#inst "2026-11-23"`.
     Tagged(String, Box<EdnForm>),
 }
 
-/// Where a form stands does not matter to what it is.
+/// Equality ignores the position in the file.
 impl PartialEq for EdnForm {
     fn eq(&self, other: &Self) -> bool {
         self.value == other.value
@@ -40,7 +40,7 @@ impl PartialEq for EdnForm {
 impl Eq for EdnForm {}
 
 impl EdnForm {
-    /// What stands behind the tags, if there are any.
+    /// Returns the form without its tags.
     pub(super) fn untagged(&self) -> &Self {
         let mut form = self;
         while let Edn::Tagged(_, inner) = &form.value {
@@ -49,7 +49,7 @@ impl EdnForm {
         form
     }
 
-    /// The same as a value of its own.
+    /// Consumes the form and returns it without its tags.
     pub(super) fn into_untagged(mut self) -> Self {
         while let Edn::Tagged(_, inner) = self.value {
             self = *inner;
@@ -65,7 +65,7 @@ impl EdnForm {
         }
     }
 
-    /// The two elements of a list or vector of two.
+    /// Returns the elements of a list or vector that has exactly two.
     pub(super) fn pair(&self) -> Option<(&Self, &Self)> {
         match self.elements() {
             Some([first, second]) => Some((first, second)),
@@ -73,8 +73,8 @@ impl EdnForm {
         }
     }
 
-    /// One text for all forms that are equal, as Clojure has it: lists and vectors of equal elements, sets and maps in whatever
-    /// order, numbers however they are written.
+    /// Returns a canonical text, the same for all forms that are equal in Clojure. Lists equal vectors, and neither
+    /// the order within sets and maps nor the notation of numbers matters.
     pub(super) fn identity(&self) -> String {
         let all = |parts: &[Self]| parts.iter().map(Self::identity).collect::<Vec<_>>();
         match &self.value {
@@ -97,7 +97,7 @@ impl EdnForm {
     }
 }
 
-/// One text for all that write a number, which is none of 64 bits, in some way: a float, or an integer of more bits.
+/// Returns the canonical text of a float, or of an integer that does not fit in 64 bits.
 fn number(text: &str) -> Option<String> {
     let unsigned = text.strip_prefix(['-', '+']).unwrap_or(text);
     let sign = if text.starts_with('-') { "-" } else { "" };
@@ -109,12 +109,12 @@ fn number(text: &str) -> Option<String> {
         return Some(format!("{sign}{}", digits.trim_start_matches('0')));
     }
     let float: f64 = unsigned.parse().ok()?;
-    // Minus zero is zero. No token of EDN begins like this.
+    // Minus zero equals zero. The prefix `##` keeps floats apart from other tokens.
     let sign = if float == 0.0 { "" } else { sign };
     Some(format!("##{sign}{float:?}"))
 }
 
-/// A text as EDN writes it.
+/// Writes a string with EDN's quotes and escapes.
 fn quoted(text: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     f.write_str("\"")?;
     for c in text.chars() {
@@ -159,7 +159,7 @@ impl fmt::Display for EdnForm {
             Edn::Sequence(elements) => parts(f, "[", elements, "]"),
             Edn::Set(elements) => parts(f, "#{", elements, "}"),
             Edn::Map(entries) => parts(f, "{", entries, "}"),
-            // Records stand directly behind their class.
+            // A record follows its class name without a space.
             Edn::Tagged(class, form) if class.contains('.') && matches!(form.value, Edn::Map(_)) => {
                 write!(f, "#{class}{form}")
             }

@@ -10,7 +10,7 @@ use super::forms::{Forms, Syntax};
 pub(super) const PARTIAL: &str = "this history is from a run with endpoints, side calls or change feeds, and lacks the writes that its services \
     made; judge a file of the folder \"objects\" beside it instead";
 
-/// What an event says of its operation.
+/// The `:type` of an event: an invocation, or one of three outcomes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum EventStage {
     Invoke,
@@ -31,18 +31,18 @@ impl EventStage {
     }
 }
 
-/// Whose event it is.
+/// The process that an event belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Process {
     Client(u64),
-    /// The nemesis, or whatever else is no client.
+    /// The nemesis, or any other process that is not a client.
     Other,
-    /// The event does not say.
+    /// The event names no process.
     Unnamed,
 }
 
 impl Process {
-    /// A client by its number, which has to be one that EDN can say.
+    /// Parses the number of a client, which must be a non-negative 64-bit integer.
     pub(super) fn numbered(name: &str) -> Option<Self> {
         let number: i64 = name.parse().ok()?;
         Some(Self::Client(number.try_into().ok()?))
@@ -55,10 +55,10 @@ pub(super) struct ImportedEvent {
     pub(super) at: usize,
     pub(super) process: Process,
     pub(super) stage: EventStage,
-    /// What is asked for: `read`.
+    /// The name of the operation, such as `read`.
     pub(super) function: String,
     pub(super) value: EdnForm,
-    /// In nanoseconds.
+    /// The time of the event, in nanoseconds.
     pub(super) time: Option<u64>,
     pub(super) reason: Option<String>,
 }
@@ -70,7 +70,7 @@ struct EventFields {
 }
 
 impl EventFields {
-    /// Names are keywords in EDN, texts in JSON.
+    /// Reads the fields of a map. Their names are keywords in EDN and strings in JSON.
     fn of(form: EdnForm) -> Result<Self, Flaw> {
         let at = form.at;
         let form = form.into_untagged();
@@ -93,7 +93,7 @@ impl EventFields {
         self.fields.remove(name)
     }
 
-    /// What a map without a type is, where its fields tell.
+    /// Returns the error for a map without `:type`, and guesses from its fields which kind of file this is.
     fn without_type(&self) -> Flaw {
         let has = |name: &str| self.fields.contains_key(name);
         let says = if has("valid?") {
@@ -112,8 +112,8 @@ impl EventFields {
 }
 
 impl ImportedEvent {
-    /// `{:process 0, :type :invoke, :f :read, :value nil, :time 17, :error :timeout}`, whatever else it has. A `:key` is
-    /// the object that the value belongs to.
+    /// Parses a map such as `{:process 0, :type :invoke, :f :read, :value nil, :time 17, :error :timeout}`. An
+    /// optional `:key` names the object. Unknown fields are ignored.
     pub(super) fn of_map(form: EdnForm) -> Result<Self, Flaw> {
         let mut fields = EventFields::of(form)?;
         let at = fields.at;
@@ -126,7 +126,7 @@ impl ImportedEvent {
             Some(EdnForm { value: Edn::Integer(number), .. }) if number >= 0 => {
                 Process::Client(number.unsigned_abs())
             }
-            // A number in quotes, as some exports have it.
+            // Some exports write the process number as a string.
             Some(EdnForm { value: Edn::Text(name), .. }) => Process::numbered(&name).unwrap_or(Process::Other),
             Some(EdnForm { value: Edn::Keyword(_), .. }) => Process::Other,
             Some(other) => {
@@ -163,7 +163,7 @@ impl ImportedEvent {
     }
 }
 
-/// The events of Jepsen in a text: maps, in a vector or one after the other.
+/// Parses the Jepsen events of a text: maps, either in a vector or one after the other.
 pub(super) fn events(text: &str, syntax: Syntax) -> impl Iterator<Item = Result<ImportedEvent, Flaw>> + '_ {
     Forms::of(text, syntax).map(|form| ImportedEvent::of_map(form?))
 }

@@ -1,11 +1,11 @@
 //! An input error, before its line and column are computed.
 
-/// What is wrong, and at which byte.
+/// An error message and the byte offset that it refers to.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Flaw {
     pub(super) at: usize,
     pub(super) says: String,
-    /// Whether the text is something else than a history.
+    /// Whether the input is some other kind of file, rather than a damaged history.
     pub(super) is_other: bool,
 }
 
@@ -14,7 +14,7 @@ impl Flaw {
         Self { at, says: says.into(), is_other: false }
     }
 
-    /// What a text is that is no history.
+    /// Creates the error for an input that is not a history at all.
     pub(super) fn other(at: usize, says: impl Into<String>) -> Self {
         Self { is_other: true, ..Self::new(at, says) }
     }

@@ -3,18 +3,18 @@
 use super::edn::{Edn, EdnForm};
 use super::flaw::Flaw;
 
-/// Forms within forms beyond this depth are a mistake, or malice.
+/// The maximum nesting depth. Deeper input is either broken or malicious.
 const DEEPEST: usize = 100;
 
-/// How a text writes its values.
+/// The syntax of the input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Syntax {
     Edn,
-    /// The same as EDN but for `null`, the colons behind keys, and the absence of comments and tags.
+    /// Like EDN, but with `null` and with colons after keys, and without comments and tags.
     Json,
 }
 
-/// What is open.
+/// A collection, tag or discard that the parser has opened and not yet closed.
 struct OpenForm {
     at: usize,
     kind: FormKind,
@@ -27,7 +27,7 @@ enum FormKind {
     Vector,
     Set,
     Map,
-    /// Says what kind of value follows.
+    /// A tag, which applies to the next form.
     Tag,
     /// The next form is commented out.
     Discard,
@@ -55,8 +55,8 @@ impl FormKind {
     }
 }
 
-/// The forms of a text one after the other; those of an outermost list or vector, too, so that a long history need not
-/// be held twice. Ends after the first fault.
+/// An iterator over the forms of a text. It yields the elements of an outermost list or vector one by one, so that a
+/// long history is not held in memory twice. It stops after the first error.
 pub(super) struct Forms<'t> {
     text: &'t str,
     syntax: Syntax,
@@ -81,28 +81,29 @@ impl Iterator for Forms<'_> {
 }
 
 impl<'t> Forms<'t> {
-    /// Those of EDN from the byte `at` on.
+    /// Creates an EDN parser that starts at the byte `at`.
     pub(super) const fn new(text: &'t str, at: usize) -> Self {
         Self { text, syntax: Syntax::Edn, at, outermost: None, frames: Vec::new() }
     }
 
-    /// Those of a text in this syntax.
+    /// Creates a parser for a whole text in the given syntax.
     pub(super) const fn of(text: &'t str, syntax: Syntax) -> Self {
         Self { text, syntax, at: 0, outermost: None, frames: Vec::new() }
     }
 
-    /// The byte after what was read.
+    /// Returns the byte offset of the unread rest of the text.
     pub(super) const fn at(&self) -> usize {
         self.at
     }
 
-    /// The next form of the text itself, as it is.
+    /// Parses the next form whole, without unwrapping an outermost list or vector.
     pub(super) fn whole(&mut self) -> Result<Option<EdnForm>, Flaw> {
         loop {
             self.skip_blanks();
             let Some(next) = self.text[self.at..].chars().next() else { return self.end().map(|()| None) };
             if let Some(mut form) = self.step(next)? {
-                // A tag takes its value, `#_` swallows it, everything else gathers its parts.
+                // Pass the form to the enclosing frame: a tag wraps it, `#_` discards it, and a collection appends
+                // it.
                 loop {
                     match self.frames.last_mut() {
                         None => return Ok(Some(form)),
@@ -145,12 +146,12 @@ impl<'t> Forms<'t> {
         }
     }
 
-    /// Whether a tag stands here.
+    /// Whether the `#` at the current position begins a tag.
     fn is_tag(&self) -> bool {
         self.syntax == Syntax::Edn && self.text[self.at + 1..].starts_with(char::is_alphabetic)
     }
 
-    /// What the end of the text means.
+    /// Handles the end of the text, which is an error if a form is still open.
     fn end(&mut self) -> Result<(), Flaw> {
         let open = self.frames.last().map(|frame| (frame.at, frame.kind)).or(self.outermost);
         let Some((at, kind)) = open else { return Ok(()) };
@@ -158,7 +159,7 @@ impl<'t> Forms<'t> {
         Err(Flaw::new(self.text.len(), format!("the text ends inside the {} opened on line {line}", kind.name())))
     }
 
-    /// Reads one token; answers the form that it completes.
+    /// Reads one token, and returns the form that it completes, if any.
     fn step(&mut self, next: char) -> Result<Option<EdnForm>, Flaw> {
         let at = self.at;
         let kind = match next {
@@ -244,8 +245,8 @@ impl<'t> Forms<'t> {
         Err(Flaw::new(start, "this string has no closing quote"))
     }
 
-    /// The character that four hexadecimal digits at this byte stand for, or two times four of a surrogate pair; and how
-    /// long they are.
+    /// Decodes the hexadecimal digits of a `\u` escape or a surrogate pair. Returns the character and the number of
+    /// bytes read.
     fn code_point(&self, at: usize) -> Option<(char, usize)> {
         let unit = |at: usize| {
             let digits = self.text.get(at..at + 4)?;
@@ -260,7 +261,7 @@ impl<'t> Forms<'t> {
         char::decode_utf16([first, second]).next()?.ok().map(|point| (point, 10))
     }
 
-    /// Something without parts.
+    /// Parses a keyword, nil, number or symbol.
     fn atom(&mut self) -> EdnForm {
         let (at, text) = (self.at, token(&self.text[self.at..]));
         self.at += text.len();
@@ -277,7 +278,7 @@ impl<'t> Forms<'t> {
         EdnForm { at, value }
     }
 
-    /// White space, commas and comments; in JSON the colons too.
+    /// Skips white space and commas, as well as comments in EDN and colons in JSON.
     fn skip_blanks(&mut self) {
         let is_json = self.syntax == Syntax::Json;
         loop {
@@ -292,7 +293,7 @@ impl<'t> Forms<'t> {
     }
 }
 
-/// The entries of a map, whose keys JSON can write as texts only: those that are integers as such.
+/// Converts the keys of a map that spell integers to integers, because JSON allows only strings as keys.
 fn with_numbers(mut entries: Vec<EdnForm>) -> Vec<EdnForm> {
     for key in entries.iter_mut().step_by(2) {
         if let Edn::Text(text) = &key.value
@@ -304,8 +305,8 @@ fn with_numbers(mut entries: Vec<EdnForm>) -> Vec<EdnForm> {
     entries
 }
 
-/// The token with which a text begins: at least one character, because a backslash names the one after it and every
-/// other delimiter was dealt with.
+/// Returns the first token of a text. Its first character is never a delimiter, and neither is the character after a
+/// leading backslash.
 fn token(text: &str) -> &str {
     let skipped: usize = text.chars().take(if text.starts_with('\\') { 2 } else { 1 }).map(char::len_utf8).sum();
     let ends = |c: char| c.is_whitespace() || ",;\"()[]{}".contains(c);

@@ -20,27 +20,27 @@ pub enum ObjectKind {
     Set,
     /// `read`, `append`.
     Log,
-    /// `enqueue`, `dequeue`, and in Jepsen's histories `drain`: takings until nothing is found.
+    /// `enqueue`, `dequeue`; in Jepsen's histories also `drain`, which dequeues until the queue is empty.
     Queue,
     /// `acquire`, answered with a fencing token; `release` of a token.
     Lock,
     /// `acquire`, `release`.
     Mutex,
-    /// Lists of transactions, as Elle's list-append has them: `[[:append 8 1] [:r 8 nil]]`.
+    /// Lists accessed by transactions, as in Elle's list-append: `[[:append 8 1] [:r 8 nil]]`.
     TransactionalList,
-    /// Registers of transactions, as Elle's rw-register has them: `[[:w 8 1] [:r 8 nil]]`.
+    /// Registers accessed by transactions, as in Elle's rw-register: `[[:w 8 1] [:r 8 nil]]`.
     TransactionalRegister,
     /// `generate`, answered with a new id.
     UniqueIds,
     /// Strings by key: `get`, `put`, and `append` to the current value.
     KeyValue,
-    /// Registers that transactions read and write together, whatever the values: `[[:read :x nil] [:write :y 2]]`.
+    /// Registers accessed by transactions, where values may repeat: `[[:read :x nil] [:write :y 2]]`.
     MultiRegister,
     /// Accounts: `transfer` of `{:from 0, :to 1, :amount 5}`, `read` of all of them, answered with `{0 90, 1 110}`.
     Bank,
 }
 
-/// How a history is written.
+/// The file format of a history.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Format {
@@ -48,7 +48,7 @@ pub enum Format {
     Jsonl,
     /// Jepsen's events in EDN.
     Edn,
-    /// The same in JSON.
+    /// Jepsen's events in JSON.
     Json,
     /// Lines of Jepsen's log.
     Log,
@@ -58,9 +58,9 @@ pub enum Format {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Nil {
-    /// That the object held nil, a value like any other.
+    /// The object held nil, which is a value like any other.
     Value,
-    /// That its result is unknown: the read is dropped.
+    /// The result is unknown, so the read is dropped.
     Unknown,
 }
 
@@ -68,11 +68,11 @@ pub enum Nil {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Imported {
-    /// What clients saw. Where the file has no usable times, each event happens a nanosecond after the one before.
+    /// The operations of the clients. If the file has no usable times, events are one nanosecond apart.
     pub history: History,
-    /// How it was written.
+    /// The format of the file.
     pub format: Format,
-    /// Whether its times are those of the file.
+    /// Whether the times in `history` come from the file.
     pub is_timed: bool,
     /// The file's names for its objects, if they are not small integers.
     pub names: BTreeMap<Key, String>,
@@ -86,13 +86,13 @@ pub struct Imported {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReadError {
-    /// From 1.
+    /// The line of the error, counted from 1.
     pub line: usize,
-    /// From 1, in characters.
+    /// The column of the error in characters, counted from 1.
     pub column: usize,
-    /// What is wrong there.
+    /// The error message.
     pub says: String,
-    /// Whether nothing of it looks like a history, so that another file may be meant.
+    /// Whether the input does not resemble a history at all, so the user may have named the wrong file.
     pub is_other: bool,
 }
 

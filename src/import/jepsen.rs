@@ -1,7 +1,7 @@
 //! Conversion of Jepsen's calls to operations.
 //!
-//! Each call ended `ok` (it took effect), `fail` (it certainly did not) or `info` (it may have, or may at any later time). What
-//! is open at the end is `info`.
+//! Each call ended `ok` (it took effect), `fail` (it certainly did not) or `info` (it may have, or may at any later
+//! time). A call that is still open at the end counts as `info`.
 
 use super::bank;
 use super::calls::{ImportedCall, ImportedCalls, calls};
@@ -18,7 +18,7 @@ use partita_host::{Request, Value};
 use partita_kernel::{Arrange, Span};
 use partita_load::{History, Operation, Outcome};
 
-/// The operations of these events, which are in the order in which they happened, and the uncertainty of their times.
+/// Converts events, in the order in which they happened, to a history. Also returns the uncertainty of their times.
 pub(super) fn history(
     events: impl Iterator<Item = Result<ImportedEvent, Flaw>>,
     words: Words,
@@ -85,7 +85,7 @@ impl Teller<'_> {
     ) -> Result<(Keying, Words), Flaw> {
         let asked = calls.iter().map(|call| (call.asked.function.as_str(), &call.asked.value));
         let mut meaning = Meaning::new(kind, words, asked);
-        // Drains of unknown outcome, by place, and where each is in the file.
+        // The index and the byte offset of each drain of unknown outcome.
         let mut unknown = Vec::new();
         for call in calls {
             let request = meaning.request(&call.asked)?;
@@ -120,7 +120,7 @@ impl Teller<'_> {
     }
 }
 
-/// Takes the reads that found nil out of a transaction: what they found is not known.
+/// Removes the reads that returned nil from a transaction, because their results count as unknown.
 fn forget_nil(request: &mut Request, outcome: &mut Outcome) {
     let (Request::Transaction(parts), Outcome::Ok(Value::Answers(found))) = (request, outcome) else { return };
     let mut is_known = found.iter().map(|value| *value != Value::Nil);

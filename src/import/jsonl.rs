@@ -16,7 +16,7 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::{Arrange, Time};
 use partita_load::{History, Operation, Outcome};
 
-/// One operation. What follows the outcome depends on the operation; what is absent is null.
+/// One line of `history.jsonl`. The fields after `outcome` depend on the operation; a missing field counts as null.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct OperationLine {
@@ -104,7 +104,7 @@ pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Resu
     Ok(Imported { history, format: Format::Jsonl, is_timed: true, names, words: values.words, notes: stores.notes() })
 }
 
-/// A session runs one operation at a time, and none after one that ended unknown.
+/// Checks that each session runs one operation at a time, and none after an unknown outcome.
 fn one_at_a_time(operations: &[(usize, Operation)]) -> Result<(), Flaw> {
     let mut latest: BTreeMap<u64, &Operation> = BTreeMap::new();
     for (at, operation) in operations {
@@ -207,7 +207,8 @@ impl OperationLine {
         };
         let reason = || self.reason.clone().unwrap_or_default();
         Ok(match self.outcome.as_str() {
-            // It says nothing about the object. Earlier versions wrote it as a read with the outcome "no", without the mark.
+            // A degraded read says nothing about the object. Earlier versions wrote it with the outcome "no" and
+            // without the field `degraded`.
             "ok" | "no" if request.is_read() && (self.degraded || self.outcome == "no") => {
                 Outcome::Fail("degraded".to_owned())
             }
@@ -241,14 +242,14 @@ impl TransactionPart {
     }
 }
 
-/// What the values of the lines are.
+/// Converts the JSON values in the lines to the values of a history.
 struct ValueReader {
     words: Words,
     kind: ObjectKind,
 }
 
 impl ValueReader {
-    /// What an object of this kind was found to hold.
+    /// Converts the result of an operation. For sets and lists, an array holds the elements.
     fn found(&mut self, json: Option<&Json>) -> Result<Value, String> {
         let has_elements = matches!(self.kind, ObjectKind::Set | ObjectKind::Log | ObjectKind::TransactionalList);
         match json {
@@ -265,7 +266,8 @@ impl ValueReader {
         }
     }
 
-    /// A value as the lines have it: null is nil, and what is neither an integer, a list of integers nor siblings is a word.
+    /// Converts a JSON value. Null is nil. Anything but an integer, a list of integers or siblings is encoded by
+    /// [`Words`].
     fn value(&mut self, json: Option<&Json>) -> Result<Value, String> {
         let Some(json) = json else { return Ok(Value::Nil) };
         match json {
@@ -286,22 +288,22 @@ impl ValueReader {
         Ok(Value::Int(self.element(json)?))
     }
 
-    /// An integer of 64 bits as it is, everything else as the number of a word.
+    /// Returns a 64-bit integer unchanged, and encodes any other value by [`Words`].
     fn element(&mut self, json: &Json) -> Result<i64, String> {
         Ok(self.words.element(&form(json)?))
     }
 }
 
-/// Below this, 2 to the power of 53, each integer is a float of its own.
+/// 2^53. Below this, a float represents every integer exactly.
 const EXACT: f64 = 9_007_199_254_740_992.0;
 
-/// The same in EDN.
+/// Converts a JSON value to an EDN form.
 fn form(json: &Json) -> Result<EdnForm, String> {
     let value = match json {
         Json::Null => Edn::Nil,
         Json::Bool(flag) => Edn::Other(flag.to_string()),
         Json::String(text) => Edn::Text(text.clone()),
-        // The text of a float is that of another one as well, if it has too many digits.
+        // At this size, different numbers parse to the same float.
         Json::Number(number) if number.as_f64().is_some_and(|float| number.is_f64() && float.abs() >= EXACT) => {
             return Err(format!(
                 "{json} has too many digits to be compared exactly: write it as a string, in quotes"

@@ -1,4 +1,4 @@
-//! The objects of Jepsen's operations, and the parts common to their events.
+//! The keys of Jepsen's operations, and helpers that all kinds of object share.
 
 use std::collections::BTreeMap;
 
@@ -9,16 +9,16 @@ use partita_host::Key;
 use partita_kernel::Gather;
 use partita_load::Outcome;
 
-/// Which objects the operations are about. A history is keyed, as Jepsen's `independent` makes them, if every
-/// operation's value is a pair, and that of a compare-and-set a pair with a pair; else it is about one object.
+/// Maps operations to the keys of their objects. A history is keyed, as by Jepsen's `independent`, if every value is
+/// a `[key value]` pair, or `[key [expected new]]` for a compare-and-set. Otherwise it has a single object.
 pub(super) struct Keying {
     is_keyed: bool,
-    /// The numbers of the objects by their names, unless all names are numbers from 0 on.
+    /// The key for each object name; `None` if all names are non-negative integers.
     numbers: Option<BTreeMap<String, Key>>,
 }
 
 impl Keying {
-    /// Those of operations, given as functions with the values that they were invoked with.
+    /// Infers the keys from the function and the value of each invocation.
     pub(super) fn of<'f>(asked: impl Iterator<Item = (&'f str, &'f EdnForm)> + Clone) -> Self {
         let is_keyed_operation = |(function, value): (&str, &EdnForm)| match value.pair() {
             Some((_, inner)) => !is_compare_and_set(function) || inner.pair().is_some(),
@@ -29,17 +29,17 @@ impl Keying {
         Self { is_keyed, numbers: if is_keyed { numbers(names) } else { None } }
     }
 
-    /// Those of transactions, given as they were invoked: each micro-operation names its object.
+    /// Collects the keys from the micro-operations of the invoked transactions.
     pub(super) fn of_transactions<'f>(asked: impl Iterator<Item = &'f EdnForm> + Clone) -> Self {
         Self::named(asked.filter_map(EdnForm::elements).flatten().filter_map(|part| part.elements()?.get(1)))
     }
 
-    /// Those with these names.
+    /// Assigns keys to the objects with these names.
     pub(super) fn named<'f>(names: impl Iterator<Item = &'f EdnForm> + Clone) -> Self {
         Self { is_keyed: true, numbers: numbers(names) }
     }
 
-    /// The object of an event, and the value without it.
+    /// Splits the value of an event into its key and the rest.
     pub(super) fn split<'f>(&self, value: &'f EdnForm) -> Result<(Key, &'f EdnForm), Flaw> {
         if !self.is_keyed {
             return Ok((Key(0), value));
@@ -49,7 +49,7 @@ impl Keying {
         Ok((self.of_name(name)?, inner))
     }
 
-    /// The object of this name.
+    /// Returns the key of the object with this name.
     pub(super) fn of_name(&self, name: &EdnForm) -> Result<Key, Flaw> {
         let key = match (&self.numbers, &name.value) {
             (Some(numbers), _) => numbers.get(&name.to_string()).copied(),
@@ -59,13 +59,13 @@ impl Keying {
         key.ok_or_else(|| Flaw::new(name.at, format!("no invocation names the object {name}")))
     }
 
-    /// What the file calls its objects, if those are other names than numbers.
+    /// Returns the file's name for each key. Empty if all names are non-negative integers.
     pub(super) fn into_names(self) -> BTreeMap<Key, String> {
         self.numbers.into_iter().flatten().map(|(name, key)| (key, name)).gather()
     }
 }
 
-/// A number for each name, unless they are numbers from 0 on themselves.
+/// Assigns a key to each name, or returns `None` if all names are non-negative integers already.
 fn numbers<'f>(mut names: impl Iterator<Item = &'f EdnForm> + Clone) -> Option<BTreeMap<String, Key>> {
     let named = names.clone();
     if names.all(|name| matches!(name.value, Edn::Integer(0..))) {
@@ -83,7 +83,7 @@ pub(super) fn is_compare_and_set(function: &str) -> bool {
     matches!(function, "cas" | "compare-and-set" | "compare_and_set")
 }
 
-/// How an operation ended that was not answered; `None` if it was.
+/// Returns the outcome of a failed or indeterminate operation, and `None` for a successful one.
 pub(super) fn unanswered(end: &ImportedEvent) -> Option<Outcome> {
     let reason = |otherwise: &str| end.reason.clone().unwrap_or_else(|| otherwise.to_owned());
     match end.stage {

@@ -1,9 +1,9 @@
 //! Layer 6: histories recorded by other programs, or by an earlier run of Partita.
 //!
-//! Bytes in, history out. Absent here: files, judgement. Three formats are read: the lines of our own
-//! `history.jsonl`, Jepsen's events in EDN or JSON (one map per event, in a vector or one after the other), and the
-//! lines that Jepsen logs. Whatever the bytes are, the answer is a history or an error with its place; memory and the
-//! depth of the stack are bounded by the length of the input.
+//! This package turns bytes into a history; it neither opens files nor judges. It reads Partita's `history.jsonl`,
+//! Jepsen's events in EDN or JSON (one map per event, in a vector or one after the other), and Jepsen's log lines.
+//! Any input yields a history or an error with a position. Memory and stack depth are bounded by the length of the
+//! input.
 
 mod bank;
 mod calls;
@@ -35,7 +35,7 @@ pub use content::begins_as_events;
 pub use imported::{Format, Imported, Nil, ObjectKind, ReadError};
 pub use words::Words;
 
-/// Reads a history of such objects; without `format`, the format is detected from the content.
+/// Reads a history of objects of the given kind. Without `format`, the format is detected from the content.
 ///
 /// ```
 /// # mod partita { pub use partita_import as import; }
@@ -84,11 +84,11 @@ pub fn read_with_uncertainty(
     Ok((imported, uncertainty))
 }
 
-/// How many characters of a long message are shown from its beginning, and as many from its end: it may quote a value.
+/// The number of characters shown from each end of a long error message, which may quote a large value.
 const SHOWN: usize = 200;
 
 fn place(text: &str, fault: Flaw) -> ReadError {
-    // A fault may lie within a character of several bytes.
+    // The offset may lie inside a multi-byte character.
     let boundary = (0..=fault.at.min(text.len())).rev().find(|&at| text.is_char_boundary(at));
     let before = &text[..boundary.unwrap_or(0)];
     let line_start = before.rfind('\n').map_or(0, |newline| newline + 1);

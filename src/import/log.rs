@@ -1,15 +1,15 @@
 //! Jepsen's log lines: `INFO  jepsen.util - 0<tab>:invoke<tab>:read<tab>nil`, among lines unrelated to operations; and the same
 //! lines without the logger's prefix, as in its `history.txt`.
 //!
-//! Behind the verdict of a test that failed, its log has events once more, as a part of the explanation and without the
-//! logger's words. So the first event tells of which form the history is.
+//! The log of a failed test repeats events after the verdict, without the logger's prefix. So only lines of the same
+//! form as the first event are read.
 
 use super::edn::{Edn, EdnForm};
 use super::event::{EventStage, ImportedEvent, Process};
 use super::flaw::Flaw;
 use super::forms::Forms;
 
-/// The events of the lines that have one: those with a stage between a process and a function.
+/// Parses the events of a log. An event line has a process, a type such as `:invoke`, and a function.
 pub(super) fn events(text: &str) -> impl Iterator<Item = Result<ImportedEvent, Flaw>> + '_ {
     let mut start = 0;
     let lines = text.split_inclusive(['\n', '\r']).map(move |line| {
@@ -24,20 +24,20 @@ pub(super) fn events(text: &str) -> impl Iterator<Item = Result<ImportedEvent, F
     })
 }
 
-/// Where an event stands.
+/// The position of an event in a log line, with its process and type.
 struct LogPlace {
     process: Process,
     process_at: usize,
     stage: EventStage,
     stage_at: usize,
-    /// Where the function is looked for.
+    /// The byte offset at which the function is expected.
     rest_at: usize,
-    /// Whether nothing stands before it on its line.
+    /// Whether the line lacks the logger's prefix.
     is_bare: bool,
 }
 
 impl LogPlace {
-    /// The event of the line from `start` to `end`, if it has one.
+    /// Finds the event in the line from `start` to `end`, if there is one.
     fn of(text: &str, start: usize, end: usize) -> Option<Self> {
         let mut before: Option<(usize, &str)> = None;
         for word in text[start..end].split_whitespace() {
@@ -58,7 +58,7 @@ impl LogPlace {
         None
     }
 
-    /// The event itself; `text` ends with its line. Those of the nemesis are left out.
+    /// Parses the event, or returns `None` for the nemesis. `text` must end with the event's line.
     fn event(&self, text: &str) -> Result<Option<ImportedEvent>, Flaw> {
         let &Self { process, process_at: at, stage, .. } = self;
         let mut rest = Forms::new(text, self.rest_at);

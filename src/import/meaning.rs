@@ -14,21 +14,21 @@ use partita_load::Outcome;
 
 /// The function that takes an element from a queue.
 pub(super) const DEQUEUE: &str = "dequeue";
-/// The function that takes whatever a queue has left.
+/// The function that dequeues all remaining elements.
 pub(super) const DRAIN: &str = "drain";
 
-/// What the events of one history mean.
+/// Converts the events of one history to requests and outcomes.
 pub(super) struct Meaning {
     kind: ObjectKind,
     nil: Nil,
     pub(super) keys: Keying,
     pub(super) words: Words,
-    /// Whether a register is written sets. If not, a set that is read is several values at once: siblings.
+    /// Whether sets are written to registers. If not, a set that a read returns stands for siblings.
     has_sets: bool,
 }
 
 impl Meaning {
-    /// That of events which ask for these functions with these values.
+    /// Creates the converter from the function and the value of every invocation.
     pub(super) fn new<'f>(
         (kind, nil): (ObjectKind, Nil),
         words: Words,
@@ -45,7 +45,7 @@ impl Meaning {
         Self { kind, nil, keys, words, has_sets }
     }
 
-    /// What an event asks for.
+    /// Returns the request that an event describes.
     pub(super) fn request(&mut self, event: &ImportedEvent) -> Result<Request, Flaw> {
         use ObjectKind::{Counter, KeyValue, Lock, Log, Mutex, Queue, Register, Set, UniqueIds};
         let (key, value) = self.keys.split(&event.value)?;
@@ -84,7 +84,7 @@ impl Meaning {
         Ok(request)
     }
 
-    /// How the operation that asked for `request` ended.
+    /// Returns the outcome that the completion `end` gives to `request`.
     pub(super) fn answer(
         &mut self,
         asked: &ImportedEvent,
@@ -131,7 +131,7 @@ impl Meaning {
         Ok(Outcome::Ok(found))
     }
 
-    /// What a drain took, in this order, if it took effect. It ends when it finds nothing.
+    /// Returns the elements that a successful drain removed, in order.
     pub(super) fn drained(
         &mut self,
         asked: &ImportedEvent,
@@ -142,7 +142,7 @@ impl Meaning {
         match &found.untagged().value {
             Edn::Sequence(_) | Edn::Set(_) => self.words.elements(found),
             Edn::Nil => Ok(Vec::new()),
-            // What the drain of RabbitMQ's test says, whose takings are events of their own.
+            // The RabbitMQ test records each dequeue as an event, and completes the drain with this word.
             Edn::Keyword(name) | Edn::Text(name) if name == "exhausted" => Ok(Vec::new()),
             _ => {
                 let says = format!("a drain ends with the elements that it took, as in [1 2 3], not with {found}");
@@ -151,7 +151,7 @@ impl Meaning {
         }
     }
 
-    /// What an answer tells of the object that was asked for.
+    /// Returns the value of a completion without its key, and checks that the key is that of the request.
     fn found<'e>(
         &self,
         asked: &ImportedEvent,
@@ -159,7 +159,7 @@ impl Meaning {
         end: &'e ImportedEvent,
     ) -> Result<&'e EdnForm, Flaw> {
         let (key, found) = match (self.kind, &end.value.value) {
-            // Without a name it can only be the object that was asked for.
+            // A result without a key belongs to the queue of the request.
             (ObjectKind::Queue, Edn::Nil | Edn::Keyword(_) | Edn::Text(_)) => {
                 return Ok(&end.value);
             }
@@ -176,7 +176,7 @@ impl Meaning {
 }
 
 impl Words {
-    /// An integer of 64 bits as it is, everything else as the number of a word.
+    /// Returns a 64-bit integer unchanged, and the number that encodes any other value.
     pub(super) fn element(&mut self, form: &EdnForm) -> i64 {
         match form.value {
             Edn::Integer(number) => number,
@@ -184,7 +184,8 @@ impl Words {
         }
     }
 
-    /// The value of a register: nil, an integer, a list of integers, several values at once unless it holds sets, or a word.
+    /// Converts the value of a register. A set stands for siblings unless `has_sets`. Any other value but nil, an
+    /// integer or a list of integers is encoded as a number.
     pub(super) fn register_value(&mut self, form: &EdnForm, has_sets: bool) -> Value {
         let integer = |form: &EdnForm| match form.value {
             Edn::Integer(number) => Some(number),
@@ -206,11 +207,11 @@ impl Words {
         }
     }
 
-    /// A value as a history in EDN writes it, alone in a text: `nil`, `3`, `:foo`, `"foo"`.
+    /// Parses a text that holds a single EDN value: `nil`, `3`, `:foo`, `"foo"`.
     ///
     /// # Errors
     ///
-    /// What is wrong with the text.
+    /// Returns a message if the text is not exactly one value.
     pub fn value(&mut self, text: &str) -> Result<Value, String> {
         let refused = || "write one value in EDN: nil, 3, :foo, \"foo\", 1.5, true".to_owned();
         let mut forms = Forms::new(text, 0);
@@ -251,7 +252,8 @@ impl ObjectKind {
         Self::Bank,
     ];
 
-    /// That it has no such operation, and which other kinds have it, if they are few: perhaps one of these is meant.
+    /// Returns the error message for an operation that this kind lacks. If one or two other kinds have it, suggests
+    /// them.
     pub(super) fn lacks(self, function: &str) -> String {
         let has = |kind: &Self| {
             function == ":txn" && MicroModel::of(*kind).is_some()
@@ -271,7 +273,7 @@ impl ObjectKind {
         function == "txn" || data.flat_map(|kind| kind.operations().split(", ")).any(|known| known[1..] == *function)
     }
 
-    /// Whether a request is one of those that this is about.
+    /// Whether this kind of object supports the request.
     #[must_use]
     pub fn has(self, request: &Request) -> bool {
         match (self, request) {
@@ -294,7 +296,7 @@ impl ObjectKind {
         }
     }
 
-    /// What it is called in messages.
+    /// Returns the name of this kind in error messages.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -330,7 +332,7 @@ impl ObjectKind {
     }
 }
 
-/// By how much a counter grows; nil is one.
+/// Parses the amount of an increment; nil means 1.
 fn one_or(form: &EdnForm) -> Result<i64, Flaw> {
     if form.value == Edn::Nil { Ok(1) } else { integer(form) }
 }

@@ -42,7 +42,8 @@ impl StoreNames {
         names
     }
 
-    /// The notes on stores for which this history asks more than the checks of its run.
+    /// Returns a note for each store that several services share. The history is then judged more strictly than its
+    /// run was.
     pub(super) fn notes(&self) -> Vec<String> {
         let shared = self.stores.iter().filter(|(_, (_, services))| services.len() > 1);
         let note = |(store, (_, services)): (&String, &(usize, BTreeSet<String>))| {

@@ -7,7 +7,7 @@ use super::times::EventTimes;
 use partita_host::Request;
 use partita_load::{Operation, Outcome};
 
-/// Tells the operations that calls are.
+/// Builds the operations of a history from its calls.
 pub(super) struct Teller<'c> {
     pub(super) clock: &'c EventTimes,
     pub(super) clients: Clients,
@@ -15,7 +15,7 @@ pub(super) struct Teller<'c> {
 }
 
 impl Teller<'_> {
-    /// Adds the operation that a call is.
+    /// Converts a call to an operation and adds it.
     pub(super) fn add_operation(&mut self, call: &ImportedCall, request: Request, outcome: Outcome) {
         let operation = self.operation(call, request, outcome);
         self.operations.push(operation);
@@ -37,7 +37,7 @@ impl Teller<'_> {
     }
 }
 
-/// What the client of a call is named: its process, or that it is known by an event alone.
+/// Returns the name of a call's client: `p3` for process 3, or `event` if the file names no process.
 pub(super) fn name(call: &ImportedCall) -> String {
     call.process.map_or_else(|| "event".to_owned(), |process| format!("p{process}"))
 }
@@ -46,7 +46,7 @@ pub(super) fn still_open() -> Outcome {
     Outcome::Info("still open at the end".to_owned())
 }
 
-/// Who acted, in the order in which they are first named.
+/// The names of the clients, numbered in order of first appearance.
 #[derive(Default)]
 pub(super) struct Clients {
     pub(super) names: Vec<String>,

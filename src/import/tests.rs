@@ -1,4 +1,4 @@
-//! Histories as other tools write them, and what hostile bytes come to.
+//! Tests of importing the histories of other tools, and of malformed input.
 
 mod recordings;
 
@@ -10,7 +10,7 @@ use super::*;
 use partita_host::Key;
 use partita_load::Outcome;
 
-/// The operations of a history, a line each.
+/// Formats each operation of a history as one line.
 fn told(imported: &Imported) -> Vec<String> {
     let line = |operation: &partita_load::Operation| {
         let outcome = match &operation.outcome {
@@ -113,7 +113,7 @@ fn objects_may_have_names() {
     let imported = import(&text(":b", "\"a\""), ObjectKind::Register).unwrap();
     let names = BTreeMap::from([(Key(0), ":b".to_owned()), (Key(1), "\"a\"".to_owned())]);
     assert_eq!((told(&imported), imported.names), (expected("k0", "k1").to_vec(), names));
-    // A pair is a change of one object where it cannot be a named one.
+    // The pair cannot be `[key [expected new]]`, so it is a compare-and-set on the single object.
     let cas = "{:process 0 :type :invoke :f :cas :value [1 2]}";
     check(
         cas,
@@ -130,7 +130,7 @@ fn each_kind_of_object_has_its_operations() {
             "{{:process 0 :type :invoke :f :{function} :value {asked}}}{{:process 0 :type :ok :f :{function} :value {answered}}}"
         );
         let told = import(&text, kind).map(|imported| told(&imported).remove(0));
-        // Without its id and its times.
+        // Strip the operation's id and times.
         let found = told.map_or_else(|error| error, |line| line[5..line.len() - 4].to_owned());
         assert_eq!(found, expected, "{text}");
     };
@@ -177,7 +177,7 @@ fn events(function: &str, asked: &str, answered: &str) -> String {
 
 #[test]
 fn equal_values_are_one_and_no_others() {
-    // Groups of values that are equal; each kind of register and set tells them from all others.
+    // Groups of equal values. Every kind of register and set must distinguish the groups.
     const GROUPS: [&[&str]; 22] = [
         &[":a"],
         &[":a/b"],
@@ -223,7 +223,7 @@ fn equal_values_are_one_and_no_others() {
             for (&other, (other_group, other_value)) in numbers.iter().zip(&values) {
                 assert_eq!(one == other, group == other_group, "{value} and {other_value}");
             }
-            // It is spelled as it was first.
+            // A value keeps the spelling of its first occurrence.
             let spelled = words.spelled(one).expect("a word");
             let (first, _) = GROUPS[*group][0].split_once(" ;").unwrap_or((GROUPS[*group][0], ""));
             assert_eq!(words.tell(&format!("reads {one}, then -{one}")), format!("reads {spelled}, then -{spelled}"));
@@ -274,7 +274,7 @@ fn every_kind_has_words_where_it_has_elements() {
         &both(("cas", "[:a nil]", "[:a nil]"), ("r", "nil", "[1 2]")),
         &["p0-0 compare-and-set k0: :a -> nil ok nil", "p0-2 read k0 ok [1, 2]"],
     );
-    // A set that was never written is several values at once.
+    // If no set is ever written, a set that is read stands for siblings.
     check(
         Register,
         &both(("w", ":b", ":b"), ("r", "nil", "#{:b 1}")),
@@ -311,7 +311,7 @@ fn every_kind_has_words_where_it_has_elements() {
         &events("txn", "[[:w :x :v] [:r :x nil]]", "[[:w :x :v] [:r :x \"s\"]]"),
         &["p0-0 transaction [write k0 = :v; read k0] ok (\"s\")"],
     );
-    // As Jepsen's independent has them, with a tag or without.
+    // The `[key value]` pairs of Jepsen's `independent`, with and without a tag.
     check(
         Queue,
         "{:process 0 :type :invoke :f :enqueue :value #jepsen.independent/tuple [:q :a]}
@@ -362,7 +362,7 @@ fn drains_are_takings_until_nothing_is_found() {
     check(both.clone() + &drain("ok", "nil"), &["p1-4-0 dequeue from k0 ok nil 4-5"]);
     check(both.clone() + &drain("ok", ":exhausted"), &["p1-4-0 dequeue from k0 ok nil 4-5"]);
     check(both.clone() + &drain("fail", "nil"), &["p1-4-4 dequeue from k0 fail failed 4-5"]);
-    // It may have taken whatever was left.
+    // A drain of unknown outcome may have removed all remaining elements.
     let unknown = ["p1-4-0 dequeue from k0 info unknown 4-5", "p1-4-1 dequeue from k0 info unknown 4-5"];
     check(both.clone() + &drain("info", "nil"), &unknown);
     let open = unknown.map(|line| line.replace("unknown 4-5", "still open at the end 4-4"));
@@ -379,7 +379,7 @@ fn drains_are_takings_until_nothing_is_found() {
         ObjectKind::Queue,
         "2:40: a drain ends with the elements that it took, as in [1 2 3], not with 7",
     );
-    // Of many drains no more is told than can be judged.
+    // Drains that would expand to too many dequeues are refused.
     let many: String = (0..1_001).map(|number| put(&number.to_string())).collect();
     let drains: String = (10..1_010).map(|process| line(process, "invoke", "drain", "nil")).collect();
     let says = import(&(many + &drains), ObjectKind::Queue).map(|imported| told(&imported).len());

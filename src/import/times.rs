@@ -2,8 +2,8 @@
 
 use partita_kernel::{Span, Time};
 
-/// The largest step back that is levelled. Threads that read a clock and then log cause smaller ones; a larger one means that the
-/// clock was set, or that the file mixes several clocks.
+/// The largest backward step in time that is corrected. Threads that read a clock and then log cause smaller ones; a
+/// larger one means that the clock was set, or that the file mixes several clocks.
 const LARGEST_STEP_BACK: Span = Span::from_secs(1);
 
 /// The time of each event: that of the file, but at least a nanosecond after the previous event. If a client's event has no time, or
@@ -14,7 +14,7 @@ pub(super) struct EventTimes {
     first: Option<u64>,
     /// The latest time in the file.
     latest: u64,
-    /// The number of clients' events that are before an earlier event, and the largest such step.
+    /// The number of client events whose time steps backward, and the largest such step.
     steps_back: (usize, Span),
     events: usize,
 }
@@ -50,7 +50,7 @@ impl EventTimes {
         (self.is_timed() && self.first != Some(self.latest)).then_some(self.steps_back.1)
     }
 
-    /// Returns the note on levelled times, if there are any.
+    /// Returns a note if any times were corrected.
     pub(super) fn note(&self) -> Option<String> {
         let (count, largest) = self.steps_back;
         let events = if count == 1 { "1 event".to_owned() } else { format!("{count} events") };

@@ -9,13 +9,13 @@ use super::words::Words;
 use partita_host::{Request, Value};
 use partita_load::Outcome;
 
-/// What the objects of transactions are.
+/// The type of the objects that transactions access.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum MicroModel {
     Lists,
-    /// Each value is written once, and nil never.
+    /// Registers to which each value is written at most once, and nil never.
     Registers,
-    /// Registers that may be written anything.
+    /// Registers to which any value may be written, also repeatedly.
     MultiRegister,
 }
 
@@ -37,7 +37,7 @@ impl MicroModel {
         }
     }
 
-    /// What an invocation asks for. Elle does not look at its function, so neither is it looked at here.
+    /// Converts the value of an invocation to a transaction. Like Elle, this ignores the event's `:f`.
     pub(super) fn request(self, keys: &Keying, words: &mut Words, asked: &EdnForm) -> Result<Request, Flaw> {
         let mut part = |part: &EdnForm| {
             let (function, key, value) = split(keys, part)?;
@@ -57,7 +57,7 @@ impl MicroModel {
         Ok(Request::Transaction(parts(asked)?.iter().map(&mut part).collect::<Result<_, _>>()?))
     }
 
-    /// How a transaction that asked for `request` ended.
+    /// Returns the outcome that the completion `end` gives to the transaction `request`.
     pub(super) fn answer(
         self,
         keys: &Keying,
@@ -81,7 +81,7 @@ impl MicroModel {
         Ok(Outcome::Ok(Value::Answers(found)))
     }
 
-    /// What a read found. A list that was never written is nil or empty.
+    /// Converts the result of a read. For lists, nil means empty.
     fn found(self, words: &mut Words, value: &EdnForm) -> Result<Value, Flaw> {
         match (self, &value.value) {
             (Self::Lists, Edn::Nil) => Ok(Value::List(Vec::new())),
@@ -90,7 +90,7 @@ impl MicroModel {
         }
     }
 
-    /// Whether a request of our own lines is of such objects, alone or in a transaction.
+    /// Checks that this type of object supports a request from `history.jsonl`, including each part of a transaction.
     pub(super) fn check(self, request: &Request) -> Result<(), String> {
         match (self, request) {
             (_, Request::Transaction(parts)) => parts.iter().try_for_each(|part| self.check(part)),
@@ -101,7 +101,7 @@ impl MicroModel {
         }
     }
 
-    /// Gives the answer to such a request of our own lines the form that it has here: an empty list is no nil.
+    /// Normalizes a result from `history.jsonl`: for lists, nil becomes the empty list.
     pub(super) fn settle(self, found: &mut Value) {
         match found {
             Value::Answers(values) => values.iter_mut().for_each(|value| self.settle(value)),
@@ -112,12 +112,12 @@ impl MicroModel {
 }
 
 impl Imported {
-    /// Lets registers of transactions begin with another value than nil: reads that found that value are taken to
-    /// have found nil, the value that checkers of isolation give to unwritten registers.
+    /// Sets the initial value of transactional registers. Reads of that value become reads of nil, which the
+    /// isolation checkers assume for an unwritten register.
     ///
     /// # Errors
     ///
-    /// If a transaction writes that value: then a read of it has two possible sources.
+    /// Fails if a transaction writes that value, because a read of it would have two possible sources.
     pub fn begin_with(&mut self, initial: &Value) -> Result<(), String> {
         if *initial == Value::Nil {
             return Ok(());
@@ -159,7 +159,7 @@ fn parts(form: &EdnForm) -> Result<&[EdnForm], Flaw> {
     form.elements().ok_or_else(|| Flaw::new(form.at, refused()))
 }
 
-/// What a read has found that leaves it out.
+/// The value of a read micro-operation that omits it.
 const NOTHING: &EdnForm = &EdnForm { at: 0, value: Edn::Nil };
 
 /// The function, the object and the value of a micro-operation. A read may leave the value out.

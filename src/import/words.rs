@@ -1,6 +1,6 @@
 //! Encoding of non-integer values as integers: checkers only compare values.
 //!
-//! A variant of `Value` with a text in it would cost every store and every checker a case and a copy.
+//! A string variant of `Value` would add a case and a copy to every store and checker.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use partita_kernel::Gather;
 use super::edn::{Edn, EdnForm};
 use super::forms::Forms;
 
-/// A number of fewer digits than this stands for no word.
+/// The minimum number of digits of a number that encodes a value.
 const DIGITS: usize = 19;
 
 /// The values of a history that are not 64-bit integers, each with a number that differs from all integers of the history. Two
@@ -18,19 +18,19 @@ const DIGITS: usize = 19;
 pub struct Words {
     numbers: BTreeMap<String, i64>,
     spelled: BTreeMap<i64, String>,
-    /// Integers that occur and might be taken for words.
+    /// Integers of the history that could collide with the encoding, and so are skipped.
     taken: BTreeSet<i64>,
 }
 
 impl Words {
-    /// For the history in this text, before any value of it is read.
+    /// Creates an empty encoding that avoids the integers in `text`.
     pub(super) fn of(text: &str) -> Self {
         let taken = digits(text).filter_map(|(from, to)| text[..to].get(from.checked_sub(1)?..)?.parse().ok());
         Self { taken: taken.gather(), ..Self::default() }
     }
 
-    /// The number of a value, from its identity (equal values have equal ones) and how it is spelled. Numbers count from the
-    /// least integer of 64 bits on, which is as far as can be from those that histories have.
+    /// Returns the number that encodes a value. `identity` is its canonical text. Numbers count up from `i64::MIN`,
+    /// far from the integers that histories usually contain.
     pub(super) fn number(&mut self, identity: String, spelled: impl FnOnce() -> String) -> i64 {
         if let Some(&number) = self.numbers.get(&identity) {
             return number;
@@ -51,13 +51,13 @@ impl Words {
         self.spelled.is_empty()
     }
 
-    /// What a number stands for, as the history spells it where it is first found.
+    /// Returns the value that a number encodes, spelled as at its first occurrence in the history.
     #[must_use]
     pub fn spelled(&self, number: i64) -> Option<&str> {
         self.spelled.get(&number).map(String::as_str)
     }
 
-    /// The text that a number stands for: what is between the quotes of a text, everything else as the history spells it.
+    /// Decodes a number. A string is returned without its quotes, and any other value as the history spells it.
     #[must_use]
     pub fn text(&self, number: i64) -> String {
         let Some(spelled) = self.spelled(number) else { return number.to_string() };
@@ -67,19 +67,19 @@ impl Words {
         }
     }
 
-    /// A text that speaks of the values of the history, in the words of the history.
+    /// Replaces each encoded number in a text with the value that it stands for.
     #[must_use]
     pub fn tell(&self, text: &str) -> String {
         self.replace(text, str::to_owned)
     }
 
-    /// The same for a person to read: of a long word its beginning and its end.
+    /// As [`Self::tell`], but abbreviates long values.
     #[must_use]
     pub fn tell_in_brief(&self, text: &str) -> String {
         self.replace(text, |word| in_brief(word, SHOWN))
     }
 
-    /// A text with something for each word in the place of its number.
+    /// Replaces each encoded number in a text with the result of `told_as` for its value.
     fn replace(&self, text: &str, told_as: impl Fn(&str) -> String) -> String {
         if self.is_empty() {
             return text.to_owned();
@@ -102,10 +102,10 @@ impl Words {
     }
 }
 
-/// How many characters of a word are shown from its beginning, and as many from its end.
+/// The number of characters shown from each end of a long value.
 const SHOWN: usize = 40;
 
-/// Of a text that is much longer, this many characters from its beginning and from its end.
+/// Abbreviates a text of more than `3 * shown` characters to `shown` characters from each end.
 pub(super) fn in_brief(text: &str, shown: usize) -> String {
     let length = text.chars().count();
     let at = |place: usize| text.char_indices().nth(place).map(|(at, _)| at);
@@ -117,7 +117,7 @@ pub(super) fn in_brief(text: &str, shown: usize) -> String {
     }
 }
 
-/// Where the digits of long numbers stand in a text.
+/// Returns the byte ranges of the digit sequences that are long enough to encode a value.
 fn digits(text: &str) -> impl Iterator<Item = (usize, usize)> {
     let bytes = text.as_bytes();
     let mut at = 0;

@@ -124,7 +124,7 @@ pub(super) fn within(register: &Register, history: &History, at_most: Span, budg
     };
     match TypedConsistent::from(linearizable_typed(register, &begun_earlier(history, at_most), budget)) {
         TypedConsistent::No { anomaly, explanation, operations } => {
-            // The times in the explanation are those of reads that began earlier.
+            // The explanation shows the shifted invocation times, so say that they are shifted.
             let explanation = match at_most.is_zero() {
                 true => text!("{}. {}", late, explanation),
                 false => text!("{}. With reads moved back by the allowed delay: {}", late, explanation),

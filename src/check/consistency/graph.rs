@@ -1,4 +1,4 @@
-//! Graphs of "must come before", and their cycles.
+//! Precedence graphs and their cycles.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -18,8 +18,7 @@ impl Graph {
         self.next[from].push(to);
     }
 
-    /// The nodes in an order that every edge agrees with (Kahn 1962), as far as there is one: the nodes on cycles, and
-    /// those behind them, are missing.
+    /// Sorts the nodes topologically (Kahn 1962). Nodes on a cycle, or reachable from one, are left out.
     pub(super) fn order(&self) -> Vec<usize> {
         let mut before = vec![0usize; self.next.len()];
         self.next.iter().flatten().for_each(|&to| before[to] += 1);
@@ -37,7 +36,7 @@ impl Graph {
         order
     }
 
-    /// A shortest way between two nodes, both included.
+    /// Returns a shortest path between two nodes, including both.
     pub(super) fn way(&self, from: usize, to: usize) -> Option<Vec<usize>> {
         let mut came: BTreeMap<usize, usize> = BTreeMap::new();
         let mut queue = VecDeque::from([from]);
@@ -60,8 +59,8 @@ impl Graph {
         None
     }
 
-    /// The shortest of the cycles through one of these edges, without its first node a second time. At most `tries`
-    /// edges are looked at, and one if no shorter cycle is needed any more.
+    /// Returns the shortest cycle through one of these edges, without repeating its first node. Stops after `tries`
+    /// cycles, or after the first if the check is cancelled.
     pub(super) fn cycle(
         &self,
         edges: impl Iterator<Item = (usize, usize)>,

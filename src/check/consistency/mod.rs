@@ -1,9 +1,9 @@
 //! Consistency models for registers, from the strongest to the weakest, each with a witness.
 //!
-//! Linearizability and sequential consistency are searched for. The models below them (causal consistency, read
-//! atomicity, read committed, the session guarantees) are decided in polynomial time where each read tells which write
-//! it saw (Biswas and Enea 2019, "On the Complexity of Checking Transactional Consistency"): every operation is there a
-//! transaction of its own. Between them stand the models that allow a bounded staleness.
+//! Linearizability and sequential consistency need a search. The weaker models (causal consistency, read atomicity,
+//! read committed, the session guarantees) are decided in polynomial time if each read identifies its write (Biswas
+//! and Enea 2019, "On the Complexity of Checking Transactional Consistency"), with every operation as its own
+//! transaction. The models of bounded staleness lie in between.
 
 mod bounded;
 mod graph;
@@ -25,7 +25,7 @@ use partita_load::History;
 pub use bounded::{KAtomic, Recent, least_delay};
 pub use visibility::Guarantees;
 
-/// How many objects a refutation names beside the first.
+/// The maximum number of further objects that a refutation lists.
 const NAMED: usize = 10;
 
 /// A consistency model against which a history of registers can be checked.

@@ -13,7 +13,7 @@ use partita_load::{Operation, Outcome};
 
 const SECOND: u64 = 1_000_000_000;
 
-/// Every model with the letter that the table has for it.
+/// Returns every model with its letter in the table of test cases.
 fn models() -> Vec<(char, Consistency)> {
     let [own, reads, writes, follow] = Guarantees::EACH.map(Consistency::Session);
     vec![
@@ -149,14 +149,14 @@ fn the_least_delay_is_exact() {
     };
     check("", Ok(Some(0)));
     check("1 w1 ok 0 1\n2 r ok1 2 3", Ok(Some(0)));
-    // What touches is concurrent, so to begin at the end of the newer write is enough.
+    // Operations that touch are concurrent, so the read need only begin when the newer write ends.
     check("1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok1 8 9", Ok(Some(5 * SECOND)));
     check("1 w1 ok 0 1\n2 r ok0 9 9", Ok(Some(8 * SECOND)));
     check("1 w1 ok 0 1\n2 r ok1 4 5\n2 r ok0 9 9", Ok(Some(8 * SECOND)));
     check("1 w1 ok 0 1\n2 r ok7 2 3", Ok(None));
-    // However early the second read had begun, the first one was over when its session wrote what it found.
+    // No delay helps: the first read completed before its own session wrote the value that it returned.
     check("1 c0>1 ok 0 0\n2 r ok2 0 1\n2 w2 ok 1 1\n2 r ok2 1 2", Ok(None));
-    // The first read, begun earlier, overlaps with what its session wrote at one instant before.
+    // Once shifted, the first read overlaps the instantaneous write of its own session.
     check("2 w5 ok 0 1\n2 w6 ok 1 1\n2 r ok6 3 4\n3 r ok5 9 10", Ok(Some(8 * SECOND)));
     check("1 a5 ok 0 1", Err("s-0 (add 5 to k0) is not an operation of the model"));
 }
@@ -184,10 +184,10 @@ fn what_cannot_be_judged_is_unknown() {
     }
 }
 
-/// One operation: session, object, what it does, which of the values of the object a read finds, how it ends.
+/// A random operation: session, object, kind, the index of the value that a read returns, and outcome.
 type Deed = (u64, u64, u8, usize, u8);
 
-/// A history in which reads find anything that is written at all; times only tell the order within sessions.
+/// Builds a history in which a read may return any written value. Times only order the operations within a session.
 fn arbitrary(deeds: &[Deed]) -> History {
     let written = |object: u64| -> Vec<i64> {
         let writes = |(place, deed): (usize, &Deed)| (deed.1 == object && deed.2 > 1).then_some(place as i64 + 1);
@@ -232,7 +232,7 @@ fn deeds() -> impl Strategy<Value = Vec<Deed>> {
     proptest::collection::vec((0u64..3, 0u64..2, 0u8..4, 0usize..6, 0u8..8), 0..7)
 }
 
-/// The definition of the session guarantees, read aloud: sets of operations instead of bits, and every order of writes.
+/// A naive oracle for the session guarantees, which uses sets instead of bits and tries every order of writes.
 fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool {
     let nodes = match reads_from::nodes(history, &Value::Nil) {
         Ok(nodes) => nodes,

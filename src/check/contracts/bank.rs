@@ -1,5 +1,5 @@
-//! The contract of a bank: transfers move money and make none, so every read of all accounts shows the same total (as
-//! Jepsen's bank test, which snapshot isolation passes).
+//! The contract of a bank: transfers conserve money, so every read of all accounts shows the same total. This is
+//! Jepsen's bank test, which snapshot isolation passes.
 
 use std::collections::BTreeSet;
 
@@ -8,25 +8,25 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::Gather;
 use partita_load::{History, Outcome};
 
-/// How a read of all accounts can be wrong; of several ways the first.
+/// A way in which a read of all accounts is wrong. If several apply, the first is reported.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[non_exhaustive]
 pub enum BankAnomaly {
-    /// It shows an account that neither the first read nor a transfer has.
+    /// The read has an account that appears neither in the first read nor in a transfer.
     UnexpectedAccount,
-    /// It shows an account without a balance.
+    /// The read has an account without a balance.
     NilBalance,
-    /// The balances have another sum than there is money.
+    /// The balances do not add up to the expected total.
     WrongTotal,
-    /// The total is right, and an account is overdrawn.
+    /// The total is right, but an account is overdrawn.
     NegativeBalance,
 }
 
 impl BankAnomaly {
-    /// Each of them.
+    /// All kinds of anomaly.
     pub const ALL: [Self; 4] = [Self::UnexpectedAccount, Self::NilBalance, Self::WrongTotal, Self::NegativeBalance];
 
-    /// Its name, as reports have it.
+    /// Returns the anomaly's name in reports.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -38,20 +38,20 @@ impl BankAnomaly {
     }
 }
 
-/// What was found of a bank.
+/// The result of checking a bank's history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct BankReport {
     /// How many reads of accounts were answered.
     pub reads: u64,
-    /// How much money there is: what was given, or the total of the first read.
+    /// The expected total: the given one, or else that of the first read.
     pub total: Option<i128>,
     /// The reads that are wrong, as indices into the history, each with the total that it shows.
     pub wrong: Vec<(BankAnomaly, usize, i128)>,
 }
 
-/// Looks at every read of several accounts: a [`Request::Transaction`] of reads, where transfers are transactions
-/// that add.
+/// Checks every read of the accounts. A read is a [`Request::Transaction`] of reads, and a transfer is one of
+/// additions.
 #[must_use]
 pub fn bank(history: &History, total: Option<i64>) -> BankReport {
     let mut report = BankReport { total: total.map(i128::from), ..BankReport::default() };
@@ -97,7 +97,7 @@ fn transferred(history: &History) -> impl Iterator<Item = Key> + '_ {
 }
 
 impl BankReport {
-    /// The gravest kind of anomaly among those that count, with its sentence and its reads.
+    /// Returns the most serious kind of anomaly that `counts` accepts, with a description and the reads that show it.
     #[must_use]
     pub fn worst(
         &self,
@@ -133,7 +133,7 @@ mod tests {
     use partita_kernel::Time;
     use partita_load::Operation;
 
-    /// Reads one after the other, each with accounts and balances; `None` is no balance.
+    /// Builds a history of consecutive reads from their accounts and balances. `None` is a missing balance.
     fn history(reads: &[&[(u64, Option<i64>)]]) -> History {
         let operation = |(number, read): (u64, &&[(u64, Option<i64>)])| {
             let request =

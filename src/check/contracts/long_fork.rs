@@ -1,9 +1,9 @@
 //! Long forks: two reads of the same registers that disagree about which of two writes came first (as Jepsen's test
 //! of that name).
 //!
-//! Each register is written once, so a read tells which writes it has seen. Of the reads of the same registers, one
-//! of any two must have seen all that the other has. Parallel snapshot isolation does not promise that, snapshot
-//! isolation does.
+//! Each register is written once, so a read shows which writes it has seen. Of any two reads of the same registers,
+//! one must have seen every write that the other has. Snapshot isolation guarantees this; parallel snapshot isolation
+//! does not.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,25 +12,25 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::{Arrange, Gather};
 use partita_load::{History, Operation, Outcome};
 
-/// What was found of the reads of a history. Operations are indices into it.
+/// The result of the search for long forks. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct LongForks {
     /// How many reads were answered.
     pub reads: u64,
-    /// How many of them saw some of the writes of their registers and not all. The others cannot contradict any.
+    /// The number of reads that saw some but not all writes to their registers. Only these can form a fork.
     pub telling: u64,
-    /// Two reads for each group of registers that have some which contradict each other.
+    /// One pair of contradicting reads for each group of registers that has a fork.
     pub forks: Vec<[usize; 2]>,
-    /// A register that was written twice, or read with two values: nothing can be said of it.
+    /// A register that was written twice or read with two values, which this check cannot judge.
     pub rewritten: Option<Key>,
 }
 
-/// Looks at all transactions that only read, by the registers that they read.
+/// Finds long forks among the read-only transactions, grouped by the registers that they read.
 #[must_use]
 pub fn long_forks(history: &History) -> LongForks {
     let mut found = LongForks { rewritten: written_twice(history), ..LongForks::default() };
-    // By the registers that were read: each read with those that it saw written.
+    // For each group of registers: its reads, each with the registers that it found written.
     let mut groups: BTreeMap<BTreeSet<Key>, Vec<(BTreeSet<Key>, usize)>> = BTreeMap::new();
     let mut values: BTreeMap<Key, &Value> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {
@@ -48,7 +48,7 @@ pub fn long_forks(history: &History) -> LongForks {
         groups.entry(keys).or_default().push((seen, index));
     }
     for reads in groups.values_mut() {
-        // If each has seen what the next smaller one has, then so has any.
+        // Inclusion is transitive, so it is enough to compare neighbours in order of size.
         reads.arrange_by_key(|(seen, index)| (seen.len(), *index));
         let fork = reads.windows(2).find(|pair| !pair[0].0.is_subset(&pair[1].0));
         found.forks.extend(fork.map(|pair| [pair[0].1.min(pair[1].1), pair[0].1.max(pair[1].1)]));
@@ -57,7 +57,7 @@ pub fn long_forks(history: &History) -> LongForks {
     found
 }
 
-/// What a transaction that only read found, by register.
+/// Returns the value that a read-only transaction found in each register.
 fn read(operation: &Operation) -> Option<Vec<(Key, &Value)>> {
     let (Request::Transaction(parts), Outcome::Ok(Value::Answers(found))) = (&operation.request, &operation.outcome)
     else {
@@ -67,7 +67,7 @@ fn read(operation: &Operation) -> Option<Vec<(Key, &Value)>> {
     is_read.then(|| parts.iter().filter_map(Request::key).zip(found).collect())
 }
 
-/// A register that two transactions write which do nothing else.
+/// Finds a register that two single-write transactions both write.
 fn written_twice(history: &History) -> Option<Key> {
     let mut written = BTreeSet::new();
     let mut writes = history.operations.iter().filter_map(|operation| match &operation.request {
@@ -98,7 +98,8 @@ mod tests {
     use crate::testing::cases;
     use partita_kernel::Time;
 
-    /// Transactions one after the other: `r1+2-` reads register 1, which is written, and 2, which is not; `w1` writes.
+    /// Builds a history of consecutive transactions. `r1+2-` finds register 1 written and 2 unwritten; `w1` writes
+    /// register 1.
     fn history(transactions: &[&str]) -> History {
         let digits =
             |text: &str| -> Vec<u64> { text.chars().filter_map(|c| c.to_digit(10)).map(u64::from).collect() };
@@ -127,7 +128,7 @@ mod tests {
         };
         check(&["w1", "w2", "r1+2-", "r1+2+", "r1-2-"], &[]);
         check(&["r1+2-", "r2+1-"], &[[0, 1]]);
-        // Other registers, other reads; a fork for each group.
+        // Reads of different registers are not compared. Each group reports its own fork.
         check(&["r1+2-", "r2+3-", "r1-3+"], &[]);
         check(&["r1+2-3+", "r4+5-", "r1+2+3-", "r5+4-"], &[[0, 2], [1, 3]]);
         let rewritten = |transactions: &[&str]| long_forks(&history(transactions)).rewritten;

@@ -1,8 +1,8 @@
 //! Contracts of objects that are not linearizable, or need not be: queues, counters, locks, unique ids, sets,
 //! banks, and reads that agree on the order of writes.
 //!
-//! Each contract is judged by counting, without a search, and names what broke it. No operation is accused of what an operation
-//! of unknown outcome may have done.
+//! Each contract is checked by counting, without a search, and reports the operations that broke it. Nothing counts
+//! as a violation if an operation of unknown outcome could explain it.
 
 mod bank;
 mod counter;

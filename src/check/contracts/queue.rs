@@ -177,12 +177,12 @@ pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
     queue_account(history, replicas).0
 }
 
-/// The enqueues whose elements are missing, and not reported as lost.
+/// The enqueues whose elements are missing but not reported as lost.
 #[derive(Default)]
 pub(crate) struct MissingElements {
-    /// A dequeue of unknown outcome may have taken them.
+    /// Elements that a dequeue of unknown outcome may have removed.
     pub(crate) excused: Vec<usize>,
-    /// They may still be in the queue.
+    /// Elements that may still be in the queue.
     pub(crate) left: Vec<usize>,
 }
 

@@ -1,4 +1,4 @@
-//! The life of each element of a set that is read again and again (as Jepsen's checker `set-full`).
+//! The fate of each element of a set that is read repeatedly, as in Jepsen's checker `set-full`.
 //!
 //! An element is *known* once its insertion is acknowledged or a read returns it. The reads that began last decide its fate. If
 //! the last read contains the element, it *lasts*. If the last reads lack it and began after it was known, it is *lost*.
@@ -135,7 +135,7 @@ impl<'h> Life<'h> {
                 if same.len() > 1 {
                     self.duplicated.push((self.key, same[0], same.len(), read));
                 }
-                // A read that was over before the insertion began cannot have seen it.
+                // A read that completed before the insertion began cannot have seen the element.
                 if completed < self.invoked(self.elements[place].inserted) {
                     continue;
                 }
@@ -253,13 +253,13 @@ mod tests {
         check("1 i7 info 0 1\n2 r ok[] 2 3", &[(7, NeverRead, false)]);
         check("1 i7 ok 0 1\n2 r ok[7] 2 3", &[(7, Lasting, false)]);
         check("1 i7 ok 0 1\n2 r ok[] 2 3", &[(7, Lost, false)]);
-        // What happens at the same time as the insertion proves its presence, and not its absence.
+        // A read concurrent with the insertion can prove the element present, but not absent.
         check("1 i7 ok 2 5\n2 r ok[7] 1 3", &[(7, Lasting, false)]);
         check("1 i7 ok 2 5\n2 r ok[] 3 6", &[(7, NeverRead, false)]);
         check("1 i7 info 2 5\n2 r ok[7] 3 4\n2 r ok[] 6 7", &[(7, Lost, false)]);
-        // Missing for a while.
+        // An element that is missing for a while is stale.
         check("1 i7 ok 0 1\n2 r ok[] 2 3\n2 r ok[7] 4 5", &[(7, Lasting, true)]);
-        // Of two reads at the same time the one counts that began last.
+        // Of two concurrent reads, the one that began last decides.
         check("1 i7 ok 0 1\n2 r ok[] 2 9\n3 r ok[7] 3 4", &[(7, Lasting, true)]);
         check("1 i7 ok 0 1\n1 i8 ok 2 3\n2 r ok[7,8] 4 5\n2 r ok[8] 6 7", &[(7, Lost, false), (8, Lasting, false)]);
         check("2 r ok[] 0 1\n1 i7 ok 2 3\n2 r ok[7] 4 5", &[(7, Lasting, false)]);
@@ -296,7 +296,7 @@ mod tests {
         );
     }
 
-    /// Each element by the definition: all reads are looked at for each.
+    /// A naive oracle that scans all reads for each element.
     fn literal(history: &History) -> Vec<(i64, ElementFate, bool)> {
         let reads: Vec<(&Operation, &[i64])> = history
             .operations

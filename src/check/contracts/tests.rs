@@ -21,7 +21,7 @@ fn queues_break_their_contract_in_five_ways() {
     };
     check("", None, "no anomaly");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 5\n2 d ok2 6 7\n2 d ok0 8 9", None, "no anomaly");
-    // Lost: found empty later, or not held at the end; not if it may be there, or a consumer may have it.
+    // An element is lost if the queue is later found empty or lacks it at the end, unless a consumer may have it.
     check("1 e1 ok 0 1\n2 d ok0 2 3", None, "1 lost");
     check("1 e1 ok 0 1\n2 d ok0 1 3", None, "no anomaly");
     check("1 e1 ok 0 1", None, "no anomaly");
@@ -32,18 +32,18 @@ fn queues_break_their_contract_in_five_ways() {
     check("1 e1 ok 0 1\n3 d info 0 1\n2 d no0 2 3", None, "no anomaly");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n3 d info 0 1\n2 d ok0 4 5", None, "1 lost");
     check("1 e1 ok 0 1\n1 e1 ok 2 3\n2 d ok1 4 5\n2 d ok0 6 7", None, "1 lost");
-    // Duplicated: two have it at once. Redelivered: one after the other.
+    // Concurrent deliveries of an element are duplicates; consecutive ones are redeliveries.
     check("1 e1 ok 0 1\n2 d ok1 2 5\n3 d ok1 3 4", None, "1 duplicated");
     check("1 e1 ok 0 1\n2 d ok1 2 3\n3 d ok1 4 5", None, "1 redelivered");
     check("1 e1 ok 0 1\n2 d ok1 2 3\n2 d ok1 4 5\n2 d ok1 6 7", None, "2 redelivered");
     check("1 e1 ok 0 1\n1 e1 ok 2 3\n2 d ok1 4 5\n2 d ok1 6 7", None, "no anomaly");
-    // Reordered: also by what was put in with unknown outcome; not if the times leave it open.
+    // An enqueue of unknown outcome can overtake too. Concurrent operations prove no reordering.
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 5\n2 d ok1 6 7", None, "1 reordered");
     check("1 e1 ok 0 1\n2 e2 info 2 3\n3 d ok2 4 5\n3 d ok1 6 7", None, "1 reordered");
     check("1 e1 info 0 1\n2 e2 ok 2 3\n3 d ok2 4 5\n3 d ok1 6 7", None, "no anomaly");
     check("1 e1 ok 0 2\n2 e2 ok 1 3\n3 d ok2 4 5\n3 d ok1 6 7", None, "no anomaly");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 6\n3 d ok1 5 7", None, "no anomaly");
-    // A drain is in the order in which it tells; of what was put in twice, the last may be left.
+    // A drain dequeues in the order of its result. If an element was enqueued twice, the later copy may remain.
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok2 4 9\n2 d ok1 4 9", None, "1 reordered");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 9\n2 d ok2 4 9\n2 d ok0 4 9", None, "no anomaly");
     check("1 e1 ok 0 1\n2 d ok1 4 9\n2 d ok1 4 9", None, "1 redelivered");
@@ -111,25 +111,25 @@ fn sums_lie_between_what_was_certainly_added_and_what_may_have_been() {
         any,
         &["s-1 reads 15 (2s to 3s), but the additions put the sum between 10 and 10."],
     );
-    // Nil is 0, and no sum where nothing was added.
+    // Nil counts as 0, except for an object without additions.
     check(
         "1 a5 ok 0 1\n2 r ok 2 3",
         any,
         &["s-1 reads nil (2s to 3s), but the additions put the sum between 15 and 15."],
     );
     check("2 r ok 2 3", any, &[]);
-    // Who is told the sum with the answer to an addition has added that.
+    // The sum that an addition returns must include that addition.
     check("1 a5 ok15 0 1\n2 a-5 ok10 2 3", any, &[]);
     check(
         "1 a5 ok10 0 1",
         any,
         &["s-0 add 5 to k0 -> 10 (0s, acknowledged at 1s), but the additions put the sum between 15 and 15."],
     );
-    // Limits that it must not leave, such as what is in stock.
+    // Explicit limits, such as those of a stock level.
     let stock = (Some(0), Some(20));
     check("1 a-11 ok 0 1\n2 r ok-1 2 3", stock, &["s-1 reads -1 (2s to 3s), which is outside the allowed range."]);
     check("1 a10 ok 0 1\n2 r ok20 2 3", stock, &[]);
-    // Registers are no counters.
+    // Registers are not judged as counters.
     check("1 w5 ok 0 1\n2 r ok5 2 3", any, &[]);
 }
 
@@ -151,10 +151,10 @@ fn no_id_is_given_out_twice() {
     );
 }
 
-/// One operation: session, what it does, its number, the gap before it, its length, how it ends.
+/// A random operation: session, kind, argument, the gap before it, duration and outcome.
 type Draw = (u64, u8, i64, u64, u64, u8);
 
-/// Operations that were answered with anything.
+/// Builds a history with arbitrary answers.
 fn arbitrary(draws: &[Draw], request: fn(u8, i64) -> Request) -> History {
     let mut free_at = [0; 3];
     let mut names = [0, 1, 2];
@@ -193,7 +193,7 @@ fn of_a_queue(kind: u8, element: i64) -> Request {
     }
 }
 
-/// How many takings can be explained at most, each by a put of its own that was asked for before it was over.
+/// Returns the size of a maximum matching of dequeues with enqueues that began before they completed.
 fn most_explained(takings: &[&Operation], puts: &[&Operation]) -> usize {
     let Some((first, rest)) = takings.split_first() else { return 0 };
     let with = puts.iter().enumerate().filter(|(_, put)| !precedes(first, put)).map(|(place, _)| {
@@ -203,7 +203,7 @@ fn most_explained(takings: &[&Operation], puts: &[&Operation]) -> usize {
     with.chain([most_explained(rest, puts)]).max().unwrap_or(0)
 }
 
-/// The takings that find nothing left when those go first that may have taken least.
+/// Returns the dequeues that stay unmatched when those with the fewest candidates are matched first.
 fn too_many<'h>(by_choice: &[(usize, &'h Operation)]) -> Vec<(usize, &'h Operation)> {
     let mut explained = 0;
     let is_left = |&&(possible, _): &&(usize, &Operation)| {
@@ -214,7 +214,7 @@ fn too_many<'h>(by_choice: &[(usize, &'h Operation)]) -> Vec<(usize, &'h Operati
     by_choice.iter().filter(is_left).copied().collect()
 }
 
-/// The anomalies by their definitions, read aloud.
+/// A naive oracle that counts each kind of anomaly by its definition.
 fn literal(history: &History) -> [usize; 5] {
     let operations = &history.operations;
     let puts: Vec<(i64, &Operation)> = operations
@@ -235,7 +235,7 @@ fn literal(history: &History) -> [usize; 5] {
     let is = |element: i64| move |&&(other, _): &&(i64, &Operation)| other == element;
     let (mut duplicated, mut redelivered, mut unexpected) = (0, 0, 0);
     for element in 1..5 {
-        // What is explained is a largest matching of takings with puts, found by trying all.
+        // Find the maximum matching of dequeues with enqueues by exhaustive search.
         let mut of_element: Vec<(usize, &Operation)> = Vec::new();
         for &(_, taking) in takings.iter().filter(is(element)) {
             let possible = puts.iter().filter(is(element)).filter(|(_, put)| !precedes(taking, put)).count();
@@ -246,7 +246,7 @@ fn literal(history: &History) -> [usize; 5] {
         let all: Vec<&Operation> =
             of_element.iter().filter(|(possible, _)| *possible > 0).map(|&(_, it)| it).collect();
         let again = all.len() - most_explained(&all, &put_in);
-        // Which of several is the duplicate is unknown: choose those that may have taken most.
+        // It is unknown which dequeue is the duplicate, so blame those with the most candidates.
         of_element.sort_by_key(|&(possible, _)| possible);
         for &(_, taking) in too_many(&of_element).iter().take(again) {
             let is_again = of_element.iter().any(|(_, earlier)| precedes(earlier, taking));

@@ -106,7 +106,7 @@ mod tests {
         check(three, &[1], &[1]);
         check(three, &[1, 2], &[]);
         check(three, &[0], &[0, 1]);
-        // Reads, when no replica is left.
+        // Without a live replica, reads are the evidence.
         check("1 a1 ok 0 1\n1 a1 ok 2 3\n2 r ok1 4 5", &[], &[1]);
         check("1 a1 ok 0 1\n1 a1 ok 2 5\n2 r ok1 4 5", &[], &[]);
         check("1 a1 ok 0 1\n1 a1 ok 2 3\n2 r ok1 4 6\n2 r ok2 5 7", &[], &[]);

@@ -34,7 +34,7 @@ fn what_failed_or_was_replaced_does_not_come_back() {
     check("1 w2 info 0 1\n2 w2 fail 2 3", from_ref(&two), &[]);
     check("1 +1 ok 0 1\n1 +2 fail 2 3", &[Value::List(vec![1, 2])], &[1]);
     check("1 +1 ok 0 1\n1 +2 fail 2 3", &[Value::List(vec![1])], &[]);
-    // What was read is gone, and what it had replaced is back, acknowledged or not.
+    // A write that was read is gone and the older value is back. The write's outcome does not matter.
     let read = "1 w1 ok 0 1\n1 w2 info 2 3\n2 r ok2 4 5";
     check(read, &[one.clone(), one.clone()], &[1]);
     check(read, &[one.clone(), two.clone()], &[]);
@@ -67,9 +67,9 @@ fn a_write_is_lost_if_only_older_states_are_left() {
     check("2 w2 info 0 1\n1 w1 ok 2 3", &[2], &[]);
     check("1 w1 ok 0 1\n2 c1>2 ok 2 3", &[1], &[1]);
     check("1 w1 ok 0 1\n2 w2 fail 2 3", &[0], &[0]);
-    // One session, without a pause.
+    // Back-to-back writes of one session are ordered.
     check("1 w1 ok 0 1\n1 w2 ok 1 2", &[1], &[1]);
-    // Reads, when no replica is left.
+    // Without a live replica, reads are the evidence.
     check("1 w1 ok 0 1\n2 r ok0 2 3", &[], &[0]);
     check("1 w1 ok 0 1\n2 r ok0 2 3\n2 r ok1 4 5", &[], &[]);
     check("1 w1 ok 0 1\n2 r ok0 2 6\n3 r ok1 1 4", &[], &[]);
@@ -127,7 +127,7 @@ fn the_evidence_is_a_sentence() {
     );
 }
 
-/// The definition, read aloud, where reads are the only evidence.
+/// A naive oracle for lost writes, with reads as the only evidence.
 fn naive(history: &History) -> Vec<usize> {
     let operations = &history.operations;
     let all: Vec<usize> = (0..operations.len()).collect();

@@ -1,4 +1,5 @@
-//! What the checks of single objects leave out: transactions, objects of other kinds, and values whose write has an unknown outcome.
+//! The operations that single-object checks cannot judge: transactions, objects of other kinds, and reads of values
+//! whose write has an unknown outcome.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +17,7 @@ use crate::verdict::Verdict;
 use crate::window::Phase;
 use crate::writes::{InferredKind, Kinds};
 
-/// Returns the omission of operations on objects that a check cannot judge. `objects` names those.
+/// Returns the omission for operations on objects that a check cannot judge. `objects` describes these objects.
 pub(super) fn of_other_kinds(count: usize, noun: &str, objects: &'static str, could_matter: bool) -> Omission {
     Omission {
         reason: "kind_of_object",
@@ -29,8 +30,8 @@ pub(super) fn of_other_kinds(count: usize, noun: &str, objects: &'static str, co
 pub(super) const TWO_KINDS: &str = "objects that were used as two kinds";
 
 impl Finding {
-    /// Adds the account of a check of safety. More evidence cannot undo its refutation, and it has not held if it judged nothing.
-    /// `noun` names the judged items.
+    /// Records how many items a safety check judged and which it left out. Omissions cannot undo a refutation, and a
+    /// check that judged nothing is untested. `noun` names the items.
     pub(super) fn of_population(
         self,
         (judged, noun): (usize, &'static str),
@@ -93,7 +94,7 @@ impl SplitHistory {
 }
 
 impl Evidence<'_> {
-    /// Returns the indices of the operations of a phase that were answered with "yes" and pass a test.
+    /// Returns the indices of the successful operations of a phase whose requests satisfy the predicate.
     pub(super) fn succeeded(&self, phase: Phase, is_meant: impl Fn(&Request) -> bool) -> impl Iterator<Item = usize> {
         let all = self.history.operations.iter().enumerate();
         let meant = all.filter(move |(_, it)| matches!(it.outcome, Outcome::Ok(_)) && is_meant(&it.request));

@@ -100,7 +100,8 @@ impl Evidence<'_> {
         self.accounted(finding, test, &bad, demand).omitting(hidden)
     }
 
-    /// Adds the witness and the account of the population to a finding. `bad` has the clearest operations first.
+    /// Adds the witness and the numbers of judged and omitted operations to a finding. `bad` lists the clearest
+    /// examples first.
     fn accounted(&self, finding: Finding, test: ShareTest, bad: &[usize], demand: UnservedDemand) -> Finding {
         let mut finding = finding
             .with_operations(bad.iter().copied().take(NAMED))

@@ -24,7 +24,7 @@ impl Evidence<'_> {
 
     /// Turns the checker's answer into a finding.
     pub(super) fn isolated(&self, criterion: Criterion, isolation: &IsolationReport) -> Finding {
-        // Among equally short stories, the first is that of the gravest anomaly.
+        // Choose the anomaly with the shortest explanation, and among those the most serious.
         let plainest = isolation.reasons_against(criterion).min_by_key(|anomaly| anomaly.story.len());
         let (links, story) = plainest.map(|anomaly| anomaly.typed(self.history)).unwrap_or_default();
         let (level, strongest) = (criterion.to_string(), isolation.strongest_in_words());

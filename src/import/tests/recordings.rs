@@ -1,4 +1,4 @@
-//! Histories as tests leave them behind: less than a whole recording, another notation, other workloads.
+//! Tests of histories as real test suites record them: incomplete, in other notations, and of other workloads.
 
 use std::collections::BTreeMap;
 
@@ -35,7 +35,7 @@ fn events_that_a_log_repeats_behind_its_verdict_are_left_out() {
     let expected = ["p4-0 write k0 = 9 info unknown 0-1", "p5-2 read k0 ok 9 2-3"];
     let verdict = format!("Not linearizable. Linearizable prefix was:\n{}\n{}\n", events[0], events[2]);
     check(&(logged + &verdict), REGISTERS, &expected);
-    // A file that has nothing else is that of the events alone.
+    // A file may also consist of the event lines alone.
     check(&events.join("\n"), REGISTERS, &expected);
 }
 
@@ -69,7 +69,7 @@ fn events_need_not_name_their_process() {
         &["event-0 write k0 = 1 ok nil 0-1", "event-2 read k0 ok 1 2-3"],
     );
     assert_eq!(imported.notes, [calls::NO_PROCESS]);
-    // What is answered tells which invocation is meant; where that is open, the earliest begin counts for all.
+    // The value of a completion identifies its invocation. If several match, the earliest start counts for all.
     check(
         &(event("invoke", "write", "1")
             + &event("invoke", "write", "2")
@@ -106,12 +106,12 @@ fn a_drain_may_be_recorded_by_its_takings() {
         let imported = import(&text, QUEUES).unwrap_or_else(|error| panic!("{error}: {text}"));
         told(&imported).into_iter().filter(|line| line.starts_with("p1")).collect()
     };
-    // As RabbitMQ's test has it: ends alone, and between them that it goes on.
+    // The RabbitMQ test records only the completions of dequeues, and repeats the drain's invocation between them.
     assert_eq!(
         of_the_drain(both.clone() + &drain + &taken("7") + &drain + &taken("8") + &ended),
         ["p1-4 dequeue from k0 ok 7 4-5", "p1-7 dequeue from k0 ok 8 5-7", "p1-8-0 dequeue from k0 ok nil 7-8"]
     );
-    // As that of Disque has it: each taking is invoked, the last one fails.
+    // The Disque test invokes each dequeue, and the last one fails.
     let dequeue = event(1, "invoke", "dequeue", "nil");
     let failed = event(1, "fail", "dequeue", ":exhausted");
     assert_eq!(
@@ -122,7 +122,7 @@ fn a_drain_may_be_recorded_by_its_takings() {
             "p1-9-0 dequeue from k0 ok nil 7-9"
         ]
     );
-    // Given up on the way, it may have taken what is left; and so if the file ends before it does.
+    // A drain that is abandoned, or still open at the end of the file, may have removed the remaining elements.
     let given_up = event(1, "info", "drain", ":timeout");
     for (rest, last) in [
         (dequeue.clone() + &given_up, "p1-7-0 dequeue from k0 info unknown 7-8"),
@@ -325,7 +325,7 @@ fn registers_of_transactions_may_begin_with_a_value() {
     let found = |value: &str| Ok(format!("p0-0 transaction [read k0; write k0 = 1] ok ({value}) 0-1"));
     assert_eq!(begun("1", "9"), found("nil"));
     assert_eq!(begun("1", "8"), found("8"));
-    // Checkers take nil for what a register held first, so a nil that was read is a value of its own.
+    // Checkers treat nil as the initial value, so a nil that was really read gets a number of its own.
     let mut imported = import(&events("1", "nil"), ObjectKind::TransactionalRegister).expect("a history");
     imported.begin_with(&Value::Int(9)).expect("it is written once");
     let partita_load::Outcome::Ok(Value::Answers(answers)) = &imported.history.operations[0].outcome else {
