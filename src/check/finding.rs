@@ -32,7 +32,8 @@ pub struct Finding {
     pub witness: Witness,
     /// The number of operations, calls or other items on which the verdict rests; `None` if the check counts none.
     pub judged: Option<u64>,
-    /// What the check left out, and why. Together with `judged`, the counts add up to the check's whole population.
+    /// The items that the check left out, with reasons. Their counts and `judged` add up to the check's whole
+    /// population.
     pub not_judged: Vec<Omission>,
     /// The result in a few words.
     pub observed: Text,
@@ -111,7 +112,7 @@ pub struct Link {
 }
 
 impl Finding {
-    /// A finding without a name yet, which [`of_check`](Self::of_check) gives it.
+    /// Creates an unnamed finding. [`of_check`](Self::of_check) names it.
     pub fn new(verdict: Verdict, observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
         Self {
             check: String::new(),
@@ -167,7 +168,7 @@ impl Finding {
         self
     }
 
-    /// Adds what the findings on other stores, shards or endpoints have judged and left out.
+    /// Adds the judged and omitted items of the findings on other stores, shards or endpoints.
     #[must_use]
     pub fn with_accounts_of<'a>(mut self, others: impl IntoIterator<Item = &'a Self>) -> Self {
         for other in others {

@@ -6,12 +6,12 @@ use super::writes::InferredKind;
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 
-/// A log: an append puts an element at its end, a read answers all elements in order. Nil is the empty log.
+/// A log: an append adds an element at the end, and a read returns all elements in order. Nil is the empty log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct AppendLog;
 
-/// A set: an insert puts an element into it unless it is there, a read answers all elements in ascending order. Nil is
+/// A set: an insert adds an element unless it is present, and a read returns all elements in ascending order. Nil is
 /// the empty set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]

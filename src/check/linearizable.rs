@@ -60,7 +60,7 @@ impl Budget {
         self.steps == 0 || self.entries == 0 || self.is_cancelled()
     }
 
-    /// Whether the caller needs no answer any more.
+    /// Whether the caller has cancelled the check.
     pub(super) fn is_cancelled(&self) -> bool {
         self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
@@ -200,7 +200,7 @@ struct ObjectJudge<'h> {
 }
 
 impl<'h> ObjectJudge<'h> {
-    /// Requests that concern no object cannot be judged.
+    /// Creates a judge. A request that concerns no object makes the answer unknown.
     fn new(history: &'h History, budget: Budget, explaining: Budget, has_object: impl Fn(&Request) -> bool) -> Self {
         let mut judge = Self { history, budget, explaining, refutation: None, also: Vec::new(), unknown: None };
         let everything: Vec<usize> = (0..history.operations.len()).collect();

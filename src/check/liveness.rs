@@ -18,7 +18,7 @@ pub struct Recovery {
     pub probes: History,
     /// For each probe, whether permanent failures left no replica that could have served it.
     pub excused: Vec<bool>,
-    /// What nodes wait for, with their names, when the last of the operations has ended or was given up.
+    /// Each node's name and what it was still waiting for when the last probe ended or was abandoned.
     pub pending: Vec<(String, Vec<String>)>,
 }
 
@@ -32,7 +32,7 @@ pub(super) enum Liveness {
     Stuck { stuck: usize, probes: usize, story: Text },
 }
 
-/// How many objects and nodes a story names.
+/// The maximum number of objects and nodes that an explanation lists.
 const NAMED: usize = 5;
 
 /// How many reasons of one node an explanation names.

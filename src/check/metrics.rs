@@ -6,7 +6,7 @@ use super::window::{Phase, Windows};
 use partita_kernel::Span;
 use partita_load::{History, Operation, Outcome};
 
-/// Ratios are in parts of this: 99.9% is 999,000,000.
+/// The denominator of all ratios: 99.9% is 999,000,000.
 pub const BILLION: u64 = 1_000_000_000;
 
 /// The outcomes of the operations that were meant to start in one window.
@@ -33,11 +33,11 @@ pub struct Metrics {
 pub struct Quantiles {
     /// The median.
     pub p50: Option<Span>,
-    /// 90%.
+    /// The 90th percentile.
     pub p90: Option<Span>,
-    /// 99%.
+    /// The 99th percentile.
     pub p99: Option<Span>,
-    /// 99.9%.
+    /// The 99.9th percentile.
     pub p999: Option<Span>,
     /// The largest.
     pub max: Option<Span>,
@@ -50,7 +50,7 @@ impl Metrics {
         Self::of_some(history, windows, phase, |_| true)
     }
 
-    /// The metrics of a window for one client, by its place in the history.
+    /// Returns the metrics of a window for the client with this index in the history.
     #[must_use]
     pub fn of_client(history: &History, windows: &Windows, phase: Phase, client: u32) -> Self {
         Self::of_some(history, windows, phase, |operation| operation.client == client)
@@ -108,8 +108,8 @@ impl Metrics {
         (self.invoked > 0).then(|| share_of(self.answered(), self.invoked))
     }
 
-    /// The latency that at least `quantile` (parts per billion, at most [`BILLION`]) of the operations did not
-    /// exceed: the smallest such, an order statistic. An unanswered operation took for ever.
+    /// Returns a quantile of latency (in parts per billion, at most [`BILLION`]) as an exact order statistic. An
+    /// unanswered operation counts as infinitely slow.
     #[must_use]
     pub fn latency(&self, quantile: u64) -> Option<Span> {
         let rank = share(self.invoked, quantile.min(BILLION)).max(1);

@@ -21,8 +21,8 @@ pub trait Model {
     /// Whether this model defines the request. The model cannot judge a history that contains other requests.
     fn supports(&self, request: &Request) -> bool;
 
-    /// The object that a request is about, if it is about one; by default what [`Request::key`] says. A model of custom
-    /// requests has to say it.
+    /// Returns the object that a request concerns, if any; by default [`Request::key`]. A model of custom requests
+    /// must override this.
     fn object(&self, request: &Request) -> Option<Key> {
         request.key()
     }
@@ -30,8 +30,8 @@ pub trait Model {
     /// Returns the state after `request` got `answer` in `state`; `None` if that answer is not legal there.
     fn step(&self, state: &Self::State, request: &Request, answer: Option<&Outcome>) -> Option<Self::State>;
 
-    /// The same as [`Model::step`] in closed form, where the operation has one. The search is faster by orders
-    /// of magnitude, and finds better explanations, for objects all of whose operations have one.
+    /// Returns the effect of [`Model::step`] in closed form, if the operation has one. If all operations of an object
+    /// do, the search is orders of magnitude faster and finds better explanations.
     fn effect(&self, _request: &Request, _answer: Option<&Outcome>) -> StateEffect<Self::State> {
         StateEffect::Other
     }
@@ -135,30 +135,30 @@ impl TypedDecision {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StateEffect<S> {
-    /// Legal in every state and leads to this one.
+    /// The operation is legal in every state and leads to this one.
     Set(S),
-    /// Legal in `from` alone and leads to `to`.
+    /// The operation is legal only in `from` and leads to `to`.
     Move {
         /// The one state in which it is legal.
         from: S,
         /// The state that it leads to.
         to: S,
     },
-    /// Legal in this state alone and changes nothing.
+    /// The operation is legal only in this state and changes nothing.
     Observe(S),
-    /// Legal in every state and changes nothing: it says nothing of the object.
+    /// The operation is legal in every state and changes nothing.
     Nothing,
     /// Legal in no state: the answer contradicts itself.
     Never,
-    /// None of these: ask [`Model::step`].
+    /// The effect has no closed form, so [`Model::step`] decides.
     Other,
 }
 
 /// A register with compare-and-set.
 ///
-/// A compare-and-set that was answered "no" observed the value that it carries, and that this is not the
-/// expected one. An unknown compare-and-set either changes the register or might as well never have happened. A register
-/// holds one value at a time: it never answers with siblings.
+/// A compare-and-set that was answered with "no" observed the returned value, which must differ from the expected
+/// one. One of unknown outcome either changes the register or is ignored. A register holds one value at a time, so it
+/// never returns siblings.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Register {
@@ -199,7 +199,8 @@ impl Model for Register {
     }
 }
 
-/// What a request does to a register; [`StateEffect::Other`] for a request or an answer that says nothing of one.
+/// Returns a request's effect on a register, or [`StateEffect::Other`] if the request or its answer is not one of a
+/// register.
 pub(super) fn register_effect<'a>(request: &'a Request, answer: Option<&'a Outcome>) -> StateEffect<&'a Value> {
     match (request, answer) {
         (

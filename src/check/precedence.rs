@@ -14,12 +14,11 @@ pub(super) fn precedes(a: &Operation, b: &Operation) -> bool {
     bounded && (a.completed < b.invoked || (same_session && a.completed <= b.invoked))
 }
 
-/// For each operation (in the order of invocation, by its session, its invocation and its end, if it has one) the one of its
-/// session that ends at the very instant of its invocation: of what precedes an operation, all that times alone do not tell.
-/// A session has one operation at a time, but reads that are judged as if they had begun earlier overlap with what their
-/// session did before.
+/// Returns for each operation the one of its session that ends at the very instant of its invocation. This is the
+/// only precedence that times alone do not show. Operations are (session, invocation, end), in invocation order.
+/// Those of one session may overlap if reads were shifted to an earlier start.
 pub(super) fn predecessors(operations: impl Iterator<Item = (u64, Time, Option<Time>)>) -> Vec<Option<u32>> {
-    // Of each session those that may still touch a later one, the last of each end.
+    // For each session, the operations that may still touch a later one; only the last is kept per end time.
     let mut latest: BTreeMap<u64, Vec<(u32, Time)>> = BTreeMap::new();
     let predecessor = |(place, (session, call, end)): (u32, (u64, Time, Option<Time>))| {
         let own = latest.entry(session).or_default();
@@ -34,7 +33,7 @@ pub(super) fn predecessors(operations: impl Iterator<Item = (u64, Time, Option<T
     (0..).zip(operations).map(predecessor).collect()
 }
 
-/// The series of takings among these operations, each in its order: what drains took.
+/// Returns the drains among these operations, each as its dequeues in order.
 pub(super) fn series(history: &History, operations: &[usize]) -> Vec<Vec<usize>> {
     let operation = |index: usize| &history.operations[index];
     let mut takings: Vec<usize> = operations.to_vec();
@@ -53,7 +52,7 @@ pub(super) fn objects(history: &History) -> BTreeMap<Key, Vec<usize>> {
     objects_by(history, Request::key)
 }
 
-/// The same, where `object` says which object a request is about.
+/// As [`objects`], with a custom mapping from requests to objects.
 pub(super) fn objects_by(history: &History, object: impl Fn(&Request) -> Option<Key>) -> BTreeMap<Key, Vec<usize>> {
     let mut objects: BTreeMap<Key, Vec<usize>> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {

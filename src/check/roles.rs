@@ -121,7 +121,7 @@ impl InRole<'_> {
     }
 }
 
-/// How many replicas a story names.
+/// The maximum number of replicas that an explanation lists.
 const NAMED: usize = 10;
 
 /// For each time that a replica took on the role, returns the replicas that then shared it. `declared` and the result are in

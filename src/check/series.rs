@@ -12,13 +12,13 @@ use partita_load::{History, Operation};
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Slice {
-    /// Its first instant; it ends where the next one begins.
+    /// The start of the slice, which ends where the next one begins.
     pub start: Time,
     /// The outcomes of the operations that were meant to start in it, those of the warm-up included.
     pub metrics: Metrics,
-    /// How many reads among them were answered.
+    /// The number of answered reads in the slice.
     pub reads: u64,
-    /// How many of these were stale.
+    /// The number of stale reads in the slice.
     pub stale_reads: u64,
 }
 
@@ -48,7 +48,8 @@ pub fn series(history: &History, width: Span) -> Vec<Slice> {
     slices
 }
 
-/// The greatest value in each slice of `width` (at least a nanosecond), from time 0 on, of what has these values from these times on.
+/// Returns the maximum of a step function in each slice of `width` (at least a nanosecond), from time 0 on. `steps`
+/// has the time and the new value of each change.
 #[must_use]
 pub fn greatest(steps: &[(Time, u64)], width: Span, slices: usize) -> Vec<u64> {
     let width = width.as_nanos().max(1);
@@ -64,18 +65,18 @@ pub fn greatest(steps: &[(Time, u64)], width: Span, slices: usize) -> Vec<u64> {
     (0..slices as u64).map(greatest).collect()
 }
 
-/// The ends of a run's messages, slice by slice.
+/// The numbers of delivered and dropped messages in each slice of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Traffic {
     /// How many were delivered in each slice.
     pub delivered: Vec<u64>,
-    /// How many died in each slice, by cause.
+    /// The number of messages dropped in each slice, by cause.
     pub dropped: BTreeMap<&'static str, Vec<u64>>,
 }
 
-/// The messages of a kept trace in slices of `width` (at least a nanosecond), from time 0 to the last event. What a node
-/// tells itself is no message here.
+/// Counts the messages of a trace in slices of `width` (at least a nanosecond), from time 0 to the last event.
+/// Messages from a node to itself do not count.
 #[must_use]
 pub fn traffic(trace: &Trace, width: Span) -> Traffic {
     let width = width.as_nanos().max(1);
@@ -95,19 +96,19 @@ pub fn traffic(trace: &Trace, width: Span) -> Traffic {
     traffic
 }
 
-/// How many operations took how long.
+/// A histogram of latencies.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Histogram {
-    /// Ascending bounds, one more than counts: ten to a power of ten.
+    /// The ascending bucket bounds, ten per decade. There is one more bound than there are counts.
     pub bounds: Vec<Span>,
-    /// How many answered operations took as long as a bound or longer, and not as long as the next.
+    /// The number of answered operations in each bucket, which includes its lower bound and excludes its upper.
     pub counts: Vec<u64>,
     /// How many were never answered.
     pub never: u64,
 }
 
-/// What a power of ten is cut into: the preferred numbers R10 (ISO 3).
+/// The bucket bounds within one decade: the preferred numbers R10 (ISO 3).
 const PREFERRED: [u64; 10] = [100, 125, 160, 200, 250, 315, 400, 500, 630, 800];
 
 /// The latencies of some operations as a histogram.
@@ -127,7 +128,7 @@ pub fn histogram(metrics: &Metrics) -> Histogram {
     let below = |bound: Span| latencies.partition_point(|&latency| latency < bound) as u64;
     let mut counts: Vec<_> = bounds.windows(2).map(|pair| below(pair[1]) - below(pair[0])).collect();
     if let (Some(bound), Some(count)) = (bounds.first_mut(), counts.first_mut()) {
-        // What took less than the least bound of all.
+        // Latencies below the smallest bound go into the first bucket.
         *count += below(*bound);
         *bound = Span::from_nanos(bound.as_nanos().min(latencies[0].as_nanos()));
     }

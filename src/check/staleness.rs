@@ -15,11 +15,11 @@ use partita_load::{History, Operation, Outcome};
 pub struct StaleRead {
     /// The read, as an index into the history.
     pub read: usize,
-    /// The first write that had been acknowledged by then and was newer: invoked after every write of the value
-    /// that was read had completed. If siblings were read, the one by which the last of them was overwritten; in a log
-    /// or a set, the first that is missing.
+    /// The first acknowledged write that the read missed. It was invoked after every write of the returned value had
+    /// completed. For siblings it is the write that overwrote the last of them; for a log or a set, that of the first
+    /// missing element.
     pub overwritten_by: usize,
-    /// For how long that write had been acknowledged when the read was invoked.
+    /// The time from the acknowledgement of that write to the invocation of the read.
     pub by: Span,
 }
 
@@ -36,16 +36,16 @@ pub struct Freshness {
     pub last_write: Option<Span>,
     /// How the read is stale, if it is.
     pub stale: Option<StaleRead>,
-    /// How many acknowledged writes that precede the read are certainly newer than what it returned (k-staleness; Bailis et
-    /// al., VLDB 2012); of siblings, than the newest of them; of a log or a set, how many of its elements are
-    /// missing. 0 if the read is not stale.
+    /// The number of writes that were acknowledged before the read and are certainly newer than its result
+    /// (k-staleness; Bailis et al., VLDB 2012). For siblings the newest counts; for a log or a set, this is the
+    /// number of missing elements. 0 if the read is not stale.
     pub versions_behind: u64,
 }
 
-/// The stale reads of a history, by index. A write without a known outcome makes no read stale, and the value of
-/// one is never stale, because it may have taken effect late. Siblings are stale if each of them is. A read of a log or
-/// a set is stale if it lacks an element that had been acknowledged. An object that was taken for two kinds of object
-/// has no stale reads.
+/// Returns the stale reads of a history, sorted by index. A write of unknown outcome makes no read stale, and its own
+/// value is never stale, because it may have taken effect late. Siblings are stale if each of them is. A read of a
+/// log or a set is stale if it lacks an acknowledged element. An object that was used as two kinds of object is not
+/// judged.
 #[must_use]
 pub fn stale_reads(history: &History) -> Vec<StaleRead> {
     freshness(history).into_iter().filter_map(|freshness| freshness.stale).collect()
@@ -64,7 +64,7 @@ pub fn freshness(history: &History) -> Vec<Freshness> {
             let operation = &history.operations[read];
             let (true, Outcome::Ok(found)) = (operation.request.is_read(), &operation.outcome) else { continue };
             let (newer, versions_behind) = match kind {
-                // What of these a read may miss is another matter.
+                // Staleness is not defined for these kinds of object.
                 InferredKind::Counter | InferredKind::Queue | InferredKind::Lock => continue,
                 InferredKind::Register => match writes.overwritten(found, operation) {
                     None => (None, 0),
@@ -122,11 +122,11 @@ pub(super) fn reads_of_unknown_writes(history: &History) -> Vec<StaleRead> {
 /// The acknowledged writes of a log or a set that its last read does not show, kept up to date from read to read.
 #[derive(Default)]
 struct Absent {
-    /// As places in [`Writes::by_completion`].
+    /// The missing writes, as indices into [`Writes::by_completion`].
     writes: BTreeSet<usize>,
     /// The elements of the last read.
     shown: Vec<i64>,
-    /// For each acknowledged element: how often it is shown, and the places of its writes.
+    /// For each acknowledged element, its number of copies in the last read and the indices of its writes.
     elements: BTreeMap<i64, (usize, Vec<usize>)>,
 }
 
@@ -163,15 +163,16 @@ impl Absent {
     }
 }
 
-/// The acknowledged writes of one object, for "which was the first to be acknowledged of those invoked after?".
+/// The acknowledged writes of one object, indexed to find the first to complete among those invoked after a given
+/// time.
 struct Writes<'h> {
     history: &'h History,
     writers: Writers<'h>,
     by_invocation: Vec<usize>,
     by_completion: Vec<usize>,
-    /// For each place in `by_invocation`, the first to complete from there on.
+    /// For each suffix of `by_invocation`, the write that completes first.
     first_from: Vec<usize>,
-    /// For each place in `by_invocation`, when the last of those up to there completed.
+    /// For each prefix of `by_invocation`, the latest completion time.
     last_until: Vec<Time>,
 }
 
@@ -203,27 +204,28 @@ impl<'h> Writes<'h> {
         }
     }
 
-    /// The write by which all that a read found in a register had been overwritten before it began.
+    /// Returns the write that overwrote the last of the values that a read returned, if all were overwritten before
+    /// it began.
     fn overwritten(&self, found: &Value, read: &Operation) -> Option<usize> {
         let newer: Option<Vec<usize>> = siblings(found).iter().map(|value| self.first_newer(value, read)).collect();
         newer?.into_iter().max_by_key(|&write| (self.history.operations[write].completed, write))
     }
 
-    /// The last acknowledged of the writes that precede `read`.
+    /// Returns the last write that was acknowledged before `read`.
     fn last_before(&self, read: &Operation) -> Option<usize> {
         let operation = |index: usize| &self.history.operations[index];
         let ended = self.by_completion.partition_point(|&write| operation(write).completed <= read.invoked);
         self.by_completion[..ended].iter().rev().copied().find(|&write| precedes(operation(write), read))
     }
 
-    /// Those of some writes, in the order in which they were acknowledged, that precede `read`.
+    /// Filters `writes`, which are in order of acknowledgement, to those that precede `read`.
     fn preceding(&self, writes: impl Iterator<Item = usize>, read: &Operation) -> impl Iterator<Item = usize> {
         let operation = |index: usize| &self.history.operations[index];
         let completed = writes.take_while(move |&write| operation(write).completed <= read.invoked);
         completed.filter(move |&write| precedes(operation(write), read))
     }
 
-    /// The first acknowledged of the writes that follow every write of `found` and precede `read`.
+    /// Returns the first write to complete among those that follow every write of `found` and precede `read`.
     fn first_newer(&self, found: &Value, read: &Operation) -> Option<usize> {
         let between = self.between(found, read)?;
         let candidates = self.first_from.get(between.after).into_iter().chain(&between.touching).copied();
@@ -232,14 +234,14 @@ impl<'h> Writes<'h> {
             .min_by_key(|&write| (self.history.operations[write].completed, write))
     }
 
-    /// How many writes are newer than the newest of what was found.
+    /// Counts the writes that precede `read` and are newer than every value that it returned.
     fn versions_behind(&self, found: &Value, read: &Operation) -> u64 {
         let newer = |value: &Value| self.between(value, read).map_or(0, |between| self.count(&between, read));
         siblings(found).iter().map(newer).min().unwrap_or_default()
     }
 
-    /// How many writes lie between a value and a read: those that ended before the read, without those that began before the
-    /// value was there, which a few may have outlasted.
+    /// Counts the writes between a value and a read: those that ended before the read, minus those that began before
+    /// the value was written. The latter may include writes that outlast the read's start, which are added back.
     fn count(&self, between: &Between<'_>, read: &Operation) -> u64 {
         let operation = |index: usize| &self.history.operations[index];
         let ended = self.by_completion.partition_point(|&write| operation(write).completed < read.invoked);
@@ -255,7 +257,7 @@ impl<'h> Writes<'h> {
             && between.sources.iter().all(|&source| precedes(operation(source), operation(write)))
     }
 
-    /// What may be between a value and a read; `None` if the value was never written.
+    /// Locates the writes that may lie between a value and a read. Returns `None` if the value was never written.
     fn between(&self, found: &Value, read: &Operation) -> Option<Between<'_>> {
         let operation = |index: usize| &self.history.operations[index];
         let sources = self.writers.of(found);
@@ -264,7 +266,7 @@ impl<'h> Writes<'h> {
         }
         let age = sources.iter().map(|&source| operation(source).completed).max();
         let after = self.by_invocation.partition_point(|&write| Some(operation(write).invoked) <= age);
-        // Operations of one session may touch: the writes at the very instants are looked at one by one.
+        // Operations of one session may touch, so writes at the two boundary instants are checked one by one.
         let touching_age = self.by_invocation[..after].iter().rev();
         let touching_age = touching_age.take_while(|&&write| Some(operation(write).invoked) == age);
         let at = |time: Time| self.by_completion.partition_point(move |&write| operation(write).completed < time);
@@ -279,11 +281,11 @@ impl<'h> Writes<'h> {
 
 /// The writes between a value and a read.
 struct Between<'w> {
-    /// What wrote the value, or may have.
+    /// The operations that wrote the value, or may have.
     sources: &'w [usize],
-    /// From this place in `by_invocation` on, writes began after the value was there for certain.
+    /// The index in `by_invocation` of the first write that began after all `sources` had completed.
     after: usize,
-    /// Writes that begin at the very instant at which the value was there, or end at the one at which the read begins.
+    /// The writes that begin exactly when the last source completes, or end exactly when the read begins.
     touching: Vec<usize>,
 }
 
@@ -305,21 +307,21 @@ mod tests {
         };
         check("1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok1 5 6", &[(2, 2)]);
         check("1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok2 5 6", &[]);
-        // Concurrent with the overwriting write, then nil.
+        // A read concurrent with the overwrite is fresh. Nil is stale after any write.
         check("1 w1 ok 0 1\n1 w2 ok 2 5\n2 r ok1 5 6", &[]);
         check("1 w1 ok 0 1\n2 r ok0 4 5", &[(1, 3)]);
         check("1 w1 ok 0 1\n1 w0 ok 2 3\n2 r ok0 4 5", &[]);
         // The first of two overwriting writes counts.
         check("1 w1 ok 0 1\n1 w2 ok 2 3\n1 w3 ok 4 5\n2 r ok1 7 8", &[(3, 4)]);
-        // Unknown writes neither overwrite nor grow old.
+        // A write of unknown outcome makes no value stale, and its own value is never stale.
         check("1 w1 ok 0 1\n3 w2 info 2 3\n2 r ok1 5 6", &[]);
         check("3 w1 info 0 1\n1 w2 ok 2 3\n2 r ok1 5 6", &[]);
-        // One session, without a pause.
+        // Back-to-back operations of one session are ordered.
         check("1 w1 ok 0 1\n1 w2 ok 1 2\n1 r ok1 2 3", &[(2, 0)]);
         check("1 w1 ok 0 1\n1 c1>2 ok 1 2\n2 r ok1 4 5", &[(2, 2)]);
-        // A value from nowhere is another anomaly.
+        // A value that was never written is a different anomaly.
         check("1 w1 ok 0 1\n2 r ok7 4 5", &[]);
-        // Siblings are stale if each is, since the last of them was overwritten.
+        // Siblings are stale only if all are, and staleness counts from the last overwrite.
         check("1 w1 ok 0 1\n2 w2 ok 0 2\n1 w3 ok 3 4\n2 r ok1|3 6 7", &[]);
         check("1 w1 ok 0 1\n2 w2 ok 0 2\n1 w3 ok 3 4\n2 r ok1|2 6 7", &[(3, 2)]);
         check("1 w1 ok 0 1\n1 w2 ok 2 3\n1 w3 ok 4 5\n2 r ok1|2 8 9", &[(3, 3)]);
@@ -340,7 +342,7 @@ mod tests {
             assert_eq!(behind, expected, "{text}");
         };
         check("1 w1 ok 0 1\n2 r ok1 2 3\n1 w2 ok 4 5\n1 w3 ok 6 7\n2 r ok1 8 9\n2 r ok3 10 11", &[0, 2, 0]);
-        // One that began before what was read was there need not be newer, nor one that is not over.
+        // A write does not count if it overlaps the write of the returned value, or overlaps the read.
         check("1 w1 ok 0 2\n3 w4 ok 1 7\n1 w2 ok 3 4\n1 w3 ok 5 9\n2 r ok1 8 9", &[1]);
         check("1 w1 ok 0 1\n1 w2 ok 1 2\n1 r ok1 2 3", &[1]);
         check("1 w1 ok 0 1\n1 w2 info 2 3\n2 r ok0 8 9", &[1]);
@@ -355,7 +357,8 @@ mod tests {
         assert_eq!(first_write, [None, Some(Span::from_secs(4))]);
     }
 
-    /// The definition, read aloud: each stale read with the write that shows it, and how many versions it is behind.
+    /// A naive oracle: returns each stale read, the write that it missed, and the number of versions that it is
+    /// behind.
     fn naive(history: &History) -> Vec<(usize, usize, u64)> {
         let operations = &history.operations;
         let completed = |&write: &usize| (operations[write].completed, write);

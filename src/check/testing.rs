@@ -14,7 +14,7 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
-/// How many cases a property is tried with: many more in optimised code, where a hundred thousand take seconds.
+/// Returns the number of cases for a property test, which is larger in optimised builds.
 pub(super) const fn cases(in_debug_code: u32) -> u32 {
     if cfg!(debug_assertions) { in_debug_code } else { 20 * in_debug_code }
 }
@@ -24,9 +24,10 @@ pub(super) fn value(number: i64) -> Value {
     if number == 0 { Value::Nil } else { Value::Int(number) }
 }
 
-/// Reads a history from lines `SESSION DEED ANSWER FROM TO`, all on object 0 unless the deed is followed by
-/// `@KEY`: `1 w4 ok 0 5`, `2 r ok4 6 7`, `3 c4>5 no6 1 9`, `4 w7 info 3 -`, `5 w8 fail 2 3`, `6 +4 ok 0 5` (append),
-/// `7 i4 ok 0 5` (insert), `8 r ok[4,5] 6 7`, `9 r ok4|5 6 7` (siblings). 0 is nil; each instant is a second. Operations take their number in a client `s` from the order of the lines.
+/// Parses a history from lines `SESSION REQUEST ANSWER FROM TO`, all on object 0 unless `@KEY` follows the request:
+/// `1 w4 ok 0 5`, `2 r ok4 6 7`, `3 c4>5 no6 1 9`, `4 w7 info 3 -`, `5 w8 fail 2 3`, `6 +4 ok 0 5` (append), `7 i4 ok
+/// 0 5` (insert), `8 r ok[4,5] 6 7`, `9 r ok4|5 6 7` (siblings). 0 is nil, and times are in seconds. Operations
+/// belong to the client `s` and are numbered in line order.
 pub(super) fn history(text: &str) -> History {
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let mut operations: Vec<Operation> = lines.enumerate().map(|(number, line)| operation(number, line)).collect();
@@ -76,7 +77,7 @@ fn operation(number: usize, line: &str) -> Operation {
     }
 }
 
-/// A value as written in a history: nothing is nil.
+/// Parses the value of an answer. An empty text is nil.
 fn found(text: &str) -> Value {
     let int = |text: &str| text.parse::<i64>().unwrap_or_else(|_| panic!("a number: {text}"));
     if text.contains('|') {
@@ -107,7 +108,7 @@ pub(super) fn brute_force_in_sessions<M: Model>(model: &M, history: &History) ->
     try_orders(model, &happened(history), &BTreeMap::new(), &is_first)
 }
 
-/// Whether a checker's answers are those of trying every order: both as an object in real time, and by the order of the sessions alone.
+/// Whether the checkers of linearizability and of sequential consistency both agree with brute force.
 pub(super) fn is_judged_as_by_brute_force<M: Model<State: Display>>(
     model: &M,
     history: &History,
@@ -125,7 +126,7 @@ pub(super) fn is_judged_as_by_brute_force<M: Model<State: Display>>(
     Ok(())
 }
 
-/// What may have happened, and can be told to have: a read of unknown outcome says nothing.
+/// Returns the operations that matter: all but failed ones and reads of unknown outcome.
 fn happened(history: &History) -> Vec<&Operation> {
     let operations = history.operations.iter().filter(|operation| !matches!(operation.outcome, Outcome::Fail(_)));
     operations.filter(|o| !(o.request.is_read() && matches!(o.outcome, Outcome::Info(_)))).collect()
@@ -152,7 +153,7 @@ fn try_orders<M: Model>(
         })
 }
 
-/// What a random operation is made of; small numbers, so that values and times meet often.
+/// The parameters of a random operation. They are small, so that values and times often collide.
 #[derive(Clone, Debug)]
 pub(super) struct Draw {
     session: u64,
@@ -162,10 +163,10 @@ pub(super) struct Draw {
     expected: i64,
     gap: u64,
     length: u64,
-    /// When it takes effect, in parts of its length.
+    /// When the operation takes effect, as a fraction of its duration.
     point: u64,
     outcome: u8,
-    /// A small chance to answer with any value.
+    /// An arbitrary wrong answer, which is drawn rarely.
     lie: Option<i64>,
 }
 
@@ -267,7 +268,7 @@ fn answer(states: &mut BTreeMap<Key, Value>, draw: &Draw, first: i64, mut operat
     operation
 }
 
-/// The same without compare-and-sets: those that took effect are writes, others reads.
+/// Replaces each compare-and-set in a history with a write if it took effect, and with a read otherwise.
 pub(super) fn of_plain_operations(mut history: History) -> History {
     for operation in &mut history.operations {
         if let Request::CompareAndSet { key, new, .. } = &operation.request {
@@ -280,7 +281,7 @@ pub(super) fn of_plain_operations(mut history: History) -> History {
     history
 }
 
-/// A list with something wrong, perhaps.
+/// Returns a list that `lie` may have corrupted.
 fn distorted(elements: &[i64], lie: i64, first: i64) -> Value {
     let mut elements = elements.to_vec();
     let last = elements.len() - 1;
@@ -294,7 +295,7 @@ fn distorted(elements: &[i64], lie: i64, first: i64) -> Value {
     Value::List(elements)
 }
 
-/// The same history, where some reads answer two values at once: theirs, and the one of the read before.
+/// Makes some reads return siblings: their own value and that of the previous read.
 pub(super) fn with_siblings(mut history: History) -> History {
     let mut before = Value::Nil;
     for (place, operation) in history.operations.iter_mut().enumerate() {

@@ -12,7 +12,7 @@ use partita_host::{Key, Request, Value};
 use partita_kernel::{Span, Time};
 use partita_load::Outcome;
 
-/// What a run has measured of the load of a client or service, for one expectation.
+/// The measured load of a client or service, as one expectation needs it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Strain {
@@ -25,9 +25,9 @@ pub enum Strain {
     },
     /// For [`Expectation::Busy`].
     Busy {
-        /// The time in which cores computed.
+        /// The total time for which the cores were busy.
         computed: Span,
-        /// The time of all cores.
+        /// The total time for which the cores existed.
         cores: Span,
     },
     /// For [`Expectation::Wasted`].
@@ -132,7 +132,7 @@ impl Evidence<'_> {
     }
 }
 
-/// Whether a part is more than this many parts per billion of the whole.
+/// Whether `part / whole` exceeds `at_most` parts per billion.
 const fn is_above(part: u64, whole: u64, at_most: u64) -> bool {
     part as u128 * BILLION as u128 > whole as u128 * at_most as u128
 }

@@ -87,7 +87,7 @@ impl Evidence<'_> {
         self.compare_replicas(compared, keys.len()).judging(compared as u64).omitting([single])
     }
 
-    /// Compares the live replicas, which hold `all` objects, and have several copies of `compared` of them.
+    /// Compares the live replicas. They hold `all` objects, of which `compared` have more than one copy.
     fn compare_replicas(&self, compared: usize, all: usize) -> Finding {
         let diverged = diverged_as_asked(self.history, self.replicas);
         if let Some(Divergence { key, held }) = diverged.first() {

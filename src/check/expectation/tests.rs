@@ -188,7 +188,7 @@ fn weaker_models_are_judged_and_never_vacuously() {
     check(Consistency::DeltaAtomic(Span::from_secs(1)), stale, Verdict::Holds, "atomic within 1s");
 }
 
-/// A checker that refutes whatever it sees.
+/// Returns a false refutation, as a buggy checker would.
 fn broken() -> Linearizability {
     Linearizability::Refuted {
         refutation: Box::new(Refutation {
@@ -213,12 +213,12 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
     let check = |text: &str, valid: &[Request], invalid: &[Request]| {
         let (history, windows) = (history(text), windows());
         let with = |applied| Evidence { applied, ..evidence(&history, &windows, &[]) };
-        // As the objects that they are, and as those of a user-defined model.
+        // Judge the objects both by their inferred kinds and by a user-defined model.
         let own = AnyModel::new(QueueModel);
         let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
             let finding = Check::from(&Evidence { model, ..with(applied) }.linearizable((broken(), Text::default())));
-            // An order that explains nothing is no proof, and neither is a missing one.
+            // An invalid or missing order does not disprove the refutation.
             let (verdict, observed) = match applied == valid {
                 true => (Verdict::Inconclusive, "the checker is wrong"),
                 false => (Verdict::Refuted(Class::Safety), "k0 is not linearizable"),
@@ -227,7 +227,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
             let is_ours = finding.explanation.starts_with("This is a bug in Partita");
             assert_eq!(is_ours, verdict == Verdict::Inconclusive, "{text}: {}", finding.explanation);
         }
-        // The converse is no bug of ours: what clients saw may have another order.
+        // The converse is not a checker bug: another order may still explain the history.
         assert_eq!(Expectation::Linearizable.judge(Phase::Always, &with(invalid)).verdict, Verdict::Holds, "{text}");
     };
     check("1 w1 ok 0 9\n2 w2 ok 0 9\n3 r ok1 10 11", &[write(2), write(1)], &[write(1), write(2)]);
@@ -246,7 +246,7 @@ fn refutations_of_other_models_are_held_against_the_order_too() {
         explanation: "I do not like it.".into(),
         operations: vec![0],
     };
-    // Write skew, which this history has nothing of.
+    // Report write skew, although this history has none.
     let skew = transactions_of(&[(&[0], (1, 1)), (&[0], (0, 2))]);
     let skew =
         transactions::check(&TransactionHistory::from_history(&skew).expect("transactions"), Budget::default());
@@ -263,7 +263,7 @@ fn refutations_of_other_models_are_held_against_the_order_too() {
     }
 }
 
-/// Two concurrent transactions, each of which reads one of two registers (what it finds is given) and sets the other.
+/// Builds two concurrent transactions, each of which reads the given value from one register and writes the other.
 fn transactions_of(each: &[(&[i64], (u64, i64))]) -> History {
     let one = history("1 w1 ok 0 9").operations.remove(0);
     let transaction = |(number, (found, (sets, to))): (u64, &(&[i64], (u64, i64)))| Operation {
@@ -290,7 +290,7 @@ fn a_violation_has_the_name_of_its_kind() {
     let causal = Expectation::Consistent(Consistency::Causal);
     check(&causal, "1 w1 ok 0 1\n1 r ok0 2 3", Some("read your writes"));
     check(&causal, "1 r ok7 2 3", Some("garbage read"));
-    // Of this there is one kind only.
+    // Stale reads have only one kind of anomaly, so it is not named.
     check(&Expectation::StaleReads { at_most: 0 }, "1 w1 ok 0 1\n2 r ok0 2 3", None);
     let invariants = [("log_matching", "At 1s, on store-1: 5 differs.".to_owned())];
     let (history, windows) = (history(""), windows());
@@ -414,7 +414,7 @@ fn contracts_are_judged_and_never_vacuously() {
     check(&Expectation::UniqueIds, "1 g ok1 0 1", Verdict::Inconclusive, "0 ids twice");
     check(&Expectation::UniqueIds, "1 g ok1 0 1\n2 g ok2 0 1", Verdict::Holds, "0 ids twice");
     check(&Expectation::UniqueIds, "1 g ok1 0 1\n2 g ok1 0 1", refuted, "1 id twice");
-    // Objects other than registers are judged as what they were asked to be.
+    // The model of each object is inferred from its requests.
     check(&Expectation::Linearizable, "1 a1 ok 0 1\n2 r ok1 2 3", Verdict::Holds, "linearizable");
     check(&Expectation::Linearizable, "1 a1 ok 0 1\n2 r ok2 2 3", refuted, "k0 is not linearizable");
     check(&Expectation::Linearizable, "1 e1 ok 0 1\n2 d ok1 2 3", Verdict::Holds, "linearizable");
@@ -422,7 +422,7 @@ fn contracts_are_judged_and_never_vacuously() {
     check(&Expectation::Linearizable, "1 l ok1 0 1\n2 l ok2 2 3", refuted, "k0 is not linearizable");
 }
 
-/// A failed export, or clients that never came to ask: whatever is expected of them was not put to the test.
+/// An empty history, as from a failed export, tests no expectation.
 #[test]
 fn nothing_holds_of_an_empty_history() {
     let at_most = 0;

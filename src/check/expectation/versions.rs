@@ -17,7 +17,7 @@ use crate::window::Phase;
 use crate::writes::{Kinds, written};
 use partita_kernel::{Arrange, Span};
 
-/// The items of the checks of reads.
+/// The noun for the items that the checks of reads judge.
 const READ: &str = "answered read";
 
 impl Evidence<'_> {
@@ -127,7 +127,7 @@ impl Evidence<'_> {
         finding.of_population((reads.len(), READ), phase, self.omitted_reads(phase, &reads, |more| !more.is_empty()))
     }
 
-    /// Judges for how long the values that reads returned had been overwritten.
+    /// Judges the age of reads: the time since the returned value was overwritten.
     pub(super) fn age(&self, phase: Phase, at_most: Span) -> Finding {
         let reads = self.freshness_in(phase);
         let oldest = reads.iter().filter_map(|read| read.stale).max_by_key(|stale| (stale.by, Reverse(stale.read)));
@@ -187,7 +187,8 @@ impl Evidence<'_> {
         finding.of_population((examined, "failed or read write"), phase, omitted)
     }
 
-    /// Counts the writes of a phase that may have taken effect in objects of two kinds, and in other objects without a live replica.
+    /// Counts the writes of a phase that cannot be judged: those to objects used as two kinds, and those to objects
+    /// without a live replica.
     fn writes_without_evidence(&self, phase: Phase, end: &FinalState) -> (usize, usize) {
         let (kinds, mut mixed, mut unseen) = (Kinds::of(self.history), 0, 0);
         for (key, operations) in objects(self.history) {

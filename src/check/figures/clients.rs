@@ -168,8 +168,8 @@ pub fn served_by_column(
     rows
 }
 
-/// Returns the figures of one client's operations that pass a test, under a name of their own. `overdue` has the
-/// operations of that part which count as unanswered without having started.
+/// Returns the figures of the operations of one client that satisfy `is_meant`, under the given name. The `overdue`
+/// operations never started, and count as unanswered.
 #[must_use]
 pub fn figures_of_part(
     name: &str,

@@ -20,7 +20,7 @@ pub fn service_figures(service: &str, history: &History, replicas: &[Replica], c
     service_figures_since(service, history, replicas, converged, None)
 }
 
-/// Returns the same figures, and the distribution of staleness from the end of the warm-up on, if that is given.
+/// As [`service_figures`]. If `warm_up` is given, adds the distribution of staleness from that time on.
 #[must_use]
 pub fn service_figures_since(
     service: &str,
@@ -84,8 +84,8 @@ fn fresh_from(reads: &[Freshness], ratio: u64) -> Option<Span> {
     from
 }
 
-/// The shortest time such that of the reads that began that long after a write of their object was acknowledged at least
-/// the share `ratio` (in parts per billion) returned nothing older; `None` if no read began that long after a write.
+/// Returns the shortest time `t` such that a share `ratio` (in parts per billion) of the reads saw every write
+/// acknowledged at least `t` earlier. Only reads that had such a write count; returns `None` if there are none.
 fn missed_for(reads: &[Freshness], ratio: u64) -> Option<Span> {
     let mut since_first: Vec<Span> = reads.iter().filter_map(|read| read.first_write).collect();
     let mut stale_by: Vec<Span> = reads.iter().filter_map(|read| read.stale).map(|stale| stale.by).collect();
@@ -152,7 +152,7 @@ mod tests {
             prop_assert_eq!(missed_for(&reads, ratio), expected);
         }
 
-        /// However many reads one takes from that age on, beginning with the youngest, enough are fresh.
+        /// Every prefix of the reads from that age on, youngest first, has enough fresh reads.
         #[test]
         fn reads_are_fresh_from_the_age_of_the_definition(
             draws in draws(0..30, 2, 4), kind in kinds(), ratio in (0u64..=10).prop_map(|tenths| tenths * BILLION / 10),
@@ -170,8 +170,8 @@ mod tests {
         }
     }
 
-    /// Writes take an exponentially distributed time to arrive, 1 ms on average: one that is t ms old is missed with the
-    /// probability exp(-t), and that is a thousandth after ln(1000) = 6.908 ms, however often something is written.
+    /// Writes arrive after an exponential delay with a mean of 1 ms. A write that is t ms old is missed with
+    /// probability exp(-t), which is 0.1% at ln(1000) = 6.908 ms, whatever the write rate.
     #[test]
     fn visibility_does_not_depend_on_how_often_something_is_written() {
         let delay = Sampler::exponential(Span::from_millis(1), Span::ZERO).expect("above zero");

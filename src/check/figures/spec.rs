@@ -17,7 +17,7 @@ pub struct FigureSpec {
     pub has_time_suffix: bool,
     /// Whether a short comparison of two runs shows the figure.
     pub is_main: bool,
-    /// For a count that nodes keep: the subjects that have it as zero in a run in which it never happened.
+    /// For a count that nodes keep: the subjects that report it as zero even if the event never occurred.
     pub counted_by: Option<CountedBy>,
     /// Whether a count ends with the load, as the window of an expectation does. Other counts go on until the final reads begin.
     pub ends_with_load: bool,

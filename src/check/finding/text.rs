@@ -20,7 +20,7 @@ macro_rules! text {
     }};
 }
 
-/// A phrase, a sentence or several sentences. `Display` prints it as a [`Check`](crate::Check) has it.
+/// A phrase or one or more sentences. `Display` prints it as it appears in a [`Check`](crate::Check).
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Text(Vec<Piece>);
 

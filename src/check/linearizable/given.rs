@@ -1,13 +1,13 @@
 //! Validation of a given order as a linearization: a proof that needs no search, and cross-checks the search.
 //!
-//! Given are the requests that took effect, in that order. Operations that change nothing are placed as soon as they are
-//! legal and nothing unplaced precedes them, which is never too early: moved there from their place in any linearization
-//! with that order, they still are legal, and all others stay so.
+//! The input is the requests that took effect, in order. An operation that changes nothing is placed as soon as it is
+//! legal and all its predecessors are placed. That is never too early: moving it there from its position in any
+//! linearization keeps all operations legal.
 //!
-//! Which operation a request stands for is not given. It is one that asked for it, that nothing unplaced precedes and whose
-//! answer is legal there: a queue's own state says what a taking took. Of several with one answer it is the one that ended
-//! first, which is never wrong: in any linearization with that order the two may change places. Where there still is a choice
-//! (takings of an unordered queue, operations that end at one instant) each is tried, within a bound.
+//! The input does not say which operation each request came from. A candidate has an equal request, no unplaced
+//! predecessor, and an answer that is legal in the current state. Among candidates with equal answers the first to
+//! complete is chosen, which is safe because they could swap positions in any linearization. Remaining choices
+//! (dequeues from an unordered queue, operations that end at one instant) are resolved by bounded backtracking.
 
 #[cfg(test)]
 mod tests;
@@ -23,17 +23,17 @@ use partita_host::{Key, Request};
 use partita_kernel::{Arrange, stable_hash};
 use partita_load::{History, Operation, Outcome};
 
-/// How many choices are taken back before an order is given up.
+/// The maximum number of backtracking steps before an order is rejected.
 const SECOND_THOUGHTS: u32 = 1_000;
 
-/// How many choices are remembered, so that they can be taken back.
+/// The maximum number of choice points kept for backtracking.
 const REMEMBERED: usize = 1_000;
 
-/// Whether the requests `applied`, in that order, linearize the operations on `key`; on every object if there is no key. Each
-/// object is judged as what it was taken for, as by [`linearizable_as_asked`](super::linearizable_as_asked).
+/// Whether the requests `applied`, in that order, linearize the operations on `key`, or on every object if there is
+/// no key. Each object's model is inferred, as by [`linearizable_as_asked`](super::linearizable_as_asked).
 ///
-/// `true` is a proof, wherever the order comes from. `false` says that this order explains nothing, or that too much would have to
-/// be tried; the operations may have another one.
+/// `true` proves linearizability, wherever the order comes from. `false` means that this order is invalid or needs
+/// too much backtracking; another order may still be valid.
 #[must_use]
 pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> bool {
     let applied = by_object(applied, Request::key);
@@ -53,7 +53,7 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
     })
 }
 
-/// The same for objects of this model, as by [`linearizable`](super::linearizable).
+/// As [`linearizes`], with a given model as in [`linearizable`](super::linearizable).
 ///
 /// ```
 /// # mod partita { pub use partita_check as check; pub use partita_load as load; }
@@ -76,7 +76,7 @@ pub fn linearizes_as<M: Model>(model: &M, history: &History, key: Option<Key>, a
         })
 }
 
-/// The requests about each object, in their order.
+/// Groups the requests by object, keeping their order.
 fn by_object(applied: &[Request], object: impl Fn(&Request) -> Option<Key>) -> BTreeMap<Key, Vec<&Request>> {
     let mut by_object: BTreeMap<Key, Vec<&Request>> = BTreeMap::new();
     for request in applied {
@@ -87,44 +87,43 @@ fn by_object(applied: &[Request], object: impl Fn(&Request) -> Option<Key>) -> B
     by_object
 }
 
-/// Whether the requests explain these operations, which are those of one object.
+/// Whether the applied requests linearize the operations of one object.
 fn explains<M: Model>(model: &M, (history, operations, applied): (&History, &[usize], &[&Request])) -> bool {
     Placing::new(model, history, operations).explains(applied)
 }
 
-/// The operations of an object, of which some have their places. Operations are named by their place among those that may
-/// have happened, in the order of invocation.
+/// A partial linearization of one object. Operations are indices into `operations`, which is in invocation order.
 struct Placing<'h, M: Model> {
     model: &'h M,
     operations: Vec<&'h Operation>,
     is_placed: Vec<bool>,
-    /// Those that were answered, in the order of their ends; those before `ended` have their places.
+    /// The answered operations, sorted by completion. The first `ended` of them are placed.
     by_end: Vec<usize>,
     ended: usize,
-    /// Those that change nothing; those before `looked` have their places.
+    /// The operations that change nothing. The first `looked` of them are placed.
     looks: Vec<usize>,
     looked: usize,
-    /// Those that may change something, by what they ask.
+    /// The operations that may change the state, grouped by the hash of their request.
     alike: BTreeMap<u64, Alike>,
-    /// The placed ones, in that order.
+    /// The placed operations, in linearization order.
     order: Vec<usize>,
 }
 
-/// Operations that ask for the same.
+/// Operations with equal requests.
 #[derive(Default)]
 struct Alike {
     answered: Vec<usize>,
-    /// Those before it have their places.
+    /// The index of the first unplaced operation in `answered`.
     next_answered: usize,
-    /// Those of unknown outcome.
+    /// The operations of unknown outcome.
     open: Vec<usize>,
     next_open: usize,
-    /// How many of the answered ones have no place.
+    /// The number of answered operations that are not placed yet.
     missing: usize,
 }
 
 impl Alike {
-    /// Goes on to the first that have no place.
+    /// Advances both cursors past the placed operations.
     fn pass_by(&mut self, is_placed: &[bool]) {
         while self.answered.get(self.next_answered).is_some_and(|&index| is_placed[index]) {
             self.next_answered += 1;
@@ -137,12 +136,12 @@ impl Alike {
 
 /// A point at which another operation could have been placed.
 struct GivenChoice<S> {
-    /// Which of the requests is to be explained.
+    /// The index of the applied request that was being matched.
     request: usize,
     state: S,
-    /// What else could be placed, the best last.
+    /// The untried candidates, the best last.
     others: Vec<usize>,
-    /// As they were then.
+    /// The number of placed operations and the two cursors at the time of the choice.
     placed: usize,
     ended: usize,
     looked: usize,
@@ -197,7 +196,8 @@ impl<'h, M: Model> Placing<'h, M> {
         false
     }
 
-    /// Explains the requests from one on; `false` if there is one that has to be explained and cannot be.
+    /// Matches the applied requests from `first` on with operations. Returns `false` if a request needs a match and
+    /// has none.
     fn go_on(
         &mut self,
         applied: &[&Request],
@@ -225,7 +225,7 @@ impl<'h, M: Model> Placing<'h, M> {
         true
     }
 
-    /// The operations that a request may stand for, each with the state after it, the best last.
+    /// Returns the operations that may match a request, each with the resulting state, the best last.
     fn candidates(&mut self, state: &M::State, request: &Request) -> Vec<(usize, M::State)> {
         let asked = stable_hash(request);
         if let Some(alike) = self.alike.get_mut(&asked) {
@@ -241,7 +241,7 @@ impl<'h, M: Model> Placing<'h, M> {
         let mut answered: Vec<_> =
             answered.iter().take_while(begun).filter(may_be).filter_map(legal).collect::<Vec<_>>();
         answered.arrange_by_key(|&(index, _)| (self.operations[index].completed, index));
-        // Of those with one answer the first to end, and what ends with it.
+        // Among operations with equal answers, keep only those that complete first.
         let mut first: Vec<usize> = Vec::new();
         answered.retain(|&(index, _)| {
             let operation = self.operations[index];
@@ -253,14 +253,15 @@ impl<'h, M: Model> Placing<'h, M> {
                 }
             }
         });
-        // What was not answered and nothing shows need not have happened. All that may begin now are alike.
+        // Unanswered operations are interchangeable, so try only one, and only if it changes the state.
         let mut open = open.iter().take_while(begun).filter(may_be).filter_map(legal);
         let open = open.next().filter(|(_, next)| next != state);
         open.into_iter().chain(answered.into_iter().rev()).collect()
     }
 
-    /// Whether something is wrong if a request stands for no operation: too few equal ones come `later`, or it took effect, and
-    /// some who asked for it have no place yet. Otherwise it was refused, or applied again, or no request for it is known.
+    /// Whether an applied request without a candidate invalidates the order. It does if too few equal requests come
+    /// `later`, or if it changes the state while equal operations are unplaced. Otherwise the request was refused,
+    /// applied twice, or is not in the history.
     fn must_be_explained(&self, state: &M::State, request: &Request, later: usize) -> bool {
         let Some(alike) = self.alike.get(&stable_hash(request)) else { return false };
         let takes_effect = || self.model.step(state, request, None).is_some_and(|next| next != *state);
@@ -273,7 +274,7 @@ impl<'h, M: Model> Placing<'h, M> {
         self.model.step(state, &operation.request, answer(operation))
     }
 
-    /// Places what changes nothing and is legal now.
+    /// Places the operations that change nothing and are legal in `state`.
     fn take_looks(&mut self, state: &M::State) {
         let mut place = self.looked;
         while let Some(&look) = self.looks.get(place).filter(|&&look| self.may_allow(look)) {
@@ -287,7 +288,7 @@ impl<'h, M: Model> Placing<'h, M> {
         }
     }
 
-    /// Whether what an operation was told, which changes nothing, is true in a state.
+    /// Whether the answer of a read-only operation is legal in a state.
     fn is_seen_in(&self, state: &M::State, look: usize) -> bool {
         let operation = self.operations[look];
         match self.model.effect(&operation.request, answer(operation)) {
@@ -298,14 +299,14 @@ impl<'h, M: Model> Placing<'h, M> {
         }
     }
 
-    /// Whether an operation may be preceded by nothing that has no place, as far as the first of these tells. If not, neither
-    /// may one that began later.
+    /// A quick necessary test for [`Self::allows`], against the unplaced operation that completes first. If it fails,
+    /// it fails for all operations that began later too.
     fn may_allow(&self, index: usize) -> bool {
         let began = self.operations[index].invoked;
         self.by_end.get(self.ended).is_none_or(|&first| began <= self.operations[first].completed)
     }
 
-    /// Whether nothing that has no place precedes an operation.
+    /// Whether all operations that precede this one are placed.
     fn allows(&self, index: usize) -> bool {
         let next = self.operations[index];
         let ended_before = |&&other: &&usize| self.operations[other].completed <= next.invoked;
@@ -343,12 +344,12 @@ impl<'h, M: Model> Placing<'h, M> {
     }
 }
 
-/// What a client was told, if it was told anything.
+/// Returns the outcome of an operation if it was answered.
 fn answer(operation: &Operation) -> Option<&Outcome> {
     operation.outcome.is_answered().then_some(&operation.outcome)
 }
 
-/// Whether an operation may have taken effect, or says something of its object.
+/// Whether an operation may have changed its object or observed its state.
 fn may_matter(operation: &Operation) -> bool {
     match &operation.outcome {
         Outcome::Fail(_) => false,
@@ -365,7 +366,7 @@ fn changes_nothing<M: Model>(model: &M, operation: &Operation) -> bool {
     operation.request.is_read() || matches!(operation.outcome, Outcome::No(_)) || says_so()
 }
 
-/// Of each request how many equal ones come after it.
+/// Counts for each request the equal requests that follow it.
 fn later(applied: &[&Request]) -> Vec<usize> {
     let mut seen: BTreeMap<u64, usize> = BTreeMap::new();
     let mut later: Vec<usize> = applied

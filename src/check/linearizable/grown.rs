@@ -36,7 +36,7 @@ pub(crate) fn linearization(
     Some(Grown::new(history, kind, operations)?.linearization())
 }
 
-/// One object's operations, and what they show.
+/// The writes and reads of one log or set.
 struct Grown<'h> {
     history: &'h History,
     kind: InferredKind,
@@ -76,8 +76,8 @@ impl<'h> Grown<'h> {
         in_itself.or_else(|| self.fork()).or_else(|| self.out_of_order())
     }
 
-    /// The reads that [`Self::in_itself`] has to look at, up to the first that it refutes. The others have only written elements,
-    /// each once, and end after the invocation of their writers.
+    /// Returns the reads that [`Self::in_itself`] must examine, up to the first that it refutes. The other reads
+    /// contain only written elements, each once, and end after their writers were invoked.
     fn suspects(&self) -> impl Iterator<Item = &(usize, &'h Value)> {
         let (mut last, mut shown, mut written_by) = (&[][..], BTreeSet::new(), Time::ZERO);
         self.reads.iter().filter(move |&&(read, found)| {

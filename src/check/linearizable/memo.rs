@@ -7,7 +7,7 @@ const fn mix(mut bits: u64) -> u64 {
     bits ^ (bits >> 31)
 }
 
-/// A set of bits whose hash follows each change at constant cost (Zobrist 1970).
+/// A bit set whose hash is updated in constant time per change (Zobrist 1970).
 #[derive(Clone, Debug)]
 pub(super) struct Bits {
     words: Vec<u64>,
@@ -33,7 +33,7 @@ impl Bits {
 /// one vector, as `[hash, number, words ...]`.
 pub(super) struct Memo {
     pairs: Vec<u64>,
-    /// Indices into `pairs`, in units of one pair, plus 1; 0 is free. A power of two long.
+    /// The hash table: each slot holds the index of a pair plus 1, or 0 if it is free. Its length is a power of two.
     table: Vec<u32>,
     stride: usize,
 }
@@ -48,7 +48,7 @@ impl Memo {
         self.pairs.len() / self.stride
     }
 
-    /// Adds a pair; false if it was there.
+    /// Adds a pair, and returns `false` if it was already present.
     pub(super) fn insert(&mut self, number: u64, bits: &Bits) -> bool {
         let hash = mix(number) ^ bits.hash;
         let mask = self.table.len() - 1;
@@ -83,7 +83,7 @@ impl Memo {
     }
 }
 
-/// The low half of a hash, as a place in a table: the same on 32-bit targets.
+/// Truncates a hash to 32 bits, so that table positions are the same on 32-bit targets.
 const fn fold(hash: u64) -> usize {
     (hash & 0xffff_ffff) as usize
 }

@@ -1,4 +1,4 @@
-//! One object's part of a history, in the form that the search walks: states are small integers.
+//! One object's operations, prepared for the search: states are interned as small integers.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -7,8 +7,8 @@ use crate::model::{Model, StateEffect};
 use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
-/// What an operation does to the interned state of its object; as [`StateEffect`], without the operations that do
-/// and tell nothing.
+/// An operation's effect on the interned state of its object. Like [`StateEffect`], but without the operations that
+/// neither change nor observe it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum Action {
     Set(u32),
@@ -18,14 +18,14 @@ pub(super) enum Action {
     },
     Observe(u32),
     Never,
-    /// Only the model knows; may change the state.
+    /// An effect that only [`Model::step`] can compute, and that may change the state.
     Step,
-    /// Only the model knows; changes nothing.
+    /// An operation that changes nothing, and whose legality only [`Model::step`] can decide.
     Look,
 }
 
 impl Action {
-    /// The one state in which it is legal.
+    /// Returns the only state in which the action is legal, if there is exactly one.
     pub(super) const fn required(self) -> Option<u32> {
         match self {
             Self::Move { from, .. } => Some(from),
@@ -34,7 +34,7 @@ impl Action {
         }
     }
 
-    /// The one state that it leads to, if it changes the state.
+    /// Returns the state that the action always leads to, if it changes the state.
     pub(super) const fn produced(self) -> Option<u32> {
         match self {
             Self::Set(to) | Self::Move { to, .. } => Some(to),
@@ -42,22 +42,22 @@ impl Action {
         }
     }
 
-    /// Whether it changes nothing, so that it may take its turn as soon as it is legal.
+    /// Whether the action changes nothing, so that it can be linearized as soon as it is legal.
     pub(super) const fn is_pure(self) -> bool {
         matches!(self, Self::Observe(_) | Self::Look)
     }
 }
 
-/// An operation that has to (bounded) or may (open) take effect.
+/// An operation in the search. A *bounded* one was answered and must take effect; an *open* one may or may not.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct ObjectEntry {
     /// Its index in the history.
     pub(super) operation: usize,
     pub(super) session: u64,
     pub(super) action: Action,
-    /// It takes effect no earlier than this.
+    /// The earliest time at which the operation can take effect.
     pub(super) call: Time,
-    /// It takes effect no later than this; `None`: at any later time, or never.
+    /// The latest time at which the operation can take effect; `None` if it is open.
     pub(super) end: Option<Time>,
 }
 
@@ -66,37 +66,37 @@ impl ObjectEntry {
         self.end.is_none()
     }
 
-    /// Its session, and when it was invoked and ended.
+    /// Returns the session, the invocation time and the completion time.
     pub(super) const fn times(&self) -> (u64, Time, Option<Time>) {
         (self.session, self.call, self.end)
     }
 
-    /// When it must have taken effect, the end of time for an open one.
+    /// Returns the time by which the operation must have taken effect, or `Time::MAX` if it is open.
     pub(super) fn deadline(&self) -> Time {
         self.end.unwrap_or(Time::MAX)
     }
 }
 
-/// The states that a search has met, numbered in that order. The initial state is [`INITIAL`].
+/// The interned states of a search, numbered in order of discovery. The initial state is [`INITIAL`].
 #[derive(Clone, Debug)]
 pub(super) struct States<S> {
     numbers: BTreeMap<Rc<S>, u32>,
     states: Vec<Rc<S>>,
-    /// What a search has done with them that its budget has not paid for.
+    /// The costs not yet charged to the search's budget.
     unpaid: Price,
 }
 
-/// What something costs of a [`Budget`](super::Budget).
+/// A cost in the units of a [`Budget`](super::Budget).
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
 pub(super) struct Price {
     pub(super) steps: u64,
     pub(super) entries: u64,
 }
 
-/// What a new state costs of a budget's entries, besides its size.
+/// The fixed cost of a new state, in budget entries.
 const ENTRIES_PER_STATE: u64 = 2;
 
-/// As much of a state's size as costs one entry: 40 bytes are five words.
+/// The number of words of a state that cost one budget entry of 40 bytes.
 const SIZE_PER_ENTRY: u64 = 5;
 
 /// The number of the initial state.
@@ -109,7 +109,7 @@ impl<S: Clone + Ord> States<S> {
         states
     }
 
-    /// The number of a state, which has this size.
+    /// Interns a state of the given size and returns its number.
     fn number(&mut self, state: S, size: u64) -> u32 {
         if let Some(&number) = self.numbers.get(&state) {
             return number;
@@ -126,7 +126,7 @@ impl<S: Clone + Ord> States<S> {
         &self.states[number as usize]
     }
 
-    /// What was done with them since the last call of [`States::take_unpaid`].
+    /// Returns the costs since the last call of [`States::take_unpaid`].
     pub(super) const fn unpaid(&self) -> Price {
         self.unpaid
     }
@@ -144,16 +144,16 @@ impl<S: Clone + Ord> States<S> {
 pub(super) struct Object<'a, M: Model> {
     pub(super) model: &'a M,
     pub(super) history: &'a History,
-    /// All that are about the object, by index, in the order of invocation.
+    /// The history indices of the object's operations, in invocation order.
     pub(super) operations: &'a [usize],
     pub(super) states: States<M::State>,
-    /// In the order of invocation.
+    /// The operations that the search must consider, in invocation order.
     pub(super) entries: Vec<ObjectEntry>,
 }
 
 impl<'a, M: Model> Object<'a, M> {
-    /// The object that `operations` (indices, in the order of invocation) are about. Failed operations did not
-    /// happen, and open ones without effect tell nothing: neither gets an entry.
+    /// Prepares the object from the indices of its operations, in invocation order. Failed operations, and open ones
+    /// without an effect, get no entry.
     pub(super) fn new(model: &'a M, history: &'a History, operations: &'a [usize]) -> Self {
         let states = States::new(model.initial());
         let mut object = Self { model, history, operations, states, entries: Vec::new() };
@@ -169,7 +169,7 @@ impl<'a, M: Model> Object<'a, M> {
                 });
             }
         }
-        // As many as there are operations at most, and there before any search.
+        // These states are free: their number is bounded by the history, and they exist before any search.
         object.states.take_unpaid();
         object
     }
@@ -210,7 +210,7 @@ impl<'a, M: Model> Object<'a, M> {
         }
     }
 
-    /// The number of a state.
+    /// Interns a state and returns its number.
     pub(super) fn number(&mut self, state: M::State) -> u32 {
         let size = self.model.size(&state);
         self.states.number(state, size)

@@ -1,26 +1,27 @@
 //! The search for a linearization of one object.
 //!
-//! Wing and Gong's search (1993, "Testing and Verifying Concurrent Objects"): choose an operation that no other
-//! one must precede, apply it, go on; when nothing fits, go back. With Lowe's improvements (2017, "Testing for
-//! Linearizability"): configurations are remembered, so that none is explored twice, and operations are
-//! linearized just in time, by the earliest deadline first. A configuration is (the first bounded operation not
-//! yet linearized in the order of deadlines, the state, which of the operations open there are linearized);
-//! the last part is a few bits, because each operation borrows a slot only while it is open.
+//! This is Wing and Gong's search (1993, "Testing and Verifying Concurrent Objects"): apply an operation that no
+//! other must precede, repeat, and backtrack when none is legal. It has Lowe's improvements (2017, "Testing for
+//! Linearizability"): visited configurations are cached, and operations are linearized just in time, earliest
+//! deadline first. A configuration consists of the pending operation with the earliest deadline, the state, and which
+//! concurrent operations are already linearized. The last part needs only a few bits, because an operation holds a
+//! slot only while it runs.
 //!
-//! Five rules cut branches; each keeps at least one linearization if there is any from here. "Closed form" means
-//! that every operation of the object is a [`Set`](Action::Set), [`Move`](Action::Move) or
-//! [`Observe`](Action::Observe), so that what directly follows an operation whose state is not required is a
-//! `Set` (or nothing), and the operation can be taken out, or put in directly before a `Set`, at no cost.
+//! Five rules prune the search; each preserves at least one linearization, if any exists. "Closed form" means that
+//! every operation of the object is a [`Set`](Action::Set), [`Move`](Action::Move) or [`Observe`](Action::Observe).
+//! An operation whose resulting state nobody requires can then be followed only by a `Set`, so it can be removed, or
+//! inserted directly before any `Set`.
 //!
-//! 1. *Pure first.* An operation that changes nothing is linearized at once when it is legal: moved here from
-//!    its place in any linearization it still is legal and all others stay so.
-//! 2. *Twins.* Of operations with the same action the one with the earlier deadline goes first (else swap
-//!    them); open ones by invocation. Neither may wait for its own session's previous operation.
+//! 1. *Pure first.* An operation that changes nothing is linearized as soon as it is legal. Moving it there from its
+//!    position in any linearization keeps all operations legal.
+//! 2. *Twins.* Of two operations with the same action, the one with the earlier deadline goes first, since they could
+//!    be swapped. Open ones go in invocation order. This applies only if neither waits for its session's previous
+//!    operation.
 //! 3. *Unneeded* (closed form). An open operation that leads to a state that none requires is dropped permanently.
 //!    A bounded `Set` to such a state goes directly before the next `Set`, or at its deadline, or when its own
 //!    session's next operation waits for it.
-//! 4. *Observed at once* (closed form). An open operation is followed by one that requires its state; followed
-//!    by a `Set` it might as well never have happened.
+//! 4. *Observed at once* (closed form). An open operation must be followed by one that requires its state. If a `Set`
+//!    followed, it might as well never have happened.
 //! 5. *Supply* (closed form). A state that a bounded operation still requires is not left permanently: if no
 //!    operation that leads back to it remains, the branch is dead.
 
@@ -34,17 +35,17 @@ use crate::precedence::predecessors;
 use partita_kernel::{Arrange, Time};
 use partita_load::History;
 
-/// What a search found.
+/// The result of a search for a linearization.
 pub(super) enum SearchResult {
     /// A linearization: indices into the history, and the last state.
     Linearization { order: Vec<usize>, state: u32 },
-    /// There is none.
+    /// No linearization exists.
     Nothing,
-    /// The budget was spent before either was certain.
+    /// The budget ran out before the search could decide.
     Unknown,
 }
 
-/// Searches for a linearization of `entries` (in the order of invocation), and takes what it costs from `budget`.
+/// Searches for a linearization of `entries`, which are in invocation order, and charges the cost to `budget`.
 pub(super) fn search<M: Model>(
     object: &mut Object<'_, M>,
     entries: &[ObjectEntry],
@@ -55,11 +56,11 @@ pub(super) fn search<M: Model>(
     OrderSearch::new(object, &needed, facts).run(budget)
 }
 
-/// What is known beforehand of the states in closed form.
+/// Counts of the operations that require or produce each state, for the closed-form pruning rules.
 pub(super) struct Facts {
     pub(super) closed_form: bool,
-    /// Per state: operations not yet linearized that require it; bounded ones among them; and those that lead
-    /// to it.
+    /// Per state, the pending operations that require it (`wanted`), the bounded ones among those (`demand`), and the
+    /// pending operations that produce it (`supply`).
     pub(super) wanted: Vec<u32>,
     demand: Vec<u32>,
     supply: Vec<u32>,
@@ -101,7 +102,7 @@ impl Facts {
         !(self.closed_form && entry.is_open() && entry.action.produced().is_some_and(|to| !self.needed[to as usize]))
     }
 
-    /// Counts an operation in (1) when it waits to be linearized, or out (-1).
+    /// Adds a pending operation to the counts (1), or removes it (-1).
     pub(super) fn count(&mut self, entry: &ObjectEntry, change: i32) {
         let add = |count: &mut u32| *count = count.wrapping_add_signed(change);
         if let Some(from) = entry.action.required() {
@@ -127,7 +128,7 @@ impl Facts {
     }
 }
 
-/// Where the search stands: what a frame restores.
+/// The position of the search, which backtracking restores.
 #[derive(Clone, Copy)]
 struct OrderPlace {
     /// The first bounded operation not yet linearized, as an index into `deadlines`.
@@ -151,13 +152,13 @@ struct OrderSearch<'s, 'h, M: Model> {
     facts: Facts,
     /// The bounded operations by deadline.
     deadlines: Vec<u32>,
-    /// How many operations are invoked by the deadline of each; entries are in the order of invocation.
+    /// For each deadline, the number of operations invoked by then. They form a prefix of `entries`.
     invoked: Vec<u32>,
     slots: Vec<u32>,
-    /// The operation of the same session that touches this one's invocation, or is before it in a series, and so must go
-    /// first.
+    /// For each operation, the one of its session that must go first although their times do not show it: it ends at
+    /// the instant of the invocation, or comes earlier in a drain.
     predecessor: Vec<Option<u32>>,
-    /// Whether it is some operation's predecessor.
+    /// For each operation, whether it is the predecessor of another.
     precedes: Vec<bool>,
     /// The previous open operation with the same action.
     twin: Vec<Option<u32>>,
@@ -170,7 +171,7 @@ struct OrderSearch<'s, 'h, M: Model> {
     order: Vec<u32>,
     choices: Vec<u32>,
     frames: Vec<Frame>,
-    /// Operations looked at.
+    /// The number of operations examined since the budget was last charged.
     steps: u64,
 }
 
@@ -181,7 +182,7 @@ fn small(index: usize) -> u32 {
     u32::try_from(index).expect("a history has less than 2^32 operations")
 }
 
-/// Lets each taking of a series wait for the one before it.
+/// Makes each dequeue of a drain the predecessor of the next.
 fn follow_series(history: &History, entries: &[ObjectEntry], predecessor: &mut [Option<u32>]) {
     let mut latest: BTreeMap<u64, usize> = BTreeMap::new();
     for (e, entry) in entries.iter().enumerate() {
@@ -262,14 +263,14 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         }
     }
 
-    /// Takes what was done from the budget.
+    /// Charges the accumulated costs to the budget.
     fn pay(&mut self, budget: &mut Budget) {
         let Price { steps, entries } = self.object.states.take_unpaid();
         budget.steps = budget.steps.saturating_sub(steps + std::mem::take(&mut self.steps));
         budget.entries = budget.entries.saturating_sub(entries);
     }
 
-    /// The configuration without its bits, as one number.
+    /// Encodes the configuration, except for its bit set, as one number.
     fn configuration(&self) -> u64 {
         let OrderPlace { frontier, state, unobserved, .. } = self.place;
         (frontier as u64) << 32 | u64::from(state) << 1 | u64::from(unobserved)
@@ -287,13 +288,13 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         None
     }
 
-    /// Whether its own session does not hold it back.
+    /// Whether the operation's predecessor in its session, if any, is linearized.
     fn is_free(&self, e: u32) -> bool {
         self.predecessor[e as usize].is_none_or(|before| self.taken[before as usize])
     }
 
-    /// The operations that may go next by real time: invoked by the frontier's deadline, their own session's
-    /// predecessor done. Starts at the ring's head; `after` is the previous answer.
+    /// Returns the next operation that real-time order allows: it was invoked by the frontier's deadline, and its
+    /// predecessor is linearized. `after` is the previous result, or `None` to start.
     fn candidate(&mut self, after: Option<u32>) -> Option<u32> {
         let mut e = self.next[after.map_or(self.entries.len(), |e| e as usize)];
         let end = self.invoked.get(self.place.frontier).copied()?;
@@ -307,7 +308,7 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         None
     }
 
-    /// Rule 1, as far as it goes, and the frontier with it.
+    /// Applies rule 1 repeatedly and advances the frontier.
     fn settle(&mut self) {
         loop {
             let before = self.order.len();
@@ -330,8 +331,7 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         }
     }
 
-    /// Pushes the choices of this configuration, the earliest deadline last. Some of them only, if the budget does not
-    /// suffice for all.
+    /// Pushes the choices of this configuration, the earliest deadline last. Stops early if the budget runs out.
     fn gather(&mut self, budget: &mut Budget) {
         let first = self.choices.len();
         let mut at = None;
@@ -379,7 +379,7 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         !(is_useless || is_vain || is_early || self.facts.strands(self.place.state, &entry, next))
     }
 
-    /// Linearizes a choice, and directly before a `Set` every unneeded one (rule 3).
+    /// Linearizes a choice. If it is a `Set`, first linearizes all unneeded `Set`s (rule 3).
     fn apply(&mut self, choice: u32) {
         let entry = self.entries[choice as usize];
         if matches!(entry.action, Action::Set(_)) {
@@ -425,8 +425,8 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
     }
 }
 
-/// Gives each operation the lowest slot that is free while it is open, and says how many there are. The slot
-/// of a bounded operation is free again after its deadline.
+/// Assigns each operation a slot in the bit set, and returns the slots and their number. The slot of a bounded
+/// operation is reused after its deadline.
 fn assign_slots(entries: &[ObjectEntry], deadlines: &[u32]) -> (Vec<u32>, usize) {
     let (mut slots, mut free, mut width) = (Vec::with_capacity(entries.len()), Vec::new(), 0);
     let mut ended = deadlines.iter().peekable();

@@ -94,7 +94,7 @@ struct KeyedEntry {
     entry: ObjectEntry,
 }
 
-/// Looks for an order. `None`: the budget was spent; `Some(None)`: there is none.
+/// Searches for a valid order. Returns `None` if the budget ran out, and `Some(None)` if no order exists.
 fn search<M: Model>(
     objects: &mut [Object<'_, M>],
     nodes: &[KeyedEntry],

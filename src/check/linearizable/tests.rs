@@ -208,7 +208,7 @@ impl Model for Counter {
     }
 }
 
-/// The same, with states that are said to be large; it counts how often it was asked for the next.
+/// A counter that reports a large state size, and counts the calls of `step`.
 #[derive(Default)]
 struct Large {
     size: u64,
@@ -242,7 +242,7 @@ impl Model for Large {
 
 #[test]
 fn large_states_cost_a_search_what_they_take() {
-    // Eight concurrent additions come to 256 sums, of which none is the one that was read.
+    // Eight concurrent additions give 256 possible sums, none of which is the one read.
     let additions: String = (0..8).map(|session| format!("{session} a{} ok 0 9\n", 1 << session)).collect();
     let history = history(&format!("{additions}9 r ok999 10 11"));
     let asked = |size: u64, budget: Budget, expected: bool| {
@@ -264,7 +264,7 @@ fn large_states_cost_a_search_what_they_take() {
     assert!(sums(0).0 && !sums(1_000).0 && sums(1_000).1 <= 110);
 }
 
-/// The same answers as those of registers, as sums.
+/// Converts a history of registers to one of counters with the same answers.
 fn as_counter(mut history: History) -> History {
     for operation in &mut history.operations {
         let key = Key(0);
@@ -327,7 +327,7 @@ proptest! {
             order.iter().map(|&index| history.operations[index].request.clone()).collect()
         };
         match search(&mut object, &entries, &mut Budget::default()) {
-            // What no search can find, no order is taken for.
+            // If the search finds no linearization, no given order may be accepted as one.
             SearchResult::Nothing => {
                 let all = requests(&operations);
                 let backwards: Vec<Request> = all.iter().rev().cloned().collect();

@@ -69,7 +69,7 @@ struct PrefixBounds {
 /// The search of each prefix may use the remaining budget divided by this number.
 const PREFIX_SHARE: u64 = 4;
 
-/// Searches for a linearization of a part of the operations, with a part of the budget.
+/// Searches for a linearization of some of the operations, using a fraction of the budget.
 fn search_part<M: Model>(object: &mut Object<'_, M>, part: &[ObjectEntry], budget: &mut Budget) -> SearchResult {
     let whole = *budget;
     *budget = Budget { steps: whole.steps / PREFIX_SHARE, entries: whole.entries / PREFIX_SHARE, ..whole };
@@ -134,7 +134,7 @@ fn known_by<M: Model>(object: &Object<'_, M>, end: Time) -> History {
     History { clients: object.history.clients.clone(), operations }
 }
 
-/// A history of these operations alone.
+/// Returns a history that has only these operations.
 fn of(history: &History, operations: &[usize]) -> History {
     let operations = operations.iter().map(|&index| history.operations[index].clone()).collect();
     History { clients: history.clients.clone(), operations }

@@ -254,7 +254,7 @@ where
             .or_else(|| Some(self.back_and_forth(&one, &other)))
     }
 
-    /// `old` is seen after `new` was written and acknowledged, although it was there before `new`.
+    /// Whether `old` is read after the newer value `new` was acknowledged.
     fn is_stale(&self, old: &Cluster, new: &Cluster) -> bool {
         new.writer.is_some_and(|writer| self.is_older(old, writer) && self.precedes(writer, old.last.1))
     }
@@ -271,7 +271,7 @@ where
         Some(Contradiction::new(NO_ORDER, old.origin().chain([writer, reader]), sentence))
     }
 
-    /// `new` is seen, and then `old` again.
+    /// Whether the newer value `new` is read, and then `old` again.
     fn is_inverted(&self, old: &Cluster, new: &Cluster) -> bool {
         let seen_before = |first: (Time, usize)| self.precedes(first.1, old.last.1);
         new.writer.is_some_and(|writer| self.is_older(old, writer)) && new.first.is_some_and(seen_before)

@@ -5,17 +5,17 @@ use crate::model::{Model, StateEffect};
 use partita_host::{Request, Value};
 use partita_load::{History, Outcome};
 
-/// A counter that can be added to and read. An addition that was answered with a number found that sum. A counter
-/// that was never added to may be read as nil.
+/// A counter that can be added to and read. If an addition returns a number, that is the resulting sum. Nil reads as
+/// 0.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Counter {
-    /// What it counts from.
+    /// The counter's initial value.
     pub initial: i64,
 }
 
 impl Model for Counter {
-    /// The sum; as wide as 2^64 additions can make it.
+    /// The sum, wide enough for 2^64 additions.
     type State = i128;
 
     fn initial(&self) -> i128 {
@@ -53,7 +53,7 @@ impl Model for Counter {
         }
     }
 
-    /// A sum that the additions before it and beside it cannot have made.
+    /// Names a sum that the earlier and concurrent additions cannot have produced.
     fn anomaly(&self, refuted: &History) -> Option<&'static str> {
         counter_bounds(refuted, self.initial, (None, None)).out_of_bounds.first().map(OutOfBounds::anomaly)
     }

@@ -17,9 +17,8 @@ use partita_kernel::Gather;
 use partita_load::{History, Outcome};
 use texts::{EMPTY, FoundText, KeyTexts, UNREAD};
 
-/// Texts by their keys, as in Porcupine's model of a key-value store: a read (`get`) answers the text, a write
-/// (`put`) sets it, an append puts a text at its end. A key that was never written holds the empty text, which is
-/// also nil.
+/// A store of strings, as in Porcupine's key-value model: a read (`get`) returns the text, a write (`put`) replaces
+/// it, and an append extends it. An unwritten key holds the empty text, which equals nil.
 #[derive(Clone, Debug, Default)]
 pub struct KeyValue {
     objects: BTreeMap<Key, KeyTexts>,
@@ -125,7 +124,7 @@ impl Model for KeyValue {
         }
     }
 
-    /// Only a read that nothing explains is found without a search.
+    /// Refutes a read of an impossible text at once. Everything else needs a search.
     fn decide(&self, history: &History, operations: &[usize]) -> Decision {
         self.decide_typed(history, operations).printed()
     }
@@ -175,7 +174,7 @@ impl Ord for StoredText {
     }
 }
 
-/// How many characters of a text are shown, from its end.
+/// The number of trailing characters shown of a long text.
 const SHOWN: usize = 40;
 
 impl fmt::Display for StoredText {

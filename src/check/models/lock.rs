@@ -9,27 +9,26 @@ use partita_host::{Request, Value};
 use partita_kernel::Gather;
 use partita_load::{History, Operation, Outcome};
 
-/// A lock whose every holder gets a fencing token above all that were given out before (Kleppmann 2016, "How to do
-/// distributed locking"). Only the holder's token gives it back. A client that takes it without learning the token cannot
-/// give it back.
+/// A lock that gives each holder a fencing token greater than all earlier ones (Kleppmann 2016, "How to do
+/// distributed locking"). Only the holder's token releases it, so a client that never learns its token cannot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FencedLock;
 
-/// A lock without tokens, as Jepsen's mutex: every release is taken for that of its holder.
+/// A lock without tokens, like Jepsen's mutex. Every release is assumed to come from the holder.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Mutex;
 
-/// Who holds a lock.
+/// The holder of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Holder {
-    /// None.
+    /// Nobody holds the lock.
     Free,
-    /// A holder whose token is unknown, or without one.
+    /// The lock is held, with an unknown token or none.
     Unknown,
-    /// Who has this token.
+    /// The lock is held with this token.
     Token(i64),
 }
 
@@ -60,7 +59,7 @@ impl fmt::Display for Fenced {
     }
 }
 
-/// Where no client held a lock against the rules, a refusal that cannot be explained.
+/// Names the anomaly if refused acquisitions or refused releases are the only suspects in a refuted history.
 fn refusal(refuted: &History) -> Option<&'static str> {
     let refused = refuted.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::No(_)));
     let (acquisitions, releases): (Vec<&Operation>, Vec<&Operation>) =

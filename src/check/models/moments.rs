@@ -1,8 +1,8 @@
 //! The order of events within one instant.
 //!
-//! Operations that touch at one instant are concurrent, unless they are of one session, which goes on there after the one and before the
-//! other. If only the beginning and the end of each operation are known, the instant is divided: what begins there begins first, what
-//! ends there ends last, and a session goes on somewhere between.
+//! Operations that touch at one instant are concurrent, unless one session ran both. To express that with intervals
+//! alone, the instant is subdivided: invocations come first, completions last, and a session that continues moves
+//! from one operation to the next in between.
 
 use std::collections::BTreeMap;
 
@@ -13,26 +13,27 @@ use partita_load::{History, Outcome};
 /// A time, and a place within that instant.
 pub(super) type Slot = (Time, u32);
 
-/// The last moment of all.
+/// The latest possible slot.
 pub(super) const NEVER: Slot = (Time::MAX, u32::MAX);
 
 /// The moments at which operations begin and end.
 #[derive(Default)]
 pub(super) struct Moments {
-    /// The places at which operations begin and end whose session goes on at that very instant.
+    /// The start and end positions, within their instants, of the operations that a session runs back to back.
     places: BTreeMap<usize, [u32; 2]>,
-    /// Whether several sessions go on at one instant. Which of them does so first is not known, and here it is as the history has them.
+    /// Whether several sessions continue at one instant. Their true order is unknown, so that of the history is used.
     pub(super) are_guessed: bool,
 }
 
-/// What begins at an instant begins first, and what ends there ends last.
+/// The default positions: first within the instant of invocation, and last within that of completion.
 const WHOLE: [u32; 2] = [0, u32::MAX];
 
 impl Moments {
-    /// The moments of some operations, in the order of invocation.
+    /// Computes the moments of these operations, which are in invocation order.
     pub(super) fn new(history: &History, operations: &[usize]) -> Self {
         let mut moments = Self::default();
-        // Of each session its latest operation, or series of them; and who goes on at each instant, with the place where.
+        // Each session's latest operation or drain; and for each instant, the first session that continues at it and
+        // the last position used.
         let mut latest: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
         let mut going_on: BTreeMap<Time, (u64, u32)> = BTreeMap::new();
         for &index in operations {
@@ -66,12 +67,12 @@ impl Moments {
         self.places.get(&operation).copied().unwrap_or(WHOLE)
     }
 
-    /// When an operation begins.
+    /// Returns the slot at which an operation begins.
     pub(super) fn beginning(&self, history: &History, operation: usize) -> Slot {
         (history.operations[operation].invoked, self.places_of(operation)[0])
     }
 
-    /// By when it must have taken effect.
+    /// Returns the slot by which an operation must have taken effect.
     pub(super) fn end(&self, history: &History, operation: usize) -> Slot {
         let at = &history.operations[operation];
         match at.outcome {

@@ -7,23 +7,23 @@ use crate::model::Model;
 use partita_host::{Key, Request, Value};
 use partita_load::{History, Outcome};
 
-/// Registers of which a [`Request::Transaction`] reads and writes several at one instant, as Knossos'
-/// `multi-register`. A single read or write is a transaction of one.
+/// Registers that a [`Request::Transaction`] reads and writes atomically, like Knossos' `multi-register`. A single
+/// read or write counts as a transaction.
 ///
-/// Registers that no transaction has together are independent, so each group of those that are linked is one object.
+/// Registers that no chain of transactions links are independent, so each linked group is judged as one object.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MultiRegister {
     initial: Value,
-    /// The group of each register, by one of them.
+    /// Maps each register to the representative of its group.
     groups: BTreeMap<Key, Key>,
 }
 
-/// What the registers of a group hold, those that hold another value than at first.
+/// The values of the registers of a group that differ from the initial value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Registers(BTreeMap<Key, Value>);
 
 impl MultiRegister {
-    /// The registers of this history, each of which holds `initial` at first.
+    /// Builds the model for the registers of a history, each of which starts at `initial`.
     #[must_use]
     pub fn new(history: &History, initial: Value) -> Self {
         let mut model = Self { initial, groups: BTreeMap::new() };
@@ -46,7 +46,7 @@ impl MultiRegister {
         model
     }
 
-    /// The least register of a group, found by way of others of it.
+    /// Returns the representative of a register's group, which is its smallest key.
     fn group(&self, mut key: Key) -> Key {
         while let Some(&next) = self.groups.get(&key).filter(|&&next| next != key) {
             key = next;
@@ -55,7 +55,7 @@ impl MultiRegister {
     }
 }
 
-/// What a transaction asks for.
+/// Returns the parts of a transaction, or the request itself as the only part.
 fn parts(request: &Request) -> &[Request] {
     match request {
         Request::Transaction(parts) => parts,
@@ -74,7 +74,7 @@ impl Model for MultiRegister {
         parts(request).iter().all(|part| matches!(part, Request::Read { .. } | Request::Write { .. }))
     }
 
-    /// A transaction of nothing belongs to any group.
+    /// An empty transaction may belong to any group, so it goes to key 0.
     fn object(&self, request: &Request) -> Option<Key> {
         let first = parts(request).iter().find_map(Request::key);
         Some(first.map_or(Key(0), |key| self.group(key)))
@@ -104,7 +104,7 @@ impl Model for MultiRegister {
         Some(next)
     }
 
-    /// An entry of a map is a key and a value.
+    /// Counts four words for each key and its value.
     fn size(&self, state: &Registers) -> u64 {
         4 * state.0.len() as u64
     }

@@ -12,7 +12,7 @@ use partita_load::{History, Outcome};
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueModel;
 
-/// What a [`QueueModel`] holds, the head first.
+/// The elements of a [`QueueModel`], the head first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub struct Queued(VecDeque<i64>);
 

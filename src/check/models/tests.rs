@@ -18,7 +18,7 @@ fn is_linearizable<M: Model>(model: &M, history: &History) -> bool {
     }
 }
 
-/// Judges histories: those that are accepted with what they show, the others also with the anomaly that is named.
+/// Checks that the model accepts one list of histories, and rejects the other with the given anomalies.
 #[track_caller]
 fn judge_all<M: Model>(model: &M, accepted: &[(&str, &str)], rejected: &[(&str, &str, &str)]) {
     for (shows, text) in accepted {
@@ -75,7 +75,7 @@ fn queues_of_the_literature() {
             "empty between what unknown takings took",
             "1 e1 ok 0 1\n3 d info 2 3\n2 d ok0 0 9\n1 e2 ok 4 5\n1 e3 ok 6 7",
         ),
-        // Takings of one session over one interval are a drain.
+        // Dequeues of one session with the same interval form a drain.
         ("a drain in order", "1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 9\n2 d ok2 4 9\n2 d ok0 4 9"),
         ("a drain that overtakes nothing", "1 e1 ok 0 2\n3 e2 ok 1 3\n2 d ok2 4 9\n2 d ok1 4 9\n2 d ok0 4 9"),
         ("a drain that goes on", "1 e1 ok 0 1\n2 d ok1 2 9\n2 d ok2 2 9\n2 d ok0 2 9\n1 e2 ok 5 6\n1 e3 ok 7 8"),
@@ -203,7 +203,7 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     let mut history = History { clients: vec!["s".into()], operations: (0..20_000).flat_map(both).collect() };
     let all: Vec<usize> = (0..history.operations.len()).collect();
     assert_eq!(QueueModel.decide(&history, &all), Decision::Linearizable);
-    // Of every fifty takings the outcome of one is unknown, and no search is needed.
+    // One dequeue in fifty has an unknown outcome, and still no search is needed.
     let mut unknown = history.clone();
     for operation in unknown.operations.iter_mut().filter(|o| o.session == 1 && o.number % 50 == 7) {
         operation.session = 1_000 + operation.number;
@@ -215,7 +215,7 @@ fn long_queues_are_decided_and_a_planted_violation_is_found() {
     let (last, next) = (2 * last.number as usize, 2 * last.number as usize + 3);
     unknown.operations[last + 1].outcome = Outcome::Fail("refused".into());
     match QueueModel.decide(&unknown, &all) {
-        // The first 400 are left, and 399 takings could have dequeued one.
+        // The first 400 elements have no known dequeue, and only 399 dequeues could have removed one.
         Decision::Refuted { core, sentence, .. } => {
             assert_eq!(core.len(), 2 + 400 + 399, "{sentence}");
             assert!(core.contains(&last) && core.contains(&next), "{sentence}");
@@ -260,8 +260,8 @@ fn a_queue_tells_how_it_went_wrong() {
     );
 }
 
-/// One operation: session, kind, number, gap before it, length, when it takes effect in parts of its length, how it
-/// ends, and which answer it lies with.
+/// A random operation: session, kind, argument, the gap before it, duration, when within that it takes effect,
+/// outcome, and an optional wrong answer.
 pub(crate) type Draw = (u64, u8, i64, u64, u64, u64, u8, usize);
 
 pub(crate) fn draws() -> impl Strategy<Value = Vec<Draw>> {
@@ -269,8 +269,8 @@ pub(crate) fn draws() -> impl Strategy<Value = Vec<Draw>> {
     proptest::collection::vec(draw, 0..8)
 }
 
-/// Runs the draws on an atomic object: without a lie the history is linearizable. What is asked and which answers there
-/// are is given; the first answer that is legal is given.
+/// Runs the draws on an atomic object, so the history is linearizable unless a draw lies. Each operation gets the
+/// first legal one of the given answers.
 pub(crate) fn perform<M: Model>(
     model: &M,
     draws: &[Draw],
@@ -282,7 +282,7 @@ pub(crate) fn perform<M: Model>(
     History { clients: vec!["s".into()], operations }
 }
 
-/// The same operations in the order in which they took effect.
+/// Like `perform`, and also gives the order in which the operations took effect.
 pub(crate) fn perform_in_order<M: Model>(
     model: &M,
     draws: &[Draw],
@@ -403,7 +403,7 @@ proptest! {
             Request::Dequeue { .. } => numbers(-1..1).chain([Outcome::Ok(Value::Nil)]).collect(),
             _ => vec![Outcome::Ok(Value::Nil)],
         };
-        // The elements are numbered as they are put in; what is taken is what the search would take, or a lie.
+        // Number the elements in enqueue order. A dequeue returns the correct element unless its draw lies.
         let mut history = perform(&AnyElement, &draws, request, answers);
         let mut next = 0;
         for operation in &mut history.operations {
@@ -469,9 +469,9 @@ proptest! {
     }
 }
 
-/// A queue with puts at these times and of these durations (the outcome of some is unknown, and with `twins` some are
-/// put in twice); drains, which end empty or not, take those of `order` one after the other, in the order of the numbers if that is
-/// asked for, and a consumer takes an element alone, finds none, or does not know.
+/// Builds a queue history. Enqueues have the given times and durations; some have an unknown outcome, and with
+/// `twins` some elements repeat. Drains remove the elements of `order`, optionally sorted, and may end with an empty
+/// queue. A single dequeue returns an element, finds none, or has an unknown outcome.
 fn drained(
     puts: &[(u64, u64, u8)],
     drains: &[(u64, u64, usize, bool)],
@@ -524,11 +524,10 @@ fn drained(
     History { clients: vec!["s".into()], operations }
 }
 
-/// What a model's objects are asked, by a draw and its place, and which answers there are.
+/// A model's generator of random requests, and its possible answers to each.
 pub(crate) type Questions = (fn(u8, i64) -> Request, fn(&Request) -> Vec<Outcome>);
 
-/// A long history of an atomic object: it is linearizable, and no longer so if a late operation is told what an early one of
-/// its kind was told.
+/// A long history of an atomic object is linearizable, until a late operation is given the answer of an early one.
 fn holds_until_something_is_planted<M: Model>(model: &M, draws: &[Draw], (request, answers): Questions) {
     let honest = |(place, &(session, kind, _, gap, length, point, _, _)): (usize, &Draw)| {
         (session, kind, place as i64 + 1, gap, length, point, 2, usize::MAX)
@@ -542,7 +541,7 @@ fn holds_until_something_is_planted<M: Model>(model: &M, draws: &[Draw], (reques
     let differs = |o: &Operation| o.request.kind() == told.request.kind() && o.outcome != told.outcome;
     let after = |o: &&Operation| o.invoked > Time::from_nanos(told.completed.as_nanos() + 100);
     let between = history.operations.iter().filter(after);
-    // Enough has changed meanwhile, if anything ever does.
+    // Skip enough operations that the state has changed.
     let Some(late) = between.clone().skip(20).find(|o| differs(o)).map(|o| o.number) else { return };
     let late = history.operations.iter_mut().find(|o| o.number == late).expect("it is there");
     late.outcome = told.outcome;

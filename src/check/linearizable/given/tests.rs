@@ -9,7 +9,7 @@ use crate::models::tests::{Draw, KEY, Questions, draws, numbers, perform, perfor
 use crate::testing::{brute_force, cases, history, value};
 use partita_host::Value;
 
-/// The deeds of a history's lines: `w1` writes, `e1` puts into a queue, `d` takes, `l` acquires, `u1` gives back.
+/// Parses requests: `w1` writes, `e1` enqueues, `d` dequeues, `l` acquires, `u1` releases.
 fn requests(deeds: &str) -> Vec<Request> {
     let request = |deed: &str| {
         let number = || deed[1..].parse().expect(deed);
@@ -47,7 +47,7 @@ fn an_order_that_is_given_is_a_proof_or_none() {
     check("1 w1 info 0 1\n2 r ok1 2 3", "w1", true);
     check("1 w1 info 0 1\n2 r ok1 2 3", "", false);
     check("1 w1 info 0 1\n2 r ok0 2 3\n2 r ok0 4 5", "", true);
-    // What was applied twice took effect once; two who asked for the same take their turns.
+    // An operation takes effect only once. Two operations with equal requests match in turn.
     check("1 w1 ok 0 1\n2 w2 ok 2 3\n3 r ok1 4 5", "w1 w2 w1", false);
     check("1 w1 ok 0 1\n2 w2 ok 2 3\n1 w1 ok 4 5\n3 r ok1 6 7", "w1 w2 w1", true);
     check("1 w1 ok 0 1\n2 w2 ok 2 3\n1 w1 ok 4 5\n3 r ok1 6 7", "w1 w1 w2", false);
@@ -69,12 +69,12 @@ fn what_a_taking_took_follows_from_the_order() {
     check("1 e1 ok 0 9\n2 e2 ok 0 9\n3 d ok2 10 11\n4 d ok1 12 15", "e2 e1 d d", true);
     check(both, "e2 e1 d", false);
     check(both, "d e1 d e2", false);
-    // An empty queue changes nothing, whether the order has it or not.
+    // A dequeue from an empty queue changes nothing, so the order may omit it.
     let empty = "1 d ok0 0 1\n1 e1 ok 2 3\n1 d ok1 4 5\n2 d no 6 7";
     check(empty, "e1 d", true);
     check(empty, "d e1 d d", true);
     check(empty, "e1", false);
-    // Of a taking without an answer the order says what it took, and that it took nothing.
+    // The order determines which element an unanswered dequeue removed, if any.
     let unknown = "1 e1 ok 0 1\n1 e2 ok 2 3\n3 d info 0 1\n2 d ok2 4 5";
     check(unknown, "e1 e2 d d", true);
     check(unknown, "e1 d e2 d", true);
@@ -82,12 +82,12 @@ fn what_a_taking_took_follows_from_the_order() {
     check(unknown, "e1 e2 d", false);
     check("1 l ok1 0 9\n2 l no 1 2\n1 u1 ok 10 11\n2 l ok2 10 19", "l u1 l", true);
     check("1 l ok1 0 9\n2 l no 1 2\n1 u1 ok 10 11\n2 l ok2 10 19", "l l u1", false);
-    // Tokens grow, so the second to be told was the first.
+    // Tokens grow, so the acquisition that was answered second took effect first.
     check("1 l ok1 0 9\n3 u1 ok 0 9\n2 l ok2 0 5", "l u1 l", true);
     check("1 l ok3 0 9\n3 u1 ok 0 9\n2 l ok2 0 5", "l u1 l", false);
 }
 
-/// What is left of a bag when an element is taken is the rest of it.
+/// An unordered queue: a dequeue may remove any element.
 struct Bag;
 
 impl Model for Bag {
@@ -139,7 +139,8 @@ fn where_there_is_a_choice_each_is_tried() {
     assert!(!linearizes_as(&Bag, &foreign, None, &requests("w1")), "it is not an operation of the model");
 }
 
-/// A linearization of the operations left, in which changes come as `given` says, if it is given: by trying every order.
+/// Finds a linearization of the remaining operations by trying every order. Changes must follow `given`, if it is
+/// set.
 fn brute_order<'h, M: Model>(
     model: &M,
     left: &[&'h Operation],
@@ -172,8 +173,7 @@ fn of_one_object(history: &History) -> Vec<&Operation> {
     history.operations.iter().filter(|operation| may_matter(operation)).collect()
 }
 
-/// Holds an order that explains a random history, one that is mixed up, and any order at all against all orders and against the
-/// search.
+/// Checks a valid, a shuffled and an arbitrary order of a random history against brute force and against the search.
 fn agrees_with_every_order<M: Model>(model: &M, draws: &[Draw], (request, answers): Questions) {
     let history = perform(model, draws, request, answers);
     let answer = linearizable(model, &history, Budget::default());
@@ -294,8 +294,8 @@ proptest! {
     }
 }
 
-/// In a long history of an atomic object, the order in which operations took effect is one; and it is none if two changes
-/// that follow each other change places, where one precedes the other and they ask for different things.
+/// In a long history of an atomic object, the real order of effects is a linearization. It stops being one if two
+/// adjacent, different changes that are ordered in real time are swapped.
 fn long_histories_have_an_order<M: Model>(model: &M, draws: &[Draw], (request, answers): Questions) {
     let honest = |(place, draw): (usize, &Draw)| {
         (draw.0, draw.1, place as i64 + 1, draw.3, draw.4, draw.5, draw.6.min(1) * 2, usize::MAX)

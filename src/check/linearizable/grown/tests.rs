@@ -90,7 +90,7 @@ fn what_happened_in_some_order_is_linearizable() {
     check("1 i1 ok 0 9\n2 i2 info 0 1\n3 r ok[] 2 3\n3 r ok[2] 4 5\n3 r ok[1,2] 6 7");
     check("1 +1 ok 0 1\n2 r ok[1] 1 2\n3 r ok0 1 2");
     check("1 +1@1 ok 0 1\n1 i1@2 ok 2 3\n1 w1@3 ok 4 5\n2 r@1 ok[1] 6 7\n2 r@2 ok[1] 6 7\n2 r@3 ok1 6 7");
-    // Elements that come twice.
+    // An element may be added twice.
     check("1 +1 ok 0 1\n2 +1 ok 2 3\n3 r ok[1,1] 4 5");
     check("1 i1 ok 0 1\n2 i1 ok 2 3\n3 r ok[1] 4 5");
 }
@@ -99,7 +99,7 @@ fn what_happened_in_some_order_is_linearizable() {
 fn an_object_that_was_taken_for_two_kinds_is_not_judged() {
     let why = "k0 was used as objects of two kinds".to_owned();
     assert_eq!(judge(&history("1 +1 ok 0 1\n1 w1 ok 2 3")), Linearizability::Unknown { why });
-    // What certainly did not happen does not count, and keeps nothing from being judged.
+    // A failed operation is ignored, so it does not make the object's kind ambiguous.
     assert_eq!(judge(&history("1 +1 fail 0 1\n1 w1 ok 2 3\n2 r ok1 4 5")), Linearizability::Linearizable);
     assert_ne!(judge(&history("1 +1 fail 0 1\n1 w1 ok 2 3\n2 r ok7 4 5")), Linearizability::Linearizable);
     assert_ne!(judge(&history("1 a5 ok 0 1\n1 e5 ok 2 3")), Linearizability::Linearizable);
@@ -114,7 +114,7 @@ fn by_brute_force(kind: InferredKind, history: &History) -> bool {
     }
 }
 
-/// The operations of a core, and those that put in what its reads show: without them no read would be explained.
+/// Returns the operations of a core, together with the writers of the elements that its reads return.
 fn core_with_writers(history: &History, core: &[usize]) -> History {
     let mut chosen: BTreeSet<usize> = core.iter().copied().collect();
     let found = core.iter().filter_map(|&index| match &history.operations[index].outcome {
@@ -170,7 +170,7 @@ proptest! {
         if doubled {
             history = with_siblings(history);
         }
-        // Reads alone are of a register.
+        // An object that is only read counts as a register.
         let wrote = history.operations.iter().any(|operation| written(operation).is_some());
         let expected = by_brute_force(if wrote { kind } else { InferredKind::Register }, &history);
         let answer = judge(&history);

@@ -7,13 +7,14 @@ use crate::{Budget, Linearizability, Sequential, linearizable, sequential};
 use partita_kernel::Time;
 use partita_load::Operation;
 
-/// The letters of a number: its binary digits behind the first, so that 1 is the empty text, 2 is a, 3 is b and 5 is ab.
+/// Encodes a number as letters, by its binary digits after the first: 1 is the empty text, 2 is a, 3 is b and 5 is
+/// ab.
 fn letters(number: i64) -> String {
     let digits = format!("{number:b}");
     digits[1..].replace('0', "a").replace('1', "b")
 }
 
-/// What the model is said to be, read aloud.
+/// A naive version of the model, as an oracle.
 struct Literal;
 
 impl Model for Literal {
@@ -54,11 +55,11 @@ fn check(text: &str, expected: Result<(), (&str, &str)>) {
 
 #[test]
 fn texts_are_put_and_appended_to() {
-    // a, then b: ab.
+    // Appending b to a gives ab.
     check("1 w2 ok 0 1\n1 +3 ok 2 3\n2 r ok5 4 5", Ok(()));
     check("1 +2 ok 0 1\n1 +3 ok 2 3\n2 r ok5 4 5\n1 w3 ok 6 7\n2 r ok3 8 9", Ok(()));
     check("2 r ok0 0 1\n2 r ok1 0 1\n1 +1 ok 0 1", Ok(()));
-    // What is overwritten unread may have come in any order.
+    // Appends that are overwritten before any read may come in any order.
     check("1 +2 ok 0 5\n2 +3 ok 0 5\n3 w5 ok 6 7\n3 r ok5 8 9", Ok(()));
     // One text that can be made in two ways: ab at once, or a and b.
     check("1 +5 ok 0 1\n1 w1 ok 2 3\n1 +2 ok 4 5\n1 +3 ok 6 7\n2 r ok5 1 2\n2 r ok5 8 9", Ok(()));
@@ -92,7 +93,7 @@ fn the_end_of_a_long_text_is_shown() {
 
 #[test]
 fn long_histories_take_no_search() {
-    // Sessions in turn append numbers of their own; each fifth operation reads, and each hundredth begins anew.
+    // Sessions take turns to append unique numbers. Every fifth operation reads, and every hundredth resets the text.
     let text = |number: i64| format!("<{number}>");
     let mut texts: Vec<String> = Vec::new();
     let (mut held, mut operations) = (String::new(), Vec::new());
@@ -130,7 +131,7 @@ fn long_histories_take_no_search() {
     let budget = Budget { steps: 2_000_000, entries: 100_000, cancelled: None };
     let judge = |history: &History| linearizable(&KeyValue::new(history, told), history, budget);
     assert_eq!(judge(&history), Linearizability::Linearizable);
-    // Two reads far from each other change places.
+    // Swap the results of two distant reads.
     let (one, other) = (history.operations[10_004].outcome.clone(), history.operations[10_044].outcome.clone());
     (history.operations[10_004].outcome, history.operations[10_044].outcome) = (other, one);
     assert!(matches!(judge(&history), Linearizability::Refuted { .. }));
@@ -145,7 +146,7 @@ fn request(kind: u8, parameter: i64) -> Request {
     }
 }
 
-/// Any text of up to five letters; a read of a longer one says nothing.
+/// Returns every text of up to five letters as a possible result of a read.
 fn answers(request: &Request) -> Vec<Outcome> {
     match request {
         Request::Read { .. } => {

@@ -1,12 +1,11 @@
 //! The texts read from one key, and the writes and appends that can produce them.
 //!
-//! Only those texts count that lead to one that was read: they begin with what a write wrote, or with nothing, and go
-//! on append by append. They are the nodes of a graph, whose edges are the appends from one to the next. All other
-//! texts are one state: no read shows them, and no append turns them into a text that is read.
+//! Only the prefixes of texts that were read matter. Each starts empty or with a written text, and grows by appends.
+//! These prefixes are the nodes of a graph, and the appends are its edges. All other texts collapse into one state,
+//! because no read returns them and no append turns them into a text that is read.
 //!
-//! Where each node but the empty text has one edge that leads to it, each text that was read can be made in one way
-//! only. Then an append whose text no other one has takes effect at its one edge, if there is one: it is as simple as
-//! a compare-and-set.
+//! If every node but the empty text has a single incoming edge, each text that was read can be built in only one way.
+//! An append with a unique text and a single edge then behaves like a compare-and-set.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,36 +17,36 @@ use partita_load::{Operation, Outcome};
 
 /// The node of the empty text.
 pub(super) const EMPTY: u32 = 0;
-/// The node of all texts that do not count.
+/// The node for all texts that lead to no text that was read.
 pub(super) const UNREAD: u32 = u32::MAX;
 
-/// What a read found.
+/// The result of a read, located in the graph.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum FoundText {
     Node(u32),
-    /// It could only be made with an operation that failed.
+    /// The text can be built only with an operation that failed.
     Aborted,
-    /// No operations make it.
+    /// No sequence of operations builds the text.
     Garbage,
 }
 
-/// What appends of one text do.
+/// The effect of appending one particular text.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Appended {
     pub(super) is_empty: bool,
-    /// From which node to which.
+    /// Maps the node before the append to the node after it.
     pub(super) edges: BTreeMap<u32, u32>,
-    /// Whether it takes effect at its one edge and nowhere else.
+    /// Whether the append must take effect at its only edge.
     pub(super) is_placed: bool,
 }
 
 /// The texts of one key. The history has a number for each text.
 #[derive(Clone, Debug, Default)]
 pub(super) struct KeyTexts {
-    /// By node: a text that was read, and how much of it the node is.
+    /// For each node, a text that was read and the length of the prefix that the node stands for.
     nodes: Vec<(Arc<str>, usize)>,
     pub(super) read: BTreeMap<i64, FoundText>,
-    /// The nodes that writes lead to, where they count.
+    /// The node that each write leads to, if it leads to a text that was read.
     pub(super) written: BTreeMap<i64, u32>,
     pub(super) appended: BTreeMap<i64, Appended>,
 }
@@ -77,7 +76,7 @@ impl KeyTexts {
 #[derive(Default)]
 struct Pieces {
     texts: Vec<Arc<str>>,
-    /// For each the longest other one that it begins with.
+    /// For each text, the index of the longest other text that is a prefix of it.
     beginnings: Vec<Option<usize>>,
     longest: usize,
 }
@@ -97,9 +96,9 @@ impl Pieces {
         Self { texts, beginnings, longest }
     }
 
-    /// Those that a text begins with, the longest first.
+    /// Returns the indices of the pieces that are prefixes of `text`, the longest first.
     fn beginning(&self, text: &str) -> impl Iterator<Item = usize> {
-        // Each of them is the beginning of the last one that is not greater than the text.
+        // Every such piece is a prefix of the last piece that sorts no later than `text`.
         let last = self.texts.partition_point(|piece| **piece <= *text).checked_sub(1);
         let chain = std::iter::successors(last, |&place| self.beginnings[place]);
         chain.filter(move |&place| text.starts_with(&*self.texts[place]))
@@ -113,7 +112,7 @@ struct TextEdge {
     piece: Option<usize>,
 }
 
-/// How the texts that were read can be made.
+/// The graph of the ways to build the texts that were read.
 struct TextGraph {
     read: BTreeMap<i64, Arc<str>>,
     written: BTreeMap<i64, Arc<str>>,
@@ -123,7 +122,7 @@ struct TextGraph {
     appenders: Vec<usize>,
     nodes: Vec<(Arc<str>, usize)>,
     edges: Vec<TextEdge>,
-    /// The nodes of the texts that were read, where they can be made.
+    /// The node of each text that was read and can be built.
     made: BTreeMap<Arc<str>, u32>,
 }
 
@@ -160,12 +159,12 @@ impl TextGraph {
         graph
     }
 
-    /// Finds the nodes and the edges, one text after the other in their order. What a text has in common with the one
-    /// before is known by then.
+    /// Builds the nodes and edges. Texts are visited in sorted order, so the nodes of the prefix shared with the
+    /// previous text exist already.
     fn grow(&mut self, writes: &Pieces) {
         let read: BTreeSet<Arc<str>> = self.read.values().cloned().gather();
         let mut before: Arc<str> = Arc::default();
-        // The nodes of the text, by their length.
+        // The nodes of the current text's prefixes, by length.
         let mut nodes = BTreeMap::from([(0, EMPTY)]);
         for text in read {
             let common = before.bytes().zip(text.bytes()).take_while(|(one, other)| one == other).count();
@@ -183,7 +182,7 @@ impl TextGraph {
                     self.edges.push(TextEdge { from: EMPTY, to, piece: None });
                 }
             }
-            // Shorter nodes have no edge beyond what is known.
+            // No append from a shorter prefix reaches beyond the shared part.
             let mut next = nodes.range((common + 1).saturating_sub(self.appends.longest)..).next();
             while let Some((&length, &from)) = next {
                 let pieces: Vec<usize> = match text.get(length..) {
@@ -206,7 +205,7 @@ impl TextGraph {
         }
     }
 
-    /// By node: whether it leads to a text that was read.
+    /// Returns for each node whether it leads to a text that was read.
     fn lead_on(&mut self) -> Vec<bool> {
         self.edges.sort_unstable_by_key(|edge| edge.to);
         let mut leads = vec![false; self.nodes.len()];
