@@ -1,19 +1,19 @@
-//! A graph without cycles that grows and shrinks, and an order of its nodes that agrees with all edges.
+//! An acyclic graph that maintains a topological order while edges are added and removed.
 //!
-//! An edge that disagrees moves only what lies between its ends (Pearce and Kelly 2006, "A Dynamic Topological Sort Algorithm
-//! for Directed Acyclic Graphs"); to take edges away moves nothing.
+//! An edge that contradicts the order moves only the nodes between its ends (Pearce and Kelly 2006, "A Dynamic
+//! Topological Sort Algorithm for Directed Acyclic Graphs"). Removing edges moves nothing.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
-/// No node, no edge, no reason.
+/// The marker for a missing node, edge or reason.
 pub(super) const NONE: u32 = u32::MAX;
 
 #[derive(Clone, Copy)]
 struct OrderEdge {
     from: u32,
     to: u32,
-    /// The edges that were the first of both ends before.
+    /// The next edges in the adjacency lists of the source and of the target.
     next_out: u32,
     next_in: u32,
     why: u32,
@@ -23,10 +23,10 @@ pub(super) struct Acyclic {
     places: Vec<u32>,
     order: Vec<u32>,
     edges: Vec<OrderEdge>,
-    /// The latest edge out of each node, and into it.
+    /// The heads of each node's lists of outgoing and incoming edges.
     out: Vec<u32>,
     into: Vec<u32>,
-    /// Per node the last search that met it, and the edge by which it came.
+    /// For each node, the last search that visited it and the edge by which that search arrived.
     met: Vec<(u32, u32)>,
     searches: u32,
     changed_from: u32,
@@ -34,8 +34,8 @@ pub(super) struct Acyclic {
 }
 
 impl Acyclic {
-    /// A graph with these edges, which never go, and the order that follows `hints` as far as the edges allow; `None` if there
-    /// is a cycle.
+    /// Creates a graph with permanent edges, ordered by `hints` as far as the edges allow. Returns `None` if they
+    /// form a cycle.
     pub(super) fn new(hints: &[u64], edges: &[(u32, u32)]) -> Option<Self> {
         let nodes = hints.len();
         let mut graph = Self {
@@ -87,7 +87,7 @@ impl Acyclic {
         self.edges.len()
     }
 
-    /// The first place at which the order has changed since the last call.
+    /// Returns the first position at which the order has changed since the last call.
     pub(super) fn take_changed_from(&mut self) -> u32 {
         std::mem::replace(&mut self.changed_from, NONE)
     }
@@ -97,7 +97,8 @@ impl Acyclic {
         std::mem::take(&mut self.steps)
     }
 
-    /// Adds an edge. If it would close a cycle, nothing changes but `cycle`, which gets the reasons of the cycle's other edges.
+    /// Adds an edge, unless it would close a cycle. In that case returns `false` and appends the reasons of the
+    /// cycle's other edges to `cycle`.
     pub(super) fn insert(&mut self, from: u32, to: u32, why: u32, cycle: &mut Vec<u32>) -> bool {
         let (low, high) = (self.place(to), self.place(from));
         if low <= high {
@@ -119,7 +120,7 @@ impl Acyclic {
         true
     }
 
-    /// Takes the latest edges away, up to this many.
+    /// Removes the newest edges until only `edges` remain.
     pub(super) fn truncate(&mut self, edges: usize) {
         for edge in self.edges.drain(edges..).rev() {
             self.out[edge.from as usize] = edge.next_out;
@@ -134,8 +135,8 @@ impl Acyclic {
         self.edges.push(OrderEdge { from, to, next_out, next_in, why });
     }
 
-    /// The nodes up to the place `high` that can be reached from `start`; `None` if `home` can, with the reasons of a way there that
-    /// has the fewest.
+    /// Returns the nodes up to position `high` that are reachable from `start`. If `home` is reachable, returns
+    /// `None` and collects the reasons of the path that has the fewest.
     fn reached(&mut self, start: u32, home: u32, high: u32, reasons: &mut Vec<u32>) -> Option<Vec<u32>> {
         self.searches += 1;
         let mut reached = Vec::new();
@@ -154,7 +155,7 @@ impl Acyclic {
             while let Some(&OrderEdge { to, next_out, why, .. }) = self.edges.get(next as usize) {
                 self.steps += 1;
                 match self.place(to) <= high {
-                    // What needs no reason comes first.
+                    // Edges without a reason cost nothing, so visit them first.
                     true if why == NONE => queue.push_front((to, next)),
                     true => queue.push_back((to, next)),
                     false => {}
@@ -165,7 +166,7 @@ impl Acyclic {
         Some(reached)
     }
 
-    /// The reasons of the edges by which the last search came from `start` to `home`.
+    /// Returns the reasons of the edges on the last search's path from `start` to `home`.
     fn way(&self, start: u32, home: u32) -> Vec<u32> {
         let (mut reasons, mut node) = (Vec::new(), home);
         while node != start {
@@ -199,7 +200,7 @@ impl Acyclic {
     }
 }
 
-/// A number of nodes or edges.
+/// Converts a count of nodes or edges to `u32`.
 pub(super) fn number(count: usize) -> u32 {
     u32::try_from(count).expect("less than 2^32 nodes and edges")
 }
@@ -247,7 +248,7 @@ mod tests {
                 if is_added {
                     edges.push((from, to));
                 } else if from != to {
-                    // The reasons, and what was known from the start, close it.
+                    // The reported edges and the permanent ones must close the cycle.
                     let named = cycle.iter().map(|&why| edges[why as usize]).chain(known.iter().copied());
                     prop_assert!(leads(&named.collect::<Vec<_>>(), to, from));
                 }

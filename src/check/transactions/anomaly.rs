@@ -5,8 +5,8 @@ use std::fmt;
 use super::super::verdict::Edge;
 use super::level::{IsolationLevel, Level, Order};
 
-/// What went wrong, the gravest first. Cycles are cycles of dependencies: a write follows another (ww), a read sees a
-/// write (wr), a write replaces what a read saw (rw).
+/// A kind of anomaly, the most serious first. Cycles consist of dependencies: a write follows another (ww), a read
+/// sees a write (wr), or a write replaces the version that a read saw (rw).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum AnomalyKind {
@@ -14,18 +14,18 @@ pub enum AnomalyKind {
     GarbageRead,
     /// A list holds an element twice that was appended once.
     DuplicateElement,
-    /// Writes go in a circle: ww edges only (Adya's G0, dirty write).
+    /// A cycle of ww edges only (Adya's G0, dirty write).
     G0,
-    /// A list in two orders: two reads, neither of which continues the other, or a read against the order in which one
-    /// transaction appended.
+    /// A list appears in two orders: neither of two reads is a prefix of the other, or a read contradicts the order
+    /// of one transaction's appends.
     IncompatibleOrder,
     /// A committed write builds on an aborted one.
     DirtyUpdate,
     /// A committed transaction read an aborted write (G1a).
     G1a,
-    /// A committed transaction read what was not its writer's last write (G1b).
+    /// A committed transaction read an intermediate value, which its writer later replaced (G1b).
     G1b,
-    /// Information goes in a circle: ww and wr edges (G1c); or a transaction reads what it writes only afterwards.
+    /// A cycle of ww and wr edges (G1c, circular information flow), or a transaction that reads its own later write.
     G1c,
     /// A transaction contradicts itself: it does not read its own writes, or reads two versions of one object.
     Internal,
@@ -43,25 +43,25 @@ pub enum AnomalyKind {
     NoSerialOrder,
 }
 
-/// One anomaly that the history shows: of each kind and order the first, of cycles the shortest that was found.
+/// An anomaly of a history. One is reported per kind and order: the first, or for cycles the shortest found.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Anomaly {
-    /// What went wrong.
+    /// The kind of anomaly.
     pub kind: AnomalyKind,
-    /// The order that it takes to see it (Elle's suffixes `-process` and `-realtime`).
+    /// The order that the anomaly depends on (Elle's suffixes `-process` and `-realtime`).
     pub order: Order,
-    /// The transactions that show it, by their place in the history; of a cycle in its order.
+    /// The history indices of the transactions involved; for a cycle, in cycle order.
     pub transactions: Vec<usize>,
-    /// Why, in sentences; of a cycle one for each edge.
+    /// The explanation in sentences; for a cycle, one per edge.
     pub story: Vec<String>,
-    /// Of a cycle its edges, in its order; of a lost update how each who updated replaced what the next one had read.
+    /// The edges of a cycle, in order. For a lost update, the rw edges between the conflicting transactions.
     pub edges: Vec<Edge>,
 }
 
 impl AnomalyKind {
-    /// The weakest level that does not allow it. Sources: Adya 1999, section 3; Cerone and Gotsman 2016 (snapshot
-    /// isolation is free of G-nonadjacent); for what lies outside of Adya's histories Elle's classification.
+    /// Returns the weakest level that forbids this anomaly. Sources: Adya 1999, section 3; Cerone and Gotsman 2016
+    /// (snapshot isolation is free of G-nonadjacent); Elle's classification for anomalies outside Adya's model.
     #[must_use]
     pub const fn weakest_ruled_out(self) -> IsolationLevel {
         match self {
@@ -78,7 +78,7 @@ impl AnomalyKind {
 }
 
 impl AnomalyKind {
-    /// Whether the kind of this name says that transactions have no order: one bug shows as all of these.
+    /// Whether the named anomaly means that the transactions have no valid order. One bug can show as any of these.
     pub(crate) fn is_of_order(name: &str) -> bool {
         const OF_ORDER: [AnomalyKind; 9] = [
             AnomalyKind::G0,
@@ -96,13 +96,13 @@ impl AnomalyKind {
 }
 
 impl Anomaly {
-    /// The weakest level that a history which shows it is not of.
+    /// Returns the weakest level that this anomaly violates.
     #[must_use]
     pub const fn weakest_ruled_out(&self) -> Level {
         Level { isolation: self.kind.weakest_ruled_out(), order: self.order }
     }
 
-    /// Whether a history that shows it is not of this level.
+    /// Whether this anomaly violates the level.
     #[must_use]
     pub fn rules_out(&self, level: Level) -> bool {
         level.implies(self.weakest_ruled_out())
@@ -131,7 +131,7 @@ impl fmt::Display for AnomalyKind {
     }
 }
 
-/// Its name, `G-single-realtime`.
+/// Prints the anomaly's name, such as `G-single-realtime`.
 impl fmt::Display for Anomaly {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let suffix = match self.order {

@@ -1,13 +1,14 @@
-//! Choices between edges of a graph that must stay acyclic, with learning from those that led to a cycle.
+//! A SAT solver whose literals add edges to a graph that must stay acyclic.
 //!
-//! A conflict-driven search (Marques-Silva and Sakallah 1999, "GRASP"; watched literals as by Moskewicz et al. 2001, "Chaff") modulo
-//! acyclicity (Bayless et al. 2015, "SAT Modulo Monotonic Theories"). Which choice is open, and what to try first, its user
-//! says: the order of the graph's nodes is an answer as soon as it agrees with everything, however few choices were made.
+//! This is a conflict-driven search (Marques-Silva and Sakallah 1999, "GRASP"; watched literals as by Moskewicz et
+//! al. 2001, "Chaff") modulo acyclicity (Bayless et al. 2015, "SAT Modulo Monotonic Theories"). The caller creates
+//! the choices and picks the decisions. It can stop as soon as the graph's topological order satisfies it, however
+//! few choices are assigned.
 
 use super::acyclic::{Acyclic, NONE, number};
 use crate::Budget;
 
-/// An edge between two nodes, if it begins at one.
+/// An edge between two nodes, or [`NO_EDGE`].
 pub(super) type Edge = (u32, u32);
 
 /// No edge.
@@ -18,7 +19,7 @@ pub(super) const NO_EDGE: Edge = (NONE, NONE);
 pub(super) struct Literal(u32);
 
 impl Literal {
-    /// The other side.
+    /// Returns the negated literal.
     pub(super) const fn other(self) -> Self {
         Self(self.0 ^ 1)
     }
@@ -32,14 +33,14 @@ impl Literal {
     }
 }
 
-/// How far a choice is made.
+/// The solver's state for one choice.
 #[derive(Clone, Copy)]
 struct Assignment {
-    /// The side that was taken.
+    /// The literal that is true, if the choice is assigned.
     taken: Option<Literal>,
-    /// How many decisions had been made by then, that one included.
+    /// The decision level of the assignment.
     level: u32,
-    /// The clause that left nothing else.
+    /// The clause that forced the assignment; `None` for a decision.
     reason: Option<u32>,
     is_marked: bool,
 }
@@ -47,24 +48,24 @@ struct Assignment {
 pub(super) struct Choices {
     graph: Acyclic,
     choices: Vec<Assignment>,
-    /// What each literal adds to the graph.
+    /// The edges that each literal adds to the graph.
     edges: Vec<[Edge; 2]>,
     /// Sets of literals of which one must be true; the first two are watched.
     clauses: Vec<Vec<Literal>>,
     /// The clauses that watch each literal.
     watches: Vec<Vec<u32>>,
-    /// What was taken, in that order, and how many edges there were before.
+    /// The trail of true literals in assignment order, and the graph's number of edges before each.
     taken: Vec<Literal>,
     edges_before: Vec<usize>,
-    /// How much had been taken before each decision.
+    /// The length of the trail before each decision.
     levels: Vec<usize>,
-    /// Of what was taken, how much the clauses have been told.
+    /// The number of literals of the trail that have been propagated.
     told: usize,
     steps: u64,
     entries: u64,
 }
 
-/// As many literals as take the memory of an entry of a budget.
+/// The number of literals that take as much memory as one budget entry.
 const LITERALS_PER_ENTRY: u64 = 10;
 
 impl Choices {
@@ -88,12 +89,12 @@ impl Choices {
         &self.graph
     }
 
-    /// The first place at which the order has changed since the last call.
+    /// Returns the first position at which the order has changed since the last call.
     pub(super) fn take_changed_from(&mut self) -> u32 {
         self.graph.take_changed_from()
     }
 
-    /// A new choice: the literal adds `edges`, its other side `others`.
+    /// Creates a choice. The returned literal adds `edges`, and its negation adds `others`.
     pub(super) fn choice(&mut self, edges: [Edge; 2], others: [Edge; 2]) -> Literal {
         let literal = Literal(number(self.edges.len()));
         self.choices.push(Assignment { taken: None, level: 0, reason: None, is_marked: false });
@@ -103,16 +104,17 @@ impl Choices {
         literal
     }
 
-    /// Takes an open literal, until it leads into a cycle. That can always be tried.
+    /// Assigns an open literal at a new decision level. Always returns `true`.
     pub(super) fn decide(&mut self, literal: Literal) -> bool {
         self.levels.push(self.taken.len());
         self.take(literal, None);
         true
     }
 
-    /// Demands that one of these literals is true, the likeliest first, and takes one if none is. False if none can be.
+    /// Adds a clause, whose likeliest literal comes first, and assigns one of its literals. Returns `false` if the
+    /// clause cannot be satisfied.
     pub(super) fn demand(&mut self, mut clause: Vec<Literal>) -> bool {
-        // What is open first, then what was decided last.
+        // Unassigned literals first, then by descending decision level.
         clause.sort_by_key(|&literal| std::cmp::Reverse(self.level_of(literal)));
         match (clause.first().copied(), clause.get(1).copied()) {
             (None, _) => false,
@@ -138,14 +140,14 @@ impl Choices {
         }
     }
 
-    /// The number of decisions by which a literal is false; the greatest number for one that is open.
+    /// Returns the decision level of a literal, or `u32::MAX` if it is unassigned.
     fn level_of(&self, literal: Literal) -> u32 {
         let choice = &self.choices[literal.choice()];
         choice.taken.map_or(u32::MAX, |_| choice.level)
     }
 
-    /// Takes all that follows from what was taken, and takes back what led into a cycle. `Some(false)` if everything does, `None` if
-    /// the budget is spent before that is certain.
+    /// Propagates and resolves conflicts until none is left. Returns `Some(false)` if the clauses are unsatisfiable,
+    /// and `None` if the budget runs out.
     pub(super) fn settle(&mut self, budget: &mut Budget) -> Option<bool> {
         loop {
             let conflict = self.follow();
@@ -175,7 +177,7 @@ impl Choices {
         self.choices[literal.choice()].taken == Some(literal.other())
     }
 
-    /// Takes what follows; returns a clause that is false, if there is one.
+    /// Propagates the trail through the clauses and the graph. Returns a conflicting clause, if there is one.
     fn follow(&mut self) -> Option<Vec<Literal>> {
         loop {
             while let Some(&literal) = self.taken.get(self.told) {
@@ -197,7 +199,8 @@ impl Choices {
         }
     }
 
-    /// Tells the clauses that watch a literal that it is false; returns one of which nothing is left.
+    /// Updates the clauses that watch a literal that has become false. Returns a clause whose literals are all false,
+    /// if any.
     fn propagate_false(&mut self, literal: Literal) -> Option<u32> {
         let mut watching = std::mem::take(&mut self.watches[literal.index()]);
         let (mut kept, mut broken) = (0, None);
@@ -245,7 +248,7 @@ impl Choices {
         self.told = self.told.min(left);
     }
 
-    /// Keeps a clause, whose first two literals it watches.
+    /// Stores a clause and watches its first two literals.
     fn learn(&mut self, clause: Vec<Literal>) -> u32 {
         let number = number(self.clauses.len());
         clause[..2].iter().for_each(|literal| self.watches[literal.index()].push(number));
@@ -254,8 +257,8 @@ impl Choices {
         number
     }
 
-    /// Learns from a clause that is false: of the last decision and what followed from it, the one thing that all of the conflict
-    /// came through has to be otherwise. False if nothing was decided.
+    /// Analyses a conflict: learns a clause at the first unique implication point, backjumps, and negates that
+    /// literal. Returns `false` if the conflict depends on no decision.
     fn resolve(&mut self, mut clause: Vec<Literal>) -> bool {
         let level = clause.iter().map(|&literal| self.level_of(literal)).max().unwrap_or(0);
         if level == 0 {
@@ -307,7 +310,7 @@ impl Choices {
         true
     }
 
-    /// Whether a literal is false because of others that are marked.
+    /// Whether a literal is redundant in the learnt clause, because marked literals imply it.
     fn is_implied(&self, literal: Literal) -> bool {
         let is_known = |other: &Literal| {
             let choice = &self.choices[other.choice()];

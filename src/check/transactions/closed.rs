@@ -1,8 +1,8 @@
 //! Cycle detection, without a search for the shortest cycle.
 //!
-//! A strongly connected component has a cycle through each of its edges. One without two rw edges in succession is a walk in a graph
-//! of twice as many nodes, where a transaction that was come to by an rw edge stands apart and has no rw edge to leave by
-//! (Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016: `(ww ∪ wr) ; rw?` has no cycle).
+//! A strongly connected component has a cycle through each of its edges. To find one without two consecutive rw
+//! edges, each node is doubled: an rw edge leads to the second copy, which has no outgoing rw edges (Cerone and
+//! Gotsman, "Analysing Snapshot Isolation", PODC 2016: `(ww ∪ wr) ; rw?` has no cycle).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,11 +14,11 @@ use super::cycles::{ALONE, Cycle, CycleStep, CyclicPart, components};
 use super::graph::{DependencyKind, EdgeKind};
 use super::level::Order;
 
-/// A cycle with rw edges, if there is one among the edges that count in an order; unless `may_adjoin`, one without two rw edges in
-/// succession. There must be none without rw edges.
+/// Finds a cycle with rw edges among the edges that count for `order`. Unless `may_adjoin`, no two rw edges are
+/// consecutive. The graph must have no cycle without rw edges.
 pub(super) fn missed(core: &CyclicPart<'_>, order: Order, may_adjoin: bool) -> Option<Cycle> {
     let edges = &core.edges;
-    // Nodes of odd number stand apart.
+    // Odd nodes are the copies that are reached by an rw edge.
     let mut walks: DiGraph<(), EdgeIndex> = DiGraph::with_capacity(2 * edges.node_count(), 2 * edges.edge_count());
     for _ in 0..2 * edges.node_count() {
         walks.add_node(());
@@ -66,7 +66,8 @@ pub(super) fn missed(core: &CyclicPart<'_>, order: Order, may_adjoin: bool) -> O
     Some(Cycle { kind: class(&steps), order, steps })
 }
 
-/// Where an edge leads from a transaction that stands apart (1) or does not (0), if it may be taken there.
+/// Returns the copy (0 or 1) of its target that an edge leads to from the copy `is_apart`, or `None` if the edge is
+/// not allowed there.
 const fn apart(is_apart: usize, link: EdgeKind, may_adjoin: bool) -> Option<usize> {
     match link {
         EdgeKind::Depends { dependency: DependencyKind::Through, .. } => Some(is_apart),
@@ -81,7 +82,7 @@ fn is_anti_read(step: &CycleStep) -> bool {
     step.link.is(DependencyKind::AntiRead)
 }
 
-/// Whether a circle has two rw edges in succession.
+/// Whether a cycle has two consecutive rw edges.
 fn adjoins(steps: &[CycleStep]) -> bool {
     let next = steps.iter().cycle().skip(1);
     steps.len() > 1 && steps.iter().zip(next).any(|(one, other)| is_anti_read(one) && is_anti_read(other))
@@ -95,8 +96,8 @@ fn class(steps: &[CycleStep]) -> AnomalyKind {
     }
 }
 
-/// A part of a circle that meets no transaction twice. Where a circle meets one twice it consists of two; if it has no two rw edges in
-/// succession, nor has one of them.
+/// Reduces a closed walk to a simple cycle. A repeated transaction splits the walk in two, and if the walk has no
+/// consecutive rw edges, neither has one of the halves.
 fn simple(mut steps: Vec<CycleStep>) -> Vec<CycleStep> {
     loop {
         let mut met: BTreeMap<usize, usize> = BTreeMap::new();

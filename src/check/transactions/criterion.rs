@@ -4,8 +4,8 @@ use std::fmt;
 
 use super::level::{IsolationLevel, Level, Order};
 
-/// An isolation level, or one of the models between strong session read committed and strong session snapshot isolation, which say
-/// what transactions see of each other and not what they may overwrite.
+/// An isolation level, or a visibility model. The latter lie between strong session read committed and strong session
+/// snapshot isolation, and constrain what transactions see but not what they overwrite.
 ///
 /// ```
 /// # mod partita { pub use partita_check as check; }
@@ -20,20 +20,22 @@ use super::level::{IsolationLevel, Level, Order};
 pub enum Criterion {
     /// An isolation level.
     Level(Level),
-    /// A transaction that sees another sees all that it wrote, and later ones of the same session see it, too (read atomicity; Bailis et
-    /// al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014, with sessions as in Biswas and Enea 2019).
+    /// A transaction that sees another sees all of its writes, and a session sees its own earlier transactions (read
+    /// atomicity; Bailis et al., "Scalable Atomic Visibility with RAMP Transactions", SIGMOD 2014, with sessions as
+    /// in Biswas and Enea 2019).
     ReadAtomic,
-    /// Who sees a transaction sees also what that one had seen (transactional causal consistency; Cerone, Bernardi and Gotsman, "A
-    /// Framework for Transactional Consistency Models with Atomic Visibility", CONCUR 2015).
+    /// A transaction that sees another also sees everything that the other had seen (transactional causal
+    /// consistency; Cerone, Bernardi and Gotsman, "A Framework for Transactional Consistency Models with Atomic
+    /// Visibility", CONCUR 2015).
     Causal,
 }
 
-/// The weakest level that implies the models, and the strongest that they imply.
+/// The weakest level that implies both visibility models, and the strongest level that both imply.
 const ABOVE: Level = Level { isolation: IsolationLevel::SnapshotIsolation, order: Order::Session };
 const BELOW: Level = Level { isolation: IsolationLevel::ReadCommitted, order: Order::Session };
 
 impl Criterion {
-    /// All, each after those that it implies.
+    /// Returns all criteria, each after those that it implies.
     pub fn all() -> impl Iterator<Item = Self> {
         let after = |level: Level| match level {
             BELOW => [Some(Self::Level(level)), Some(Self::ReadAtomic), Some(Self::Causal)],
@@ -42,7 +44,7 @@ impl Criterion {
         Level::all().flat_map(after).flatten()
     }
 
-    /// Whether a history that meets it meets the other one too.
+    /// Whether every history that satisfies this criterion also satisfies `other`.
     #[must_use]
     pub fn implies(self, other: Self) -> bool {
         match (self, other) {

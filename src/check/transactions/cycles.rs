@@ -1,10 +1,9 @@
 //! Cycles of dependencies, by class.
 //!
-//! Only transactions in a strongly connected component can lie on a cycle. Within them, for each class, a
-//! breadth-first walk starts at each edge that the class must have, and follows the edges that it may have; what the
-//! walk has already met of the class (the phase) is part of where it stands. A walk that comes home without
-//! meeting a transaction twice is a cycle. The shortest is kept. Where the budget ends the walks before they find one, what they
-//! may have missed is looked for in time that is linear in the edges ([`closed`](super::closed)).
+//! Only transactions in a strongly connected component can lie on a cycle. For each class of cycle, a breadth-first
+//! search starts at every edge that the class requires and follows the edges that it allows. Its state is a node and
+//! a *phase*, which records the rw edges passed so far. The shortest simple cycle is kept. If the budget runs out
+//! before any is found, a linear-time fallback takes over ([`closed`](super::closed)).
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -25,7 +24,7 @@ pub(super) struct CycleStep {
     pub(super) from: usize,
     pub(super) to: usize,
     pub(super) link: EdgeKind,
-    /// What a dependency was inferred from.
+    /// The evidence from which a dependency was inferred.
     pub(super) fact: Option<EdgeEvidence>,
 }
 
@@ -36,8 +35,8 @@ pub(super) struct Cycle {
 }
 
 impl Cycle {
-    /// The weakest model of visibility that rules it out: a transaction reads an object without what was written to it by a transaction that
-    /// it sees.
+    /// Returns the weakest visibility model that the cycle violates, if it shows a transaction that misses a write of
+    /// a transaction that it sees.
     pub(super) fn model(&self) -> Option<Criterion> {
         let (missed, sight): (Vec<&CycleStep>, Vec<&CycleStep>) =
             self.steps.iter().partition(|step| step.link.is(DependencyKind::AntiRead));
@@ -57,9 +56,10 @@ impl Cycle {
 const CLASSES: [AnomalyKind; 5] =
     [AnomalyKind::G0, AnomalyKind::G1c, AnomalyKind::GSingle, AnomalyKind::GNonadjacent, AnomalyKind::G2Item];
 
-/// The shortest cycle of each class that was found, with the weakest order that shows one. Each class and order may spend the
-/// steps of the budget, an edge each, and look at all edges once. Whatever the budget, there is a cycle of writes if there is one
-/// in the graph, one of writes and reads, one without two rw edges in succession, and any at all, or a graver one in its place.
+/// Returns the shortest cycle found of each class, under the weakest order that has one. The search for each class
+/// and order may examine as many edges as the budget has steps, and at least every edge once. Whatever the budget,
+/// each of these is found if it exists, or a more serious one instead: a ww cycle, a cycle of ww and wr edges, a
+/// cycle without consecutive rw edges, and any cycle.
 pub(super) fn cycles(graph: &DependencyGraph, budget: Budget) -> Vec<Cycle> {
     let core = CyclicPart::new(graph);
     let mut found: Vec<Cycle> = Vec::new();
@@ -89,7 +89,7 @@ pub(super) fn cycles(graph: &DependencyGraph, budget: Budget) -> Vec<Cycle> {
 /// The part of the graph that cycles can lie on.
 pub(super) struct CyclicPart<'g> {
     graph: &'g DependencyGraph,
-    /// Nodes carry their place in the whole graph, edges their link.
+    /// The subgraph. Each node carries its index in the whole graph.
     pub(super) edges: DiGraph<usize, EdgeKind>,
 }
 
@@ -106,7 +106,7 @@ impl<'g> CyclicPart<'g> {
         Self { graph, edges }
     }
 
-    /// Whether a node stands for several transactions. To come to it is no step.
+    /// Whether a node is a hub, which stands for several transactions and adds nothing to a cycle's length.
     pub(super) fn is_hub(&self, node: NodeIndex) -> bool {
         self.graph.is_hub(self.edges[node])
     }
@@ -135,7 +135,7 @@ impl<'g> CyclicPart<'g> {
     }
 }
 
-/// The component of a node that is one by itself.
+/// The component number of a node that lies on no cycle.
 pub(super) const ALONE: u32 = u32::MAX;
 
 /// The number of each node's strongly connected component, among the edges that `keep` names. (Kosaraju's algorithm,
@@ -153,10 +153,10 @@ pub(super) fn components<N, E: Copy>(graph: &DiGraph<N, E>, keep: impl Fn(E) -> 
     component
 }
 
-/// What a walk of a class does with its next edge: where it stands in the class then, if it may take it.
+/// Returns the phase of a search for `class` after following `link`, or `None` if the class forbids that edge.
 ///
-/// Phase 0 is directly after the first edge. For G-nonadjacent the phases 0 and 2 are directly after an rw edge, 1 and
-/// 3 are not, and 2 and 3 know of a second one; for G2-item phase 1 knows of two in succession.
+/// Phase 0 is directly after the first edge. For G-nonadjacent, phases 0 and 2 directly follow an rw edge and 1 and 3
+/// do not, and 2 and 3 have passed a second rw edge. For G2-item, phase 1 has passed two consecutive ones.
 const fn next_phase(class: AnomalyKind, phase: u8, link: EdgeKind) -> Option<u8> {
     let dependency = match link {
         EdgeKind::Precedes(_) => None,
@@ -173,7 +173,7 @@ const fn next_phase(class: AnomalyKind, phase: u8, link: EdgeKind) -> Option<u8>
     }
 }
 
-/// Whether a walk may come home in this phase.
+/// Whether a walk may close its cycle in this phase.
 const fn may_end(class: AnomalyKind, phase: u8) -> bool {
     match class {
         AnomalyKind::GNonadjacent => phase == 3,
@@ -189,7 +189,7 @@ struct CycleSearch<'c, 'g> {
     class: AnomalyKind,
     order: Order,
     component: Vec<u32>,
-    /// Per node and phase: the last walk that stood there, and the edge by which it came, from which phase.
+    /// For each node and phase: the last walk that visited it, and the edge and phase that it came from.
     walks: Vec<(u32, EdgeIndex, u8)>,
     walk: u32,
     allowance: u64,
@@ -226,11 +226,12 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
                 continue;
             }
             let below = shortest.as_ref().map_or(usize::MAX, Vec::len);
-            // No cycle has less.
+            // No cycle is shorter than two edges.
             if below <= 2 {
                 break;
             }
-            // Within a component each write, and each read, is on a cycle of its class, so that one always is found.
+            // For G0 and G1c, every start edge inside a component lies on a cycle, so the first walk succeeds and
+            // needs no budget.
             let finds_one = shortest.is_none() && self.class <= AnomalyKind::G1c;
             if !finds_one && (self.allowance == 0 || self.budget.is_cancelled()) {
                 self.is_cut_short = shortest.is_none();
@@ -248,12 +249,12 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
         link.order() <= self.order && component != ALONE && component == self.component[to.index()]
     }
 
-    /// The shortest walk, of less than `below` steps, that starts with an edge and comes home.
+    /// Returns the shortest cycle of fewer than `below` steps that begins with the edge `start`.
     fn home(&mut self, start: EdgeIndex, below: usize) -> Option<Vec<CycleStep>> {
         let (home, first) = self.core.edges.edge_endpoints(start).expect("an edge of this graph");
         self.walk += 1;
         if self.class == AnomalyKind::G2Item {
-            // What comes between the two rw edges must not be met again.
+            // The transaction between the two rw edges must not be visited again.
             self.visit(first, 1, start, 0);
         }
         self.visit(first, 0, start, 0);
@@ -275,7 +276,7 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
                         if is_simple(&steps) {
                             return Some(steps);
                         }
-                        // A circle that is not simple has a simple one in it, which the walks may miss.
+                        // This closed walk contains a simple cycle, which the search may miss.
                         self.is_cut_short = true;
                     }
                 } else if self.visit(target, next, edge.id(), phase) {
@@ -289,7 +290,7 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
         None
     }
 
-    /// Notes that the walk came here; false if it has been here before.
+    /// Marks a node as visited in a phase. Returns `false` if this walk has visited it before.
     fn visit(&mut self, node: NodeIndex, phase: u8, by: EdgeIndex, from_phase: u8) -> bool {
         let place = &mut self.walks[node.index() * PHASES + usize::from(phase)];
         let is_new = place.0 != self.walk;
@@ -316,7 +317,7 @@ impl<'c, 'g> CycleSearch<'c, 'g> {
     }
 }
 
-/// Whether a circle meets no transaction twice.
+/// Whether a closed walk visits no transaction twice.
 fn is_simple(steps: &[CycleStep]) -> bool {
     let mut met = BTreeSet::new();
     steps.iter().all(|step| met.insert(step.from))

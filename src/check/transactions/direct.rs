@@ -11,10 +11,10 @@ use crate::verdict::Edge;
 use partita_host::{Key, Value};
 use partita_kernel::Gather;
 
-/// How many transactions a story names.
+/// The maximum number of transactions that an explanation lists.
 const NAMED: usize = 5;
 
-/// What is collected: the first anomaly of each kind.
+/// Collects the first anomaly of each kind.
 pub(super) struct Direct<'h> {
     history: &'h TransactionHistory,
     found: BTreeMap<AnomalyKind, Anomaly>,
@@ -30,7 +30,7 @@ pub(super) fn direct(history: &TransactionHistory, objects: &[ObjectVersions<'_>
     for object in objects {
         let clean = direct.clean(object);
         for read in &object.reads {
-            // Most reads of a list are of the beginning of the longest, which is looked at once.
+            // Most reads of a list are prefixes of the longest read, which was already checked.
             if !matches!(read.found, ReadResult::List(elements) if clean.starts_with(elements)) {
                 direct.sources(object, read);
             }
@@ -46,12 +46,12 @@ pub(super) fn direct(history: &TransactionHistory, objects: &[ObjectVersions<'_>
     direct.found.into_values().collect()
 }
 
-/// What a transaction knows of an object from its own operations.
+/// A transaction's view of an object, from its own operations.
 #[derive(Default)]
 struct OwnView<'h> {
-    /// What it last read or, of a register, wrote.
+    /// The value that the transaction last read, or last wrote to a register.
     held: Option<ReadResult<'h>>,
-    /// What it appended since then.
+    /// The elements that the transaction has appended since then.
     appended: Vec<i64>,
 }
 
@@ -79,7 +79,7 @@ impl Direct<'_> {
         });
     }
 
-    /// Whether a transaction agrees with itself.
+    /// Checks that each read of a transaction agrees with the transaction's own operations.
     fn within(&mut self, index: usize, objects: &BTreeMap<Key, &ObjectVersions<'_>>) {
         let mut known: BTreeMap<Key, OwnView<'_>> = BTreeMap::new();
         let name = self.history.name(index);
@@ -119,8 +119,8 @@ impl Direct<'_> {
         }
     }
 
-    /// The longest list that was read, if each of its elements was written by one transaction, which did not abort,
-    /// and is there once.
+    /// Returns the longest read of a list if its elements are distinct and each has a single writer that did not
+    /// abort. Otherwise returns an empty list.
     fn clean<'o>(&self, object: &ObjectVersions<'o>) -> &'o [i64] {
         let longest = object.longest();
         let mut seen = BTreeSet::new();
@@ -131,7 +131,7 @@ impl Direct<'_> {
         if longest.iter().all(is_clean) { longest } else { &[] }
     }
 
-    /// Whether what was read was written exactly once, as a final, committed version.
+    /// Checks a read for duplicate elements, values that were never written, and values of aborted transactions.
     fn sources(&mut self, object: &ObjectVersions<'_>, read: &CommittedRead<'_>) {
         let (history, key, reader) = (self.history, object.key, read.transaction);
         let name = history.name(reader);
@@ -168,7 +168,7 @@ impl Direct<'_> {
         }
     }
 
-    /// Whether what was read was its writer's last write.
+    /// Checks that a read returned its writer's final value, and not an intermediate one (G1b).
     fn intermediate(&mut self, object: &ObjectVersions<'_>, read: &CommittedRead<'_>) {
         let (history, key, reader) = (self.history, object.key, read.transaction);
         let version = read.found.version();
@@ -185,7 +185,7 @@ impl Direct<'_> {
         }
     }
 
-    /// Whether all reads of a list are prefixes of the longest.
+    /// Checks that all reads of a list are prefixes of the longest.
     fn orders(&mut self, object: &ObjectVersions<'_>) {
         let longest = object.longest();
         let first_longest = object.reads.iter().find(|read| read.found == ReadResult::List(longest));
@@ -207,8 +207,7 @@ impl Direct<'_> {
         }
     }
 
-    /// Whether the longest list that was read has what one transaction appended in the transaction's own order, and nothing
-    /// left out.
+    /// Checks that the longest read of a list has each transaction's appends in order and without gaps.
     fn own_orders(&mut self, object: &ObjectVersions<'_>) {
         let longest = object.longest();
         let first_place = || longest.iter().enumerate().rev().map(|(place, &value)| (value, place)).gather();
@@ -235,7 +234,7 @@ impl Direct<'_> {
         }
     }
 
-    /// Whether a list that was read has an aborted element before a committed one.
+    /// Checks that no committed element follows an aborted one in a list.
     fn dirty_updates(&mut self, object: &ObjectVersions<'_>) {
         let writers = object.longest().iter().filter_map(|&value| Some((value, object.writer(Some(value))?)));
         let mut aborted: Option<(i64, usize)> = None;
@@ -253,7 +252,7 @@ impl Direct<'_> {
         }
     }
 
-    /// Whether several transactions replaced one version.
+    /// Checks that no two transactions read and then replaced the same version.
     fn lost_updates(&mut self, object: &ObjectVersions<'_>) {
         if self.found.contains_key(&AnomalyKind::LostUpdate) {
             return;
@@ -291,7 +290,7 @@ impl Direct<'_> {
 /// How many elements of a list are shown before the one that matters, and from there on.
 const NEARBY: (usize, usize) = (2, 4);
 
-/// A list around the element at `place`; all of it, if it is short.
+/// Formats the part of a list around the index `place`, or the whole list if it is short.
 fn around(elements: &[i64], place: usize) -> String {
     let (from, to) = (place.saturating_sub(NEARBY.0), (place + NEARBY.1).min(elements.len()));
     if elements.len() <= NEARBY.0 + NEARBY.1 || from >= to {
@@ -311,7 +310,7 @@ fn shown(found: ReadResult<'_>) -> String {
     }
 }
 
-/// What a read should have found.
+/// Returns a clause that says what a read should have returned.
 fn expectation(known: &OwnView<'_>, found: ReadResult<'_>) -> String {
     match (known.held, found) {
         (None, _) => format!("although it has just appended {:?}", known.appended),

@@ -8,18 +8,18 @@ use super::super::model::{Model, StateEffect};
 use partita_host::{Key, Request, Value};
 use partita_load::{History, Outcome};
 
-/// Whether the transactions `applied`, in that order and each at once, explain what all transactions of the history found, those
-/// that only read somewhere among them, and none against real time: strict serializability (Herlihy and Wing 1990, section
-/// 3.4). `true` is a proof of that and of every weaker level, whatever the source of the order; `false` says that this order is none.
+/// Whether the transactions `applied`, executed atomically in that order, explain all reads and respect real time:
+/// strict serializability (Herlihy and Wing 1990, section 3.4). Read-only transactions may go anywhere in between.
+/// `true` proves this level and all weaker ones; `false` rejects only this order.
 #[must_use]
 pub fn serializes(history: &History, applied: &[Request]) -> bool {
     linearizes_as(&Database, history, None, applied)
 }
 
-/// All objects together.
+/// A model that treats all objects as one.
 struct Database;
 
-/// What each object holds; nil if it is not here.
+/// The value of each object. A missing object is nil.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 struct Held(BTreeMap<Key, Value>);
 
@@ -89,7 +89,7 @@ impl Model for Database {
     }
 }
 
-/// A list without elements is none.
+/// Whether a value is nil or the empty list.
 fn is_nothing(value: &Value) -> bool {
     match value {
         Value::Nil => true,
@@ -104,7 +104,7 @@ mod tests {
     use partita_kernel::Time;
     use partita_load::Operation;
 
-    /// What a transaction asks for, what its reads found, and from when to when it ran.
+    /// A transaction's requests, the results of its reads, and its start and end.
     type Told<'a> = (&'a [Request], &'a [i64], (u64, u64));
 
     fn write(key: u64, value: i64) -> Request {
@@ -115,7 +115,7 @@ mod tests {
         Request::Read { key: Key(key) }
     }
 
-    /// Transactions; of what their reads found 0 is nil.
+    /// Builds a history of transactions. A result of 0 is nil.
     fn history(transactions: &[Told<'_>]) -> History {
         let operation = |(number, (parts, found, (from, to))): (u64, &Told<'_>)| {
             let found = found.iter().map(|&found| if found == 0 { Value::Nil } else { Value::Int(found) });
@@ -152,7 +152,7 @@ mod tests {
         check(&seen, &[0], false);
         let late: [Told<'_>; 2] = [(&first, &[0], (5, 9)), (&second, &[5], (0, 3))];
         check(&late, &[0, 1], false);
-        // One that only reads is not in the order, and comes where what it found was true.
+        // A read-only transaction is not in the order, and is placed where its results are legal.
         let look = [read(1), read(2)];
         let looks: [Told<'_>; 3] = [(&first, &[0], (0, 9)), (&second, &[5], (0, 9)), (&look, &[0, 5], (0, 9))];
         check(&looks, &[0, 1], true);

@@ -1,18 +1,17 @@
 //! The dependency graph of a history (Adya 1999, section 3.1; for lists and registers as Kingsbury and Alvaro 2020,
 //! section 4).
 //!
-//! What is inferred is sound and near-linear in the history, not complete. The versions of a list follow each other
-//! as in the longest list that was read; whatever was appended and never read comes after that.
+//! The inference is sound and near-linear in the history, but not complete. The longest read of a list gives the
+//! order of its versions, and appends that were never read come after it.
 //!
-//! The versions of one register have one order, whatever it is, so writes of one register alone never go in a circle. That
-//! a transaction which read a version and then wrote put its own after it (Elle's `wfr-keys?`) follows from read
-//! committed, and not from less: where it did not, information went in a circle. So it gives no ww edge, which could
-//! make a G0 of what is none; from read committed on the wr edge between the same two transactions says as much. It gives
-//! rw edges, as do nil and, for the strong levels, a session or real time that shows one version before the other: these
-//! count from snapshot isolation on.
+//! The versions of a register always have some order, so its writes alone never form a cycle. That a
+//! read-modify-write follows the version that it read (Elle's `wfr-keys?`) holds only from read committed on. So it
+//! yields no ww edge, which could report a false G0; from read committed on, the wr edge between the same
+//! transactions has the same effect. It does yield rw edges, as do the initial nil and, for the strong levels,
+//! session order and real time. These count from snapshot isolation on.
 //!
-//! Where many transactions come before many others, since they read a version that those replace, or were over when those began, their
-//! edges run through nodes of their own, hubs, so that there are as many as transactions and not as pairs of them.
+//! Many transactions may precede many others, because they read a version that the others replace or end before the
+//! others begin. Such edges run through extra nodes, the *hubs*, so that their number is not quadratic.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,20 +32,20 @@ pub(super) enum DependencyKind {
     Read,
     /// rw: the second replaced what the first read.
     AntiRead,
-    /// What follows in an rw edge that runs through hubs.
+    /// The continuation of an rw edge beyond a hub.
     Through,
 }
 
-/// An edge: what it points to comes later.
+/// The reason why the target of an edge comes after its source.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum EdgeKind {
-    /// By the order of a session or of time.
+    /// Session order or real-time order.
     Precedes(Order),
     Depends {
         dependency: DependencyKind,
-        /// The order from which it was inferred, besides that of the data.
+        /// The order that was needed to infer the dependency, besides the data.
         by: Order,
-        /// The place of its [`EdgeEvidence`].
+        /// The index of the dependency's [`EdgeEvidence`].
         fact: u32,
     },
 }
@@ -73,7 +72,7 @@ pub(super) struct EdgeEvidence {
     pub(super) to: Version,
 }
 
-/// The graph; the first nodes are the transactions, by their place in the history, the others are hubs.
+/// The dependency graph. Its first nodes are the transactions, by history index, and the others are hubs.
 pub(super) struct DependencyGraph {
     pub(super) transactions: usize,
     pub(super) edges: DiGraph<(), EdgeKind>,
@@ -117,10 +116,10 @@ pub(super) fn graph(
 /// One end of an edge: a transaction, and the version that it read or wrote.
 type EdgeEnd = (usize, Version);
 
-/// A version of a register, and who replaced it.
+/// A version of a register, and the transaction that replaced it.
 type Replacement = (Version, usize);
 
-/// What a transaction began with, who wrote that, and what it left.
+/// A transaction's first version of a register, the writer of that version, and its last version.
 struct VersionAccess {
     transaction: usize,
     first: Version,
@@ -155,13 +154,13 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// The writer of a version, unless it aborted or cannot be told.
+    /// Returns the writer of a version, unless it aborted or is ambiguous.
     fn writer(&self, object: &ObjectVersions<'_>, version: Version) -> Option<usize> {
         object.writer(version).filter(|&writer| self.history.transactions()[writer].fate != Fate::Aborted)
     }
 
-    /// What a transaction read of others, with the wr edges for it. Versions without a certain writer
-    /// stay out, except for the initial one.
+    /// Adds the wr edges of an object, and returns the reads of the initial version and of other transactions'
+    /// versions. Versions without a unique writer are skipped.
     fn reads<'h>(&mut self, object: &ObjectVersions<'h>) -> Vec<(usize, ReadResult<'h>)> {
         let mut reads: Vec<(usize, ReadResult<'h>)> = Vec::new();
         for read in &object.reads {
@@ -249,7 +248,8 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// What each transaction that read or wrote a register began with, and what it left, by transaction.
+    /// Returns the first and the last version of a register in each transaction that accessed it, sorted by
+    /// transaction.
     fn accesses(&self, object: &ObjectVersions<'_>) -> Vec<VersionAccess> {
         let mut accesses: Vec<VersionAccess> = Vec::new();
         for read in &object.reads {
@@ -283,8 +283,8 @@ impl GraphBuilder<'_> {
         accesses
     }
 
-    /// Which transactions are seen by an order, of which these are the pairs, to have replaced which versions of a register: one
-    /// transaction left or read a version, and a later one began with another. In ascending order.
+    /// Infers replacements from ordered pairs of transactions: the first ended with one version of a register, and
+    /// the second began with another. The result is sorted.
     fn seen_in(&self, accesses: &[VersionAccess], pairs: impl Iterator<Item = (usize, usize)>) -> Vec<Replacement> {
         let access = |transaction: usize| {
             let place = accesses.binary_search_by_key(&transaction, |access| access.transaction);
@@ -317,7 +317,7 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// Adds an rw edge from each reader to each writer, through a node of their own if they are many.
+    /// Adds an rw edge from each reader to each writer, through a hub if there are many.
     fn replace(&mut self, object: &ObjectVersions<'_>, by: Order, readers: &[EdgeEnd], writers: &[EdgeEnd]) {
         if readers.len() * writers.len() <= 2 * (readers.len() + writers.len()) {
             for &reader in readers {
@@ -361,8 +361,8 @@ impl GraphBuilder<'_> {
         }
     }
 
-    /// Nodes that lead to writers, as a binary tree: below node `i` are `2 i` and `2 i + 1`, and those from the number of writers on
-    /// are the writers. Returns where node 0 would be.
+    /// Builds a binary tree of hubs whose leaves are the writers. Node `i` has the children `2i` and `2i + 1`, and
+    /// the leaves start at `writers.len()`. Returns the graph index of node 0.
     fn tree(&mut self, writers: &[EdgeEnd], by: Order, fact: &impl Fn(Version, Version) -> EdgeEvidence) -> usize {
         let first = self.graph.edges.node_count();
         (0..writers.len()).for_each(|_| _ = self.graph.edges.add_node(()));

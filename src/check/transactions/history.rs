@@ -23,7 +23,7 @@ pub enum MicroOperation {
     ReadList {
         /// The list.
         key: Key,
-        /// What it held.
+        /// The elements that the read returned.
         found: Vec<i64>,
     },
     /// Sets a register.
@@ -37,7 +37,7 @@ pub enum MicroOperation {
     ReadRegister {
         /// The register.
         key: Key,
-        /// What it held.
+        /// The value that the read returned.
         found: Option<i64>,
     },
 }
@@ -54,7 +54,7 @@ impl MicroOperation {
         }
     }
 
-    /// What it puts into its object, if it changes it.
+    /// Returns the value or element that the operation writes, if any.
     #[must_use]
     pub const fn written(&self) -> Option<i64> {
         match self {
@@ -85,17 +85,17 @@ pub enum Fate {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transaction {
-    /// What explanations call it.
+    /// The transaction's name in explanations.
     pub name: String,
     /// The session (Jepsen: process) that ran it.
     pub session: u64,
     /// When it was first sent.
     pub invoked: Time,
-    /// When its answer was received. For [`Fate::Unknown`] its effect is not bounded by it.
+    /// The time of the answer. A transaction with [`Fate::Unknown`] may take effect later.
     pub completed: Time,
     /// How it ended.
     pub fate: Fate,
-    /// What it did, in this order. What a read found is known of committed transactions only.
+    /// The operations in order. Reads are known only for committed transactions.
     pub operations: Vec<MicroOperation>,
 }
 
@@ -105,15 +105,15 @@ pub struct TransactionHistory {
     transactions: Vec<Transaction>,
 }
 
-/// Why transactions are no [`TransactionHistory`].
+/// The reason why the input is not a valid [`TransactionHistory`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TransactionError {
     /// An object is used as a list and as a register.
     MixedTypes(Key),
-    /// An operation that is no read, write or append: its id, and what it asks.
+    /// An operation that is not a read, write or append: its id and its request.
     Unsupported(String, Request),
-    /// A transaction whose answer has another number of values than it has reads: its id, its reads, the values.
+    /// A transaction whose numbers of reads and of results differ: its id and both numbers.
     Answers(String, usize, usize),
     /// An operation (its id) that reads or writes a value that its object cannot hold.
     WrongValue(String, Key, Value),
@@ -143,8 +143,8 @@ impl fmt::Display for TransactionError {
 impl std::error::Error for TransactionError {}
 
 impl TransactionHistory {
-    /// A history of these transactions. What reads of transactions that did not commit are said to have found is
-    /// dropped: their clients never heard it.
+    /// Builds a history. The reads of transactions that did not commit are dropped, because their clients never got
+    /// the results.
     ///
     /// # Errors
     ///
@@ -167,13 +167,12 @@ impl TransactionHistory {
         Ok(Self { transactions })
     }
 
-    /// The transactions of a recorded history; a single read, write or append is a transaction of its own. What the
-    /// reads of a committed [`Request::Transaction`] found is in its answer ([`Value::Answers`]); where there is none,
-    /// unknown, and they are dropped.
+    /// Converts a recorded history. A single read, write or append becomes a transaction. The results of a committed
+    /// [`Request::Transaction`] come from its [`Value::Answers`]; without those, its reads are dropped.
     ///
     /// # Errors
     ///
-    /// Whatever is no transaction on lists and registers, see [`TransactionError`].
+    /// Returns a [`TransactionError`] if an operation is not a transaction on lists and registers.
     pub fn from_history(history: &History) -> Result<Self, TransactionError> {
         let lists = Lists::of(history);
         let mut transactions = Vec::new();
@@ -204,7 +203,7 @@ impl TransactionHistory {
         Self::new(transactions)
     }
 
-    /// The transactions, in the order of invocation; results name them by their place here.
+    /// Returns the transactions in invocation order. Results refer to them by their index here.
     #[must_use]
     pub fn transactions(&self) -> &[Transaction] {
         &self.transactions
@@ -215,7 +214,7 @@ impl TransactionHistory {
     }
 }
 
-/// Which objects are lists, as far as requests tell: those that something is appended to.
+/// The objects that are known to be lists, because some request appends to them.
 struct Lists(BTreeSet<Key>);
 
 impl Lists {

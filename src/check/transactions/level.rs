@@ -8,27 +8,27 @@ use std::fmt;
 pub enum IsolationLevel {
     /// Writes of two transactions do not interleave (Adya's PL-1).
     ReadUncommitted,
-    /// Reads see what is committed, and final (PL-2).
+    /// Reads see only the final values of committed transactions (PL-2).
     ReadCommitted,
-    /// Reads see one state of the store; of two transactions that write one object at a time one aborts.
+    /// Reads see one snapshot of the store. Of two concurrent transactions that write the same object, one aborts.
     SnapshotIsolation,
-    /// What was read does not change (PL-2.99). It differs from the next level only in reads by predicate; there are
-    /// none here, so a history has both or neither.
+    /// A value that was read does not change (PL-2.99). This differs from serializability only in predicate reads,
+    /// which these histories lack, so a history satisfies both or neither.
     RepeatableRead,
     /// As if one transaction ran after the other (PL-3).
     Serializable,
 }
 
-/// What order of transactions a level respects besides that of the data.
+/// The order of transactions that a level must respect, besides their data dependencies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Order {
-    /// None.
+    /// No further order.
     Any,
     /// A session's transactions take effect in their order (Daudjee and Salem's strong session levels).
     Session,
-    /// What was answered takes effect before what is invoked later, and sessions as above (the strong levels; strict
-    /// serializability).
+    /// A transaction takes effect before any that is invoked after its answer, and sessions keep their order (the
+    /// strong levels; strict serializability).
     Realtime,
 }
 
@@ -38,12 +38,12 @@ pub enum Order {
 pub struct Level {
     /// What transactions may see.
     pub isolation: IsolationLevel,
-    /// In what order.
+    /// The order that transactions must respect.
     pub order: Order,
 }
 
 impl IsolationLevel {
-    /// All, each implies those before it.
+    /// All levels, from the weakest to the strongest.
     pub const ALL: [Self; 5] = [
         Self::ReadUncommitted,
         Self::ReadCommitted,
@@ -54,7 +54,7 @@ impl IsolationLevel {
 }
 
 impl Order {
-    /// All, each implies those before it.
+    /// All orders, from the weakest to the strongest.
     pub const ALL: [Self; 3] = [Self::Any, Self::Session, Self::Realtime];
 }
 
@@ -62,7 +62,7 @@ impl Level {
     /// As if one transaction ran after the other, in real time.
     pub const STRICT_SERIALIZABLE: Self = Self { isolation: IsolationLevel::Serializable, order: Order::Realtime };
 
-    /// Reads see what is committed, and final.
+    /// Reads see only the final values of committed transactions.
     pub const READ_COMMITTED: Self = Self { isolation: IsolationLevel::ReadCommitted, order: Order::Any };
 
     /// All levels, each after those that it implies.
@@ -71,7 +71,7 @@ impl Level {
         Order::ALL.into_iter().flat_map(level)
     }
 
-    /// Whether a history of this level has the other one too.
+    /// Whether every history that satisfies this level also satisfies `other`.
     #[must_use]
     pub fn implies(self, other: Self) -> bool {
         self.isolation >= other.isolation && self.order >= other.order

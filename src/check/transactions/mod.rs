@@ -1,11 +1,11 @@
 //! The isolation of transactions, as Elle checks it (Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from
 //! Experimental Observations", VLDB 2020; levels and cycles by Adya's thesis, 1999).
 //!
-//! What transactions read tells in what order they took effect: a list shows all appends before it, a register's
-//! unique value its writer. From that follow anomalies that show directly, and a graph of dependencies whose cycles
-//! are the others. Each anomaly rules levels out. What is inferred is sound: no anomaly is found in a history that
-//! has the level. For histories of lists it is also complete up to serializability, and where every append was read in the
-//! end, for snapshot isolation; where it is not, a search for an execution gives the exact answer.
+//! Reads reveal the order in which transactions took effect: a list shows all earlier appends, and a register's
+//! unique value identifies its writer. Some anomalies show directly, and the others are cycles in the dependency
+//! graph. Each anomaly rules out some levels. The inference is sound: a history that satisfies a level shows no
+//! anomaly against it. For lists it is also complete for serializability, and for snapshot isolation if every append
+//! was eventually read. In the other cases a search for an execution gives the exact answer.
 
 mod acyclic;
 mod anomaly;
@@ -50,37 +50,38 @@ pub use level::{IsolationLevel, Level, Order};
 #[deprecated = "it is called `IsolationReport`"]
 pub type Isolation = IsolationReport;
 
-/// Whether a history is of a level.
+/// Whether a history satisfies a level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Answer {
-    /// It is.
+    /// The history satisfies the level.
     Holds,
-    /// It is not: some anomaly rules the level out.
+    /// Some anomaly rules the level out.
     Refuted,
-    /// No anomaly was found, and that proves nothing.
+    /// No anomaly was found, but the level was not proved either.
     Unknown,
 }
 
 /// The answer of [`check`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct IsolationReport {
-    /// What went wrong, the gravest first; of each kind and order one.
+    /// The anomalies, the most serious first, with at most one per kind and order.
     pub anomalies: Vec<Anomaly>,
     answers: BTreeMap<Criterion, Answer>,
     models: Models,
 }
 
-/// Of an anomaly, by its kind and order, the weakest model of visibility that it rules out, where its level does not say so.
+/// Maps the kind and order of an anomaly to the weakest visibility model that it violates, if its level does not
+/// imply that.
 type Models = BTreeMap<(AnomalyKind, Order), Criterion>;
 
-/// Whether a history that shows an anomaly does not meet a criterion.
+/// Whether an anomaly violates a criterion.
 fn rules_out(models: &Models, anomaly: &Anomaly, criterion: Criterion) -> bool {
     criterion.implies(anomaly.weakest_ruled_out().into())
         || models.get(&(anomaly.kind, anomaly.order)).is_some_and(|&model| criterion.implies(model))
 }
 
-/// Those of some criteria that none of the others implies.
+/// Keeps the criteria that none of the others implies.
 fn strongest(criteria: impl Iterator<Item = Criterion>) -> Vec<Criterion> {
     let criteria: Vec<Criterion> = criteria.collect();
     let is_implied = |one: Criterion| criteria.iter().any(|&other| other != one && other.implies(one));
@@ -88,7 +89,7 @@ fn strongest(criteria: impl Iterator<Item = Criterion>) -> Vec<Criterion> {
 }
 
 impl IsolationReport {
-    /// Whether the history is of a level.
+    /// Whether the history satisfies a level.
     #[must_use]
     pub fn answer(&self, level: Level) -> Answer {
         self.answers[&level.into()]
@@ -100,21 +101,20 @@ impl IsolationReport {
         self.answers[&criterion]
     }
 
-    /// The strongest levels that no anomaly rules out: those that imply all others of the kind. None, if the history
-    /// is not even read uncommitted.
+    /// Returns the strongest levels that no anomaly rules out. Empty if the history is not even read uncommitted.
     #[must_use]
     pub fn strongest(&self) -> Vec<Level> {
         let possible = || Level::all().filter(|&level| self.answer(level) != Answer::Refuted);
         possible().filter(|&level| !possible().any(|other| other != level && other.implies(level))).collect()
     }
 
-    /// The same of all criteria.
+    /// As [`Self::strongest`], but including the visibility models.
     #[must_use]
     pub fn strongest_criteria(&self) -> Vec<Criterion> {
         strongest(Criterion::all().filter(|criterion| self.answers[criterion] != Answer::Refuted))
     }
 
-    /// The same as a clause: `the strongest level that it satisfies is read committed`.
+    /// Describes the strongest criteria in a clause: `the strongest level that it satisfies is read committed`.
     #[must_use]
     pub fn strongest_in_words(&self) -> String {
         let strongest = self.strongest_criteria();
@@ -149,8 +149,8 @@ impl IsolationReport {
     }
 }
 
-/// Judges the isolation of a history. The budget is for the searches for an execution; looking for
-/// cycles takes a part of it besides.
+/// Judges the isolation of a history. The searches for an execution share the budget, and the search for cycles may
+/// spend a further fraction of it.
 ///
 /// ```
 /// # mod partita { pub use partita_check as check; }
@@ -167,7 +167,7 @@ pub fn check(history: &TransactionHistory, budget: Budget) -> IsolationReport {
     let mut judging = Judging { anomalies: direct::direct(history, &objects), ..Judging::new(budget) };
     let graph = graph::graph(history, &objects, &took_effect);
     for cycle in cycles::cycles(&graph, Budget { steps: budget.steps / CYCLE_SEARCHES, ..budget }) {
-        // What shows directly takes no order to be seen, and fewer words.
+        // Prefer a direct anomaly of the same kind: it depends on no order and is shorter to explain.
         if !judging.anomalies.iter().any(|anomaly| anomaly.kind == cycle.kind) {
             judging.models.extend(cycle.model().map(|model| ((cycle.kind, cycle.order), model)));
             judging.anomalies.push(story::explain(history, cycle));
@@ -189,34 +189,34 @@ pub fn check(history: &TransactionHistory, budget: Budget) -> IsolationReport {
     IsolationReport { anomalies, answers, models }
 }
 
-/// The levels of which the absence of anomalies is a proof.
+/// Returns the levels that the absence of anomalies proves for these objects.
 fn proved(objects: &[ObjectVersions<'_>], took_effect: &[bool]) -> Vec<IsolationLevel> {
     let tell_writers = objects.iter().all(ObjectVersions::identifies_writers);
     let are_lists = objects.iter().all(|object| object.is_list);
     let is_proved = |level: &IsolationLevel| match level {
-        // Who wrote what was read in a register does not matter to the order of writes.
+        // The order of writes does not depend on identifying the writers of registers.
         IsolationLevel::ReadUncommitted => {
             objects.iter().all(|object| !object.is_list || object.identifies_writers())
         }
         // The versions of a register can be put into any order that the graph leaves open.
         IsolationLevel::ReadCommitted => tell_writers,
-        // Where the versions have one order only, a history without a cycle that has no two rw edges in succession has
-        // snapshots (Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016).
+        // If the version order is known, a history has snapshot isolation when every cycle has two consecutive rw
+        // edges (Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016).
         IsolationLevel::SnapshotIsolation => {
             tell_writers && are_lists && objects.iter().all(|object| object.is_ordered(took_effect))
         }
-        // Lists leave no order open that matters to a serial one.
+        // The reads of lists fix every order that matters for serializability.
         IsolationLevel::RepeatableRead | IsolationLevel::Serializable => tell_writers && are_lists,
     };
     IsolationLevel::ALL.into_iter().filter(is_proved).collect()
 }
 
-/// There are up to fifteen searches for cycles, a class and an order each; all together they may spend a seventh of the
-/// budget, since what they look at is in no cache.
+/// The divisor of the budget for each of up to 15 cycle searches, one per class and order. Together they get only a
+/// seventh, because their steps miss the CPU cache.
 const CYCLE_SEARCHES: u64 = 15 * 7;
 
-/// There are up to six searches for executions, a kind and an order each. What one of them leaves of its share of the steps, the
-/// others have; what it remembers is forgotten after it.
+/// The maximum number of searches for executions, one per kind and order. Unused steps pass to the later searches,
+/// and each search frees its entries.
 const SEARCHES: u64 = 6;
 
 struct Judging {
@@ -224,7 +224,7 @@ struct Judging {
     answers: BTreeMap<Criterion, Answer>,
     models: Models,
     budget: Budget,
-    /// How many searches there may still be.
+    /// The number of searches that may still run.
     searches: u64,
 }
 
@@ -236,7 +236,7 @@ impl Judging {
         Self { anomalies: Vec::new(), answers, models, budget, searches: SEARCHES }
     }
 
-    /// The answers that anomalies and their absence give.
+    /// Derives answers from the anomalies, and from their absence for the `proved` levels.
     fn infer(&mut self, proved: &[IsolationLevel]) {
         for level in Level::all().filter(|level| proved.contains(&level.isolation)) {
             self.answers.insert(level.into(), Answer::Holds);
@@ -245,7 +245,7 @@ impl Judging {
         self.spread();
     }
 
-    /// What anomalies rule out does not hold.
+    /// Marks every criterion that an anomaly violates as refuted.
     fn refute(&mut self) {
         for (&criterion, answer) in &mut self.answers {
             if self.anomalies.iter().any(|anomaly| rules_out(&self.models, anomaly, criterion)) {
@@ -259,7 +259,7 @@ impl Judging {
         [Criterion::ReadAtomic, Criterion::Causal].iter().any(|model| self.answers[model] == Answer::Unknown)
     }
 
-    /// Judges the models of visibility. What has neither has no snapshots, either.
+    /// Judges read atomicity and causal consistency. Refuting either also refutes strong session snapshot isolation.
     fn see(&mut self, visibility: &Visibility<'_>) {
         for model in [Criterion::ReadAtomic, Criterion::Causal] {
             if self.answers[&model] != Answer::Unknown {
@@ -273,7 +273,7 @@ impl Judging {
                 None => (),
                 Some(None) => drop(self.answers.insert(model, Answer::Holds)),
                 Some(Some(reason)) => {
-                    // It rules out more than others of its kind.
+                    // This anomaly rules out more than the others of its kind, so it replaces them.
                     self.anomalies.retain(|other| other.kind != reason.kind || other.order < reason.order);
                     self.models.insert((reason.kind, reason.order), model);
                     self.anomalies.push(reason);
@@ -322,13 +322,13 @@ impl Judging {
         let story =
             vec![format!("A search found that no {what} of the transactions{respecting} {explain} all reads.")];
         let anomaly = Anomaly { kind, order, transactions: Vec::new(), story, edges: Vec::new() };
-        // What snapshots cannot explain, no serial order can.
+        // Without snapshots there is no serial order either, so that anomaly is redundant.
         self.anomalies.retain(|other| other.kind != AnomalyKind::NoSerialOrder || other.order < order);
         self.anomalies.push(anomaly);
         self.refute();
     }
 
-    /// What holds makes all that it implies hold.
+    /// Marks every criterion as holding that a holding one implies.
     fn spread(&mut self) {
         let answers = self.answers.iter();
         let holding: Vec<Criterion> =

@@ -1,31 +1,31 @@
 //! The objects of a history, with the writer and the readers of each version.
 //!
-//! A version goes by the value that made it: a register's value, a list's last element, `None` before the first
-//! write. So a version tells its writer, as long as no value is written twice (Elle's traceability).
+//! A version is identified by the value that created it: a register's value, a list's last element, or `None` before
+//! the first write. So it identifies its writer, provided that no value is written twice (Elle's traceability).
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::history::{Fate, MicroOperation, TransactionHistory};
 use partita_host::Key;
 
-/// A version of an object, by the value that made it.
+/// A version of an object, identified by the value that created it.
 pub(super) type Version = Option<i64>;
 
-/// Who wrote a value.
+/// The writer of a value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Writer {
     One {
         transaction: usize,
-        /// Its place among the transaction's operations.
+        /// The index of the write among the transaction's operations.
         place: usize,
-        /// What the transaction wrote to the object before it.
+        /// The transaction's previous write to the object.
         previous: Version,
     },
-    /// Several operations wrote it: what read it cannot be traced back.
+    /// Several operations wrote the value, so a read of it has no known source.
     Several,
 }
 
-/// What a read found.
+/// The result of a read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ReadResult<'h> {
     List(&'h [i64]),
@@ -82,7 +82,7 @@ impl<'h> ObjectVersions<'h> {
         }
     }
 
-    /// Whether what was read tells its writers: no value of it was written twice.
+    /// Whether every value that was read has a unique writer.
     pub(super) fn identifies_writers(&self) -> bool {
         let is_told = |value: &i64| self.writers.get(value) != Some(&Writer::Several);
         match self.is_list {
@@ -91,14 +91,14 @@ impl<'h> ObjectVersions<'h> {
         }
     }
 
-    /// Whether the order of its versions is known, of those that took effect: of a list, all were read but the last.
+    /// Whether the order of a list's versions is known, because at most one writer that took effect was never read.
     pub(super) fn is_ordered(&self, took_effect: &[bool]) -> bool {
         let read: BTreeSet<i64> = self.longest().iter().copied().collect();
         let last_writes = self.last_writes.iter().filter(|&(&transaction, _)| took_effect[transaction]);
         last_writes.filter(|&(_, value)| !read.contains(value)).count() <= 1
     }
 
-    /// The longest list that was read, the first of them.
+    /// Returns the longest list that was read; the first, if several are equally long.
     pub(super) fn longest(&self) -> &'h [i64] {
         let mut longest: &[i64] = &[];
         for read in &self.reads {
@@ -162,8 +162,8 @@ fn note_updates(history: &TransactionHistory, object: &mut ObjectVersions<'_>) {
     }
 }
 
-/// Which transactions certainly took effect: those that committed, and those of unknown fate of which another one read
-/// a write.
+/// Returns for each transaction whether it certainly took effect: it committed, or its fate is unknown but one of its
+/// writes was read.
 pub(super) fn took_effect(history: &TransactionHistory, objects: &[ObjectVersions<'_>]) -> Vec<bool> {
     let mut took_effect: Vec<bool> =
         history.transactions().iter().map(|transaction| transaction.fate == Fate::Committed).collect();

@@ -1,4 +1,4 @@
-//! The values that each transaction that takes effect read from and left in each object.
+//! The input of the search: the version of each object that each transaction read, and the one that it wrote.
 
 use std::collections::BTreeMap;
 
@@ -7,17 +7,17 @@ use super::objects::{ObjectVersions, ReadResult, Writer};
 use partita_host::Key;
 use partita_kernel::Gather;
 
-/// What a transaction did to an object, as others see it.
+/// A transaction's externally visible read and write of one object.
 #[derive(Clone, Debug)]
 pub(super) struct Access<'h> {
-    /// The transaction, by its place among those that take effect.
+    /// The index of the transaction among those that take effect.
     pub(super) transaction: u32,
-    /// What others had left there, if it looked.
+    /// The version from other transactions that this one read, if any.
     pub(super) found: Option<ReadResult<'h>>,
     pub(super) left: Option<Left>,
 }
 
-/// What others find.
+/// A transaction's net write to an object.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Left {
     /// The value of a register.
@@ -27,7 +27,7 @@ pub(super) enum Left {
 }
 
 impl Left {
-    /// What was appended.
+    /// Returns the appended elements, or none for a register.
     pub(super) const fn elements(&self) -> &[i64] {
         match self {
             Self::Value(_) => &[],
@@ -38,15 +38,16 @@ impl Left {
 
 /// All that an execution has to explain.
 pub(super) struct Plans<'h> {
-    /// The transactions that take effect, by their place in the history.
+    /// The history indices of the transactions that take effect.
     pub(super) transactions: Vec<usize>,
-    /// What was done to each object, in the order of the transactions.
+    /// The accesses to each object, sorted by transaction.
     pub(super) objects: Vec<Vec<Access<'h>>>,
 }
 
 impl<'h> Plans<'h> {
-    /// The transactions that took effect, and those of unknown fate that may have written a value which was read. The latter need
-    /// not be told apart: what is not read and nothing has to follow can come last. Transactions must agree with themselves.
+    /// Collects the transactions that took effect, and those of unknown fate that may have written a value that was
+    /// read. Including the latter is safe: an unread transaction without successors can go last. Transactions must be
+    /// internally consistent.
     pub(super) fn new(history: &'h TransactionHistory, objects: &[ObjectVersions<'h>], took_effect: &[bool]) -> Self {
         let place_of: BTreeMap<Key, usize> = (0..).zip(objects).map(|(place, object)| (object.key, place)).gather();
         let mut plans = Self { transactions: Vec::new(), objects: vec![Vec::new(); objects.len()] };

@@ -1,15 +1,15 @@
 //! The polygraph: the order of starts and commits that the reads of a history force, and the choices left open.
 //!
-//! A polygraph (Papadimitriou 1979, "The Serializability of Concurrent Database Updates", section 4): a graph of what comes before
-//! what, and pairs of which one or the other comes first. Under snapshot isolation its nodes are beginnings and commits (Zhang et al.
-//! 2023, "Viper: A Fast Snapshot Isolation Checker"), in a serial execution both are one.
+//! A polygraph (Papadimitriou 1979, "The Serializability of Concurrent Database Updates", section 4) is a precedence
+//! graph together with pairs of alternative edges. Under snapshot isolation its nodes are starts and commits (Zhang
+//! et al. 2023, "Viper: A Fast Snapshot Isolation Checker"); in a serial execution the two coincide.
 //!
-//! - Who reads a version begins after its writer's commit, and before the commit of the writer that replaces it.
-//! - Who reads a version and writes the object replaces just that version. So versions form chains, and what is open is only
-//!   which of two chains comes first.
-//! - The version that an object has at first is in the first chain.
+//! - The reader of a version starts after its writer commits, and before the next version's writer commits.
+//! - A transaction that reads a version and writes the object replaces exactly that version. Versions thus form
+//!   chains, and only the order of the chains is open.
+//! - The chain with the object's initial version comes first.
 //!
-//! All of this takes as many nodes and edges as there are operations.
+//! The numbers of nodes and edges are linear in the number of operations.
 
 use std::ops::Range;
 
@@ -23,45 +23,45 @@ use super::precedence::session_pairs;
 use super::search::Execution;
 use partita_kernel::{Arrange, Time};
 
-/// Versions of an object of which each directly follows the one before.
+/// A sequence of consecutive versions of an object.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Chain {
-    /// The object, by its place.
+    /// The index of the object.
     pub(super) object: usize,
-    /// The beginning and the commit of who wrote its first version.
+    /// The start and the commit of the first version's writer.
     pub(super) begin: u32,
     pub(super) commit: u32,
-    /// The commit of who wrote its last version.
+    /// The commit of the last version's writer.
     pub(super) end: u32,
-    /// What comes after all have begun who read the last version, if there are any.
+    /// A node that follows the starts of all readers of the last version, or [`NONE`].
     pub(super) readers: u32,
 }
 
 impl Chain {
-    /// The edges that put it before another one.
+    /// Returns the edges that order this chain before `other`.
     pub(super) fn before(&self, other: &Self) -> [Edge; 2] {
         let readers = if self.readers == NONE { NO_EDGE } else { (self.readers, other.commit) };
         [(self.end, other.begin), readers]
     }
 }
 
-/// What is looked at when an execution comes to an event, in this order.
+/// A step of the replay of an execution. The steps of one event run in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum EventCheck {
-    /// This access, of this object, has to find what it found.
+    /// Check that this access reads the value that it really returned.
     Find { object: usize, access: usize },
-    /// A chain begins, the one before it on this object must have ended.
+    /// A chain begins: check that the object's previous chain has ended.
     Begin { chain: usize },
-    /// Its first version is there, no transaction may still have to read the version before.
+    /// A chain's first version commits: check that all readers of the previous version have started.
     Commit { chain: usize },
-    /// This access leaves something in this object.
+    /// Apply the write of this access to the object.
     Leave { object: usize, access: usize },
 }
 
-/// What is to be done at each event.
+/// The replay steps of all events.
 pub(super) struct Tasks {
     tasks: Vec<EventCheck>,
-    /// Where those of each event begin, and where those of the last end.
+    /// The offset of each event's steps in `tasks`, followed by the total length.
     starts: Vec<u32>,
 }
 
@@ -76,7 +76,7 @@ impl Tasks {
         Self { tasks: tasks.into_iter().map(|(_, task)| task).collect(), starts }
     }
 
-    /// The tasks of an event, by their number.
+    /// Returns the indices of an event's steps.
     pub(super) fn of(&self, event: u32) -> Range<usize> {
         let [from, to] = [event as usize, event as usize + 1].map(|event| self.starts[event] as usize);
         from..to
@@ -95,7 +95,7 @@ pub(super) struct Polygraph {
 }
 
 impl Polygraph {
-    /// The polygraph of all executions in an order; `None` if there can be none.
+    /// Builds the polygraph of the executions that respect `order`. Returns `None` if there can be no such execution.
     pub(super) fn new(
         history: &TransactionHistory,
         plans: &Plans<'_>,
@@ -116,14 +116,14 @@ impl Polygraph {
     }
 }
 
-/// Whose version of an object a transaction found.
+/// The origin of the version that a transaction read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum VersionSource {
-    /// It did not look.
+    /// The transaction did not read the object.
     Unasked,
-    /// The first version (0), or that of an access, by its place and one more.
+    /// 0 for the initial version, and otherwise the index of the writing access plus 1.
     Version(usize),
-    /// That of one of several.
+    /// Several accesses may have written the version.
     Unclear,
 }
 
@@ -131,7 +131,7 @@ const fn is_of_list(access: &Access<'_>) -> bool {
     matches!(access.found, Some(ReadResult::List(_))) || matches!(access.left, Some(Left::Elements(_)))
 }
 
-/// Who wrote what, in the order of values and elements.
+/// Returns each written value or element with the index of its access, sorted by value.
 fn writers(accesses: &[Access<'_>]) -> Vec<(i64, usize)> {
     let mut writers: Vec<(i64, usize)> = Vec::new();
     for (place, access) in accesses.iter().enumerate() {
@@ -145,13 +145,13 @@ fn writers(accesses: &[Access<'_>]) -> Vec<(i64, usize)> {
     writers
 }
 
-/// Those who wrote this.
+/// Returns the accesses that wrote a value.
 fn writers_of(writers: &[(i64, usize)], value: i64) -> impl Iterator<Item = usize> {
     let from = writers.partition_point(|&(other, _)| other < value);
     writers[from..].iter().take_while(move |&&(other, _)| other == value).map(|&(_, place)| place)
 }
 
-/// Whose value of a register each access found; `None` if there is a value without a writer.
+/// Returns the source of each access to a register, or `None` if a value that was read has no writer.
 fn sources_of_register(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     let writers = writers(accesses);
     let source = |(place, access): (usize, &Access<'_>)| match access.found {
@@ -166,7 +166,8 @@ fn sources_of_register(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     accesses.iter().enumerate().map(source).collect()
 }
 
-/// Whose version of a list each access found, or followed as the longest list shows; `None` if no versions make these lists.
+/// Returns the version of a list that each access read, or appended to according to the longest read. Returns `None`
+/// if no order of versions explains the reads.
 fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
     let found = |access: &Access<'_>| match access.found {
         Some(ReadResult::List(elements)) => Some(elements.len()),
@@ -185,7 +186,7 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
         }
         return Some(sources);
     }
-    // How long each version is.
+    // The length and the number of each version.
     let mut versions = vec![(0, 0)];
     let (mut length, mut version) = (0, 0);
     while let Some(&element) = longest.get(length) {
@@ -214,7 +215,7 @@ fn sources_of_list(accesses: &[Access<'_>]) -> Option<Vec<VersionSource>> {
 
 struct PolygraphBuilder {
     execution: Execution,
-    /// Where each node would like to be in the order.
+    /// Each node's preferred position in the order.
     hints: Vec<u64>,
     edges: Vec<Edge>,
     chains: Vec<Chain>,
@@ -222,7 +223,7 @@ struct PolygraphBuilder {
 }
 
 impl PolygraphBuilder {
-    /// The events of transactions, which would like to be at the middle of their time.
+    /// Creates the events of the transactions, ordered at first by the midpoints of their intervals.
     fn new(history: &TransactionHistory, plans: &Plans<'_>, execution: Execution) -> Self {
         let middle = |&place: &usize| {
             let transaction = &history.transactions()[plans.transactions[place]];
@@ -255,13 +256,13 @@ impl PolygraphBuilder {
         self.execution.commit(transaction)
     }
 
-    /// A node that stands for no event.
+    /// Adds an auxiliary node that stands for no event.
     fn node(&mut self) -> u32 {
         self.hints.push(0);
         number(self.hints.len() - 1)
     }
 
-    /// Lets transactions follow each other as the order demands.
+    /// Adds the session and real-time edges that `order` requires.
     fn keep_order(&mut self, history: &TransactionHistory, plans: &Plans<'_>, order: Order) {
         let place = |index: usize| number(plans.transactions.partition_point(|&other| other < index));
         if order >= Order::Session {
@@ -274,8 +275,8 @@ impl PolygraphBuilder {
         }
     }
 
-    /// Lets what was over precede what began later, by way of a node for each time at which something was over and something began
-    /// after it. What touches at one instant is concurrent.
+    /// Adds the real-time edges, through one auxiliary node for each run of completions that an invocation follows.
+    /// Transactions that touch at one instant are concurrent.
     fn keep_time(&mut self, history: &TransactionHistory, plans: &Plans<'_>) {
         let mut events: Vec<(Time, bool, u32)> = Vec::new();
         for (place, &index) in (0..).zip(&plans.transactions) {
@@ -304,11 +305,12 @@ impl PolygraphBuilder {
         }
     }
 
-    /// Adds what is known of an object, and what is open; `None` if two replaced one version.
+    /// Adds the known edges and the open choices of an object. Returns `None` if two transactions replaced the same
+    /// version.
     fn object(&mut self, object: usize, accesses: &[Access<'_>], sources: &[VersionSource]) -> Option<()> {
         let execution = self.execution;
         let transaction = |place: usize| accesses[place].transaction;
-        // Who replaced each version, and who only read it.
+        // For each version, the access that replaced it and the accesses that only read it.
         let mut next: Vec<Option<usize>> = vec![None; accesses.len() + 1];
         let mut readers: Vec<(usize, usize)> = Vec::new();
         for (place, &source) in sources.iter().enumerate() {
@@ -353,7 +355,7 @@ impl PolygraphBuilder {
         Some(())
     }
 
-    /// What comes after the beginnings of all these transactions.
+    /// Returns a node that follows the starts of all these transactions.
     fn all_begun(&mut self, mut transactions: impl Iterator<Item = u32>) -> u32 {
         let Some(first) = transactions.next() else { return NONE };
         let mut rest = transactions.peekable();
@@ -391,7 +393,7 @@ impl PolygraphBuilder {
         }
     }
 
-    /// Notes what has to be replayed, since what was found does not tell its writer.
+    /// Adds replay steps for an object whose reads do not all identify their writers.
     fn unclear(&mut self, object: usize, accesses: &[Access<'_>], sources: &[VersionSource]) {
         if !sources.contains(&VersionSource::Unclear) {
             return;

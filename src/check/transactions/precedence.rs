@@ -5,8 +5,8 @@ use std::ops::Range;
 
 use super::history::{Fate, Transaction, TransactionHistory};
 
-/// Each transaction with those of its session that follow it, up to the next that is certain. One of unknown fate precedes
-/// nothing: it may take effect at any later time. `participants` are indices, in the order of invocation.
+/// Pairs each transaction with the last committed one before it in its session. A transaction of unknown fate
+/// precedes nothing, since it may take effect at any later time. `participants` are indices in invocation order.
 pub(super) fn session_pairs(history: &TransactionHistory, participants: &[usize]) -> Vec<(usize, usize)> {
     let mut pairs = Vec::new();
     let mut last_of_session = BTreeMap::new();
@@ -22,13 +22,13 @@ pub(super) fn session_pairs(history: &TransactionHistory, participants: &[usize]
     pairs
 }
 
-/// The transitive reduction of real-time order (Kingsbury and Alvaro 2020, section 5.1). What touches at one instant is
-/// concurrent.
+/// The transitive reduction of real-time order (Kingsbury and Alvaro 2020, section 5.1). Transactions that touch at
+/// one instant are concurrent.
 pub(super) struct Realtime {
-    /// The committed transactions, in the order in which they were over.
+    /// The committed transactions, sorted by completion.
     over: Vec<usize>,
-    /// Each transaction, in the order of invocation, and the part of `over` that directly precedes it: those that were over by then, and
-    /// that no other of these follows. It moves on as time does.
+    /// Each transaction in invocation order, with the range of `over` that holds its direct predecessors. The ranges
+    /// only move forward.
     begun: Vec<(usize, Range<usize>)>,
 }
 
@@ -36,7 +36,7 @@ pub(super) struct Realtime {
 const FEW: usize = 2;
 
 impl Realtime {
-    /// The order of these transactions; the indices are in the order of invocation.
+    /// Computes the order of these transactions, whose indices are in invocation order.
     pub(super) fn new(history: &TransactionHistory, participants: &[usize]) -> Self {
         let transaction = |index: usize| &history.transactions()[index];
         let mut events = Vec::with_capacity(2 * participants.len());
@@ -61,18 +61,19 @@ impl Realtime {
         Self { over, begun }
     }
 
-    /// All pairs of which the first directly precedes the second: as many as there are transactions, times how many run at once.
+    /// Returns each transaction paired with each of its direct successors. The number of pairs is about the number of
+    /// transactions times their concurrency.
     pub(super) fn pairs(&self) -> impl Iterator<Item = (usize, usize)> {
         self.begun
             .iter()
             .flat_map(|(later, before)| self.over[before.clone()].iter().map(|&earlier| (earlier, *later)))
     }
 
-    /// The same as edges of a graph, at most six for each transaction: where many precede many, by way of hubs, which are the nodes
-    /// from `hub` on.
+    /// Returns the same order as at most six edges per transaction, by routing them through hubs numbered from `hub`
+    /// on.
     ///
-    /// What precedes a transaction is cut in two at a place that stays for a while. On each side a chain of hubs leads away from the
-    /// place, so that one of them has all between it and the place before it.
+    /// Each range of predecessors is split at a pivot, which moves only when the ranges have passed it. A chain of
+    /// hubs extends from the pivot in each direction, so one hub from each side covers the range.
     pub(super) fn edges(&self, mut hub: usize) -> Vec<(usize, usize)> {
         let (mut edges, mut middle) = (Vec::new(), 0);
         let (mut left, mut right) = (Vec::new(), Vec::new());
@@ -155,7 +156,7 @@ mod tests {
                 let between = |&c: &usize| reached[a][c] && reached[c][b];
                 prop_assert!(!all.iter().any(between), "pair {} of {:?} is implied", place, pairs);
             }
-            // Hubs lead to the same, and to nothing else.
+            // The edges through hubs must connect exactly the same pairs.
             let edges = realtime.edges(all.len());
             prop_assert!(edges.len() <= 6 * all.len());
             let mut through: Vec<(usize, usize)> = edges.clone();

@@ -4,11 +4,11 @@
 //! reads what was committed when it began, and no two that write one object overlap. In a serial execution it begins and commits
 //! at once.
 //!
-//! What must hold in every execution is a graph without cycles ([`Polygraph`]), and any order of its nodes is a guess. The guess is
-//! replayed, event by event, until something does not fit: two chains of versions overlap, or a transaction finds what it did
-//! not. Then one of the ways in which that can be otherwise is chosen ([`Choices`]), the order changes a little, and the replay
-//! goes on from there. An order that can be replayed to its end is an execution; if the choices run out, there is none.
-//! So only what comes up is ever decided, and a history whose transactions barely overlap costs little more than to read it.
+//! The constraints that every execution must satisfy form an acyclic graph ([`Polygraph`]), and any topological order
+//! of it is a candidate. The candidate is replayed event by event until two chains of versions overlap or a read gets
+//! the wrong value. The solver ([`Choices`]) then picks a way to avoid that conflict, the order changes locally, and
+//! the replay resumes. An order that replays to its end is an execution; if the choices run out, there is none. Only
+//! conflicts that actually arise are decided, so a history with little concurrency is cheap.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ use super::polygraph::{Chain, EventCheck, Polygraph, Tasks};
 use crate::Budget;
 use partita_kernel::Time;
 
-/// What is searched for.
+/// The kind of execution to search for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Execution {
     /// One transaction after the other.
@@ -32,7 +32,7 @@ pub(super) enum Execution {
 }
 
 impl Execution {
-    /// Both; the first explains whatever the second does.
+    /// Both kinds, the stronger first.
     pub(super) const ALL: [Self; 2] = [Self::Serial, Self::Snapshots];
 
     /// The event with which a transaction begins.
@@ -66,7 +66,7 @@ pub(super) fn search(
     }
 }
 
-/// When each transaction began, and by when it certainly took effect.
+/// Returns each transaction's invocation time, and the time by which it certainly took effect.
 fn times(history: &TransactionHistory, plans: &Plans<'_>) -> Vec<(Time, Time)> {
     let transactions = plans.transactions.iter().map(|&index| &history.transactions()[index]);
     let end = |transaction: &Transaction| match transaction.fate {
@@ -76,42 +76,42 @@ fn times(history: &TransactionHistory, plans: &Plans<'_>) -> Vec<(Time, Time)> {
     transactions.map(|transaction| (transaction.invoked, end(transaction))).collect()
 }
 
-/// What can be one way or the other.
+/// A yes-or-no choice of the solver.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Question {
     /// Which of two chains comes first.
     Chains(usize, usize),
-    /// Which of two that write one object.
+    /// Which of two writers of one object comes first.
     Writers(u32, u32),
-    /// Whether the first, a reader, finds what the second wrote or something later.
+    /// Whether a reader, the first event, sees the commit of a writer, the second.
     Sees(u32, u32),
 }
 
-/// Why an order is no execution.
+/// The reason why the current order is not an execution.
 enum Objection {
-    /// Something is open, and this is likelier.
+    /// A choice is still open, and this is its likelier side.
     Open(Literal),
-    /// One of these has to be true, and none is.
+    /// One of these literals must be true, and none is.
     Wrong(Vec<Literal>),
 }
 
 struct ExecutionSearch<'p, 'h> {
     plans: &'p Plans<'h>,
     execution: Execution,
-    /// The times of transactions, if they count.
+    /// The intervals of the transactions; empty unless real time must be respected.
     times: Vec<(Time, Time)>,
     chains: Vec<Chain>,
     tasks: Tasks,
     choices: Choices,
     questions: BTreeMap<Question, Literal>,
-    /// The place in the order that comes next.
+    /// The next position of the order to replay.
     next: u32,
-    /// What was done before, and at which place.
+    /// The replayed steps with their positions, so that they can be undone.
     done: Vec<(u32, EventCheck)>,
     /// The latest chain of each object, and the one before each chain.
     latest: Vec<Option<usize>>,
     before: Vec<Option<usize>>,
-    /// The accesses that left something in each object of which some reads are unclear.
+    /// The writes replayed so far, for each object that has ambiguous reads.
     left: Vec<Vec<usize>>,
 }
 
@@ -158,7 +158,7 @@ impl<'p, 'h> ExecutionSearch<'p, 'h> {
         self.choices.graph().place(event)
     }
 
-    /// Replays the order from where it has changed until something does not fit.
+    /// Replays the order from its first changed position, and returns the first conflict.
     fn fault(&mut self, budget: &mut Budget) -> Option<Objection> {
         self.next = self.next.min(self.choices.take_changed_from());
         while let Some((_, task)) = self.done.pop_if(|&mut (place, _)| place >= self.next) {
@@ -174,7 +174,7 @@ impl<'p, 'h> ExecutionSearch<'p, 'h> {
                 let task = self.tasks.get(task);
                 if let Some(fault) = self.perform(task) {
                     if let EventCheck::Find { object, .. } = task {
-                        // Each access was looked at.
+                        // The check scanned every access to the object.
                         budget.steps = budget.steps.saturating_sub(self.plans.objects[object].len() as u64);
                     }
                     return Some(fault);
@@ -194,7 +194,7 @@ impl<'p, 'h> ExecutionSearch<'p, 'h> {
         }
     }
 
-    /// Does what is to be done at an event, unless it does not fit.
+    /// Performs one replay step, or returns its conflict.
     fn perform(&mut self, task: EventCheck) -> Option<Objection> {
         let has_come = |replay: &Self, other: u32| other == NONE || replay.place(other) <= replay.next;
         match task {
@@ -224,7 +224,7 @@ impl<'p, 'h> ExecutionSearch<'p, 'h> {
         }
     }
 
-    /// The answer to a question that is yes; its other side is no.
+    /// Returns the literal that answers a question with yes, creating the choice if it is new.
     fn yes(&mut self, question: Question, edges: [Edge; 2], others: [Edge; 2]) -> Literal {
         let choices = &mut self.choices;
         *self.questions.entry(question).or_insert_with(|| choices.choice(edges, others))
@@ -239,7 +239,7 @@ impl<'p, 'h> ExecutionSearch<'p, 'h> {
 }
 
 impl ExecutionSearch<'_, '_> {
-    /// Whether a transaction finds in an object what it found; if not, what could be otherwise.
+    /// Checks that a read gets its recorded result in the replay. If not, returns a clause with the ways to fix that.
     fn find(&mut self, object: usize, access: usize) -> Option<Vec<Literal>> {
         let accesses = &self.plans.objects[object];
         let reader = &accesses[access];
@@ -262,18 +262,18 @@ impl ExecutionSearch<'_, '_> {
         self.execution.commit(access.transaction)
     }
 
-    /// Whether one transaction was over before another one began, where that counts.
+    /// Whether one transaction completed before the other began. Always false unless real time must be respected.
     fn precedes(&self, one: &Access<'_>, other: &Access<'_>) -> bool {
         let time = |access: &Access<'_>| self.times.get(access.transaction as usize);
         time(one).zip(time(other)).is_some_and(|(one, other)| one.1 < other.0)
     }
 
-    /// That a reader finds what an access left, or something later, unless it cannot.
+    /// Returns the literal for "the reader sees the writer", or `None` if real time forbids that.
     fn sees(&mut self, reader: &Access<'_>, writer: &Access<'_>) -> Option<Literal> {
         (!self.precedes(reader, writer)).then(|| self.seeing(reader, writer))
     }
 
-    /// That a reader does not, unless it must.
+    /// Returns the literal for "the reader misses the writer", or `None` if real time forbids that.
     fn misses(&mut self, reader: &Access<'_>, writer: &Access<'_>) -> Option<Literal> {
         (!self.precedes(writer, reader)).then(|| self.seeing(reader, writer).other())
     }
@@ -283,7 +283,7 @@ impl ExecutionSearch<'_, '_> {
         self.yes(Question::Sees(begin, commit), [(commit, begin), NO_EDGE], [(begin, commit), NO_EDGE])
     }
 
-    /// That of two that write one object the first comes before the other, unless it cannot.
+    /// Returns the literal for "`one` writes before `other`", or `None` if real time forbids that.
     fn writes_before(&mut self, one: &Access<'_>, other: &Access<'_>) -> Option<Literal> {
         if self.precedes(other, one) {
             return None;
@@ -295,7 +295,8 @@ impl ExecutionSearch<'_, '_> {
         Some(if one.transaction == first { yes } else { yes.other() })
     }
 
-    /// A reader finds a wrong value, the `latest`: it must not see that, or see a right one that is later.
+    /// Returns the clause for a read that wrongly gets the value of `latest`: it must miss that write, or see a later
+    /// write of the right value.
     fn other_value(
         &mut self,
         reader: &Access<'_>,
@@ -313,8 +314,8 @@ impl ExecutionSearch<'_, '_> {
         clause
     }
 
-    /// A reader finds a wrong list. What a list holds up to a writer is decided by who wrote before it: so another transaction has to be
-    /// among these, or one of them not, or the reader must not see that writer.
+    /// Returns the clause for a read that gets the wrong list, or `None` if the list is right. To fix the first wrong
+    /// append, another writer must come before it, an earlier writer must come after it, or the reader must miss it.
     fn other_list(&mut self, object: usize, access: usize, elements: &[i64]) -> Option<Vec<Literal>> {
         let accesses = &self.plans.objects[object];
         let appended = |place: usize| accesses[place].left.as_ref().map_or(&[][..], Left::elements);

@@ -161,7 +161,7 @@ fn cycles_of_the_literature() {
     case("dirty write", "x+1 y+1\nx+2 y+2\nx[1,2] y[2,1]", "G0", "");
     case("circular information flow", "x+1 y[1]\ny+1 x[1]", "G1c", READ_UNCOMMITTED);
     case("circular information flow, registers", "x=1 y:1\ny=1 x:1", "G1c", READ_UNCOMMITTED);
-    // Whichever of its two versions came first, the writes of one register are no circle.
+    // In either order of its two versions, the writes of one register form no cycle.
     case("each read the other's write of one register", "x:2 x=1\nx:1 x=2", "G1c", READ_UNCOMMITTED);
     case("circular information flow over three", "x+1 z[1]\ny+1 x[1]\nz+1 y[1]", "G1c", READ_UNCOMMITTED);
     case("fractured read (read skew)", "x+1 y+1\nx[] y[1]", "G-single", READ_COMMITTED);
@@ -254,7 +254,7 @@ fn a_cycle_is_told_edge_by_edge() {
         let isolation = check(&history(text), Budget::default());
         let anomaly = &isolation.anomalies[0];
         assert_eq!(anomaly.story, expected, "{text}");
-        // What shows directly has one sentence, and no edge to it.
+        // A direct anomaly has one sentence and no edge.
         if expected.len() > 1 {
             assert!(anomaly.edges.iter().map(|edge| edge.words.as_str()).eq(expected.iter().copied()), "{text}");
             goes_round(&anomaly.edges);
@@ -291,7 +291,7 @@ fn many_readers_and_many_writers_are_linked_through_a_hub() {
     let stale = format!("{writers}{readers}3-4 x=1\n5-6 x:nil");
     case("stale read", &stale, "G-single-realtime", "strong session serializable, strong read committed");
     case("lost update", &format!("{writers}{readers}x:nil x=1\nx:nil x=7"), "lost update, G2-item", READ_COMMITTED);
-    // A reader that writes, too, is kept from its own node, not from the others.
+    // A reader that also writes gets no edge to itself, but does to the other writers.
     let appends: String = (1..=40).map(|element| format!("z+{element}\n")).collect();
     let readers = "z[]\n".repeat(40);
     for place in [0, 20, 40] {
@@ -322,7 +322,7 @@ fn without_a_budget_nothing_is_certain_that_takes_a_search() {
 
 #[test]
 fn what_must_precede_what_is_inferred_before_a_search_guesses() {
-    // Forty pairs of registers' versions, each read by a transaction, in whatever order; and one read of half of each of two.
+    // Forty transactions write both registers, and each result is read. One more read mixes two of these results.
     let pair = |number: u64| format!("x={number} y={number}\nx:{number} y:{number}\n");
     let pairs: String = (1..=40).map(pair).collect();
     let budget = Budget { steps: 1_000_000, ..Budget::default() };

@@ -1,4 +1,4 @@
-//! What the search for an execution costs, and what it does without a budget.
+//! Tests of the cost of the search for an execution, and of its answers without a budget.
 
 use super::*;
 
@@ -15,7 +15,7 @@ fn updates(transactions: usize, registers: usize) -> TransactionHistory {
     TransactionHistory::new((0..transactions).map(update).collect()).expect("registers")
 }
 
-/// The same, but each writes without a look, and each register is read at the end.
+/// Like `updates`, but with blind writes, and with a final read of each register.
 fn blind_writes(transactions: usize, registers: usize) -> TransactionHistory {
     let mut all = updates(transactions, registers).transactions().to_vec();
     let read = |operation: &MicroOperation| matches!(operation, MicroOperation::ReadRegister { .. });
@@ -49,7 +49,7 @@ fn a_cancelled_check_answers_what_needs_no_search() {
     let budget = Budget { cancelled: Some(&CANCELLED), ..Budget::default() };
     let answer = |text: &str, level| check(&history(text), budget).answer(level);
     assert_eq!(answer("y=1\ny:1", Level::STRICT_SERIALIZABLE), Answer::Unknown);
-    // What takes no search is answered all the same.
+    // Questions that need no search are still answered.
     assert_eq!(answer("y=1\ny:1", Level::READ_COMMITTED), Answer::Holds);
     assert_eq!(answer("fail y=1\ny:1", Level::READ_COMMITTED), Answer::Refuted);
 }

@@ -1,5 +1,5 @@
-//! Histories of lists by all dependencies of all pairs of transactions, as Adya and Cerone define the levels: nothing is left out because
-//! it follows from the rest, and no walk has a budget.
+//! An oracle for histories of lists that computes every dependency between every pair of transactions, as Adya and
+//! Cerone define the levels, with no reduction and no budget.
 
 use super::oracle::precedes;
 use super::weak::{Reading, is_list, keys, longest, reads, written};
@@ -27,7 +27,7 @@ impl Pairs {
         Self((0..count).map(|a| (0..count).map(|b| comes(a, b)).collect()).collect())
     }
 
-    /// The same, one following after the other.
+    /// The transitive closure of this relation.
     fn closed(mut self) -> Self {
         let count = self.0.len();
         for via in 0..count {
@@ -59,7 +59,7 @@ pub(super) struct Dependencies {
     /// The reads-from relation.
     shown: Pairs,
     before: Pairs,
-    /// Whether of each list all appends but the last were read.
+    /// Whether every append to each list was read, except perhaps the last.
     are_ordered: bool,
 }
 
@@ -103,7 +103,7 @@ impl Dependencies {
         }
     }
 
-    /// Whether the history is of a level, with this order; `None`: it is not said.
+    /// Whether the history satisfies a level under this order; `None` if the dependencies do not decide that.
     pub(super) fn allow(&self, isolation: IsolationLevel) -> Option<bool> {
         let seen = self.ww.or(&self.wr).or(&self.before);
         match isolation {

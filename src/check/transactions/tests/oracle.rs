@@ -1,4 +1,4 @@
-//! Serializability and snapshot isolation, read aloud: every order of beginnings and commits is tried.
+//! A brute-force oracle for serializability and snapshot isolation, which tries every order of starts and commits.
 
 use std::collections::BTreeMap;
 
@@ -98,7 +98,7 @@ fn writes(transaction: &Transaction) -> impl Iterator<Item = &MicroOperation> {
     transaction.operations.iter().filter(|operation| operation.written().is_some())
 }
 
-/// Lets an operation happen; false if it reads something else.
+/// Applies an operation. Returns `false` if it is a read whose result differs from the state.
 pub(super) fn perform(state: &mut State, operation: &MicroOperation) -> bool {
     let held = state.entry(operation.key()).or_default();
     match operation {

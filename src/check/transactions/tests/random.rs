@@ -1,4 +1,4 @@
-//! Random histories: exact answers against the oracle, none where nothing is wrong, one where something was planted.
+//! Tests with random histories: answers match the oracle, correct histories pass, and planted anomalies are found.
 
 use proptest::prelude::*;
 
@@ -17,11 +17,11 @@ struct Draw {
     session: u64,
     from: u64,
     length: u64,
-    /// Out of ten: aborted, unknown, else committed.
+    /// A number below ten that selects the fate: aborted, unknown, or otherwise committed.
     fate: u8,
     /// Whether a transaction that did not commit takes effect.
     leaks: bool,
-    /// How many transactions old the two objects' snapshots are.
+    /// The age of the snapshot of each of the two objects, in transactions.
     age: (usize, usize),
 }
 
@@ -42,7 +42,8 @@ fn draw(operations: std::ops::Range<usize>) -> impl Strategy<Value = Draw> {
     )
 }
 
-/// What a store does that reads old snapshots and forgets what it is told, on lists and registers as `lists` says.
+/// Simulates a faulty store that reads old snapshots and loses writes. `lists` says which of the two objects are
+/// lists.
 fn run(draws: &[Draw], lists: (bool, bool), unique: bool) -> TransactionHistory {
     let (mut states, mut written) = (vec![BTreeMap::<Key, Vec<i64>>::new()], 0);
     let mut transactions = Vec::new();
@@ -89,15 +90,14 @@ fn run(draws: &[Draw], lists: (bool, bool), unique: bool) -> TransactionHistory 
     TransactionHistory::new(transactions).expect("each object of one type")
 }
 
-/// A read that finds something else: of which transaction, its position, and what is wrong with it.
+/// A corrupted read: its transaction, its position, and the kind of corruption.
 type Lie = (usize, usize, usize);
 
 fn lies() -> impl Strategy<Value = Vec<Lie>> {
     prop::collection::vec((0usize..8, 0usize..8, 0usize..60), 0..3)
 }
 
-/// What [`run`] does, where some reads find what they cannot have found: values out of order, left out or put in, from any
-/// writer and any time.
+/// As [`run`], but some reads return impossible results, with values reordered, dropped or added.
 fn run_with_lies(draws: &[Draw], lists: (bool, bool), unique: bool, lies: &[Lie]) -> TransactionHistory {
     let mut transactions = run(draws, lists, unique).transactions().to_vec();
     let written: Vec<(Key, i64)> = transactions
@@ -145,7 +145,8 @@ fn in_time(draws: &[Draw], overlap: u64) -> Vec<Draw> {
     (0..).zip(draws).map(in_time).collect()
 }
 
-/// The history of a store that does one transaction after the other, each at such an instant.
+/// Returns the history of a correct store, which executes each transaction atomically at an instant within its
+/// interval.
 fn atomic(draws: &[Draw], lists: (bool, bool), overlap: u64) -> TransactionHistory {
     let alone = |(number, draw): (u64, Draw)| Draw { age: (0, 0), session: 100 + number, ..draw };
     let draws: Vec<Draw> = (0..).zip(in_time(draws, overlap)).map(alone).collect();
@@ -154,7 +155,7 @@ fn atomic(draws: &[Draw], lists: (bool, bool), overlap: u64) -> TransactionHisto
 
 const STRICT: Level = Level { isolation: IsolationLevel::Serializable, order: Order::Realtime };
 
-/// What an exact answer is.
+/// Converts the oracle's result to an answer.
 const fn exact(holds: bool) -> Answer {
     if holds { Answer::Holds } else { Answer::Refuted }
 }
@@ -204,7 +205,7 @@ proptest! {
             for (name, holds) in [(IsolationLevel::ReadUncommitted, uncommitted), (IsolationLevel::ReadCommitted, committed)] {
                 let level = Level { isolation: name, order };
                 let answer = isolation.answer(level);
-                // A value that is written twice hides who was read.
+                // If a value is written twice, its reads are ambiguous and the answer may be unknown.
                 if unique || answer != Answer::Unknown {
                     prop_assert_eq!(answer, exact(holds), "{}:\n{}{:?}", level, text(&history), isolation);
                 }
@@ -226,7 +227,7 @@ proptest! {
             let expected = exact(is_atomic(&history, is_causal));
             prop_assert_eq!(isolation.answer_to(model), expected, "{}:\n{}{:?}", model, text(&history), isolation);
         }
-        // What holds makes all hold that it implies.
+        // If a criterion holds, so must every criterion that it implies.
         for (one, other) in Criterion::all().flat_map(|one| Criterion::all().map(move |other| (one, other))) {
             let [stronger, weaker] = [one, other].map(|criterion| isolation.answer_to(criterion));
             let is_possible = !one.implies(other) || stronger != Answer::Holds || weaker == Answer::Holds;
@@ -251,7 +252,7 @@ proptest! {
     fn lists_are_judged_whatever_the_budget(
         draws in prop::collection::vec(draw(1..5), 0..40), overlap in 0u64..6, old in prop::collection::vec(0usize..40, 0..4)
     ) {
-        // Most transactions see what there is, some an older state.
+        // Most transactions read the current state, and some an older one.
         let see = |(number, draw): (usize, Draw)| {
             Draw { age: if old.contains(&number) { draw.age } else { (0, 0) }, session: draw.session % 7, ..draw }
         };
@@ -281,7 +282,7 @@ proptest! {
     fn a_planted_stale_read_is_found(
         draws in prop::collection::vec(draw(1..5), 100), is_list: bool, victim in 0usize..100
     ) {
-        // What was written must certainly have happened, or not to read it is no mistake.
+        // Avoid unknown fates: missing a write is an anomaly only if the write certainly happened.
         let certain = |draw: &Draw| Draw { fate: if draw.fate == 0 { 0 } else { 9 }, ..draw.clone() };
         let draws: Vec<Draw> = draws.iter().map(certain).collect();
         let mut transactions = atomic(&draws, (is_list, is_list), 0).transactions().to_vec();

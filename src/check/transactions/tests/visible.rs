@@ -1,5 +1,5 @@
-//! Read atomicity and causal consistency, read aloud (Cerone, Bernardi and Gotsman 2015): every order of the transactions is tried,
-//! and every choice of what each of them sees.
+//! A brute-force oracle for read atomicity and causal consistency (Cerone, Bernardi and Gotsman 2015). It tries every
+//! order of the transactions and every visibility relation.
 
 use std::collections::BTreeMap;
 
@@ -7,8 +7,9 @@ use super::oracle::{perform, precedes};
 use super::weak::{for_some_fates, is_list, keys, permutations, written};
 use super::*;
 
-/// Whether in some order each transaction finds what those before it that it sees have done, among them all before it in its
-/// session; with `is_causal` also whatever those see. Each reading of a list is a beginning of the list that the order makes.
+/// Whether some order and visibility relation explain all reads. A transaction sees its session's earlier
+/// transactions, and with `is_causal` visibility is transitive. Each read of a list must be a prefix of the final
+/// list.
 pub(super) fn is_atomic(history: &TransactionHistory, is_causal: bool) -> bool {
     for_some_fates(history, |took_effect| {
         let taking: Vec<usize> = (0..took_effect.len()).filter(|&index| took_effect[index]).collect();
@@ -27,7 +28,7 @@ struct Visibility<'h> {
     /// What each list holds in the end.
     lists: BTreeMap<Key, Vec<i64>>,
     order: Vec<usize>,
-    /// What the first transactions see, by place, as bits.
+    /// For each of the first transactions of the order, the bit set of the transactions that it sees.
     seen: Vec<u32>,
 }
 
