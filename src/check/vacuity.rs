@@ -7,22 +7,21 @@ use partita_host::{Key, Request};
 use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
-/// Whether some answered operation could have seen another session's write: on one object, session A's
-/// acknowledged change, and an answered operation of session B that finds something and was not over when the change
-/// was invoked. Where there is none, any store whatever would have passed.
+/// Whether some answered operation could have seen another session's write: it observes an object, and had not ended
+/// when another session invoked an acknowledged change to it. Without such an operation any store would pass.
 pub(super) fn could_see_a_foreign_write(history: &History) -> bool {
     some_read_follows(history, |firsts, session| firsts.not_by(session))
 }
 
-/// The number of operations of the session that did most, and of all.
+/// Returns the number of operations of the busiest session, and the total.
 pub(super) fn busiest_session(history: &History) -> (usize, usize) {
     let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
     history.operations.iter().for_each(|operation| *counts.entry(operation.session).or_default() += 1);
     (counts.into_values().max().unwrap_or_default(), history.operations.len())
 }
 
-/// The same where it is unknown which requests change their object: on one object, answered operations of two sessions of
-/// which one was not over when the other was invoked.
+/// Like [`could_see_a_foreign_write`], for models where any request may be a write: whether two sessions have
+/// answered operations on one object.
 pub(super) fn could_meet_another(history: &History, object: impl Fn(&Request) -> Option<Key>) -> bool {
     let answered = || history.operations.iter().filter(|operation| operation.outcome.is_answered());
     let mut firsts: BTreeMap<Key, FirstWrites> = BTreeMap::new();
@@ -43,8 +42,8 @@ pub(super) fn could_see_a_conflict(history: &History) -> bool {
     some_read_follows(history, |firsts, _| firsts.other)
 }
 
-/// Whether some answered operation that sees its object's value was not over at the instant that `since` says, by the
-/// first writes of its object and its own session.
+/// Whether some answered operation observed an object and ended no earlier than the time that `since` picks, given
+/// the object's first writes and the operation's session.
 fn some_read_follows(history: &History, since: impl Fn(&FirstWrites, u64) -> Option<Time>) -> bool {
     let mut firsts: BTreeMap<Key, FirstWrites> = BTreeMap::new();
     for operation in &history.operations {
@@ -69,7 +68,7 @@ fn written(operation: &Operation) -> Vec<Key> {
     }
 }
 
-/// The objects of which an operation learned what they hold.
+/// Returns the objects whose state an operation observed.
 fn seen(operation: &Operation) -> Vec<Key> {
     match (&operation.request, &operation.outcome) {
         (_, Outcome::Fail(_) | Outcome::Info(_)) => Vec::new(),
@@ -89,9 +88,8 @@ fn seen(operation: &Operation) -> Vec<Key> {
     }
 }
 
-/// Whether two transactions of different sessions ran at one time, committed both, and used one object that one of them
-/// wrote. Where none did, the transactions ran one after the other as far as they could tell, and any store would have
-/// passed.
+/// Whether two committed transactions of different sessions overlapped on an object that one of them wrote. If none
+/// did, the execution was effectively serial, and any store would pass.
 pub(super) fn transactions_met(history: &History) -> bool {
     let mut ends: BTreeMap<Key, SessionEnds> = BTreeMap::new();
     history.operations.iter().filter(|operation| matches!(operation.outcome, Outcome::Ok(_))).any(|operation| {
@@ -108,14 +106,14 @@ pub(super) fn transactions_met(history: &History) -> bool {
     })
 }
 
-/// When the uses of an object that began so far ended.
+/// The latest end times of the writes and of the reads of an object so far.
 #[derive(Default)]
 struct SessionEnds {
     of_writes: LastTwo,
     of_reads: LastTwo,
 }
 
-/// The latest end, and the latest of another session.
+/// The latest end time with its session, and the latest end time of any other session.
 #[derive(Default)]
 struct LastTwo {
     last: Option<(Time, u64)>,
@@ -136,7 +134,7 @@ impl LastTwo {
         }
     }
 
-    /// Whether one of another session has not ended when this operation begins.
+    /// Whether an operation of another session is still running when this one begins.
     fn overlap(&self, operation: &Operation) -> bool {
         let other = match self.last {
             Some((last, by)) if by != operation.session => Some(last),

@@ -69,8 +69,8 @@ impl Verdict {
         }
     }
 
-    /// The verdict on two hypotheses together: nondeterministic before refuted before inconclusive before holds;
-    /// of two refutations the one of the graver class. A counterexample is never vacuous.
+    /// Combines two verdicts. The precedence is nondeterministic, refuted, inconclusive, holds; among refutations the
+    /// more serious class wins. A counterexample counts even if other checks were vacuous.
     #[must_use]
     pub fn and(self, other: Self) -> Self {
         let rank = |verdict: Self| match verdict {
@@ -122,10 +122,10 @@ pub struct Prefix {
     pub stuck: Vec<(usize, String)>,
 }
 
-/// How many operations that cannot follow a story names.
+/// The maximum number of stuck operations that an explanation lists.
 const NAMED: usize = 3;
 
-/// How many characters of a state a story shows.
+/// The maximum number of characters of a state that an explanation shows.
 const SHOWN: usize = 60;
 
 impl Prefix {
@@ -178,14 +178,14 @@ pub struct Check {
     pub phase: Phase,
     /// Whether the expectation held.
     pub verdict: Verdict,
-    /// What was found, in a few words.
+    /// The observed result, in a few words.
     pub observed: String,
-    /// What was asked for, in a few words.
+    /// The expectation, in a few words.
     pub expected: String,
     /// The explanation of the result, in sentences.
     pub explanation: String,
-    /// What kind of violation was found, where the expectation can be violated in several ways: the name of a kind, without numbers
-    /// and names of nodes, so that it is the same in every run that fails alike.
+    /// The kind of violation, if the expectation has several. It contains no numbers or node names, so it is the same
+    /// in all runs that fail alike.
     pub anomaly: Option<String>,
     /// The longest valid prefix, if the object is not linearizable.
     pub prefix: Option<Prefix>,

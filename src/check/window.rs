@@ -4,7 +4,7 @@ use std::fmt;
 
 use partita_kernel::{Arrange, Span, Time};
 
-/// A part of a run that expectations speak of.
+/// The part of a run to which an expectation applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Phase {
@@ -59,13 +59,13 @@ pub struct Interval {
 }
 
 impl Interval {
-    /// Whether there is no instant in it.
+    /// Whether the interval is empty.
     #[must_use]
     pub fn is_empty(self) -> bool {
         self.end <= self.start
     }
 
-    /// Whether it holds the instant.
+    /// Whether the interval contains the instant.
     #[must_use]
     pub fn contains(self, time: Time) -> bool {
         self.start <= time && time < self.end
@@ -78,9 +78,9 @@ impl Interval {
 
 /// The windows of one run. An operation belongs to the windows that hold its intended start.
 ///
-/// Before is `[warm_up, first fault)`, during the union of the faults' windows, after
-/// `[last fault's end + within, duration]`; all of it without the warm-up. What lies between two faults, or
-/// between the last one's end and the end of the grace period, belongs to none of the three.
+/// `before` is `[warm_up, first fault)`, `during` is the union of the faults' intervals, and `after` is `[last
+/// fault's end + within, duration]`. All exclude the warm-up. The gaps between faults and the grace period after the
+/// last belong to none of the three.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Windows {
     before: Vec<Interval>,
@@ -90,8 +90,8 @@ pub struct Windows {
 }
 
 impl Windows {
-    /// The windows of a run that lasts until `duration` inclusively and whose faults lasted so. Without a fault
-    /// all is before.
+    /// Computes the windows of a run that includes the instant `duration`, from the intervals of its faults. Without
+    /// faults the whole run is `before`.
     #[must_use]
     pub fn new(warm_up: Time, duration: Time, faults: &[Interval], within: Span) -> Self {
         let run = Interval { start: warm_up, end: duration + Span::from_nanos(1) };

@@ -6,7 +6,7 @@ use super::model::{StateEffect, register_effect};
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
 
-/// What an operation puts into its object.
+/// The value or element that an operation writes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Written<'h> {
     /// The new value of a register.
@@ -73,7 +73,7 @@ impl<'h> Writers<'h> {
         Self { values, operations }
     }
 
-    /// Those that wrote this value, in the order in which they were given.
+    /// Returns the operations that wrote this value, in their original order.
     pub(super) fn of(&self, value: &Value) -> &[usize] {
         let first = self.values.partition_point(|&other| other < value);
         let written = self.values[first..].iter().take_while(|&&other| other == value).count();
@@ -81,7 +81,7 @@ impl<'h> Writers<'h> {
     }
 }
 
-/// What an object is, by what was asked of it.
+/// The kind of an object, as inferred from its requests.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum InferredKind {
     Register,
@@ -92,10 +92,10 @@ pub(super) enum InferredKind {
     Lock,
 }
 
-/// The kinds of the objects of a history, by what was asked of them.
+/// Infers the kinds of the objects of a history from their requests.
 pub(super) struct Kinds<'h> {
     history: &'h History,
-    /// Those that something was asked of besides reads.
+    /// The kinds that the history's requests imply. Reads imply none.
     asked: BTreeSet<InferredKind>,
 }
 
@@ -104,16 +104,16 @@ impl<'h> Kinds<'h> {
         Self { history, asked: history.operations.iter().filter_map(asked).collect() }
     }
 
-    /// The kind of the object that these operations are about. `None` if it was taken for two of them. What certainly did not
-    /// happen does not count.
+    /// Returns the kind of the object of these operations, or `None` if it was used as two kinds. Failed operations
+    /// do not count.
     pub(super) fn kind(&self, operations: &[usize]) -> Option<InferredKind> {
         let mut kinds = operations.iter().filter_map(|&index| asked(&self.history.operations[index]));
         let Some(first) = kinds.next() else { return Some(self.untouched(operations)) };
         kinds.all(|kind| kind == first).then_some(first)
     }
 
-    /// The kind of an object that was only read: what a counter answers at first, or a log or a set, no register does. It is one
-    /// of these if others are, or if no object was touched; else a register.
+    /// Returns the kind of an object that was only read. If it always returned 0 or the empty list, it is a counter,
+    /// log or set, provided that other objects are too or that none was changed. Otherwise it is a register.
     fn untouched(&self, operations: &[usize]) -> InferredKind {
         let found = |&index: &usize| match &self.history.operations[index].outcome {
             Outcome::Ok(found) | Outcome::No(found) if *found != Value::Nil => Some(found),
@@ -132,7 +132,7 @@ impl<'h> Kinds<'h> {
     }
 }
 
-/// What an operation takes its object for, unless it only reads it or certainly did not happen.
+/// Returns the kind of object that an operation implies, or `None` for a read or a failed operation.
 fn asked(operation: &Operation) -> Option<InferredKind> {
     match operation.request {
         _ if matches!(operation.outcome, Outcome::Fail(_)) => None,
@@ -146,7 +146,7 @@ fn asked(operation: &Operation) -> Option<InferredKind> {
     }
 }
 
-/// The values that a read of a register found: one, or several at once. Nothing is nil.
+/// Returns the siblings that a read of a register found, or its single value. No siblings count as nil.
 pub(super) fn siblings(found: &Value) -> &[Value] {
     match found {
         Value::Siblings(values) if values.is_empty() => &[Value::Nil],
@@ -162,7 +162,7 @@ mod tests {
     use crate::precedence::objects;
     use partita_host::Key;
 
-    /// What object 1 is, of which a read finds what is written as 99: the number 0.
+    /// Returns the inferred kind of object 1. In `text`, a result of 99 stands for the number 0.
     fn untouched(text: &str) -> Option<InferredKind> {
         let mut history = history(text);
         for operation in &mut history.operations {
@@ -180,7 +180,7 @@ mod tests {
         check("1 r@1 ok[] 0 1", InferredKind::Log);
         check("1 r@1 ok 0 1", InferredKind::Register);
         check("1 r@1 ok5 0 1", InferredKind::Register);
-        // Others of its service are counters, or sets; or nothing of the kind.
+        // The kinds of the other objects decide.
         check("1 a3@2 ok 0 1\n1 r@1 ok99 2 3\n1 r@1 ok 4 5", InferredKind::Counter);
         check("1 i3@2 ok 0 1\n1 r@1 ok[] 2 3", InferredKind::Set);
         check("1 w3@2 ok 0 1\n1 r@1 ok99 2 3", InferredKind::Register);

@@ -7,19 +7,19 @@ use crate::check::Verdict;
 
 use super::visible::Paint;
 
-/// The reader of a story.
+/// The terminal and the command line of the user who reads a report.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Audience<'a> {
-    /// The program that it types commands to.
+    /// The name of the program in suggested commands.
     pub program: &'a str,
-    /// What they call the scenario on the command line.
+    /// The scenario's name as typed on the command line.
     pub scenario: &'a str,
-    /// The columns of their terminal.
+    /// The width of the terminal, in columns.
     pub width: usize,
-    /// Whether it shows colours.
+    /// Whether the terminal shows colours.
     pub colour: bool,
-    /// What else they said on the command line, word by word, to be said again in the next commands.
+    /// The other arguments of the command line, which suggested commands repeat.
     pub options: &'a [&'a str],
 }
 
@@ -33,7 +33,7 @@ pub(super) fn verdict(verdict: Verdict, paint: Paint) -> String {
     }
 }
 
-/// A command for the scenario and options of the run, as it is typed; with a seed, if it needs one.
+/// Returns a shell command for the run's scenario and options, with `--seed` if one is given.
 pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -> String {
     let Audience { program, scenario, options, .. } = audience;
     let seed = seed.map(|seed| ["--seed".to_owned(), seed.to_string()]).into_iter().flatten();

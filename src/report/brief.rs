@@ -27,10 +27,11 @@ const NOTES: usize = 3;
 /// The place of the list of faults among the parts of a report.
 const TIMELINE: usize = 2;
 
-/// The fewest lines for what came out, however long the question is.
+/// The minimum number of lines for the outcome, however long the opening is.
 const LEAST: usize = 13;
 
-/// What is known before the run: the title, the setting, and a question to be answered by the reader first.
+/// Returns the part of the report that precedes the run: the title, the setting, and a question for the reader to
+/// predict.
 #[must_use]
 pub fn opening(scenario: &Scenario, seed: u64, audience: &Audience<'_>) -> String {
     let paint = Paint(audience.colour);
@@ -56,7 +57,7 @@ pub fn opening(scenario: &Scenario, seed: u64, audience: &Audience<'_>) -> Strin
     paint.finish(&text)
 }
 
-/// What came out, in the lines that the opening leaves of a screen.
+/// Returns the outcome of the run, fitted into the rest of the screen below the opening.
 #[must_use]
 pub fn outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     labelled_outcome(scenario, run, audience, "")
@@ -67,7 +68,7 @@ pub(super) fn was_not_started(run: &Run) -> bool {
     run.ended_early == Some(End::MemorySpent) && run.simulated == Time::ZERO
 }
 
-/// Like [`outcome`], with what repeats of the run have shown about its faults.
+/// Like [`outcome`], and says which faults the failure needs, as found by repeating the run.
 #[doc(hidden)]
 #[must_use]
 pub fn outcome_with_needed(
@@ -93,7 +94,7 @@ fn fitted_outcome(
 ) -> String {
     let (paint, width) = (Paint(audience.colour), audience.width);
     let before = height(&opening(scenario, run.seed, &Audience { colour: false, ..*audience }), width);
-    // One line is for the prompt between the two.
+    // Reserve one line for the prompt between the opening and the outcome.
     let lines = LINES.saturating_sub(before + 1).max(LEAST);
     let mut answer = String::new();
     wrap(&mut answer, &answered(scenario, run), "  ", width);
@@ -109,7 +110,7 @@ fn fitted_outcome(
     let ending = ending::verdict_lines(scenario, (run, has_started), audience, label);
     parts.push(ending.below(&checks::omission_lines(run, (width, paint))));
     let mut text = fitted(parts.clone(), (lines, width));
-    // The list of faults is the last part to give way, unless it has faults that are known to be needed.
+    // As a last resort, drop the list of faults, unless some are known to be needed.
     if has_started && needed.is_empty() && height(&text, width) > lines {
         parts.remove(TIMELINE);
         text = fitted(parts, (lines, width));
@@ -117,7 +118,7 @@ fn fitted_outcome(
     paint.finish(&text)
 }
 
-/// Says which faults the refuted checks need. No screen is too small for the first statement.
+/// Says which faults the refuted checks need. The first statement is shown however small the screen is.
 fn needed_lines(run: &Run, needed: &[NeededFaults], width: usize) -> Part {
     let statements = needed_sentences(run, needed);
     let form = |shown: usize| {

@@ -9,21 +9,21 @@ use crate::explore::{CorpusEntry, Failure, Replay, ReplayOutcome};
 
 use super::json::{digest, integer};
 
-/// A run that was kept, and what it comes to now.
+/// A saved run and the result of replaying it.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replayed {
-    /// Where it is kept: `corpus.jsonl:3`.
+    /// The entry's file and line: `corpus.jsonl:3`.
     pub place: String,
-    /// What was kept.
+    /// The saved entry.
     pub entry: CorpusEntry,
-    /// What it comes to.
+    /// The result of the replay.
     pub replay: Replay,
 }
 
 impl Replayed {
-    /// Whether it is as the corpus says: nondeterministic if the same version makes another run of it, refuted if it does not fail as
-    /// it did.
+    /// Compares the replay with the saved run: refuted if its failure differs, and nondeterministic if the same
+    /// version gives another digest.
     #[must_use]
     pub const fn verdict(&self) -> Verdict {
         match self.replay.outcome {
@@ -33,7 +33,7 @@ impl Replayed {
         }
     }
 
-    /// Why it is not as the corpus says, in sentences; empty if it is.
+    /// Describes how the replay differs from the saved run; empty if it does not.
     fn difference(&self) -> String {
         let (was, is) = (words(self.entry.failure.as_ref()), words(self.replay.failure.as_ref()));
         match self.replay.outcome {
@@ -59,7 +59,7 @@ fn words(failure: Option<&Failure>) -> String {
     failure.map_or_else(|| "holds".to_owned(), |failure| format!("fails: {failure}"))
 }
 
-/// A line for each run, and in the end how many are as they were.
+/// Returns a line for each run, followed by the number of runs that match their saved results.
 #[must_use]
 pub fn corpus_story(replayed: &[Replayed]) -> String {
     let mut text = String::new();
@@ -84,7 +84,7 @@ pub fn corpus_story(replayed: &[Replayed]) -> String {
     text
 }
 
-/// The same as one JSON document.
+/// Returns the results of the replays as one JSON document.
 #[must_use]
 pub fn corpus_document(replayed: &[Replayed], verdict: Verdict) -> Value {
     let failure = |failure: Option<&Failure>| {

@@ -9,10 +9,10 @@ use crate::scenario::Aspect;
 
 use super::values::integer;
 
-/// How many things that were never covered are named, of each aspect, unless all are asked for.
+/// The number of uncovered items that are listed per aspect, unless all are requested.
 const NAMED: usize = 3;
 
-/// Coverage as text: how much of each aspect, and what never; a list of everything if that is asked for.
+/// Returns the covered share of each aspect and some uncovered items as text. With `lists_all`, lists every item.
 #[must_use]
 pub fn coverage_story(coverage: &Coverage, lists_all: bool) -> String {
     let mut text = String::new();
@@ -43,7 +43,7 @@ pub fn coverage_story(coverage: &Coverage, lists_all: bool) -> String {
     text
 }
 
-/// Coverage as JSON: by aspect what was seen, and what never.
+/// Returns the covered and the uncovered items of each aspect as JSON.
 pub(super) fn coverage_document(coverage: &Coverage) -> Value {
     let aspect = |aspect: Aspect| {
         let sight = |(name, Sight { runs, first_seed }): (&str, Sight)| {

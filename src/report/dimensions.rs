@@ -40,7 +40,8 @@ pub(super) fn amounts<'a>(values: impl Iterator<Item = &'a str>) -> Option<(Vec<
     amounts.iter().all(|it| it.1 == unit).then(|| (amounts.iter().map(|it| it.0).collect(), unit))
 }
 
-/// The columns of a table that say which point a row is of. A parameter has numbers, and their unit in its header.
+/// The columns that identify the point of a sweep in each row of a table. A named parameter has plain numbers, with
+/// the unit in its header.
 pub(super) struct VariedColumns(Vec<(String, Vec<String>)>);
 
 impl VariedColumns {

@@ -10,11 +10,11 @@ use crate::kernel::Arrange;
 use crate::load::{History, Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-/// The events of a history, a line each. If there are objects beside number 0, values are pairs of object and value, as
-/// Jepsen's `independent` has them. Events of one instant are put into an order: invocations first, unless they follow
-/// an answer to their own session, so that what is concurrent stays so. What was answered with "no" is `:fail`, without
-/// what was found; so is a degraded read, with `:error :degraded`. A history with transactions has nothing else: a read, write or append alone is a transaction of one. If
-/// transactions transfer money between accounts, it is written as that of Jepsen's bank test.
+/// Writes a history as Jepsen's events, one per line. If there are objects other than 0, values are `[key value]`
+/// pairs, as in Jepsen's `independent`. Within one instant invocations come first, unless they follow an answer to
+/// their own session, so concurrent operations stay concurrent. An answer of "no" becomes `:fail` without its value,
+/// and a degraded read also gets `:error :degraded`. If the history has transactions, single reads, writes and
+/// appends become transactions too. Transfers between accounts are written as in Jepsen's bank test.
 #[must_use]
 pub fn history_edn(history: &History) -> String {
     events(history, &[], |_, Key(key)| key.to_string())
@@ -35,7 +35,8 @@ pub fn history_edn_of(scenario: &Scenario, run: &Run) -> String {
     })
 }
 
-/// The same of a history from elsewhere, in its own words: read again, it is the same history.
+/// Writes an imported history as EDN with its original names and values, so that importing it again gives the same
+/// history.
 #[must_use]
 pub fn imported_edn(imported: &Imported) -> String {
     let name = |_, key: Key| imported.names.get(&key).cloned().unwrap_or_else(|| key.0.to_string());
@@ -94,7 +95,7 @@ fn events(history: &History, fields: &[String], name_for: impl Fn(u32, Key) -> S
         let reason = reason.map(|reason| format!(", :error {}", quoted(reason))).unwrap_or_default();
         let reason = if is_end && operation.is_degraded() { ", :error :degraded".to_owned() } else { reason };
         let fields = fields.get(operation.client as usize).map_or("", String::as_str);
-        // Writing into a text cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = writeln!(
             text,
             "{{:index {place}, :time {time}, :process {process}, :type :{stage}, :f :{function}, :value {value}{reason}{fields}}}"
@@ -103,16 +104,16 @@ fn events(history: &History, fields: &[String], name_for: impl Fn(u32, Key) -> S
     text
 }
 
-/// What an operation is of a drain.
+/// An operation's role in a drain.
 #[derive(Clone, PartialEq, Eq)]
 enum EdnPart {
     None,
-    /// The taking that stands for it, and all that it took.
+    /// The first dequeue, which stands for the whole drain, with all its elements as EDN.
     First(String),
     Rest,
 }
 
-/// For each operation, what it is of a drain: a series of takings.
+/// Returns each operation's role in a drain, which is a series of dequeues.
 fn drains(history: &History) -> Vec<EdnPart> {
     let mut parts = vec![EdnPart::None; history.operations.len()];
     let mut first: BTreeMap<u64, usize> = BTreeMap::new();
@@ -136,7 +137,7 @@ fn drains(history: &History) -> Vec<EdnPart> {
     parts
 }
 
-/// The element that a taking found, if it did.
+/// Returns the element that a dequeue removed, if any.
 fn taken(operation: &Operation) -> Vec<String> {
     match &operation.outcome {
         Outcome::Ok(found) if *found != Value::Nil => vec![plain(found)],
@@ -144,7 +145,7 @@ fn taken(operation: &Operation) -> Vec<String> {
     }
 }
 
-/// A request in Jepsen's words: the function, and the value; what was found, where the request asks for something.
+/// Returns Jepsen's `:f` and `:value` for a request. The value is `found` if the request returns a result.
 fn deed(request: &Request, found: Option<&Value>) -> (&'static str, String) {
     let found = || found.map_or("nil".to_owned(), plain);
     match request {
@@ -207,7 +208,7 @@ fn transfer(request: &Request, name: &impl Fn(Key) -> String) -> Option<String> 
     }
 }
 
-/// What a read of accounts found, `{0 90, 1 110}`; nothing is known of them before it is answered.
+/// Formats the result of a read of accounts as `{0 90, 1 110}`, or as nil if there is none.
 fn balances(parts: &[Request], found: Option<&Value>, name: &impl Fn(Key) -> String) -> String {
     let Some(Value::Answers(found)) = found else { return "nil".to_owned() };
     let balance = |(part, found): (&Request, &Value)| Some(format!("{} {}", name(part.key()?), plain(found)));
@@ -278,7 +279,7 @@ mod tests {
         assert_eq!(history_edn(&history), expected);
     }
 
-    /// A history from elsewhere, written again, is the same to checkers.
+    /// Exporting and importing an imported history does not change it for the checkers.
     #[test]
     fn what_is_imported_can_be_written_again() {
         let check = |kind: ObjectKind, text: &str| {
@@ -288,7 +289,7 @@ mod tests {
             let first = read(text);
             let written = imported_edn(&first);
             let again = read(&written);
-            // What is open at the end ends with an event of its own.
+            // An operation that was still open gets a completion event on export.
             let end = |o: &Operation| o.outcome.is_answered().then_some(o.completed.as_nanos() / 10);
             let deed = |o: &Operation| (o.request.clone(), o.outcome.clone(), o.session, o.invoked, end(o));
             let deeds = |history: &History| -> Vec<_> { history.operations.iter().map(deed).collect() };

@@ -10,8 +10,8 @@ use crate::explore::{DeviationLevel, Exploration, Extent, FoundFailure};
 use super::audience::{output_file, shell_word};
 use super::failed_story;
 
-/// The story of an exploration of a scenario with at most `bound` deviations. `files` are where the failures were written, in
-/// their order, if they were.
+/// Returns the text report of an exploration with at most `bound` deviations. `files` has the file of each failure,
+/// if they were written.
 #[must_use]
 pub fn exploration_story(
     scenario: &str,
@@ -64,7 +64,7 @@ fn level(level: &DeviationLevel) -> String {
     format!("{deviations}: {runs}{}", if *is_complete { "" } else { " (incomplete)" })
 }
 
-/// What was looked at and what was not, in words.
+/// Describes how much of the space of runs was explored.
 fn extent(found: &Exploration) -> String {
     let last = found.levels.last().map_or(0, |level| level.deviations);
     let complete = found.levels.iter().filter(|level| level.is_complete).map(|level| level.deviations).max();
@@ -85,7 +85,7 @@ fn extent(found: &Exploration) -> String {
     }
 }
 
-/// The same as one document.
+/// Returns the result of an exploration as one JSON document.
 #[must_use]
 pub fn exploration_document(scenario: &str, bound: u32, found: &Exploration, files: Option<&[String]>) -> Value {
     let level = |level: &DeviationLevel| json!({ "deviations": level.deviations, "runs": level.runs, "complete": level.is_complete });

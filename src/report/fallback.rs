@@ -4,13 +4,13 @@
 
 use crate::check::finding::{Finding, OperationMention, Piece, Text};
 
-/// Returns the string of a text that consists of nothing else.
+/// Returns the string of a text that is a single [`Piece::Prose`].
 pub(super) fn string_of(text: &Text) -> Option<&str> {
     if let [Piece::Prose(string)] = text.pieces() { Some(string) } else { None }
 }
 
-/// Returns the quantity in the words that a user's check observed, or else all of them. In `99% within 302ms` that is the time,
-/// because the share is part of the question.
+/// Extracts the quantity from the `observed` string of a user's check, or returns the whole string. In `99% within
+/// 302ms` the quantity is the time, because the share belongs to the expectation.
 pub(super) fn quantity<'a>(check: &str, observed: &'a str) -> &'a str {
     let time = observed.split_once(" within ").filter(|_| matches!(check, "latency" | "liveness"));
     let first = observed.split(' ').next().filter(|first| first.starts_with(|c: char| c.is_ascii_digit()));
@@ -24,7 +24,7 @@ pub(super) fn number_and_unit(quantity: &str) -> Option<(f64, &str)> {
     Some((number.parse().ok().filter(|number: &f64| number.is_finite())?, unit))
 }
 
-/// Splits the words that a user's check observed into the count with which they start and, if only a noun follows, that noun.
+/// Splits the `observed` string of a user's check into its leading count and, if only a noun follows, that noun.
 pub(super) fn count_and_noun(observed: &str) -> Option<(u64, Option<&str>)> {
     let (count, rest) = observed.split_once(' ').unwrap_or((observed, ""));
     let is_noun = !rest.is_empty() && rest.chars().all(|c| c.is_ascii_lowercase() || c == ' ');
@@ -53,7 +53,8 @@ pub(super) fn first_sentences(answer: &str, length: usize) -> String {
     kept.trim_end().to_owned()
 }
 
-/// Replaces each generated value by a letter in quotes. `values` are those that have a letter already, and it gets the new ones.
+/// Replaces each generated value with a letter in quotes. `values` lists the values that have a letter, and is
+/// extended.
 pub(super) fn with_letters(data: &str, values: &mut Vec<String>) -> String {
     const DIGITS: usize = 13;
     let is_border = |c: char| !c.is_ascii_alphanumeric() && c != '_';
@@ -71,7 +72,7 @@ pub(super) fn with_letters(data: &str, values: &mut Vec<String>) -> String {
     data.split_inclusive(is_border).map(lettered).collect()
 }
 
-/// Whether the words that a user's check observed include those that it expected, as "not sorted" includes "sorted".
+/// Whether the `observed` string of a user's check contains its `expected` one, as "not sorted" contains "sorted".
 pub(super) fn repeats_expected(finding: &Finding) -> bool {
     string_of(&finding.observed).is_some_and(|observed| observed.contains(&finding.expected.to_string()))
 }

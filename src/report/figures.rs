@@ -9,7 +9,7 @@ use crate::scenario::Run;
 
 use super::values::{integer, ratio};
 
-/// The quantity of a run's figure, [`Quantity::Nothing`] if the run has none such.
+/// Returns the quantity of a run's figure, or [`Quantity::Nothing`] if the run lacks that figure.
 pub(super) fn quantity(run: &Run, name: &str, subject: &Subject) -> Quantity {
     let is_it = |figure: &&Figure| figure.name == name && figure.subject == *subject;
     run.figures.iter().find(is_it).map_or(Quantity::Nothing, |figure| figure.quantity)
@@ -67,15 +67,15 @@ fn percent(parts_per_billion: u64) -> String {
     format!("{}%", cut.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// A share from 0 to 1 with three decimals, cut as those of single runs are; of a difference, with its sign.
+/// Formats a share, or a difference of shares, as a percentage truncated to three decimals.
 pub(super) fn share(value: f64) -> String {
-    // Binary fractions must not take a digit away: 0.57 is 57%.
+    // Round first, or the binary representation would print 0.57 as 56.999%.
     let parts = libm::round(value.abs() * 1e9) as u64;
     let sign = if value < 0.0 && parts >= 10_000 { "-" } else { "" };
     format!("{sign}{}.{:03}%", parts / 10_000_000, parts % 10_000_000 / 10_000)
 }
 
-/// A latency of many runs together, whose histogram has three digits; `never` if it had no end.
+/// Formats a latency pooled over many runs with the three digits of its histogram, or as `never`.
 pub(super) fn pooled(nanoseconds: u64) -> String {
     if nanoseconds == u64::MAX {
         return "never".to_owned();
@@ -84,7 +84,7 @@ pub(super) fn pooled(nanoseconds: u64) -> String {
     Span::from_nanos((nanoseconds + unit / 2) / unit * unit).to_string()
 }
 
-/// What a figure is, without its quantity.
+/// Returns a figure's name, subject and phase as JSON.
 pub(super) fn heading(figure: &Figure) -> Value {
     let (client, service, phase) = match &figure.subject {
         Subject::Run => (None, None, "always"),

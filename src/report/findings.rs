@@ -169,7 +169,7 @@ impl<'a> Printer<'a> {
     }
 
     fn operation(&self, OperationMention { id, deed, times, failure, .. }: &OperationMention) -> String {
-        // Ids are no key: the same operation may have another id in the history of a service.
+        // Match by times, because the same operation may have another id in the history of a service.
         let remark = match self.untimed.iter().any(|listed| listed.times == *times) {
             true => failure.as_ref().map(|reason| self.prose(reason)),
             false => Some(self.print(times)),

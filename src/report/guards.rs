@@ -41,7 +41,7 @@ pub(super) fn document(run: &Run) -> Vec<Value> {
     run.guards.iter().map(guard).collect()
 }
 
-/// What the guards of each service and client did, replicas together; guards without any work are left out.
+/// Writes what the guards of each service and client did, summed over replicas. Idle guards are left out.
 pub(super) fn lines(text: &mut String, run: &Run, width: usize) {
     let mut groups: Vec<Vec<&GuardUse>> = Vec::new();
     for guard in &run.guards {

@@ -36,7 +36,7 @@ fn lines(history: &History, stores: &[(&str, String)], partial: bool) -> String 
     history.operations.iter().map(line).collect()
 }
 
-/// One operation. An operation has the fields after its outcome where they say something.
+/// One line of `history.jsonl`. The fields after `outcome` are written only where they apply.
 #[derive(Serialize)]
 struct HistoryLine<'a> {
     id: String,
@@ -47,34 +47,34 @@ struct HistoryLine<'a> {
     operation: String,
     key: Option<Json>,
     outcome: &'static str,
-    /// What a compare-and-set expects.
+    /// The value that a compare-and-set expects.
     #[serde(skip_serializing_if = "Option::is_none")]
     expected: Option<Json>,
-    /// What it writes.
+    /// The value that a write or compare-and-set writes.
     #[serde(skip_serializing_if = "Option::is_none")]
     value: Option<Json>,
-    /// What it puts into a set, a log or a queue.
+    /// The element that is added to a set, a log or a queue.
     #[serde(skip_serializing_if = "Option::is_none")]
     element: Option<i64>,
-    /// What it adds to a counter.
+    /// The amount that is added to a counter.
     #[serde(skip_serializing_if = "Option::is_none")]
     delta: Option<i64>,
-    /// The fencing token that it gives back.
+    /// The fencing token of a release.
     #[serde(skip_serializing_if = "Option::is_none")]
     token: Option<i64>,
     /// The argument of a custom request.
     #[serde(skip_serializing_if = "Option::is_none")]
     body: Option<String>,
-    /// What a transaction asks for, one after the other.
+    /// The requests of a transaction, in order.
     #[serde(skip_serializing_if = "Option::is_none")]
     parts: Option<Vec<Json>>,
-    /// What it was answered with, unless it is a write; of a transaction what each of its reads found.
+    /// The result, except for a write. For a transaction, the result of each read.
     #[serde(skip_serializing_if = "Option::is_none")]
     found: Option<Json>,
-    /// Why it failed, or why its outcome is unknown.
+    /// The reason why the operation failed or has an unknown outcome.
     #[serde(skip_serializing_if = "Option::is_none")]
     reason: Option<String>,
-    /// Marks a read whose answer took the place of the real one.
+    /// Marks a read that got a fallback answer.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     degraded: bool,
     /// The service that was called.
@@ -144,7 +144,7 @@ impl HistoryLine<'_> {
     }
 }
 
-/// One request of a transaction: what it asks for, under the names that lines have for it.
+/// Converts one request of a transaction to JSON, with the field names of a line.
 fn part(request: &Request) -> Json {
     let (operation, key) = (request.kind(), request.key().map(|key| integer(key.0)));
     match request {

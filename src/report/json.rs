@@ -16,7 +16,7 @@ pub(super) use super::values::{digest, integer, ratio, signed, with};
 /// The version of the document's form.
 const VERSION: u32 = 1;
 
-/// The document of a run; `scenario` is what the scenario is called.
+/// Returns the JSON document of a run. `scenario` is the scenario's name.
 #[must_use]
 pub fn document(scenario: &str, run: &Run) -> Value {
     let served = run.metrics.with_never_started(run.details().overdue.len());
@@ -83,7 +83,7 @@ fn operations(run: &Run) -> Value {
 }
 
 fn latencies(quantiles: Quantiles) -> Value {
-    // An operation that was never answered took for ever, which no number says.
+    // The infinite latency of an unanswered operation becomes null.
     let nanoseconds =
         |span: Option<Span>| span.filter(|&span| span != Span::MAX).map(|span| integer(span.as_nanos()));
     json!({
@@ -147,7 +147,7 @@ fn fault(run: &Run, fault: &FaultReport) -> Value {
     })
 }
 
-/// How often it touched something of each kind that it touched.
+/// Returns the number of a fault's effects, by kind of effect.
 pub(super) fn touches(fault: &FaultReport) -> Value {
     fault.tally.iter().map(|(what, times)| (what.name().to_owned(), integer(times))).collect::<Map<_, _>>().into()
 }

@@ -95,7 +95,7 @@ fn of_replica(load: &ReplicaLoad) -> String {
 }
 
 fn summary(busy: Quantity, most: Quantity, waited: Quantity) -> String {
-    // A tenth of a percent is enough to read, unless it is all there is.
+    // Truncate to a tenth of a percent, unless that would give zero.
     let busy = match busy {
         Quantity::Share(parts @ 1_000_000..) => words(Quantity::Share(parts / 1_000_000 * 1_000_000)),
         other => words(other),

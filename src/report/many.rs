@@ -7,31 +7,32 @@ use crate::explore::{Estimate, FailureGroup, Summary};
 use super::figures::share;
 use super::values::integer;
 
-/// A point of a grid with what its runs came to.
+/// A point of a sweep's grid, with the summary of its runs.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PointSummary {
-    /// What was set there: a JSON Pointer and a JSON text for each dimension.
+    /// The point's settings: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
-    /// What its runs came to.
+    /// The summary of the point's runs.
     pub summary: Summary,
 }
 
-/// What a summary is about.
+/// The scenario that a summary describes, and the options of its report.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SummarySubject<'a> {
-    /// What the program is called.
+    /// The name of the program.
     pub program: &'a str,
-    /// What the scenario is called.
+    /// The name of the scenario.
     pub scenario: &'a str,
-    /// What the scenario was changed by: `/pointer=JSON`.
+    /// The changes applied to the scenario, as `/pointer=JSON`.
     pub changes: &'a [String],
     /// The confidence of the intervals, between 0 and 1.
     pub confidence: f64,
-    /// How wide intervals are to be, for the hints on how many runs that takes: a share, or a part of a mean.
+    /// The target width of intervals, for the advice on the number of runs. It is absolute for a share, and relative
+    /// for a mean.
     pub wanted_width: f64,
-    /// Whether the means of all figures are told.
+    /// Whether the report shows the means of all figures.
     pub tells_figures: bool,
 }
 
@@ -47,7 +48,7 @@ pub(super) fn group(group: &FailureGroup) -> Value {
     })
 }
 
-/// An estimate; an end at infinity is null.
+/// Converts an estimate to JSON. An infinite bound becomes null.
 pub(super) fn estimate(estimate: &Estimate) -> Value {
     let end = |end: f64| end.is_finite().then_some(end);
     json!({ "value": estimate.value, "low": end(estimate.low), "high": end(estimate.high) })
@@ -62,7 +63,7 @@ pub(super) fn percentages(estimate: &Estimate, confidence: f64) -> String {
     }
 }
 
-/// `p50`, `p99`, `p999`.
+/// Returns the name of a quantile: `p50`, `p99`, `p999`.
 pub(super) fn name(share: f64) -> String {
     let digits = format!("{:.3}", share);
     let digits = digits.trim_start_matches("0.").trim_end_matches('0');

@@ -29,7 +29,7 @@ fn is_pooled(figure: &FigureMean, all: &[FigureMean]) -> bool {
     all.iter().any(|other| Some(other.column.as_str()) == of_all && other.mean == figure.mean)
 }
 
-/// Returns why a figure has no interval, or what its interval is not about.
+/// Returns a note on why a figure has no interval, or on the limits of its interval.
 pub(super) fn caveat(figure: &FigureMean, all: &[FigureMean]) -> Option<&'static str> {
     let (is_pooled, name) = (is_pooled(figure, all), figure_name(&figure.column));
     let is_quantile = name.rsplit_once("_p").is_some_and(|(_, digits)| digits.parse::<u32>().is_ok());
@@ -55,7 +55,7 @@ pub(super) fn unsteady(figures: &[FigureMean]) -> Option<String> {
     let has_faults = figures.iter().any(|figure| figure.column.contains(".during."));
     let figure = figures.iter().find(|figure| figure.column == "latency_trend").filter(|_| !has_faults)?;
     let Estimate { value, .. } = figure.mean;
-    // Runs without chance need no interval.
+    // If all runs agree, the value itself serves as the interval.
     let trend = if figure.deviation.is_some_and(|it| it < 1e-9) {
         Estimate { value, low: value, high: value }
     } else {

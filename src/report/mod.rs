@@ -1,6 +1,6 @@
 //! Layer 8: a finished run as text, JSON, CSV and traces.
 //!
-//! Absent here: decisions and figures. What a report shows was computed below; it only says it.
+//! This layer makes no decisions and computes no figures. It only presents the results of the layers below.
 
 mod audience;
 mod brief;

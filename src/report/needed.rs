@@ -11,7 +11,7 @@ use super::findings::Printer;
 /// The largest number of faults in a list of names. More are counted.
 const NAMED: usize = 6;
 
-/// The families that are no failures, each with the noun for one of its faults.
+/// The fault families that are not failures, each with its noun in sentences.
 const NOUNS: [(&str, &str); 2] = [("surge", "added load"), ("switch", "change")];
 
 /// Returns a statement for each group of checks with the same result. That of the check which decides the verdict comes first.

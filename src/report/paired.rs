@@ -14,15 +14,15 @@ use super::many::{estimate, percentages};
 use super::side_by_side::with;
 use super::values::integer;
 
-/// What two scenarios are called, and how they were run.
+/// The names of two compared scenarios, and the options of the comparison.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Pair<'a> {
-    /// What the program is called.
+    /// The name of the program.
     pub program: &'a str,
-    /// What the scenarios are called.
+    /// The names of the scenarios.
     pub names: [&'a str; 2],
-    /// What both were changed by: `/pointer=JSON`.
+    /// The changes applied to both scenarios, as `/pointer=JSON`.
     pub changes: &'a [String],
     /// The confidence of the intervals, between 0 and 1.
     pub confidence: f64,
@@ -133,7 +133,7 @@ fn cells(figure: &PairedFigure) -> [String; 5] {
     [column.clone(), in_words(means[0]), in_words(means[1]), in_words(value), interval]
 }
 
-/// A number with its unit, rounded to be read.
+/// Formats a rounded number with its unit.
 pub(super) fn words(value: f64, unit: Unit) -> String {
     match unit {
         _ if value.is_nan() => "-".to_owned(),

@@ -93,8 +93,8 @@ impl Failure<'_> {
         };
         let is_of_safety = check.verdict == Verdict::Refuted(Class::Safety);
         let most = if is_of_safety { check.operations.len().min(OPERATIONS) } else { 0 };
-        // The last operations of many give way first. A cause matters more than the other operations.
-        // Where an order is impossible, it takes all of them to see it.
+        // Drop the last operations first, and keep the cause in preference to operations. A violation of
+        // linearizability needs all its operations.
         let (all, least) = (sentences.len(), if check.prefix.is_some() { most } else { most.min(2) });
         let mut bodies: Vec<_> = (least..=most).rev().map(|shown| body(all, shown)).collect();
         let has_cause = run.details().finding(check).has_cause();

@@ -17,8 +17,8 @@ use crate::scenario::Run;
 /// The largest number of faults that are shown, unless more are needed for a refutation.
 const FAULTS: usize = 4;
 
-/// Returns a line for each fault. The needed faults come first, and no screen is too small for them. A refuted run keeps at least
-/// one fault.
+/// Returns a line for each fault. The needed faults come first and are always shown. A refuted run shows at least one
+/// fault.
 pub(super) fn fault_lines(run: &Run, needed: &[NeededFaults], width: usize) -> Part {
     let sets = || needed.iter().flat_map(|it| [&it.smallest].into_iter().chain(&it.alternative));
     let proven: BTreeSet<_> = sets().filter(|set| set.with_one_less.is_some()).flat_map(|set| &set.faults).gather();

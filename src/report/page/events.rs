@@ -18,7 +18,7 @@ use super::texts::TextPool;
 /// With more events than this, some are left out.
 const MOST_EVENTS: usize = 400_000;
 
-/// What stands for "no node".
+/// The node number of an event that concerns no node.
 const NO_NODE: i64 = -1;
 
 /// The columns of the events, one number per event and column:
@@ -32,7 +32,8 @@ const NO_NODE: i64 = -1;
 /// | `label` | its kind and content in the table of texts, with a tab between them; of a drop, after another tab, the fault's name; of a clock, the change's unit |
 /// | `number` | a call (request, answer, call_timeout), a fault's place (cut, heal, disturb), why a message died (drop), an epoch (role), an incarnation (start), silent or not (crash), the change (clock), a class (token); else 0 |
 ///
-/// `total` and `messages_total` say how many there were, `dropped_calls` of which call a dropped request or answer was.
+/// `total` and `messages_total` count the events and messages of the whole run. `dropped_calls` maps each dropped
+/// request or answer to its call.
 pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>, texts: &mut TextPool) -> Value {
     let records = trace.records();
     let kept = shown(trace, evidence, MOST_EVENTS);
@@ -40,7 +41,7 @@ pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>,
         |number: usize| if kept.len() == records.len() { Some(number) } else { kept.binary_search(&number).ok() };
     let mut columns: [Vec<Value>; 7] = std::array::from_fn(|_| Vec::with_capacity(kept.len()));
     let (mut dropped_calls, mut last) = (Vec::new(), 0);
-    // Most labels recur, and a text takes longer to find than its number.
+    // Most labels recur, and a lookup by number is faster than one by text.
     let mut known = BTreeMap::new();
     for (index, &number) in kept.iter().enumerate() {
         let record = &records[number];
@@ -75,13 +76,13 @@ pub(super) fn events(trace: &Trace, faults: &[u64], evidence: &BTreeSet<CallId>,
     with(totals, columns.map(|(name, column)| (name, Value::Array(column))))
 }
 
-/// The calls by which these operations asked.
+/// Returns the calls that these operations made.
 pub(super) fn calls_of(recording: &Recording, operations: &BTreeSet<usize>) -> BTreeSet<CallId> {
     operations.iter().filter_map(|&operation| recording.calls.get(operation)).flatten().copied().gather()
 }
 
-/// The events that are shown, ascending: all; or of many what tells of nodes and links, every n-th other one,
-/// what belongs to `evidence`, and what sent the messages among these.
+/// Returns the indices of the events to show, ascending. If there are more than `most`, keeps the changes to nodes
+/// and links, every n-th other event, the events of `evidence`, and their causes.
 fn shown(trace: &Trace, evidence: &BTreeSet<CallId>, most: usize) -> Vec<usize> {
     let records = trace.records();
     if records.len() <= most {
@@ -138,7 +139,7 @@ fn is_message(record: &Record) -> bool {
     is_end && record.fact.a != record.fact.b
 }
 
-/// Whether a record tells of what nodes and links are, not of what passes between them.
+/// Whether a record changes the state of a node or a link, as opposed to being traffic.
 fn is_structure(record: &Record) -> bool {
     use Tag::{Clock, Crash, Cut, Disturb, Heal, Pause, Ready, Resume, Role, Start};
     let tag = Tag::from_number(record.fact.tag);

@@ -34,7 +34,7 @@ type Versions = BTreeMap<Option<Key>, u64>;
 pub(super) struct ReplicaLevels {
     smoothing: Span,
     at: Vec<Time>,
-    /// By replica and sample.
+    /// The samples of each replica.
     rows: Vec<Vec<[u64; COLUMNS.len()]>>,
     groups: Vec<CopyGroup>,
     /// Two earlier samples, the older of which is at least `smoothing` old: the time, and how long each replica had been busy.
@@ -49,7 +49,7 @@ pub(super) struct ReplicaLevels {
 #[derive(Default)]
 struct CopyGroup {
     nodes: Vec<NodeId>,
-    /// At the two marks.
+    /// The newest versions at each of the two marks in [`ReplicaLevels`].
     newest: [Versions; 2],
     behind: Vec<u64>,
     /// The number of samples until the next comparison.
@@ -174,7 +174,7 @@ impl CopyGroup {
         for &(key, version) in held.iter().flatten() {
             newest.entry(key).and_modify(|known| *known = version.max(*known)).or_insert(version);
         }
-        // What a former leader holds beyond the log of the present one is lost, and no lag of the others.
+        // Entries that only a former leader holds are lost, and do not count as lag of the other replicas.
         let leader = |(place, &node): (usize, &NodeId)| {
             simulation.role(node).filter(|&(role, _)| role == LEADER).map(|(_, epoch)| (epoch, place))
         };

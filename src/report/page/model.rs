@@ -136,7 +136,7 @@ fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], 
     let history = run.history();
     let all = || shown.iter().map(|&index| &history.operations[index]);
     let column = |of: &dyn Fn(&Operation) -> Value| all().map(of).collect::<Value>();
-    // Operations stand in the order of their invocation, so that these differences are never negative.
+    // Operations are sorted by invocation, so these differences are never negative.
     let mut before = Time::ZERO;
     let mut since_last = |now: Time| integer(now.since(std::mem::replace(&mut before, now)).as_nanos());
     let calls = |&index: &usize| -> Vec<Value> {
@@ -280,8 +280,9 @@ fn leg(leg: &Leg<'_>, texts: &mut TextPool) -> Value {
     ])
 }
 
-/// The run in slices: for each how many operations were meant to start in it and their outcomes, the share that was
-/// answered, and latencies; null where there was none, `"never"` where that rank was never answered.
+/// Returns the time series of a run. Each slice has the operations that were due in it, their outcomes, their
+/// availability and their latencies. A quantile is null without operations, and `"never"` if that rank was
+/// unanswered.
 fn slices(run: &Run, scenario: &Scenario, stale: &BTreeSet<usize>) -> Value {
     let width = rounded(scenario.duration.as_nanos() / SLICES);
     let slices = series(run.history(), width);
@@ -332,7 +333,7 @@ fn span(span: Option<Span>) -> Value {
     }
 }
 
-/// The next number of nanoseconds of the form 1, 2 or 5 times a power of ten.
+/// Rounds a duration up to 1, 2 or 5 times a power of ten nanoseconds.
 fn rounded(nanoseconds: u64) -> Span {
     let power = 10u64.pow(nanoseconds.max(1).ilog10());
     let step = [1, 2, 5, 10].into_iter().find(|step| step * power >= nanoseconds).unwrap_or(10);

@@ -28,7 +28,7 @@ const ELECTIONS: usize = 6;
 /// The limit on steps about lost writes, each of which has a long sentence.
 const LOST: usize = 2;
 
-/// With fewer steps than this, rare paths are told as well.
+/// With fewer steps than this, rare paths get steps too.
 const FEW: usize = 5;
 
 /// The approximate length of the last step, in letters.
@@ -46,7 +46,7 @@ struct Scene {
     /// The instant at which the state of the replicas is shown, and the key whose values are shown.
     at: Time,
     key: Option<Key>,
-    /// Whether an old value was read, so that it matters who had the newest.
+    /// Whether the step shows a stale read, in which case it names the replicas with the newest value.
     is_stale: bool,
 }
 
@@ -200,7 +200,7 @@ fn place(index: usize, shown: &[usize]) -> Option<Value> {
     shown.binary_search(&index).ok().map(|place| json!({ "kind": "operation", "index": place }))
 }
 
-/// The first replica that leads after a fault has begun.
+/// Returns the step for the first election after a fault has begun.
 fn first_leader(run: &Run, since: Time) -> Option<Scene> {
     let (at, node, _) = elections(run).find(|&(at, ..)| at > since)?;
     let says = format!("{node} is elected leader, {} after that.", duration(at.since(since)));

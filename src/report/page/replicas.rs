@@ -14,7 +14,7 @@ use super::levels::ReplicaLevels;
 /// The largest number of replicas that are shown: a longer table would hide the diagram.
 const MOST_REPLICAS: usize = 12;
 
-/// Of an operation on no single object, as many objects are shown.
+/// For a step without a key, a replica's objects are shown only if there are at most this many.
 const OBJECTS: usize = 2;
 
 /// The state that a replica reports at an instant.
@@ -25,8 +25,8 @@ struct ReplicaState {
     view: View,
 }
 
-/// For each moment, given by its instant and the object that it is about: `[replica, { what: text }]` in the order of the replicas; and
-/// those that have the newest value of the object, if not all do. The same replay of the run fills `levels`.
+/// For each moment, given by its instant and its key, returns the rows `[replica, { column: text }]` and the replicas
+/// with the newest value (none if all have it). The same replay fills `levels`.
 pub(super) fn replicas(
     scenario: &Scenario,
     run: &Run,
@@ -123,7 +123,7 @@ fn row(state: &ReplicaState, key: Option<Key>) -> Value {
     json!([node.0, cells])
 }
 
-/// The object that is asked for, or the few that there are.
+/// Returns the entry for `key`, or without a key all entries if there are few.
 fn objects(view: &View, key: Option<Key>) -> impl Iterator<Item = &(Key, u64, crate::host::Value)> {
     let few = view.entries.len() <= OBJECTS;
     view.entries.iter().filter(move |(held, ..)| key.map_or(few, |key| key == *held))

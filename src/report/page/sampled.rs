@@ -13,7 +13,8 @@ const COUNTABLE: usize = 24;
 /// The run is cut into this many stretches, and each gets a request if nothing else happens in it.
 const STRETCHES: u64 = 6;
 
-/// The numbers of faults that get requests of their own, of clients that are shown at one instant, and of requests that accompany one.
+/// The limits on the faults that get sampled requests, on the clients sampled at one instant, and on the concurrent
+/// requests shown with each.
 const FAULTS: usize = 4;
 const CLIENTS: usize = 2;
 const COMPANIONS: usize = 2;

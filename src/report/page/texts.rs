@@ -9,11 +9,12 @@ use crate::kernel::Arrange;
 /// A text longer than this many characters is cut, and says so.
 const LONGEST: usize = 4_000;
 
-/// Of a list of more numbers than this, this many are kept, half from each end: a growing list would otherwise
-/// stand in the page once for each of its lengths.
+/// A longer list of numbers is cut to this many, half from each end. Otherwise the page would contain a growing list
+/// once for each of its lengths.
 const LIST_SHOWN: usize = 16;
 
-/// Each text once. A text is kept as the pieces between its runs of digits, which many texts share, and these runs.
+/// Interned texts. Each is stored as its runs of digits and its *form*, the pieces between them, which many texts
+/// share.
 #[derive(Default)]
 pub(super) struct TextPool {
     ids: BTreeMap<String, usize>,
@@ -77,7 +78,7 @@ fn without_long_lists(text: &str) -> String {
     short + rest
 }
 
-/// The pieces of a text, one more than its runs of digits, and these.
+/// Splits a text into the pieces between its runs of digits, and those runs.
 fn split(text: &str) -> (Vec<String>, Vec<&str>) {
     let (mut pieces, mut digits, mut rest) = (Vec::new(), Vec::new(), text);
     while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
@@ -97,7 +98,7 @@ mod tests {
 
     use super::*;
 
-    /// What the page does: see `decodeTexts` in `web/model.js`.
+    /// Decodes the table as `decodeTexts` in `web/model.js` does.
     fn decoded(table: &Value) -> Vec<String> {
         let pieces = |form: &Value| -> Vec<String> {
             let form = form.as_u64().and_then(|number| table["forms"][number as usize].as_array()).expect("a form");

@@ -23,7 +23,7 @@ const BUDGET: u64 = 40_000_000;
 /// The cost of an inspection apart from its values, in the same unit.
 const INSPECTION: u64 = 200;
 
-/// What a replica holds for the object.
+/// A replica's state for the tracked object.
 #[derive(Clone, PartialEq, Default)]
 struct Holding {
     /// `None` while the replica is down or recovering.

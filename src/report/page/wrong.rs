@@ -22,8 +22,8 @@ pub(super) fn stale(run: &Run) -> BTreeSet<usize> {
     found(run, |history| stale_reads(history).iter().map(|stale| stale.read).collect())
 }
 
-/// Returns the lost writes, as indices into the history: those that failovers have `discarded`, and those that the last reads miss.
-/// The figure has further evidence, the final state of the replicas; if its count is another, no writes are returned.
+/// Returns the history indices of the lost writes: those that failovers have `discarded`, and those that the last
+/// reads miss. The figure `lost_writes` also uses the final state, so this returns none if their counts differ.
 pub(super) fn lost(run: &Run, discarded: &[DiscardedWrite]) -> BTreeSet<usize> {
     let counted = total(run, "lost_writes");
     if counted == 0 {

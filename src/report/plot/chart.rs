@@ -1,4 +1,4 @@
-//! Curves with their bands in a frame.
+//! Line charts with confidence bands.
 
 use crate::explore::{Estimate, Unit};
 
@@ -8,10 +8,10 @@ use super::svg::{Anchor, COLOURS, DASHES, Drawing};
 /// Curves over one axis.
 pub(super) struct Chart {
     pub(super) title: String,
-    /// What is on the horizontal axis, where its marks are, and what they say.
+    /// The label of the horizontal axis, and the position and text of each tick.
     pub(super) x: String,
     pub(super) marks: Vec<(f64, String)>,
-    /// Whether equal distances on it are equal factors.
+    /// Whether the horizontal axis is logarithmic.
     pub(super) is_logarithmic: bool,
     pub(super) y: String,
     pub(super) unit: Unit,
@@ -23,11 +23,11 @@ pub(super) struct Chart {
 /// One curve.
 pub(super) struct Curve {
     pub(super) name: String,
-    /// Where a value is not a number, the curve has a gap.
+    /// The points of the curve. NaN leaves a gap.
     pub(super) points: Vec<(f64, f64)>,
-    /// Where its interval lies: a place, the lower end, the upper one.
+    /// The confidence band, as `(x, low, high)`.
     pub(super) band: Vec<(f64, f64, f64)>,
-    /// Whether each point is marked: few measured ones are, the many of a distribution are not.
+    /// Whether each point gets a dot, as measured points do and those of a distribution do not.
     pub(super) has_dots: bool,
 }
 
@@ -36,7 +36,7 @@ impl Curve {
         self.points.iter().all(|(_, y)| y.is_nan())
     }
 
-    /// Returns its text in the legend, which says so if there is no point to look for.
+    /// Returns the curve's text in the legend, which says "never" if it has no points.
     fn label(&self) -> String {
         if self.is_empty() { format!("{}: never", self.name) } else { self.name.clone() }
     }
@@ -56,14 +56,14 @@ const LEFT: f64 = 100.0;
 const TOP: f64 = 40.0;
 const BOTTOM: f64 = 52.0;
 const RIGHT: f64 = 20.0;
-/// What the legend takes on the right.
+/// The width of the legend on the right.
 const LEGEND: f64 = 150.0;
-/// The width of a character of a label, about.
+/// The approximate width of a character in a label.
 const CHARACTER: f64 = 7.0;
 /// About how many marks fit on an axis.
 const MARKS: usize = 8;
 
-/// From values to places on the drawing.
+/// The mapping from values to drawing coordinates.
 struct Projection {
     x: (f64, f64),
     y: (f64, f64),
@@ -131,7 +131,7 @@ impl Chart {
         drawing.finish()
     }
 
-    /// Bands behind the curves, each with its name at the top.
+    /// Draws each fault as a band behind the curves, with its name at the top.
     fn faults(&self, drawing: &mut Drawing, frame: &Projection) {
         let (first, last) = frame.x;
         for (name, start, end) in self.faults.iter().filter(|(_, start, end)| *start < last && *end >= first) {
@@ -172,7 +172,7 @@ fn range(values: impl Iterator<Item = f64>) -> (f64, f64) {
     if low <= high { (low, high) } else { (0.0, 1.0) }
 }
 
-/// Round numbers from just below to just above a range, a few of them; a share never leaves 0 to 1.
+/// Returns a few round ticks that cover a range. Those of a share stay within 0 to 1.
 fn ticks((low, high): (f64, f64), unit: Unit) -> Vec<f64> {
     let width = if high > low { high - low } else { high.abs().max(1.0) * 0.01 };
     // The labels of a narrower range would be equal, because times have four digits and larger counts two decimals.
@@ -198,13 +198,13 @@ fn ticks((low, high): (f64, f64), unit: Unit) -> Vec<f64> {
     ticks
 }
 
-/// Round marks over the range of some values.
+/// Returns labelled round ticks that cover these values.
 #[cfg(feature = "cli")]
 pub(super) fn round_marks(values: impl Iterator<Item = f64>, unit: Unit) -> Vec<(f64, String)> {
     ticks(range(values), unit).into_iter().map(|tick| (tick, words(tick, unit))).collect()
 }
 
-/// The decades over a range of nanoseconds.
+/// Returns a tick for each power of ten in a range of nanoseconds.
 pub(super) fn decades(values: impl Iterator<Item = f64>) -> Vec<(f64, String)> {
     let (low, high) = range(values);
     let (first, last) =

@@ -1,13 +1,13 @@
-//! A number for each combination of two values, as coloured cells.
+//! Heat maps: a coloured cell for each combination of two values.
 
 use super::svg::{Anchor, Drawing};
 
 /// Cells in rows and columns.
 pub(super) struct HeatMap {
     pub(super) title: String,
-    /// What the columns are, and the value of each.
+    /// The label of the horizontal axis, and the value of each column.
     pub(super) x: (String, Vec<String>),
-    /// The same of the rows.
+    /// The label of the vertical axis, and the value of each row.
     pub(super) y: (String, Vec<String>),
     /// The share in each cell, row by row; `None` where there is none.
     pub(super) cells: Vec<Vec<Option<f64>>>,
@@ -48,7 +48,7 @@ impl HeatMap {
         }
         drawing.text(((LEFT + right) / 2.0, floor + 42.0), Anchor::Middle, "label", &self.x.0);
         drawing.upright((16.0, (TOP + floor) / 2.0), &self.y.0);
-        // What the colours mean, from none at the floor to all at the top.
+        // Draw the colour scale, from 0% at the bottom to 100% at the top.
         let step = (floor - TOP) / f64::from(SCALE_STEPS);
         for number in 0..SCALE_STEPS {
             let share = (f64::from(number) + 0.5) / f64::from(SCALE_STEPS);
@@ -61,7 +61,7 @@ impl HeatMap {
     }
 }
 
-/// The colour of a share, and the class of a text that can be read on it.
+/// Returns the colour of a share, and the CSS class of text that is legible on it.
 fn colour(share: f64) -> (String, &'static str) {
     let place = share.clamp(0.0, 1.0) * (SCALE.len() - 1) as f64;
     let below = (place as usize).min(SCALE.len() - 2);

@@ -1,20 +1,20 @@
-//! The two weakest levels, read aloud: every order of every object's versions is tried.
+//! Brute-force oracles for the two weakest levels, which try every order of every object's versions.
 
 use std::collections::BTreeSet;
 
 use super::oracle::precedes;
 use super::*;
 
-/// Who writes an object, in which order, and who has read whose version of it.
+/// An order of an object's writers, and the reads-from pairs that go with it.
 struct Choice {
     writers: Vec<usize>,
     /// Pairs of writer and reader.
     read: Vec<(usize, usize)>,
 }
 
-/// Whether each object's versions have an order that explains what was read at read committed (Adya 1999, section 3.2.2): all
-/// reads are of final versions of transactions that take effect, and neither writes nor information go in a circle. How much a
-/// transaction sees of what it has written itself is its own affair.
+/// Whether some order of each object's versions explains the reads at read committed (Adya 1999, section 3.2.2):
+/// every read returns a final version of a transaction that takes effect, and there is no G0 or G1c cycle. A
+/// transaction's view of its own writes is not constrained.
 pub(super) fn is_read_committed(history: &TransactionHistory, order: Order) -> bool {
     for_some_fates(history, |took_effect| {
         let choices = |key: Key| {
@@ -26,8 +26,8 @@ pub(super) fn is_read_committed(history: &TransactionHistory, order: Order) -> b
     })
 }
 
-/// Whether the transactions that take effect have one order in which all of them wrote what was read: of each list the longest
-/// reading shows it, as far as it names its writers. What was read must have been written, once.
+/// Whether the transactions that take effect have one order of writes that agrees with the longest read of each list,
+/// as far as that identifies its writers. Every value that was read must have been written once.
 pub(super) fn is_read_uncommitted(history: &TransactionHistory, order: Order) -> bool {
     let transactions = history.transactions();
     let written = |key: Key, wanted: i64| {
@@ -53,7 +53,7 @@ pub(super) fn is_read_uncommitted(history: &TransactionHistory, order: Order) ->
                     let mut shown: Vec<usize> =
                         seen.filter(|&index| transactions[index].fate != Fate::Aborted).collect();
                     shown.dedup();
-                    // Who was read took effect, and its writes are together. What was not read was written later.
+                    // A writer that was read took effect, and its writes are adjacent. Unread writes come later.
                     let places: Option<Vec<usize>> = shown.iter().map(|&index| place(index)).collect();
                     let last = places.as_ref().and_then(|places| places.last().copied());
                     let is_unread = |&index: &usize| !longest.contains(&last_write(history, key, index));
@@ -66,7 +66,7 @@ pub(super) fn is_read_uncommitted(history: &TransactionHistory, order: Order) ->
         })
 }
 
-/// Whether some choice of which transactions of unknown fate take effect will do.
+/// Whether the predicate holds for some choice of the transactions of unknown fate that take effect.
 pub(super) fn for_some_fates(history: &TransactionHistory, will_do: impl Fn(&[bool]) -> bool) -> bool {
     let fates: Vec<Fate> = history.transactions().iter().map(|transaction| transaction.fate).collect();
     let unknown: Vec<usize> = (0..fates.len()).filter(|&index| fates[index] == Fate::Unknown).collect();
@@ -111,7 +111,8 @@ fn register_sources(history: &TransactionHistory, writers: &[usize], reading: &R
     own.into_iter().chain(final_writers.copied().map(Some)).collect()
 }
 
-/// The same of a list: the appends of the first writers, all of each; of what the reader has appended itself as much as it likes.
+/// The possible sources of a read of a list: all appends of a prefix of the writers, and any part of the reader's
+/// own.
 fn list_sources(history: &TransactionHistory, writers: &[usize], reading: &Reading) -> Vec<Option<usize>> {
     let &Reading { reader, key, own, ref found } = reading;
     let (mut content, mut sources) = (Vec::new(), Vec::new());
@@ -149,7 +150,7 @@ fn is_some_acyclic(
     })
 }
 
-/// Whether a transaction without predecessors always remains.
+/// Whether the edges are acyclic, by repeatedly removing a transaction without predecessors.
 fn is_acyclic(history: &TransactionHistory, order: Order, took_effect: &[bool], edges: &[(usize, usize)]) -> bool {
     let mut left: Vec<usize> = (0..took_effect.len()).filter(|&index| took_effect[index]).collect();
     while !left.is_empty() {

@@ -1,8 +1,9 @@
 //! The transactions visible to each transaction in a causal history: those that happened before it.
 //!
-//! Of each column ([`Columns`]) a transaction sees a beginning, and of the writes of an object in it the last tells as much as all. So the work
-//! is the number of transactions times that of sessions or of lists, whichever is less (Møldrup and Pavlogiannis, "AWDIT: An Optimal Weak
-//! Database Isolation Tester", PLDI 2025). Columns are looked at a few at a time, for as long as they matter.
+//! A transaction sees a prefix of each column ([`Columns`]), and only the last write of an object in that prefix
+//! matters. So the work is the number of transactions times the number of sessions or of lists, whichever is less
+//! (Møldrup and Pavlogiannis, "AWDIT: An Optimal Weak Database Isolation Tester", PLDI 2025). Columns are processed
+//! in batches, each only over the span in which it matters.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -17,23 +18,23 @@ use super::{Followed, VisibilityEdge};
 use crate::Budget;
 use crate::transactions::level::Order;
 
-/// How many columns are looked at together; few in tests, whose histories have few.
+/// The number of columns in a batch. It is small in tests, whose histories have few columns.
 pub(super) const WIDTH: usize = if cfg!(test) { 2 } else { 32 };
 
-/// Of each of these columns, how many of its transactions are seen.
+/// A vector clock for one batch: the number of visible transactions in each column.
 type Counts = [u32; WIDTH];
 
 struct Clocks<'c> {
     views: &'c Views<'c>,
     sight: &'c DiGraph<(), Order>,
-    /// The nodes, each after those that it sees, and where each is there.
+    /// The nodes in topological order, and the position of each in that order.
     order: &'c [NodeIndex],
     at: &'c [usize],
     columns: &'c Columns,
 }
 
-/// What follows from the transactions that each one sees; `None` if the budget was spent before it was certain. `sight` leads from each transaction
-/// to those who see it directly, its first nodes are the transactions.
+/// Derives the constraints of causal visibility, or returns `None` if the budget runs out. `sight` has an edge from
+/// each transaction to those that see it directly, and its first nodes are the transactions.
 pub(super) fn causally(views: &Views<'_>, sight: &DiGraph<(), Order>, budget: &mut Budget) -> Option<Followed> {
     let count = views.reads.len();
     let order = in_time(sight, count);
@@ -61,7 +62,7 @@ pub(super) fn causally(views: &Views<'_>, sight: &DiGraph<(), Order>, budget: &m
 }
 
 impl Clocks<'_> {
-    /// What is seen of the columns from `first` on.
+    /// Computes the vector clocks for the batch of columns that starts at `first`.
     fn run(&self, first: usize, span: Range<usize>, seen: &mut [Counts], followed: &mut Followed) {
         let start = span.start;
         for place in span {
@@ -84,7 +85,8 @@ impl Clocks<'_> {
         }
     }
 
-    /// What follows from what a transaction reads, and which ones it sees now. `seen` has those before it.
+    /// Derives the constraints from the reads of a transaction with the clock `now`. `seen` has the clocks of the
+    /// earlier nodes.
     fn follow(&self, reader: usize, first: usize, now: &Counts, seen: &[Counts], followed: &mut Followed) {
         let start = self.at[reader] - seen.len();
         for read in &self.views.reads[reader] {
@@ -108,7 +110,7 @@ impl Clocks<'_> {
     }
 }
 
-/// The nodes, each after those that it sees, else in the order in which transactions began (Kahn 1962).
+/// Sorts the nodes topologically (Kahn 1962), breaking ties by invocation order.
 fn in_time(sight: &DiGraph<(), Order>, transactions: usize) -> Vec<NodeIndex> {
     let mut waits: Vec<usize> =
         sight.node_indices().map(|node| sight.neighbors_directed(node, Incoming).count()).collect();

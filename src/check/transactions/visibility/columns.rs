@@ -1,7 +1,8 @@
 //! The prefixes that a transaction sees: of each session, and of the appends to a list.
 //!
-//! A transaction that sees one of a session sees those before it. Whether it sees the one or the other of those who appended to a list does not
-//! matter, only whether one of them comes later than it has read. So of every such column a number tells all.
+//! A *column* is a session, or the transactions that appended to one list. A transaction that sees a member of a
+//! session sees all earlier ones. For a list, it only matters whether it sees an append later than those that it
+//! read. So one number per column describes visibility.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -12,9 +13,9 @@ use super::views::Views;
 /// Columns, in the order in which they begin.
 pub(super) struct Columns {
     pub(super) count: usize,
-    /// Of each transaction the columns that it is in, and its position there, from 1 on.
+    /// For each transaction, its columns and its position in each, counted from 1.
     pub(super) places: Vec<Vec<(usize, u32)>>,
-    /// Of each object and column the transactions that write the object, in the order of the column.
+    /// For each object and column, the transactions that write the object, in column order.
     pub(super) writers: BTreeMap<(usize, usize), Vec<(u32, usize)>>,
 }
 
@@ -26,12 +27,12 @@ impl Columns {
         let is_apart = |object: usize| are_lists_apart && views.objects[object].is_list;
         let has_sessions = !(0..views.objects.len()).all(is_apart);
         let mut lists: BTreeMap<usize, usize> = BTreeMap::new();
-        // The session's column, and how many are in it.
+        // For each transaction, its session's column and its position in it.
         let mut sessions: Vec<(usize, u32)> = vec![(0, 0); count];
         let mut is_last = vec![false; count];
         for &writer in order {
             if has_sessions {
-                // What follows a transaction of unknown fate in its session does not see it.
+                // The successor of a transaction of unknown fate does not see it, and so may start a new column.
                 let before = views.prior[writer].filter(|&before| std::mem::take(&mut is_last[before]));
                 sessions[writer] = match before {
                     Some(before) => (sessions[before].0, sessions[before].1 + 1),
@@ -62,8 +63,8 @@ impl Columns {
         self.count - 1
     }
 
-    /// From where to where in time the columns matter that are looked at together: from the first transaction in them to the last that reads
-    /// what one of them writes. `at` says where a transaction is.
+    /// Returns the range of positions in which each batch of columns matters: from its first writer to the last
+    /// reader of an object that it writes. `at` has the position of each transaction.
     pub(super) fn spans(&self, views: &Views<'_>, at: &[usize]) -> Vec<Range<usize>> {
         let mut last_read = vec![0; views.objects.len()];
         for (reads, &at) in views.reads.iter().zip(at) {

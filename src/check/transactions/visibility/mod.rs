@@ -1,10 +1,11 @@
 //! Read atomicity and causal consistency of transactions.
 //!
-//! Both ask for one order of all transactions, in which each reads the last write of every object among the transactions that it sees.
-//! What a transaction reads from, and what its session ran before, it sees; in a causal history also what those see. So of two writes of
-//! a register that a reader sees, the one that it did not read came first, and the history has the model if and only if all that goes
-//! together (Biswas and Enea, "On the Complexity of Checking Transactional Consistency", OOPSLA 2019, section 4). A list shows which
-//! transactions its reader sees: those with an element in it, and none that appended later.
+//! Both models require a total order of the transactions in which each read returns the last visible write of its
+//! object. A transaction sees those that it reads from and the earlier ones of its session; under causal consistency
+//! visibility is also transitive. So if a reader sees two writes of a register, the one that it did not read came
+//! first. The history satisfies the model if and only if these constraints are acyclic (Biswas and Enea, "On the
+//! Complexity of Checking Transactional Consistency", OOPSLA 2019, section 4). The read of a list sees the
+//! transactions whose elements it contains, and no later appender.
 
 mod clocks;
 mod columns;
@@ -22,27 +23,27 @@ use crate::Budget;
 use views::Views;
 use witness::Witness;
 
-/// A transaction sees another one.
+/// The fact that a reader sees a writer of an object that it reads.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct VisibilityEdge {
     reader: usize,
-    /// It writes an object that the other one reads.
+    /// The visible transaction, which writes `object`.
     writer: usize,
     object: usize,
-    /// If it sees it directly, the order that this takes.
+    /// The order that makes the writer directly visible; `None` if it is visible only transitively.
     by: Option<Order>,
 }
 
-/// What follows from visibility.
+/// The violations and ordering constraints that visibility implies.
 #[derive(Default)]
 struct Followed {
-    /// Reads of an object as it was before a visible transaction wrote it.
+    /// The reads that miss the write of a visible transaction.
     missed: Vec<VisibilityEdge>,
-    /// Of two transactions that write one register which comes first, with a reader who sees both and reads the second.
+    /// Ordered pairs of writers of one register, each with a reader that sees both and reads from the second.
     replaced: BTreeMap<(usize, usize), VisibilityEdge>,
 }
 
-/// How many of those who miss a write are looked at for a short explanation.
+/// The maximum number of missed writes that are kept to choose a short explanation from.
 const TRIES: usize = 100;
 
 impl Followed {
@@ -61,7 +62,8 @@ impl Followed {
     }
 }
 
-/// A history of which nothing but visibility rules read atomicity out, and whose reads tell their writers.
+/// The checker of the visibility models. The history must have no other anomaly against read atomicity, and its reads
+/// must identify their writers.
 pub(super) struct Visibility<'h> {
     views: Views<'h>,
     graph: &'h DependencyGraph,
@@ -77,12 +79,13 @@ impl<'h> Visibility<'h> {
         Self { views: Views::new(history, objects, took_effect), graph }
     }
 
-    /// Why the history is not read atomic, if it is not.
+    /// Returns an anomaly that violates read atomicity, if there is one.
     pub(super) fn against_read_atomic(&self) -> Option<Anomaly> {
         Witness::new(&self.views, self.graph).against(&self.views.directly())
     }
 
-    /// Why it is not causal, if it is not; `None` if the budget was spent before that was certain.
+    /// Returns an anomaly that violates causal consistency, if there is one. The outer `None` means that the budget
+    /// ran out.
     pub(super) fn against_causal(&self, budget: &mut Budget) -> Option<Option<Anomaly>> {
         let witness = Witness::new(&self.views, self.graph);
         Some(witness.against(&clocks::causally(&self.views, &witness.sight, budget)?))

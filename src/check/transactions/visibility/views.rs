@@ -13,9 +13,9 @@ use partita_kernel::Gather;
 /// The source of what a transaction read of an object before it wrote it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ExternalSource {
-    /// A register: this transaction, or none.
+    /// For a register, the writing transaction, or `None` for the initial value.
     One(Option<usize>),
-    /// A list: from this many of its first appenders, in list order.
+    /// For a list, the number of appending transactions whose elements the read contains.
     First(usize),
 }
 
@@ -28,29 +28,29 @@ pub(super) struct ExternalRead {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ExternalWrite {
     pub(super) object: usize,
-    /// A list: the transaction's place among those that appended to it; the last, if that was not read.
+    /// For a list, the transaction's position among the appenders. Unread appenders all get the last position.
     place: usize,
 }
 
-/// What a reader has in the place of a write that it sees.
+/// The result of a read, relative to a write that is visible to the reader.
 pub(super) enum Instead {
-    /// That write.
+    /// The read agrees with that write.
     Same,
-    /// What was there before it.
+    /// The read returned an older state.
     Older,
-    /// The write of another transaction, which came later.
+    /// The read returned the write of this other transaction, which must then be later.
     Of(usize),
 }
 
 pub(super) struct Views<'h> {
     pub(super) history: &'h TransactionHistory,
     pub(super) objects: &'h [ObjectVersions<'h>],
-    /// Of each transaction, by object.
+    /// The external reads and the writes of each transaction, sorted by object.
     pub(super) reads: Vec<Vec<ExternalRead>>,
     pub(super) writes: Vec<Vec<ExternalWrite>>,
-    /// Of each list the transactions of whose appends some were read, in the order of the list.
+    /// For each list, the transactions whose appends were read, in list order.
     pub(super) shown: Vec<Vec<usize>>,
-    /// Of each transaction the one before it in its session.
+    /// For each transaction, its predecessor in its session.
     pub(super) prior: Vec<Option<usize>>,
 }
 
@@ -84,7 +84,7 @@ impl<'h> Views<'h> {
 
     fn reads_of(&self, index: usize, object_of: &BTreeMap<Key, usize>) -> Vec<ExternalRead> {
         let transaction = &self.history.transactions()[index];
-        // How often it has written each object so far, and what it read of it.
+        // For each object, the transaction's number of writes so far and the source of its first read.
         let mut known: BTreeMap<usize, (usize, Option<ExternalSource>)> = BTreeMap::new();
         if transaction.fate != Fate::Committed {
             return Vec::new();
@@ -116,14 +116,14 @@ impl<'h> Views<'h> {
         Some(writes[writes.binary_search_by_key(&object, |write| write.object).ok()?].place)
     }
 
-    /// The transactions that appended to a list, in its order; last those of which nothing was read.
+    /// Returns the transactions that appended to a list, in list order, with the unread ones last.
     pub(super) fn appenders(&self, object: usize) -> Vec<usize> {
         let is_unread = |&&writer: &&usize| self.place(writer, object) == Some(self.shown[object].len());
         let unread = self.objects[object].last_writes.keys().filter(is_unread);
         self.shown[object].iter().chain(unread).copied().collect()
     }
 
-    /// What a transaction reads of an object.
+    /// Returns the source of a transaction's read of an object.
     pub(super) fn source(&self, reader: usize, object: usize) -> Option<ExternalSource> {
         let reads = &self.reads[reader];
         Some(reads[reads.binary_search_by_key(&object, |read| read.object).ok()?].source)
@@ -150,7 +150,7 @@ impl<'h> Views<'h> {
         }
     }
 
-    /// What follows from the transactions that each one sees by its reads, and by its session.
+    /// Derives the constraints of direct visibility, through reads and through session order.
     pub(super) fn directly(&self) -> Followed {
         let mut followed = Followed::default();
         let mut last_of_session: BTreeMap<(u64, usize), usize> = BTreeMap::new();
@@ -158,7 +158,7 @@ impl<'h> Views<'h> {
             let session = self.history.transactions()[reader].session;
             for read in reads {
                 let object = read.object;
-                // What its session wrote earlier comes before that.
+                // The session's last write is enough, because its earlier ones precede that.
                 if let Some(&writer) = last_of_session.get(&(session, object)) {
                     followed.note(self, VisibilityEdge { reader, writer, object, by: Some(Order::Session) });
                 }
@@ -179,13 +179,13 @@ impl<'h> Views<'h> {
         followed
     }
 
-    /// What follows for the objects that one transaction reads and another one, which it reads from, writes.
+    /// Derives the constraints for each object that `reader` reads and `writer`, one of its sources, writes.
     fn common(&self, reader: usize, writer: usize, followed: &mut Followed) {
         let (reads, writes) = (&self.reads[reader], &self.writes[writer]);
         let mut note =
             |object: usize| followed.note(self, VisibilityEdge { reader, writer, object, by: Some(Order::Any) });
         if reads.len() < 2 || writes.len() < 2 || reader == writer {
-            // What is written is what is read.
+            // Nothing follows: the only common object is the one that was read from `writer`.
         } else if writes.len() < reads.len() {
             writes.iter().for_each(|write| note(write.object));
         } else {

@@ -17,16 +17,16 @@ use crate::transactions::level::Order;
 use crate::transactions::story;
 use crate::verdict::Edge;
 
-/// How many transactions a sentence names on the way from one to another.
+/// The maximum number of intermediate transactions that a sentence lists.
 const NAMED: usize = 4;
 
 pub(super) struct Witness<'w> {
     views: &'w Views<'w>,
     graph: &'w DependencyGraph,
-    /// Which transactions see which, directly, and by what order. The first nodes are the transactions; then come, for each list, those who appended
-    /// to it: who sees one sees all before it.
+    /// The graph of direct visibility, with the order that each edge needs. The first nodes are the transactions.
+    /// Each list then has a chain of nodes, one per appender, because a reader that sees one sees all earlier ones.
     pub(super) sight: DiGraph<(), Order>,
-    /// The object of each node that is no transaction.
+    /// The list that each of the further nodes belongs to.
     lists: Vec<usize>,
 }
 
@@ -65,7 +65,7 @@ impl<'w> Witness<'w> {
         Self { views, graph, sight, lists }
     }
 
-    /// A contradiction in what follows from visibility.
+    /// Returns an anomaly if the constraints of visibility are contradictory.
     pub(super) fn against(&self, followed: &Followed) -> Option<Anomaly> {
         let missed = followed.missed.iter().map(|&sight| self.missed(sight));
         let missed = missed.min_by_key(|cycle| (cycle.order, cycle.steps.len()));
@@ -76,7 +76,7 @@ impl<'w> Witness<'w> {
         }
     }
 
-    /// A transaction reads an object without what another one wrote that it sees.
+    /// Returns the cycle for a read that misses the write of a visible transaction.
     fn missed(&self, sight: VisibilityEdge) -> Cycle {
         let VisibilityEdge { reader, writer, object, .. } = sight;
         let source = match self.views.source(reader, object) {
@@ -93,7 +93,7 @@ impl<'w> Witness<'w> {
         Cycle { kind: AnomalyKind::GSingle, order, steps }
     }
 
-    /// The writes of registers have no order that agrees with what those read who see several.
+    /// Returns an anomaly if the forced orders of register writes form a cycle.
     fn replaced(&self, followed: &Followed) -> Option<Anomaly> {
         let (ordered, known) = self.ordered(followed);
         let budget = Budget { steps: ordered.edges.edge_count() as u64, ..Budget::default() };
@@ -123,8 +123,8 @@ impl<'w> Witness<'w> {
         Some(Anomaly { kind: AnomalyKind::GSingle, order, transactions, story, edges })
     }
 
-    /// Which transactions must come before which, by what is known of every history at read committed and by visibility; and how
-    /// many of the facts are of the former.
+    /// Builds the precedence graph from the ww, wr and session edges and the write orders that visibility forces.
+    /// Also returns the number of facts that belong to the former.
     fn ordered(&self, followed: &Followed) -> (DependencyGraph, usize) {
         let mut facts = Vec::new();
         let mut add = |fact: EdgeEvidence, dependency: DependencyKind, by: Order| {
@@ -181,7 +181,8 @@ impl<'w> Witness<'w> {
         Edge { from: step.from, to: Some(step.to), kind: "ww", key: Some(key), words }
     }
 
-    /// How a writer is seen by a reader: directly, if it is; else by the shortest way, without the order of sessions if there is one.
+    /// Returns the path by which a reader sees a writer: the direct edge, or else a shortest path, preferably without
+    /// session edges.
     fn way(&self, sight: VisibilityEdge) -> Vec<CycleStep> {
         let VisibilityEdge { reader, writer, by, .. } = sight;
         if let Some(by) = by {
@@ -209,7 +210,7 @@ impl<'w> Witness<'w> {
             for target in next.map(|edge| edge.target().index()) {
                 if target != from && !came.contains_key(&target) {
                     came.insert(target, node);
-                    // To go along a list is no step.
+                    // Steps along a list's chain add nothing to the length.
                     if target >= count { queue.push_front(target) } else { queue.push_back(target) }
                 }
             }
