@@ -1,4 +1,4 @@
-//! The written answer of a scenario, and numbers as they stand in sentences.
+//! A scenario's written answer, and the formatting of numbers in sentences.
 
 use crate::check::{Check, Figure, FigureSpec, FigureUnit, Phase, Quantity};
 use crate::host::End;
@@ -8,7 +8,7 @@ use crate::scenario::{Run, Scenario};
 use super::figures::{label, words, words_of};
 use super::findings::Printer;
 
-/// The answer to the question of a scenario, in which figures stand in braces: `{stale_reads of store}`. They are those of this run.
+/// Returns the scenario's answer, with placeholders such as `{stale_reads of store}` replaced by this run's figures.
 /// It is empty for a run that the answer does not describe.
 pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
     let (mut text, mut rest) = (String::new(), if is_whole(run) { scenario.answer_for(run.seed) } else { "" });

@@ -43,7 +43,7 @@ fn notes(run: &Run, merges_repeats: bool) -> Vec<(Time, String)> {
     for record in run.trace.records() {
         let (node, at) = (NodeId(record.fact.a), record.fact.time);
         match Tag::from_number(record.fact.tag) {
-            // The same note of a new process is news.
+            // After a restart, the same note is not a repetition.
             Some(Tag::Start) => _ = latest.remove(&node),
             Some(Tag::Note) => {
                 let text = run.trace.label(record.label);

@@ -36,7 +36,7 @@ fn plain(value: &Value) -> String {
 }
 
 fn action_words(Change { setting, action, .. }: &Change) -> String {
-    // The list of guards needs no mention, but the probe or the compensation that has it does.
+    // Omit the name of the list of guards, but name the probe or the compensation that contains it.
     let within = setting.rsplit_once('.').map_or_else(String::new, |(outer, _)| format!(" in {outer}"));
     match action {
         Action::Set { from: Some(from), to: Some(to) } => format!("{setting} {} -> {}", plain(from), plain(to)),

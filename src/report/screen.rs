@@ -1,4 +1,4 @@
-//! Reports that fit a screen: each part has shorter forms, and the least important part gives way first.
+//! Reports that fit a screen: each part has shorter forms, and the least important part is shortened first.
 
 use crate::check::counted;
 use crate::kernel::Arrange;
@@ -11,11 +11,11 @@ pub(super) const LINES: usize = 24;
 /// A part of a report.
 #[derive(Clone)]
 pub(super) struct Part {
-    /// From the whole text to the shortest that says what matters; an empty one leaves the part out. At least one.
+    /// The part's texts from the longest to the shortest; at least one. An empty text omits the part.
     pub(super) forms: Vec<String>,
-    /// How many forms give way before the blank lines between parts do.
+    /// The number of forms that are dropped before the blank lines between parts are.
     pub(super) spare: usize,
-    /// Parts with a smaller weight give way first.
+    /// Parts with a smaller weight are shortened first.
     pub(super) weight: u8,
 }
 
@@ -25,7 +25,8 @@ impl Part {
         Self { forms: vec![text], spare: 0, weight: u8::MAX }
     }
 
-    /// Puts a text directly above this part, without a blank line. Its `forms` give way after those of the part.
+    /// Puts a text directly above this part, without a blank line. The text is shortened through its `forms` only
+    /// after the part.
     pub(super) fn below(self, forms: &[String]) -> Self {
         let (Some((whole, shorter)), Some(shortest)) = (forms.split_first(), self.forms.last()) else { return self };
         let first = self.forms.iter().map(|form| format!("{whole}{form}"));
@@ -34,7 +35,7 @@ impl Part {
     }
 }
 
-/// The parts below each other within a number of lines of a width, if their shortest forms are that short.
+/// Joins the parts, shortening them until they fit the given lines and width, or are all at their shortest.
 pub(super) fn fitted(mut parts: Vec<Part>, (lines, width): (usize, usize)) -> String {
     let mut order: Vec<usize> = (0..parts.len()).rev().collect();
     order.arrange_by_key(|&place| parts[place].weight);
@@ -54,12 +55,12 @@ pub(super) fn fitted(mut parts: Vec<Part>, (lines, width): (usize, usize)) -> St
     joined(&parts, Blanks::None)
 }
 
-/// Where blank lines stand.
+/// The placement of blank lines between parts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Blanks {
     /// Between all parts.
     Between,
-    /// Behind the first part, and before the last one.
+    /// After the first part and before the last one.
     AtEnds,
     None,
 }
@@ -77,12 +78,12 @@ fn joined(parts: &[Part], blanks: Blanks) -> String {
     text
 }
 
-/// The lines that a text takes on a terminal, which breaks what is too long.
+/// Returns the number of terminal lines that a text takes, including wrapped ones.
 pub(super) fn height(text: &str, width: usize) -> usize {
     text.lines().map(|line| columns(line).div_ceil(width.max(1)).max(1)).sum()
 }
 
-/// The columns of a line; marks of colours take none.
+/// Returns the width of a line, not counting colour marks.
 pub(super) fn columns(line: &str) -> usize {
     line.chars().filter(|c| !matches!(c, '\u{fdd0}'..='\u{fdef}')).count()
 }

@@ -184,7 +184,7 @@ fn steps(run: &Run, inner: Vec<(Time, String)>) -> Vec<StoryLine> {
         let Operation { request, invoked, completed, .. } = operation;
         let (id, end) = (history.id(operation), end(operation));
         let asks = format!("{id} asks{}: {request}", contacts(run, place));
-        // Its own two instants are among them.
+        // The operation's own invocation and completion are always among these instants.
         let before = instants.partition_point(|at| at < invoked);
         let is_alone = instants.partition_point(|at| at <= completed) - before <= 2;
         if is_alone {
@@ -199,7 +199,7 @@ fn steps(run: &Run, inner: Vec<(Time, String)>) -> Vec<StoryLine> {
     steps
 }
 
-/// The nodes that an operation asked, to follow "asks": the first and the last, if they differ.
+/// Returns the text after "asks": the first node that an operation contacted, and the last if it differs.
 fn contacts(run: &Run, place: usize) -> String {
     match run.recording.contacts.get(place).map_or(&[][..], Vec::as_slice) {
         [] => String::new(),
@@ -208,7 +208,7 @@ fn contacts(run: &Run, place: usize) -> String {
     }
 }
 
-/// How an operation ends, for its id to go before.
+/// Describes an operation's outcome as the predicate of a sentence, such as `is acknowledged`.
 fn end(operation: &Operation) -> String {
     match &operation.outcome {
         Outcome::Ok(value) if operation.request.is_read() => format!("reads {}", value.in_brief()),
@@ -286,7 +286,7 @@ fn duplicates(run: &Run) -> impl Iterator<Item = StoryLine> {
             Passage::Takes { time, copies } => copies.iter().map(|&after| *at + *time + after).collect(),
             Passage::Lost | Passage::Barred => Vec::new(),
         };
-        // A partition or a crash may have dropped it on arrival.
+        // A partition or a crash may have dropped the duplicate on arrival.
         let is_delivered = |at: &Time| {
             let mut facts = run.trace.records().iter().map(|record| &record.fact);
             facts.any(|it| {
@@ -298,7 +298,7 @@ fn duplicates(run: &Run) -> impl Iterator<Item = StoryLine> {
     })
 }
 
-/// Who becomes leader, where the trace was kept.
+/// Returns a step for each new leader, if the run kept its trace.
 fn leaders(run: &Run) -> impl Iterator<Item = StoryLine> {
     let roles = run.trace.records().iter().filter(|record| Tag::from_number(record.fact.tag) == Some(Tag::Role));
     let leaders = roles.filter(|record| run.trace.label(record.label) == "leader");

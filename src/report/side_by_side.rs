@@ -15,7 +15,7 @@ use super::json::document;
 use super::text::broke;
 use super::visible::Paint;
 
-/// A finished run, and what its scenario is called on the command line.
+/// A finished run with its scenario, as one side of a comparison.
 #[derive(Clone, Copy)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Side<'a> {
@@ -27,17 +27,17 @@ pub struct Side<'a> {
     pub run: &'a Run,
 }
 
-/// The reader of a comparison.
+/// The terminal and the command line of the user who reads a comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Onlooker<'a> {
-    /// The program that they type commands to.
+    /// The name of the program in suggested commands.
     pub program: &'a str,
-    /// The columns of their terminal.
+    /// The width of the terminal, in columns.
     pub width: usize,
-    /// Whether it shows colours.
+    /// Whether the terminal shows colours.
     pub colour: bool,
-    /// What else they said on the command line, word by word, to be said again in the next commands.
+    /// The other arguments of the command line, which suggested commands repeat.
     pub options: &'a [&'a str],
 }
 
@@ -50,7 +50,7 @@ pub fn side_by_side(sides: [Side<'_>; 2], onlooker: &Onlooker<'_>) -> String {
     changed_beside(sides, &[], true, onlooker)
 }
 
-/// Words about what a scenario was changed by.
+/// Returns ` with a, b` for a scenario's changes, or nothing if there are none.
 pub(super) fn with(changes: &[String]) -> String {
     if changes.is_empty() { String::new() } else { format!(" with {}", changes.join(", ")) }
 }
@@ -81,7 +81,7 @@ pub(crate) fn changed_beside(
     let runs = sides.map(|side| side.run);
     let mut figures = figures(runs);
     if runs.iter().all(|run| run.history().clients.len() == 1) {
-        // What a client alone was given was said of all of them.
+        // The figures of a single client repeat those of all clients.
         figures.retain(|row| !matches!(row.figure.subject, Subject::Client(_)));
     }
     let differing: Vec<_> = figures.iter().filter(|row| row.differs()).collect();
@@ -157,7 +157,7 @@ fn figures(runs: [&Run; 2]) -> Vec<FigureRow<'_>> {
     all.map(|figure| FigureRow { figure, quantities: row(figure) }).collect()
 }
 
-/// The result of each check that one of the runs was judged by.
+/// Returns a row with both verdicts for each check of either run.
 fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
     let is_same = |a: &Check, b: &Check| (&a.name, a.phase, &a.expected) == (&b.name, b.phase, &b.expected);
     let [one, other] = runs;

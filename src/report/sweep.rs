@@ -21,7 +21,7 @@ pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> Stri
     sweep_text(subject, points, false)
 }
 
-/// Returns the same text. For a scenario that only measures, it leaves out the verdicts of points at which all runs were complete.
+/// As [`sweep_story`]. For a scenario that only measures, it omits the verdicts of points whose runs all completed.
 pub(crate) fn sweep_text(subject: SummarySubject<'_>, points: &[PointSummary], only_measures: bool) -> String {
     let mut text = String::new();
     for PointSummary { values, summary } in points {

@@ -63,7 +63,7 @@ pub(crate) fn sweep_page(sweep: SweepPage<'_>) -> String {
     page
 }
 
-/// What was set at a point.
+/// Returns a point's settings as a label.
 fn set(point: &PointSummary) -> String {
     if point.values.is_empty() { "all runs".to_owned() } else { point_name(&point.values) }
 }
@@ -105,7 +105,7 @@ fn figures(page: &mut String, points: &[PointSummary]) {
     page.push_str("</section>\n");
 }
 
-/// A table whose rows become cards on a narrow screen: each cell knows the name of its column.
+/// Writes a table whose rows become cards on a narrow screen, so each cell carries its column's name.
 fn table<const N: usize>(page: &mut String, heads: [&str; N], rows: impl Iterator<Item = [String; N]>) {
     let names: String = heads.iter().map(|head| format!("<th>{head}</th>")).collect();
     let _ = writeln!(

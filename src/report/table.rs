@@ -11,8 +11,9 @@ use crate::kernel::Span;
 use super::dimensions::VariedColumns;
 use super::json::digest;
 
-/// `results.csv`: a header, and a row for each run. Whatever was measured of any run has a column; an empty cell says that there was
-/// nothing to measure, `inf` that something never came to an end. Means within a run have intervals of this confidence.
+/// Returns `results.csv`: a header, and a row for each run. Every figure of any run gets a column. An empty cell
+/// means that there was nothing to measure, and `inf` that a wait never ended. `confidence` applies to the intervals
+/// of means within a run.
 #[must_use]
 pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     let (mut measured, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED]));
@@ -48,7 +49,7 @@ pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     table
 }
 
-/// Whether a run leaves a column for the end of the table.
+/// Whether, judging by this run, a column belongs at the end of the table.
 fn is_appended(row: &Row, column: &str) -> bool {
     let is_zero =
         |column: &str| matches!(row.measure(column), Measure::Count(0) | Measure::Share(0) | Measure::Nothing);
@@ -144,7 +145,7 @@ fn is_warm_up(row: &Row, at_ns: u64) -> String {
     row.warm_up_ns.map_or_else(String::new, |end| (at_ns < end).to_string())
 }
 
-/// Rows in their order, and what they are called in tables.
+/// The rows of a sweep in order, with the scenario name and the settings that label them.
 #[derive(Clone, Copy)]
 pub struct Runs<'a> {
     scenario: &'a str,
@@ -154,8 +155,8 @@ pub struct Runs<'a> {
 }
 
 impl<'a> Runs<'a> {
-    /// Rows of a scenario. `varied` are the pointers of a grid, and `values` what was set at each of its points, in the same
-    /// order.
+    /// Collects the rows of a scenario. `varied` has the JSON Pointers of the grid, and `values` their values at each
+    /// point.
     #[must_use]
     pub const fn new(
         scenario: &'a str,
@@ -178,7 +179,7 @@ impl<'a> Runs<'a> {
         varied.header(&["scenario", "seed"], &rest.collect::<Vec<_>>()).into_iter()
     }
 
-    /// The cells that say which run it is.
+    /// Returns the cells that identify a run: scenario, seed and varied values.
     fn first(self, varied: &VariedColumns, row: &Row) -> impl Iterator<Item = String> {
         [self.scenario.to_owned(), row.seed.to_string()].into_iter().chain(varied.cells(row.point))
     }
@@ -194,7 +195,7 @@ const WITHIN: [&str; 6] = [
     "availability_mean_high",
 ];
 
-/// The interval is never narrower than `least`.
+/// Returns the cells of a mean within a run and of its interval, which is widened to cover `least`.
 fn within(
     found: Option<WithinRun>,
     (unit, most): (f64, f64),
@@ -243,7 +244,7 @@ pub(super) fn line(cells: impl Iterator<Item = String>) -> String {
     cells.map(|cell| quoted(&super::visible(&cell))).collect::<Vec<_>>().join(",") + "\n"
 }
 
-/// A cell as RFC 4180 has it. What a spreadsheet would take for a formula gets an apostrophe before it, which makes it a text.
+/// Quotes a cell by RFC 4180. A cell that a spreadsheet would evaluate as a formula gets a leading apostrophe.
 fn quoted(cell: &str) -> String {
     if is_formula(cell) {
         return quoted(&format!("'{cell}"));
@@ -251,7 +252,7 @@ fn quoted(cell: &str) -> String {
     if cell.contains([',', '"', '\n', '\r']) { format!("\"{}\"", cell.replace('"', "\"\"")) } else { cell.to_owned() }
 }
 
-/// Whether a spreadsheet would compute a cell. Numbers and quantities, as in `-20ms`, are none.
+/// Whether a spreadsheet would evaluate a cell as a formula. Numbers and quantities such as `-20ms` do not count.
 fn is_formula(cell: &str) -> bool {
     let is_quantity = |rest: &str| {
         let unit = rest.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');

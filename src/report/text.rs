@@ -26,13 +26,13 @@ pub fn story(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String 
     opening(scenario, run.seed, audience) + &outcome(scenario, run, audience)
 }
 
-/// All that a run says of itself in words.
+/// Returns the full text report of a run.
 #[must_use]
 pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> String {
     details_with_needed(scenario, run, &[], audience)
 }
 
-/// Like [`details`], with what repeats of the run have shown about its faults.
+/// Like [`details`], and says which faults the failure needs, as found by repeating the run.
 pub(crate) fn details_with_needed(
     scenario: &Scenario,
     run: &Run,
@@ -167,7 +167,7 @@ fn write_outages(text: &mut String, run: &Run, subject: &Subject) {
     let _ = writeln!(text, "            longest outage {}{writes}{recovery}", words(of("longest_outage")));
 }
 
-/// How each client was served, where that may differ, and figures about the data of each service.
+/// Writes the figures of each client, where they may differ from the total, and those of each service's data.
 fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
     for figure in run.figures.iter().filter(|figure| figure.name == "availability") {
         match &figure.subject {
@@ -215,7 +215,7 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
     }
 }
 
-/// What broke.
+/// Writes a line for each fault, with its times, targets and effects.
 pub(super) fn broke(text: &mut String, run: &Run) {
     for (index, fault) in run.faults.iter().enumerate() {
         let head = if index == 0 { "faults" } else { "" };
@@ -247,10 +247,10 @@ pub(super) fn broke(text: &mut String, run: &Run) {
     }
 }
 
-/// What stands before the lines below the first of a paragraph.
+/// The indentation of continuation lines.
 const COLUMN: &str = "          ";
 
-/// How often nodes did the rare things of the points that were switched on, where they did any.
+/// Writes how often nodes took the rare path at each enabled point. Points that were never taken are left out.
 fn took(text: &mut String, run: &Run, audience: &Audience<'_>) {
     let taken = run.points.iter().filter(|(_, point)| point.taken > 0);
     let taken: Vec<_> = taken.map(|(name, point)| format!("{name} {} of {}", point.taken, point.passed)).collect();
@@ -312,7 +312,7 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
     }
 }
 
-/// How far an object went well that is not linearizable, and what could not follow.
+/// Writes the longest valid prefix of a non-linearizable object, and the operations that cannot follow it.
 fn prefix(text: &mut String, run: &Run, check: &Check, width: usize) {
     let story = check.prefix.as_ref().map(|prefix| prefix.story(run.history())).unwrap_or_default();
     for (place, line) in story.iter().enumerate() {

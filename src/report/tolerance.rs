@@ -71,7 +71,7 @@ fn ignored_runs(point: &TestedPoint) -> u64 {
     inconclusive.filter(|_| point.holding.is_some()).copied().unwrap_or(0)
 }
 
-/// A value as a person writes it.
+/// Returns a point's value without JSON quotes.
 fn plain(point: &TestedPoint) -> String {
     text_of(&point.value)
 }
@@ -80,7 +80,7 @@ fn too_few(runs: u64) -> String {
     if runs == 1 { "1 run is too few to decide".to_owned() } else { format!("{runs} runs are too few to decide") }
 }
 
-/// Where the cliff is.
+/// Returns the sentence that states the tolerated limit, or why none was found.
 fn sentence(tolerance: &ToleranceResult) -> String {
     let ToleranceResult { pointer, points, cliff, .. } = tolerance;
     let so_far = if tolerance.is_interrupted { "Interrupted; the results so far. " } else { "" };
@@ -158,7 +158,7 @@ pub fn tolerance_table(tolerance: &ToleranceResult) -> String {
     table
 }
 
-/// An estimate and the ends of its interval; what is not there, or at infinity, is empty.
+/// Returns the cells of an estimate and its bounds. Missing and infinite values are empty.
 fn interval(estimate: &Option<Estimate>) -> [String; 3] {
     let cell = |value: f64| if value.is_finite() { value.to_string() } else { String::new() };
     estimate.map_or_else(Default::default, |Estimate { value, low, high }| [value, low, high].map(cell))

@@ -10,17 +10,17 @@ pub(crate) fn digest(value: u64) -> String {
     format!("{value:016x}")
 }
 
-/// An integer that no reader of JSON can get wrong.
+/// Converts an integer to JSON, as a string if it is too large for every reader to parse exactly.
 pub(crate) fn integer(value: u64) -> Value {
     if value > LARGEST_EXACT { json!(value.to_string()) } else { json!(value) }
 }
 
-/// The same with a sign.
+/// As [`integer`], for signed integers.
 pub(super) fn signed(value: i64) -> Value {
     if value.unsigned_abs() > LARGEST_EXACT { json!(value.to_string()) } else { json!(value) }
 }
 
-/// A JSON text as a person writes it: a text without its quotation marks.
+/// Returns a JSON text for display: a string loses its quotes.
 pub(super) fn plain(value: &str) -> String {
     serde_json::from_str(value).unwrap_or_else(|_| value.to_owned())
 }
@@ -34,7 +34,7 @@ pub(super) fn nanos_or_never(nanos: u64) -> Value {
     if nanos == u64::MAX { json!("never") } else { integer(nanos) }
 }
 
-/// An object with more fields. `json!` would copy their values, which takes as long as making them.
+/// Adds fields to a JSON object. `json!` would copy their values, which takes as long as building them.
 pub(super) fn with<const N: usize>(mut object: Value, fields: [(&str, Value); N]) -> Value {
     fields.into_iter().for_each(|(name, value)| object[name] = value);
     object

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-/// The text with control characters as JSON writes them, `\u001b` for an escape; lines and tabs stay.
+/// Escapes control characters as JSON does, such as `\u001b`. Line feeds and tabs are kept.
 pub(crate) fn visible(text: &str) -> Cow<'_, str> {
     if !text.contains(is_escaped) {
         return Cow::Borrowed(text);
@@ -28,7 +28,8 @@ fn is_escaped(c: char) -> bool {
 #[derive(Clone, Copy)]
 pub(super) struct Paint(pub(super) bool);
 
-/// Where colours begin and end until a text is finished: noncharacters, which no text has (Unicode, section 23.7).
+/// Placeholders for colour codes until a text is finished. They are noncharacters, which no valid text contains
+/// (Unicode, section 23.7).
 const MARKS: [(char, &str); 5] = [
     ('\u{fdd0}', "\u{1b}[0m"),
     ('\u{fdd1}', "\u{1b}[1m"),
@@ -58,7 +59,7 @@ impl Paint {
         self.with(4, text)
     }
 
-    /// A whole text for a terminal: its colours, and nothing else that a terminal obeys.
+    /// Finishes a text for a terminal: escapes its control characters, and turns the placeholders into colour codes.
     pub(super) fn finish(self, text: &str) -> String {
         let shown = visible(text).into_owned();
         if self.0 { MARKS.iter().fold(shown, |text, (mark, code)| text.replace(*mark, code)) } else { shown }

@@ -1,6 +1,7 @@
 //! Plots of a sweep for papers: curves with their intervals, heat maps, distributions of latency. Each is one SVG file.
 //!
-//! No plotting library takes part: one would bring a font into the binary, and text that differs between machines.
+//! No plotting library is used, because it would embed a font in the binary and lay out text differently on different
+//! machines.
 
 mod chart;
 mod heat;
@@ -17,24 +18,24 @@ use chart::{Chart, Curve, decades};
 use heat::HeatMap;
 use over_values::{ValueAxis, figure, first_of_each, named_value};
 
-/// What is plotted.
+/// The results of a sweep, as the plots need them.
 #[derive(Clone, Copy)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Plotted<'a> {
-    /// What the scenario is called.
+    /// The name of the scenario.
     pub scenario: &'a str,
-    /// The points of the grid, with what was set there and what its runs came to.
+    /// The points of the grid, with their settings and summaries.
     pub points: &'a [PointSummary],
     /// The latencies of each point.
     pub latencies: &'a [Latencies],
-    /// How each point went over time, if that was kept.
+    /// The time series of each point, if the sweep kept them.
     pub moments: &'a [Vec<Moment>],
 }
 
 /// The name of a fault, its start and its end.
 type FaultTimes = (String, Span, Span);
 
-/// The figures that are drawn over what was varied: a file's name, what it is in words, and where a summary has it.
+/// A rate that is plotted over the varied value: its file name, its label, and its accessor in a summary.
 type Drawn = (&'static str, &'static str, fn(&Summary) -> Option<Estimate>);
 
 const DRAWN: [Drawn; 2] = [
@@ -48,7 +49,7 @@ const FIGURES: [(&str, &str, &str); 2] = [
     ("throughput.svg", "answers per second", "throughput_per_second"),
 ];
 
-/// The names of the plots that need no figure to be named.
+/// The files of the standard plots, which do not depend on a chosen figure.
 #[cfg(feature = "cli")]
 pub(crate) const PLOT_FILES: [&str; 10] = [
     "latency-mean.svg",
@@ -75,13 +76,13 @@ pub(crate) fn is_plot(text: &str) -> bool {
     text.starts_with("<svg ") && text.split_once('\n').is_some_and(|(_, rest)| rest.starts_with(svg::STYLE_START))
 }
 
-/// The plots that these runs allow, by the names of their files.
+/// Returns the file name and the content of each plot that the sweep's data allows.
 #[must_use]
 pub fn plots(plotted: Plotted<'_>) -> Vec<(String, String)> {
     plots_with_faults(plotted, &[])
 }
 
-/// Like [`plots`], with the names, starts and ends of faults as bands in what is drawn over time.
+/// Like [`plots`], and draws the faults as bands in the plots over time.
 pub(crate) fn plots_with_faults(plotted: Plotted<'_>, faults: &[FaultTimes]) -> Vec<(String, String)> {
     let mut files = vec![("latency-cdf.svg".to_owned(), distributions(plotted))];
     if let Some(axis) = ValueAxis::of(plotted.scenario, plotted.points) {
@@ -102,7 +103,7 @@ pub(crate) fn plots_with_faults(plotted: Plotted<'_>, faults: &[FaultTimes]) -> 
     files
 }
 
-/// What was set at a point.
+/// Returns a point's settings as a label.
 fn label(point: &PointSummary) -> String {
     let values: Vec<_> = point.values.iter().map(named_value).collect();
     if values.is_empty() { "all runs".to_owned() } else { values.join(", ") }
@@ -166,12 +167,12 @@ pub(crate) fn plots_of_figure(plotted: Plotted<'_>, column: &str, values: &[Vec<
         .collect()
 }
 
-/// A latency that came to an end: for ever has no place on an axis.
+/// Returns a finite latency, or `None` for that of an unanswered operation.
 fn answered(nanos: u64) -> Option<f64> {
     (nanos != u64::MAX).then_some(nanos as f64)
 }
 
-/// The share of operations that were answered within each latency. What never was keeps a curve below 100%.
+/// Plots the cumulative distribution of latency. Unanswered operations keep a curve below 100%.
 fn distributions(plotted: Plotted<'_>) -> String {
     let curve = |(point, latencies): (&PointSummary, &Latencies)| {
         let points = latencies.distribution().into_iter().map(|(nanos, share)| (nanos as f64, share)).collect();

@@ -73,7 +73,7 @@ impl<'a> ValueAxis<'a> {
             let own = along.iter().filter(|(_, other, _)| other == label);
             let estimates: Vec<_> = own.filter_map(|(x, _, point)| Some((*x, of(&point.summary)?))).collect();
             let name = [if series.len() > 1 { name } else { "" }, label].join(" ").trim().to_owned();
-            // Nothing lies between two labels, so a gap follows each.
+            // Categories have no values between them, so a gap follows each point.
             let gap = Estimate { value: f64::NAN, low: f64::NAN, high: f64::NAN };
             let apart = estimates.iter().flat_map(|&(x, estimate)| [(x, estimate), (x, gap)]);
             Curve::of_estimates(name, &if self.is_numeric { estimates.clone() } else { apart.collect() })

@@ -11,7 +11,7 @@ pub(super) struct Drawing {
     height: f64,
 }
 
-/// Where a text stands relative to its point.
+/// The alignment of a text relative to its position.
 #[derive(Clone, Copy)]
 pub(super) enum Anchor {
     Start,
@@ -23,7 +23,7 @@ pub(super) enum Anchor {
 pub(super) const COLOURS: [&str; 8] =
     ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000", "#888888"];
 
-/// Dashes that tell curves apart where colours do not; the first is whole.
+/// Dash patterns that distinguish curves without colour. The first is a solid line.
 pub(super) const DASHES: [&str; 5] = ["", "7 3", "2 2.5", "9 3 2 3", "5 2 1.5 2 1.5 2"];
 
 /// The start of the style sheet. Commands recognise their earlier plots by it, so it stays the same in every release.
@@ -42,7 +42,7 @@ impl Drawing {
         );
     }
 
-    /// A curve; `dash` is empty for a whole line.
+    /// Draws a polyline. An empty `dash` makes it solid.
     pub(super) fn polyline(&mut self, points: &[(f64, f64)], colour: &str, dash: &str) {
         let dash = if dash.is_empty() { String::new() } else { format!(" stroke-dasharray=\"{dash}\"") };
         let points = pairs(points);

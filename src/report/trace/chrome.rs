@@ -27,7 +27,8 @@ use super::reading::{Flight, Happening, Lane, TraceReading};
 use super::stored_spans::LegKind;
 use super::window::Window;
 
-/// How long an event is drawn at most, in nanoseconds: what has a length is easier to see, and to point an arrow at.
+/// The maximum drawn length of an event, in nanoseconds. A slice with a length is easier to see and to attach an
+/// arrow to.
 const SHOWN_NS: u64 = 1_000;
 
 /// The process of the network, and that of the faults; services and clients come after these.
@@ -42,7 +43,7 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     let (happenings, flights) = window.cut(reading.happenings());
     let about = json!({ "scenario": file.header.scenario, "seed": file.header.seed, "clock": "simulated" });
     let mut text = format!("{{\"displayTimeUnit\":\"ms\",\"otherData\":{about},\"traceEvents\":[");
-    // Written one by one: as a tree of values they would take many times their size.
+    // Serialize events one by one, because a single JSON tree would need many times the memory.
     let events = processes.names(file).into_iter().chain(slices(&reading, &processes, &happenings, &flights));
     let spans = operations(&reading, &processes, window);
     let spans = spans.chain(work(&reading, &processes, window)).chain(faults(file, window));
@@ -52,7 +53,7 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     text + "]}\n"
 }
 
-/// Microseconds, exactly: a nanosecond is three digits behind the point.
+/// Converts a time to microseconds with three decimals, so that no nanosecond is lost.
 fn microseconds(time: Time) -> f64 {
     time.as_nanos() as f64 / 1e3
 }
@@ -104,8 +105,8 @@ impl Processes {
     }
 }
 
-/// Every event, and behind each the ends of the arrows that hang on it: of the slices that stand at one instant, readers take the last
-/// one before the end of an arrow. They put longer ones first, so those of one instant have no length.
+/// Returns a slice for each event, followed by the ends of its arrows. Viewers bind an arrow to the last slice before
+/// it and sort longer slices first, so slices at the same instant have no length.
 fn slices<'a>(
     reading: &'a TraceReading<'_>,
     processes: &'a Processes,
@@ -130,7 +131,7 @@ fn slices<'a>(
     })
 }
 
-/// How long each is drawn, in nanoseconds: not into the next one of its lane.
+/// Returns the drawn length of each event in nanoseconds, cut off at the next event of its lane.
 fn lengths(happenings: &[Happening]) -> Vec<u64> {
     let mut lengths = vec![SHOWN_NS; happenings.len()];
     let mut last: BTreeMap<Lane, usize> = BTreeMap::new();
@@ -157,7 +158,7 @@ fn slice(reading: &TraceReading<'_>, processes: &Processes, happening: &Happenin
     })
 }
 
-/// Where a message leaves or ends.
+/// Returns the flow event for the start or the end of a message.
 fn end_of_arrow(processes: &Processes, happening: &Happening, name: &str, id: u64, phase: &str) -> Value {
     let (pid, tid) = processes.place(happening.lane);
     let mut end = json!({
@@ -196,7 +197,7 @@ fn operations<'a>(
         let legs = reading.legs(operation);
         for (attempt, leg) in (1..).zip(legs.iter().filter(|leg| leg.parent.is_none() && leg.kind == LegKind::Call)) {
             let name = format!("ask {}", reading.file.name(leg.peer));
-            // An answer may come to a client whose operation was over by then.
+            // Clamp the call to its operation, because an answer may arrive after the operation has ended.
             let ends = (leg.start.clamp(ends.0, ends.1), leg.end.clamp(ends.0, ends.1));
             let args = json!({ "operation": operation.id, "failure": leg.failure() });
             events.extend(span("operation", &name, &format!("{}/{attempt}", operation.id), pid, ends, args));
@@ -222,7 +223,7 @@ fn operations<'a>(
     reading.file.header.operations.iter().filter(move |operation| window.overlaps(operation.ends())).flat_map(spans)
 }
 
-/// The processors at work.
+/// Returns a span for each job of a processor.
 fn work<'a>(
     reading: &'a TraceReading<'_>,
     processes: &'a Processes,
@@ -241,7 +242,7 @@ fn work<'a>(
     ends.filter_map(job).flatten()
 }
 
-/// The faults while they were at work; those without an end until the end of the trace.
+/// Returns a span for each fault. A fault that never ended lasts until the end of the trace.
 fn faults(file: &TraceFile, window: Window) -> impl Iterator<Item = Value> {
     let spans = move |fault: &TracedFault| {
         let ends = file.span_of(fault).filter(|&ends| window.overlaps(ends))?;

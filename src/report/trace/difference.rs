@@ -9,8 +9,8 @@ use super::file::TraceFile;
 /// How many causes of an event are shown.
 const CAUSES: usize = 6;
 
-/// Where two traces part, in words: the first differing event, with what led to it on both sides; `None` if they
-/// agree.
+/// Describes the first event at which two traces differ, with its causes on both sides. Returns `None` if they are
+/// equal.
 #[must_use]
 pub fn difference(one: &TraceFile, other: &TraceFile) -> Option<String> {
     let first = one.trace.first_difference(&other.trace)?;

@@ -88,7 +88,7 @@ fn quoted(text: &str) -> String {
     for c in text.chars() {
         match c {
             '"' | '\\' => quoted.extend(['\\', c]),
-            // Else it might begin an entity of HTML.
+            // An unescaped ampersand could begin an HTML entity.
             '&' => quoted.push_str("&amp;"),
             c if c.is_control() => quoted.push(' '),
             c => quoted.push(c),

@@ -14,7 +14,7 @@ use crate::scenario::Run;
 use super::super::json::{digest, integer};
 use super::stored_spans::StoredSpan;
 
-/// What a trace's records speak of.
+/// The names and descriptions that a trace's records refer to by number.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(super) struct TraceHeader {
@@ -36,10 +36,10 @@ pub(super) struct TraceHeader {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(super) struct TracedFault {
     pub(super) id: String,
-    /// By which records know it: the stable hash of its id, in hexadecimal digits.
+    /// The fault's key in records: the stable hash of its id, in hexadecimal.
     pub(super) number: String,
     pub(super) kind: String,
-    /// Numbers of nodes.
+    /// The numbers of the targeted nodes.
     pub(super) targets: Vec<u32>,
     pub(super) start_ns: Option<u64>,
     pub(super) end_ns: Option<u64>,
@@ -50,18 +50,18 @@ pub(super) struct TracedFault {
 pub(super) struct TraceOperation {
     pub(super) id: String,
     pub(super) request: String,
-    /// Older files have no endpoints.
+    /// The endpoint that was called. Older files lack it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) endpoint: Option<String>,
     pub(super) invoked_ns: u64,
     pub(super) completed_ns: u64,
     /// `ok`, `no`, `fail` or `info`.
     pub(super) outcome: String,
-    /// Why it was not answered.
+    /// The reason why the operation was not answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) reason: Option<String>,
-    /// The calls by which it asked, attempt by attempt.
-    /// The load notes them, because times alone cannot tell two sessions apart that ask for the same at once.
+    /// The operation's calls, one per attempt. They are recorded explicitly, because times cannot distinguish two
+    /// sessions that send the same request at once.
     pub(super) calls: Vec<u64>,
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(super) degraded: bool,
@@ -145,8 +145,8 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
     history.operations.iter().zip(&run.recording.calls).map(operation).collect()
 }
 
-/// The trace of a run in its canonical binary form, behind a header that says what it is about; `None` if it was not
-/// kept. `scenario` is what the scenario is called.
+/// Encodes a run's trace in its canonical binary form, after a descriptive header. Returns `None` if the run did not
+/// keep its trace. `scenario` is the scenario's name.
 #[must_use]
 pub fn trace_file(scenario: &str, run: &Run) -> Option<Vec<u8>> {
     let header = serde_json::to_vec(&TraceHeader::of(scenario, run)).unwrap_or_default();
@@ -161,7 +161,7 @@ pub struct TraceFile {
 }
 
 impl TraceFile {
-    /// The trace of a run; `None` if it was not kept. `scenario` is what the scenario is called.
+    /// Returns the trace of a run, or `None` if it was not kept. `scenario` is the scenario's name.
     #[must_use]
     pub fn of(scenario: &str, run: &Run) -> Option<Self> {
         Self::decode(&trace_file(scenario, run)?).ok()
@@ -170,21 +170,21 @@ impl TraceFile {
     /// Reads a trace.
     ///
     /// # Errors
-    /// If the bytes are no trace of this version, or damaged.
+    /// Fails if the bytes are damaged or are not a trace of this version.
     pub fn decode(bytes: &[u8]) -> Result<Self, TraceError> {
         let trace = DecodedTrace::decode(bytes)?;
-        // A header is for readers; a trace of another program may have another one.
+        // The header is only descriptive, and another program may write a different one.
         let header = serde_json::from_slice(&trace.header).unwrap_or_default();
         Ok(Self { header, trace })
     }
 
-    /// How many events it has.
+    /// Returns the number of events.
     #[must_use]
     pub fn len(&self) -> usize {
         self.trace.records.len()
     }
 
-    /// Whether nothing happened.
+    /// Whether the trace has no events.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.trace.records.is_empty()
@@ -194,7 +194,8 @@ impl TraceFile {
         &self.trace.records
     }
 
-    /// How long a fault was at work; if nothing ended it, until the end of the trace. `None` if it never started.
+    /// Returns the interval in which a fault was active, or `None` if it never started. Without an end it lasts until
+    /// the end of the trace.
     pub(super) fn span_of(&self, fault: &TracedFault) -> Option<(Time, Time)> {
         let start = Time::from_nanos(fault.start_ns?);
         let last = self.records().last().map_or(Time::ZERO, |record| record.fact.time);
@@ -223,12 +224,12 @@ impl TraceFile {
     pub(super) fn label(&self, record: &Record) -> (&str, &str) {
         let label = self.trace.label(record.label);
         let (kind, content) = label.split_once('\t').unwrap_or((label, ""));
-        // Of a message that died the label ends with the fault that it died of.
+        // The label of a dropped message ends with the fault that dropped it.
         let is_death = record.fact.tag == Tag::Drop as u8;
         (kind, if is_death { content.rsplit_once('\t').map_or(content, |(content, _)| content) } else { content })
     }
 
-    /// The fault that a message died of, if it did of one.
+    /// Returns the fault that dropped a message, if a fault did.
     pub(super) fn killer(&self, record: &Record) -> Option<&str> {
         let (_, fault) = self.trace.label(record.label).rsplit_once('\t')?;
         (record.fact.tag == Tag::Drop as u8 && !fault.is_empty()).then_some(fault)

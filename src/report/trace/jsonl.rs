@@ -23,7 +23,7 @@ impl Selection {
     }
 }
 
-/// A trace as JSONL, of what is selected.
+/// Writes the selected events of a trace as JSONL.
 pub(super) fn write(file: &TraceFile, selection: &Selection) -> String {
     let reading = TraceReading::new(file);
     let mut text = header(file).to_string() + "\n";

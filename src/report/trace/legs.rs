@@ -1,5 +1,5 @@
-//! The parts of one operation: the spans that the run recorded, and below each serving the messages between replicas and the work of
-//! their disks, which the causes of the events show.
+//! The *legs* of one operation: the spans that the run recorded, and below each served request the replica messages
+//! and disk work that it caused.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,7 @@ pub(in crate::report) struct Leg<'a> {
     pub(in crate::report) peer: u32,
     pub(in crate::report) start: Time,
     pub(in crate::report) end: Time,
-    /// The place of the leg that it is a part of; `None` for the operation itself.
+    /// The index of the parent leg; `None` if the parent is the operation itself.
     pub(in crate::report) parent: Option<usize>,
     /// The kind of a message or request, or what a wait was for.
     pub(in crate::report) said: &'a str,
@@ -151,7 +151,7 @@ impl<'a> RequestTree<'_, 'a> {
         self.reading.message(call.lost_request.or(call.lost_answer)?)?.death
     }
 
-    /// Adds the messages and the work of disks that a request has caused up to a time, and the work of the other replicas.
+    /// Adds the messages, the disk work and the other replicas' work that a request caused until the given time.
     fn add_replication(&mut self, request: usize, serve: usize, until: Time) {
         let reading = self.reading;
         let mut open = vec![(request, serve)];
@@ -187,7 +187,7 @@ impl<'a> RequestTree<'_, 'a> {
             let instant = (first..records.len()).take_while(|&number| reading.time(number) == at);
             let is_match = |&number: &usize| reading.tag(number) == Some(tag) && records[number].fact.a == leg.node;
             let mut matches: Vec<_> = instant.filter(is_match).collect();
-            // Of several at one instant, only its causes and effects show which one belongs to the operation.
+            // If several records match, keep those whose cause or effect belongs to the operation.
             if matches.len() > 1 {
                 let neighbours =
                     |number: usize| reading.effects(number).iter().copied().chain(reading.file.cause(number));
@@ -207,7 +207,8 @@ impl<'a> RequestTree<'_, 'a> {
         message.death.is_none().then_some(self.legs.len() - 1)
     }
 
-    /// Adds work of a disk or a core between two records, and returns `parent`, of which their effects are parts too.
+    /// Adds a leg for disk or processor work between two records. Returns `parent`, which also owns the effects of
+    /// that work.
     pub(super) fn add_own(&mut self, kind: LegKind, from: usize, to: usize, parent: usize) -> usize {
         let node = self.reading.record(to).fact.a;
         let times = (self.reading.time(from), self.reading.time(to));

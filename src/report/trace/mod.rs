@@ -1,10 +1,10 @@
 //! Traces: their file, their description in words, and exports for other tools.
 //!
-//! Everything starts from a [`TraceFile`], whether it was just written or is read again, so that a saved trace
-//! converts to exactly what `run --trace` would have written. `reading` puts the records together once (messages,
-//! calls, who did what after what), `legs` the parts of one operation; each format has a file of its own.
+//! Every export starts from a [`TraceFile`], so a saved trace converts to exactly what `run --trace` would have
+//! written. `reading` indexes the records once (messages, calls, causes), `legs` builds the parts of one operation,
+//! and each format has its own file.
 //!
-//! The price: `run --trace` encodes its trace and reads it back.
+//! The cost of this design is that `run --trace` encodes its trace and decodes it again.
 
 mod chrome;
 mod difference;
@@ -36,11 +36,11 @@ pub(super) use words::clock_change;
 
 use crate::kernel::Time;
 
-/// A form of a trace for readers and other tools.
+/// An export format of a trace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TraceForm {
-    /// Our own lines: `docs/trace-format.md`.
+    /// Partita's own JSONL, described in `docs/trace-format.md`.
     Jsonl,
     /// The Trace Event Format of Chrome, which Perfetto opens.
     Chrome,
@@ -56,7 +56,7 @@ impl TraceForm {
     /// Every form.
     pub const ALL: [Self; 5] = [Self::Jsonl, Self::Chrome, Self::Otlp, Self::Shiviz, Self::Dot];
 
-    /// Its name on the command line.
+    /// Returns the format's name on the command line.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -80,8 +80,8 @@ impl TraceForm {
         self.write_between(file, Time::ZERO, None)
     }
 
-    /// The part of a trace from one instant on and before another, if there is one, in this form. What lasts, as operations and
-    /// faults do, is there as a whole if any of it lies in that part.
+    /// Writes the part of a trace from `from` on, and before `until` if that is given. Operations and faults that
+    /// overlap the window are included whole.
     #[must_use]
     pub fn write_between(self, file: &TraceFile, from: Time, until: Option<Time>) -> String {
         let window = Window { from, until };

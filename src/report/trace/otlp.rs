@@ -37,10 +37,10 @@ const ENDPOINT: &str = "partita.endpoint";
 /// The operations as one OTLP document. Time 0 of the run is the first instant of 1970.
 pub(super) fn write(file: &TraceFile, window: Window) -> String {
     let reading = TraceReading::new(file);
-    // As texts: a tree of values would take many times their size.
+    // Keep spans serialized, because JSON trees would need many times the memory.
     let mut spans: BTreeMap<u32, Vec<String>> = BTreeMap::new();
     let queues = queues(&reading);
-    // Of this run alone: two runs of one scenario may stand beside each other in one tool.
+    // Ids include the digest, so that one tool can hold two runs of the same scenario.
     let run = stable_hash_str(&format!("{} {:016x}", file.header.scenario, file.trace.digest));
     let operations = file.header.operations.iter().enumerate();
     for (place, operation) in operations.filter(|(_, operation)| window.overlaps(operation.ends())) {
@@ -48,7 +48,7 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
         // In an older file, an operation without calls does not name its client.
         let Some(client) = operation.client.or(legs.first().map(|leg| leg.node)) else { continue };
         let (trace, root) = ids(run, place);
-        // It begins when it was due, before it waited for a session.
+        // The root span begins when the operation was due, before any wait for a session.
         let start = legs.iter().map(|leg| leg.start).fold(operation.ends().0, Time::min);
         spans.entry(client).or_default().push(root_span(operation, &trace, root, start).to_string());
         for (number, leg) in (root + 1..).zip(&legs) {

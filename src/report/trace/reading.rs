@@ -8,38 +8,38 @@ use crate::kernel::{Arrange, Gather, Record, Time};
 use super::file::TraceFile;
 use super::words::death;
 
-/// Whose event it is.
+/// The timeline that an event belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) enum Lane {
     /// A node or a client.
     Node(u32),
-    /// What happens to messages between nodes, where no node learns of it.
+    /// The fates of messages in transit, which no node observes.
     Network,
-    /// What faults do.
+    /// The actions of faults.
     Faults,
 }
 
-/// Something that happens on a lane: a record, or the sending of a message that has no record on its sender's lane
-/// (a client sends when its time has come).
+/// An event on a lane: a record, or the sending of a message that has no record on its sender's lane, as with a
+/// client's scheduled request.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Happening {
-    /// The record; of a sending, the one of how the message ended.
+    /// The number of the record. For a sending, that of the message's delivery or drop.
     pub(super) record: usize,
     pub(super) is_sending: bool,
     pub(super) lane: Lane,
     pub(super) at: Time,
-    /// The earlier happenings that led to it, besides the one before it on its lane.
+    /// The direct causes of this event, apart from the previous event on its lane.
     pub(super) causes: Vec<usize>,
 }
 
-/// The way of a message, between two happenings.
+/// A message's path, as the indices of the happenings at its two ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Flight {
     pub(super) from: usize,
     pub(super) to: usize,
 }
 
-/// A message that ended: delivered, or died on the way.
+/// A message that was delivered or dropped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct TracedMessage<'a> {
     pub(super) from: u32,
@@ -50,22 +50,22 @@ pub(super) struct TracedMessage<'a> {
     pub(super) ended: Time,
     pub(super) kind: &'a str,
     pub(super) content: &'a str,
-    /// Why it died, if it did.
+    /// The reason why the message was dropped, if it was.
     pub(super) death: Option<&'static str>,
 }
 
 /// A call between a client or a node and a node. Records are given by number.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct TracedCall {
-    /// When the callee began to handle it.
+    /// The record in which the callee began to handle the request.
     pub(super) request: Option<usize>,
-    /// When the request died.
+    /// The record in which the request was dropped.
     pub(super) lost_request: Option<usize>,
-    /// When the caller learned how it ended.
+    /// The record in which the caller got the answer.
     pub(super) answer: Option<usize>,
-    /// When the answer died.
+    /// The record in which the answer was dropped.
     pub(super) lost_answer: Option<usize>,
-    /// When the caller gave it up.
+    /// The record in which the caller gave up.
     pub(super) given_up: Option<usize>,
 }
 
@@ -75,13 +75,13 @@ impl TracedCall {
     }
 }
 
-/// A trace, put together.
+/// A trace with indexes of its calls and of each record's effects.
 pub(super) struct TraceReading<'a> {
     pub(super) file: &'a TraceFile,
     pub(super) calls: BTreeMap<u64, TracedCall>,
     /// The operation of each call of a client, by its place in the header.
     pub(super) operations: BTreeMap<u64, usize>,
-    /// By record: where those that it led to begin in `effects`.
+    /// For each record, the offset of its effects in `effects`.
     first_effects: Vec<usize>,
     effects: Vec<usize>,
 }
@@ -138,7 +138,8 @@ impl<'a> TraceReading<'a> {
             Tag::Answer => Some((call, CallPart::Answer)),
             Tag::CallTimeout => Some((call, CallPart::GivenUp)),
             Tag::Drop => {
-                // What dies of a call says which one; messages of replicas are labelled by their own kinds.
+                // The label of a dropped request or answer names its call; that of a message between replicas does
+                // not.
                 let number = CallId::of_dropped(self.file.trace.label(record.label))?.number();
                 let is_request = self.file.label(record).0 == "request";
                 Some((number, if is_request { CallPart::LostRequest } else { CallPart::LostAnswer }))
@@ -154,7 +155,8 @@ impl<'a> TraceReading<'a> {
         let cause = self.file.cause(number);
         let is_end = match Tag::from_number(fact.tag)? {
             Tag::Deliver | Tag::Drop | Tag::Request => true,
-            // A node that was busy, or gave up waiting, handles an answer that has reached its host before.
+            // If the node was busy or had given up, the answer reached its host in an earlier record, and the message
+            // ended there.
             Tag::Answer => !cause.is_some_and(|cause| {
                 let before = &self.record(cause).fact;
                 let is_end = matches!(self.tag(cause), Some(Tag::Answer | Tag::CallTimeout));
@@ -169,7 +171,7 @@ impl<'a> TraceReading<'a> {
         is_end.then_some(TracedMessage { from, to, cause, sent, ended: fact.time, kind, content, death })
     }
 
-    /// The lane of a record; `None` if nothing in the simulated world happens with it.
+    /// Returns the lane of a record, or `None` if it has no effect in the simulated system.
     pub(super) fn lane(&self, number: usize) -> Option<Lane> {
         let fact = &self.record(number).fact;
         match Tag::from_number(fact.tag)? {
@@ -185,8 +187,7 @@ impl<'a> TraceReading<'a> {
         }
     }
 
-    /// Everything that happens, in the order of time, causes before what they lead to. With it, for each message that
-    /// ended: where it was sent and where it ended.
+    /// Returns all happenings in time order, causes before effects, and the flight of each message that ended.
     pub(super) fn happenings(&self) -> (Vec<Happening>, Vec<Flight>) {
         let mut happenings = self.unlinked();
         let (mut of_record, mut of_sending) = (vec![None; self.file.len()], vec![None; self.file.len()]);
@@ -205,7 +206,7 @@ impl<'a> TraceReading<'a> {
         (happenings, flights)
     }
 
-    /// Everything that happens, without what led to it.
+    /// Returns all happenings, with their causes not yet filled in.
     fn unlinked(&self) -> Vec<Happening> {
         let mut found = Vec::new();
         for number in 0..self.file.len() {
@@ -216,7 +217,7 @@ impl<'a> TraceReading<'a> {
                 let sender = Lane::Node(message.from);
                 match message.cause {
                     Some(cause) if self.lane(cause) == Some(sender) => {}
-                    // Right after its cause, on whatever lane.
+                    // Sort the sending directly after its cause, which is on another lane.
                     Some(cause) => found.push(((cause, 2, number), new(true, sender, message.sent))),
                     None => found.push(((number, 0, number), new(true, sender, message.sent))),
                 }
@@ -238,7 +239,7 @@ impl<'a> TraceReading<'a> {
     }
 }
 
-/// What a record tells of a call.
+/// The role of a record in a call.
 enum CallPart {
     Request,
     LostRequest,
@@ -247,7 +248,7 @@ enum CallPart {
     GivenUp,
 }
 
-/// By record, what it led to, behind each other.
+/// Returns the effects of all records in one vector, and the offset of each record's effects in it.
 fn effects(file: &TraceFile) -> (Vec<usize>, Vec<usize>) {
     let mut first = vec![0; file.len() + 1];
     let causes = || (0..file.len()).filter_map(|number| Some((file.cause(number)?, number)));

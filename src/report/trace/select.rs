@@ -10,13 +10,13 @@ use super::ids::Identified;
 use super::reading::TraceReading;
 use super::window::Window;
 
-/// Which events are wanted: those to which all of this applies. An empty list means any.
+/// A filter for events. An event must match every field, and an empty list matches anything.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Selection {
-    /// Names of nodes or clients: what one of them does, or what comes from it.
+    /// Names of nodes or clients. An event matches if it happens at one of them or comes from one.
     pub nodes: Vec<String>,
-    /// What happens (`deliver`, `drop` ...), or kinds of messages and requests.
+    /// Types of event (`deliver`, `drop` ...), or kinds of messages and requests.
     pub kinds: Vec<String>,
     /// Not before this instant.
     pub from: Time,
@@ -27,7 +27,7 @@ pub struct Selection {
 }
 
 impl Selection {
-    /// What it names that is not in the trace, in words; `None` if all is.
+    /// Returns an error message if the selection names something that the trace lacks.
     #[must_use]
     pub fn mistake(&self, file: &TraceFile) -> Option<String> {
         let names: Vec<_> = file.nodes().into_iter().map(|node| file.name(node)).collect();

@@ -1,10 +1,11 @@
 //! ShiViz's log: two lines per event, its description and then its node with the vector clock.
 //!
-//! Vector clocks as Fidge and Mattern have them: an event's clock is the latest of those that led to it, entry by
-//! entry, and counts its own lane one further. So one event's clock is below another's exactly if it happened before.
+//! These are the vector clocks of Fidge and Mattern: an event's clock is the element-wise maximum of its causes'
+//! clocks, plus one on its own lane. So one clock is less than another exactly if its event happened before.
 //!
-//! A client's token belongs to no lane, so its sending stands on the client's lane instead. Otherwise all clients would seem
-//! to follow each other. The host `+network` has what happens to messages between nodes, `+faults` the faults.
+//! The token that wakes a client belongs to no lane, so the sending appears on the client's lane instead. Otherwise
+//! all clients would seem causally ordered. The host `+network` shows the fates of messages, and `+faults` the
+//! faults.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -15,8 +16,8 @@ use super::file::TraceFile;
 use super::reading::{Lane, TraceReading};
 use super::window::Window;
 
-/// The trace as ShiViz reads it, with its default parser. It wants each host's events to be counted from 1, so the clocks of a part
-/// count that part alone.
+/// Writes the trace for ShiViz's default parser. ShiViz requires each host's clock to start at 1, so clocks count
+/// only the events in the window.
 pub(super) fn write(file: &TraceFile, window: Window) -> String {
     let reading = TraceReading::new(file);
     let (happenings, _) = window.cut(reading.happenings());
@@ -32,10 +33,10 @@ pub(super) fn write(file: &TraceFile, window: Window) -> String {
     text
 }
 
-/// What an event knows of each lane: how many of its events happened before it, itself included.
+/// For each lane, the number of its events that happened before an event, including that event itself.
 pub(super) type VectorClock = BTreeMap<Lane, u64>;
 
-/// The clocks of events, each given by its lane and the places of what led to it.
+/// Computes the vector clocks of events, each given by its lane and the indices of its causes.
 pub(super) fn clocks(events: &[(Lane, &[usize])]) -> Vec<VectorClock> {
     let mut last: BTreeMap<Lane, usize> = BTreeMap::new();
     let mut clocks: Vec<VectorClock> = Vec::with_capacity(events.len());
@@ -53,8 +54,8 @@ pub(super) fn clocks(events: &[(Lane, &[usize])]) -> Vec<VectorClock> {
     clocks
 }
 
-/// A lane as ShiViz names it: one word that stands in JSON as it is. What is no letter, digit or `_-.` of a name is
-/// written as its bytes in UTF-8, `%20`, so that two names never become one.
+/// Returns a lane's host name for ShiViz: one word that needs no escaping in JSON. Bytes other than letters, digits
+/// and `_-.` are percent-encoded, so distinct names stay distinct.
 fn host(file: &TraceFile, lane: Lane) -> String {
     let node = match lane {
         Lane::Node(node) => node,

@@ -10,9 +10,9 @@ use crate::host::{CallId, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 pub(in crate::report) enum LegKind {
     /// A call, from its request to its end, as the caller sees it.
     Call,
-    /// A node has a request, from its arrival until the reply leaves.
+    /// The handling of a request by a node, from its arrival until the reply leaves.
     Serve,
-    /// A worker has a message from a queue.
+    /// The handling of a queue's message by a worker.
     Delivery,
     /// A message between replicas, from its sending to its receipt.
     Message,

@@ -1,6 +1,7 @@
 //! The chain of causes of an event, as text.
 //!
-//! A call without an answer also has the fate of its request or answer, and a message that a partition dropped the fault.
+//! For a call without an answer, the text also says what became of its request or answer. For a message that a
+//! partition dropped, it names the fault.
 
 use std::fmt::Write as _;
 
@@ -9,8 +10,8 @@ use crate::host::Tag;
 use super::file::TraceFile;
 use super::reading::TraceReading;
 
-/// Why an event happened: what led to it, the earliest first, at most `depth` causes; 0 for all of them. `None` if there
-/// is no such event.
+/// Describes the chain of causes of an event, the earliest first, with at most `depth` causes (0 for all). Returns
+/// `None` if there is no such event.
 #[must_use]
 pub fn why(file: &TraceFile, event: usize, depth: usize) -> Option<String> {
     file.records().get(event)?;
@@ -41,7 +42,7 @@ pub fn why(file: &TraceFile, event: usize, depth: usize) -> Option<String> {
     Some(text)
 }
 
-/// What else is known of an event that helps to understand it.
+/// Returns the context of an event: its operation, the fate of its call, and the active partitions.
 fn asides(reading: &TraceReading<'_>, number: usize) -> Vec<String> {
     let mut asides = Vec::new();
     let record = reading.record(number);

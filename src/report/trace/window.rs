@@ -4,7 +4,7 @@ use crate::kernel::Time;
 
 use super::reading::{Flight, Happening};
 
-/// From an instant on, and before another one if there is one.
+/// A time window from `from` on, and before `until` if that is given.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(super) struct Window {
     pub(super) from: Time,
@@ -16,13 +16,13 @@ impl Window {
         self.from <= at && self.until.is_none_or(|until| at < until)
     }
 
-    /// Whether something that lasted from one instant to another was there in between.
+    /// Whether an interval overlaps the window.
     pub(super) fn overlaps(self, (start, end): (Time, Time)) -> bool {
         self.from <= end && self.until.is_none_or(|until| start < until)
     }
 
-    /// Those that happen within, and the ways that lie within. What leads from one of them to another lies within too, so nothing
-    /// that happened before another is lost.
+    /// Keeps the happenings and flights that lie in the window. A causal path between two of them lies in the window
+    /// too, so no happens-before relation is lost.
     pub(super) fn cut(self, (happenings, flights): (Vec<Happening>, Vec<Flight>)) -> (Vec<Happening>, Vec<Flight>) {
         let mut kept = 0;
         let mut place = |happening: &Happening| {

@@ -6,7 +6,7 @@ use crate::kernel::Fact;
 use super::file::{TraceFile, TracedFault};
 
 impl TraceFile {
-    /// One event in words: who, what, about what.
+    /// Describes one event in words.
     pub(super) fn words(&self, number: usize) -> String {
         let Some(record) = self.records().get(number) else { return "nothing".to_owned() };
         let fact = &record.fact;
@@ -54,7 +54,7 @@ impl TraceFile {
         known.map_or_else(|| "a fault".to_owned(), |fault| format!("the fault {}", fault.id))
     }
 
-    /// What happens when an upper layer is told that an instant of this class has come.
+    /// Describes a token: an instant of the given class that an upper layer has scheduled.
     fn occasion(&self, number: u32, at_ns: u64) -> String {
         let faults = |what: &str, when: fn(&TracedFault) -> Option<u64>| {
             let these: Vec<_> = self.header.faults.iter().filter(|fault| when(fault) == Some(at_ns)).collect();
@@ -74,12 +74,12 @@ impl TraceFile {
     }
 }
 
-/// Why a message died, by the number `c` of its [`Tag::Drop`].
+/// Returns the cause of a drop, from the field `c` of its [`Tag::Drop`] record.
 pub(super) fn death(c: u64) -> Option<&'static str> {
     DropCause::name_of(c % 16)
 }
 
-/// The change that a [`Tag::Clock`] tells of, and its unit: of the rate (kind 0) or a step (kind 1).
+/// Returns the amount and the unit of a [`Tag::Clock`] record, which is a change of rate (kind 0) or a step (kind 1).
 pub(in crate::report) const fn clock_change(fact: &Fact) -> (i64, &'static str) {
     (fact.c.cast_signed(), if fact.payload == 0 { "ppb" } else { "ns" })
 }

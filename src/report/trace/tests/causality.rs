@@ -5,8 +5,8 @@ use crate::host::Tag;
 use crate::kernel::Time;
 use crate::report::trace::reading::{Lane, TraceReading};
 
-/// For each record with a lane, the records that happened before it: what led to it, what its lane did before it, and, for
-/// a message that a client sent when its time had come, what the client did before that.
+/// Returns the records that happened before each record with a lane: its causes, the earlier records of its lane, and
+/// for a client's scheduled request that client's earlier records.
 fn ancestors(file: &TraceFile) -> BTreeMap<usize, BTreeSet<usize>> {
     let reading = TraceReading::new(file);
     let mut known: BTreeMap<usize, BTreeSet<usize>> = BTreeMap::new();
@@ -66,7 +66,7 @@ fn a_clock_is_below_another_exactly_if_its_event_happened_before() {
             .map(|(happening, (_, clock))| (happening.record, clock))
             .collect();
         assert_eq!(clocks.keys().collect::<Vec<_>>(), ancestors.keys().collect::<Vec<_>>());
-        // Every pair would be millions; a stride that is prime to what repeats visits all sorts.
+        // There are millions of pairs, so sample them with strides that do not match any period of the run.
         for (&event, before) in ancestors.iter().step_by(17) {
             for (&other, clock) in clocks.iter().step_by(5) {
                 assert_eq!(is_before(clock, clocks[&event]), before.contains(&other), "{other} before {event}");
@@ -105,7 +105,7 @@ proptest! {
     }
 }
 
-/// ShiViz wants each host's events to be counted from 1; what happened before what is the same as in the whole run.
+/// ShiViz counts each host's events from 1. The happens-before relation must be the same as in the whole run.
 #[test]
 fn the_clocks_of_a_part_count_the_part_and_keep_the_order() {
     let file = storm(SERVICES[2], 4);

@@ -1,4 +1,4 @@
-//! What the formats of other tools demand, as structure.
+//! Tests of the structure that other tools require of their formats.
 
 use super::*;
 use crate::kernel::{Span, Time};
@@ -6,7 +6,7 @@ use crate::report::trace::reading::TraceReading;
 use crate::report::trace::window::Window;
 use serde_json::Value;
 
-/// A part of a run: from when on, and until when.
+/// A time window of a run: its start and its optional end.
 type Part = (Time, Option<Time>);
 
 fn json(text: &str) -> Value {
@@ -21,7 +21,7 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_else(|| panic!("{value} is no text"))
 }
 
-/// Where an event of Chrome's stands: process and thread.
+/// Returns the process and the thread of a Chrome event.
 fn thread(event: &Value) -> (u64, u64) {
     (event["pid"].as_u64().expect("a process"), event["tid"].as_u64().expect("a thread"))
 }
@@ -30,7 +30,7 @@ fn check_chrome(file: &TraceFile, (from, until): Part) {
     let document = json(&TraceForm::Chrome.write_between(file, from, until));
     let events = document["traceEvents"].as_array().expect("events");
     let of = |phase: &'static str| events.iter().filter(move |event| event["ph"] == phase);
-    // Everything stands somewhere that has a name.
+    // Every event belongs to a named process and thread.
     let named = |what: &str| of("M").filter(|event| event["name"] == what).map(thread).collect::<BTreeSet<_>>();
     let (processes, threads) = (named("process_name"), named("thread_name"));
     for event in events.iter().filter(|event| event["ph"] != "M") {
@@ -78,8 +78,8 @@ fn check_chrome(file: &TraceFile, (from, until): Part) {
 /// The number of an event, and whether the slice is the sending that led to it.
 type Slice = (u64, bool);
 
-/// The slices on which the arrows hang in Perfetto: of the slices that are open at an end of an arrow, the one that began last. Events
-/// go in the order of their time; at one instant longer slices go first, and what has no length keeps the order of the file.
+/// Checks the slices to which Perfetto binds the arrows: at each end, the open slice that began last. Perfetto sorts
+/// events by time and then longer slices first; slices without a length keep their file order.
 fn check_arrows(file: &TraceFile, events: &[Value], (from, until): Part) {
     let nanoseconds = |value: &Value| (number(value) * 1e3).round() as u64;
     let of = |event: &&Value| matches!(text(&event["ph"]), "X" | "s" | "f");
@@ -112,8 +112,8 @@ fn check_arrows(file: &TraceFile, events: &[Value], (from, until): Part) {
     assert_eq!(arrows.into_values().collect::<Vec<_>>(), meant);
 }
 
-/// OpenTelemetry's kinds of span, with the attributes that its conventions ask of a client of a database, of the client and the
-/// server of a call, and of who sends a message; what a node does for itself has none.
+/// OpenTelemetry's span kinds, with the attributes that its conventions require of database clients, RPC clients and
+/// servers, and message producers. Internal spans need none.
 const SPANS: [(u64, &[&str]); 5] = [
     (3, &["db.system.name", "db.operation.name", "db.query.text", "partita.operation", "partita.outcome"]),
     (3, &["server.address", "rpc.system.name"]),
@@ -169,7 +169,7 @@ fn check_dot(file: &TraceFile, (from, until): Part) {
     let mut known = BTreeSet::new();
     let mut depth = 0;
     for line in graph.lines() {
-        // Braces count outside of quotes, of which every line closes what it opens.
+        // Count only the braces outside quotes. Every line must close its quotes.
         let mut outside = String::new();
         let (mut is_quoted, mut is_escaped) = (false, false);
         for c in line.chars() {
