@@ -213,7 +213,7 @@ fn promises_follow_from_the_settings() {
 fn settings_that_cannot_work_are_refused() {
     for (settings, expected) in [
         (json!({ "wait_for": { "replicas": 3 } }), "needs at least 4"),
-        (json!({ "replicas": 2, "failover": {} }), "one of two voters is no majority"),
+        (json!({ "replicas": 2, "failover": {} }), "one of two voters is not a majority"),
         (json!({ "replicas": 1, "failover": { "witnesses": 2 } }), "a second replica"),
         (json!({ "heartbeat": "1s", "failover": { "after": "1s" } }), "after 1s of silence"),
         (json!({ "failover": { "after": "1ns" } }), "at least 1ms"),

@@ -224,7 +224,7 @@ pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAno
                 answer.examined.push(write);
                 if held.are_older(write) {
                     let read_told = clause(history, read);
-                    let says = text!(", which was seen: {}; but at the end ", read_told);
+                    let says = text!(", and {}, but at the end ", read_told);
                     answer.found.push(WriteAnomaly::new(write, Some(read), told(says)));
                 }
             }

@@ -169,7 +169,7 @@ pub(super) fn linearizable_as_asked_typed(history: &History, budget: Budget) -> 
     let kinds = Kinds::of(history);
     for (key, operations) in objects(history) {
         match kinds.kind(&operations) {
-            None => judge.give_up(|| format!("{key} was used as objects of two kinds")),
+            None => judge.give_up(|| format!("{key} was used as two kinds of object")),
             Some(InferredKind::Register) => judge.object(&Register::default(), key, &operations),
             Some(InferredKind::Log) => judge.object(&AppendLog, key, &operations),
             Some(InferredKind::Set) => judge.object(&GrowOnlySet, key, &operations),

@@ -81,7 +81,8 @@ impl Recovery {
             .then(|| text!("They ended with {}.", Text::list(outcomes.iter().map(Text::prose), REASONS)));
         let since = if has_faults { "The load and all faults had ended" } else { "The load had ended" };
         let sentences = Text::list(&sentences, NAMED);
-        let story = text!("{} at {}; {} later, these were not completed: {}.", since, self.healed, within, sentences);
+        let story =
+            text!("{} at {}; {} later, operations were still unfinished: {}.", since, self.healed, within, sentences);
         Liveness::Stuck { stuck: stuck.len(), probes: asked.len(), story: story.then(ends).then(pending) }
     }
 }

@@ -307,9 +307,9 @@ impl ObjectKind {
             Self::Queue => "queue",
             Self::Lock => "lock",
             Self::Mutex => "mutex",
-            Self::TransactionalList => "list of transactions",
-            Self::TransactionalRegister | Self::MultiRegister => "register of transactions",
-            Self::UniqueIds => "generator of ids",
+            Self::TransactionalList => "transactional list",
+            Self::TransactionalRegister | Self::MultiRegister => "transactional register",
+            Self::UniqueIds => "unique-id generator",
             Self::KeyValue => "key-value store",
             Self::Bank => "bank",
         }

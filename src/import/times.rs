@@ -55,7 +55,7 @@ impl EventTimes {
         let (count, largest) = self.steps_back;
         let events = if count == 1 { "1 event".to_owned() } else { format!("{count} events") };
         (self.is_timed() && count > 0).then(|| {
-            format!(":time steps back at {events}, by at most {largest}. Such a time is raised to the latest one before it.")
+            format!(":time steps back at {events}, by at most {largest}. Each such event gets the latest earlier time instead.")
         })
     }
 

@@ -70,14 +70,14 @@ fn extent(found: &Exploration) -> String {
     let complete = found.levels.iter().filter(|level| level.is_complete).map(|level| level.deviations).max();
     let not = match complete {
         Some(deviations) => format!("incomplete above {}", counted(deviations, "deviation")),
-        None => "not even the scenario's own run".to_owned(),
+        None => "no run was completed".to_owned(),
     };
     match found.extent {
         Extent::Exhausted if found.is_without_choice() => {
             "only the scenario's own run: it allows no deviation".to_owned()
         }
         Extent::Exhausted if found.levels.last().is_some_and(|level| level.runs == 0) => {
-            format!("every run: none has {}", counted(last, "deviation"))
+            format!("every possible run, since none has {}", counted(last, "deviation"))
         }
         Extent::Exhausted => format!("every run with up to {}", counted(last, "deviation")),
         Extent::BudgetSpent => format!("{not}: the budget is spent"),

@@ -115,7 +115,7 @@ fn figures(text: &mut String, pair: Pair<'_>, paired: &Paired) {
         text.push_str("* significant for all these figures together (Bonferroni)\n");
     }
     if paired.figures.iter().any(|figure| !figure.difference.low.is_finite()) {
-        text.push_str("- no interval: too few seeds have another difference than the rest, or a mean is infinite\n");
+        text.push_str("- no interval: the difference is the same under nearly all seeds, or a mean is infinite\n");
     }
 }
 

@@ -53,7 +53,7 @@ pub(crate) fn shrunk_steps(run: &Run) -> String {
     decided(&mut text, run);
     if is_only_example(run) {
         text.push_str(
-            "\nnote: This is only an example: a smaller scenario can miss a share or a limit for reasons of its own. Test a \
+            "\nnote: This is only an example: a smaller scenario can miss a share or a limit for a different reason. Test a \
              repair on the original scenario.\n",
         );
     }

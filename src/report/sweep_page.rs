@@ -71,7 +71,7 @@ fn set(point: &PointSummary) -> String {
 fn rates(page: &mut String, subject: SummarySubject<'_>, points: &[PointSummary], only_measures: bool) {
     page.push_str("<section class=\"section\" id=\"rates\">\n<h2>Rates</h2>\n");
     let confidence = subject.confidence * 1e2;
-    let _ = writeln!(page, "<p class=\"lead\">With their intervals of {confidence}% confidence.</p>");
+    let _ = writeln!(page, "<p class=\"lead\">With {confidence}% confidence intervals.</p>");
     let row = |point: &PointSummary| {
         let summary = &point.summary;
         let said = |estimate: &Option<Estimate>| {

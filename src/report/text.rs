@@ -195,8 +195,8 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
             _ => None,
         };
         let converged = match of("converged_after") {
-            Quantity::Time(Span::ZERO) => Some("replicas equal right after load and faults".to_owned()),
-            Quantity::Time(after) => Some(format!("replicas equal {after} after load and faults")),
+            Quantity::Time(Span::ZERO) => Some("replicas equal as soon as the load and faults ended".to_owned()),
+            Quantity::Time(after) => Some(format!("replicas equal {after} after the load and faults ended")),
             Quantity::Never => Some("replicas differ at the end".to_owned()),
             _ => None,
         };

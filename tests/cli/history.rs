@@ -370,7 +370,7 @@ fn registers_of_transactions_are_read() {
     check(
         "[:w 3 2]",
         "[:append 3 2]",
-        "bad.edn:2:48: a register of transactions has no operation :append; it has :w, :r",
+        "bad.edn:2:48: a transactional register has no operation :append; it has :w, :r",
     );
     check("[[:r 3 nil] [:w 3 2]]", "7", "bad.edn:2:36: a transaction is a vector of operations, as in");
     check(

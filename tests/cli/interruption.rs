@@ -37,7 +37,7 @@ fn a_run_that_is_under_way_is_given_up() {
     check("compare endless.json endless.json --seeds 0..9", "interrupted: 0 of 9 seeds have run under both");
     check("tolerate endless.json --vary /network/loss=0%..2%", "Interrupted; the results so far");
     check("why endless.json", "interrupted in the first run");
-    check("explore endless.json", "not even the scenario's own run: interrupted");
+    check("explore endless.json", "no run was completed: interrupted");
     check("shrink endless.json --out x.json", "interrupted before the first run of endless.json ended");
     folder.write("corpus.jsonl", corpus());
     check("corpus run corpus.jsonl", " of 2 runs replayed");

@@ -210,7 +210,7 @@ fn workloads_of_public_test_suites_are_judged() {
         "--model set-full --consistency linearizable",
         1,
         late(),
-        "1 element stale; the longest for 3ns: p0-0 inserts :a",
+        "1 element stale; the stalest was missing for 3ns: p0-0 inserts :a",
     );
     check(
         "--model set-full",
@@ -222,7 +222,7 @@ fn workloads_of_public_test_suites_are_judged() {
         "--model set-full",
         1,
         added() + &seen("[:a :b :b]"),
-        "1 element duplicated; the first: :b is there 2 times",
+        "1 element duplicated; the first: :b appears 2 times",
     );
     check("--model set-full", 3, added(), "no element was read after it was known to be in the set");
 }

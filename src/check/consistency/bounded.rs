@@ -119,7 +119,7 @@ pub(super) fn within(register: &Register, history: &History, at_most: Span, budg
         Err(why) => return TypedConsistent::Unknown { why },
     };
     let late = match least {
-        Some(least) => text!("It takes a delay of {} to explain every read", least),
+        Some(least) => text!("Explaining every read needs a delay of {}", least),
         None => "No delay explains every read".into(),
     };
     match TypedConsistent::from(linearizable_typed(register, &begun_earlier(history, at_most), budget)) {

@@ -134,7 +134,7 @@ fn a_refutation_is_told_edge_by_edge() {
     check(
         Consistency::DeltaAtomic(Span::from_secs(4)),
         "1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok1 8 9",
-        "It takes a delay of 5s to explain every read. With reads moved back by the allowed delay: On k0: s-2 reads 1 (4s to 9s), \
+        "Explaining every read needs a delay of 5s. With reads moved back by the allowed delay: On k0: s-2 reads 1 (4s to 9s), \
          but 2 was written and acknowledged before it began: s-1 writes 2 (2s, acknowledged at 3s); 1 is older: s-0 writes \
          1 (0s, acknowledged at 1s).",
     );

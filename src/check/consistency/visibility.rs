@@ -80,7 +80,7 @@ impl fmt::Display for Guarantees {
         ];
         let names: Vec<&str> = named.into_iter().filter(|(holds, _)| *holds).map(|(_, name)| name).collect();
         match names.as_slice() {
-            [] => f.write_str("the basis of every session guarantee"),
+            [] => f.write_str("read committed, which every session guarantee includes"),
             names => f.write_str(&list(names, names.len())),
         }
     }

@@ -106,7 +106,7 @@ impl fmt::Display for QueueLimits {
         let allowed = QueueAnomaly::ALL.into_iter().filter(|&anomaly| self.of(anomaly) > 0);
         let allowed: Vec<_> = allowed.map(|anomaly| format!("{} {}", self.of(anomaly), anomaly.name())).collect();
         match allowed.as_slice() {
-            [] => f.write_str("what goes in comes out, once, in order"),
+            [] => f.write_str("every element delivered once, in order"),
             allowed => write!(f, "at most {}", list(allowed, allowed.len())),
         }
     }

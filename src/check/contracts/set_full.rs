@@ -201,7 +201,7 @@ impl SetReport {
             self.elements.iter().filter(|element| element.fate == ElementFate::Lost).collect();
         if let Some(first) = lost.first() {
             let seen =
-                first.last_present.map_or("never read".to_owned(), |read| format!("last read by {}", told(read)));
+                first.last_present.map_or("never read".to_owned(), |read| format!("last seen when {}", told(read)));
             let missing = first.last_absent.map_or_else(String::new, told);
             let story = format!(
                 "{} lost; the first: {}; {seen}; missing since then: {missing}.",
@@ -212,7 +212,7 @@ impl SetReport {
         }
         if let Some(&(_, element, times, read)) = self.duplicated.first() {
             let story = format!(
-                "{} duplicated; the first: {element} is there {times} times: {}.",
+                "{} duplicated; the first: {element} appears {times} times: {}.",
                 count(self.duplicated.len(), "element"),
                 told(read)
             );
@@ -222,7 +222,7 @@ impl SetReport {
         let first = stale().max_by_key(|element| element.stale).filter(|_| is_strict)?;
         let (span, missing) = (first.stale.unwrap_or_default(), first.last_absent.map_or_else(String::new, told));
         let story = format!(
-            "{} stale; the longest for {span}: {}; missing: {missing}.",
+            "{} stale; the stalest was missing for {span}: {}, but {missing}.",
             count(stale().count(), "element"),
             told(first.inserted)
         );
@@ -278,19 +278,19 @@ mod tests {
             stale,
             true,
             Some(
-                "1 element stale; the longest for 2s: s-0 inserts 7 (0s, acknowledged at 1s); missing: s-1 reads [] (3s to 4s).",
+                "1 element stale; the stalest was missing for 2s: s-0 inserts 7 (0s, acknowledged at 1s), but s-1 reads [] (3s to 4s).",
             ),
         );
         check(
             "1 i7 ok 0 1\n2 r ok[7,7] 2 3",
             false,
-            Some("1 element duplicated; the first: 7 is there 2 times: s-1 reads [7, 7] (2s to 3s)."),
+            Some("1 element duplicated; the first: 7 appears 2 times: s-1 reads [7, 7] (2s to 3s)."),
         );
         check(
             "1 i7 ok 0 1\n2 r ok[7] 2 3\n2 r ok[] 4 5",
             false,
             Some(
-                "1 element lost; the first: s-0 inserts 7 (0s, acknowledged at 1s); last read by s-1 reads [7] (2s to 3s); missing since \
+                "1 element lost; the first: s-0 inserts 7 (0s, acknowledged at 1s); last seen when s-1 reads [7] (2s to 3s); missing since \
                  then: s-2 reads [] (4s to 5s).",
             ),
         );

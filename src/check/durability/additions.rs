@@ -76,7 +76,7 @@ impl WriteAnomalies {
                     None => text!("at the end {}", end.holdings(key)),
                 };
                 text!(
-                    "an addition to {}. The acknowledged ones come to {}, but {}. They cannot be told apart, so the last ones stand for those that are missing.",
+                    "an addition to {}. The acknowledged additions sum to {}, but {}. Additions cannot be told apart, so the last ones are counted as lost.",
                     key, size(sum), found
                 )
             });

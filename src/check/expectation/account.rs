@@ -169,7 +169,7 @@ impl Evidence<'_> {
         let is_skipped = |read: &usize| compared.binary_search_by_key(read, |it| it.read).is_err();
         let skipped: Vec<usize> = self.single_reads(phase).filter(is_skipped).collect();
         let could_be_stale = !skipped.is_empty() && !self.are_plausible_sums(&skipped);
-        let objects = "counters or objects that are no register, log or set";
+        let objects = "objects other than registers, logs and sets";
         [of_other_kinds(skipped.len(), "read", objects, could_be_stale), transactions, unknown]
     }
 

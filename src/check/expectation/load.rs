@@ -181,7 +181,7 @@ impl Strain {
                 )
             }
             (Self::Waiting(most, at), Expectation::Waiting { at_most }) => {
-                let place = at.as_ref().map(|(node, at)| text!(", first at {} at {}", Text::node(node), at));
+                let place = at.as_ref().map(|(node, at)| text!(", first reached on {} at {}", Text::node(node), at));
                 let story = text!("The largest number waiting at one replica was {}{}.", most, place);
                 (most <= at_most, Measure::Count(*most), story)
             }

@@ -64,7 +64,7 @@ impl Evidence<'_> {
                 )
             }
             Some(lost) => {
-                text!("Of {}, the first lost one: {}", Text::count(writes, "acknowledged write"), lost.evidence)
+                text!("Of {}, the first to be lost: {}", Text::count(writes, "acknowledged write"), lost.evidence)
             }
         };
         let named = answer.found.iter().flat_map(|lost| [Some(lost.write), lost.read]).flatten();

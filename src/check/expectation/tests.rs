@@ -105,7 +105,7 @@ fn consistency_is_judged_and_never_vacuously() {
     check(&none, alone, &[], Verdict::Inconclusive, vacuous);
     let story = "Every read returned the last value acknowledged before it began, or a newer one.";
     check(&none, seen, &[], Verdict::Holds, story);
-    let story = "The worst: s-1 reads nil (4s to 5s), 1s after that value was overwritten: \
+    let story = "The stalest read: s-1 reads nil (4s to 5s), 1s after that value was overwritten: \
                  s-0 writes 1 (2s, acknowledged at 3s).";
     check(&none, stale, &[], refuted, story);
     check(&Expectation::StaleReads { at_most: 1 }, stale, &[], Verdict::Holds, story);
@@ -129,7 +129,7 @@ fn consistency_is_judged_and_never_vacuously() {
     let visible = |after, at_least| Expectation::TVisibility { after: Span::from_secs(after), at_least };
     let half = "1 w1 ok 2 3\n1 w2 ok 4 5\n2 r ok2 6 7\n2 r ok1 8 9";
     let story = "Of 2 reads that began 1s or more after a write of their object was acknowledged, 1 returned that value or \
-                 a newer one; the worst: s-3 reads 1 (8s to 9s), 3s after that value was overwritten: \
+                 a newer one; the stalest read: s-3 reads 1 (8s to 9s), 3s after that value was overwritten: \
                  s-1 writes 2 (4s, acknowledged at 5s).";
     check(&visible(1, 500_000_000), half, &[], Verdict::Holds, story);
     check(&visible(1, 1_000_000_000), half, &[], refuted, story);
@@ -150,7 +150,7 @@ fn consistency_is_judged_and_never_vacuously() {
     check(&none, "1 w1 ok 2 3", &[], Verdict::Inconclusive, story);
     let story = "Each of 1 acknowledged write was still there or had been overwritten.";
     check(&none, "1 w1 ok 2 3", &[1], Verdict::Holds, story);
-    let story = "Of 1 acknowledged write, the first lost one: s-0 writes 1 (2s, acknowledged at 3s), \
+    let story = "Of 1 acknowledged write, the first to be lost: s-0 writes 1 (2s, acknowledged at 3s), \
                  but at the end store-0 holds nil for k0, and nil is the initial value.";
     check(&none, "1 w1 ok 2 3", &[0], refuted, story);
 

@@ -39,7 +39,7 @@ impl Evidence<'_> {
         stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
         let story = match stale.first() {
             None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
-            Some(worst) => text!("The worst: {}.", self.staleness(worst)),
+            Some(worst) => text!("The stalest read: {}.", self.staleness(worst)),
         };
         let observed = Text::count(stale.len(), "stale read");
         let verdict = count_verdict(stale.len(), at_most);
@@ -86,7 +86,7 @@ impl Evidence<'_> {
             return Finding::inconclusive("nothing", why).of_population((0, READ), phase, omitted);
         }
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
-        let worst = stale.first().map(|worst| text!("; the worst: {}", self.staleness(worst)));
+        let worst = stale.first().map(|worst| text!("; the stalest read: {}", self.staleness(worst)));
         let story = text!(
             "Of {} that began {} or more after a write of their object was acknowledged, {} returned that \
              value or a newer one{}.",
@@ -113,7 +113,7 @@ impl Evidence<'_> {
                 "Every read returned the last version that was acknowledged before it began, or a newer one.".into()
             }
             Some((read, stale)) => text!(
-                "The furthest behind: {}, {} after that value was overwritten: {}; {} had been acknowledged by then.",
+                "The read furthest behind: {}, {} after that value was overwritten: {}; {} had been acknowledged by then.",
                 clause(self.history, read),
                 stale.by,
                 clause(self.history, stale.overwritten_by),

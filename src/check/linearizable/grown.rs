@@ -124,7 +124,7 @@ impl<'h> Grown<'h> {
             let Some(&writer) = self.writers.get(&element) else {
                 let (anomaly, why) = match self.failed_writer(element) {
                     Some(failed) => {
-                        (ABORTED_READ, text!("{} certainly was not {}: {}", element, put_in, self.clause(failed)))
+                        (ABORTED_READ, text!("{} was certainly not {}: {}", element, put_in, self.clause(failed)))
                     }
                     None => (GARBAGE_READ, text!("{} was never {}", element, put_in)),
                 };

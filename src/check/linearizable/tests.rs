@@ -138,7 +138,7 @@ fn a_refutation_names_the_classical_anomaly() {
         "contradictory answer",
         "1 w1 ok 0 1\n2 c1>2 no1 2 5",
         &[1],
-        "s-1 finds 1 where it expects 1 (2s to 5s): it found the expected value and changed nothing.",
+        "s-1 finds 1 where it expects 1 (2s to 5s): the compare-and-set failed although it found the expected value.",
     );
 }
 

@@ -236,11 +236,7 @@ where
         // The answer that does not fit is usually among the last ones.
         _ if told.len() > TOLD => {
             let last = Text::list(&told[told.len() - TOLD..], TOLD);
-            text!(
-                "No order of {} explains them all, and the last are: {}.",
-                Text::count(told.len(), "operation"),
-                last
-            )
+            text!("No order of {} explains them all; the last ones: {}.", Text::count(told.len(), "operation"), last)
         }
         _ => text!(
             "No order of {} explains them all: {}.",

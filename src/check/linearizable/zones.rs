@@ -157,7 +157,7 @@ where
             Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => {
                 "these are siblings, but a linearizable object has one value"
             }
-            _ => "it found the expected value and changed nothing",
+            _ => "the compare-and-set failed although it found the expected value",
         };
         let sentence = text!("{}: {}.", self.clause(entry.operation), why);
         Some(Contradiction { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })

@@ -244,7 +244,7 @@ impl Direct<'_> {
                 (_, Some((dirty, from))) => {
                     let (name, source) = (self.history.name(writer), self.history.name(from));
                     return self.add(AnomalyKind::DirtyUpdate, vec![from, writer], || {
-                        format!("{name} appends {value} to {} after {dirty} of {source}, which aborted.", object.key)
+                        format!("{name} appends {value} to {} after {dirty} from the aborted {source}.", object.key)
                     });
                 }
                 _ => (),

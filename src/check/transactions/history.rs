@@ -130,11 +130,11 @@ impl fmt::Display for TransactionError {
                 "{id} ({request}) is not a transaction; transactions consist of reads, writes of registers and appends to lists"
             ),
             Self::Answers(id, reads, values) => {
-                write!(f, "{id} has reads: {reads}, answers: {values}; each read needs exactly one answer")
+                write!(f, "{id} needs one result for each read (reads: {reads}, results: {values})")
             }
             Self::WrongValue(id, key, value) => write!(
                 f,
-                "{id} has {value} for {key}; a list holds a list, a register one number, and nil is only its initial value"
+                "{id} has {value} for {key}; a list must hold a list and a register one number, and nil cannot be written"
             ),
         }
     }

@@ -408,21 +408,21 @@ fn what_is_no_transaction_is_refused_with_a_reason() {
     refuse(
         transaction(Request::Read { key: Key(2) }),
         vec![],
-        "s-1 has reads: 1, answers: 0; each read needs exactly one answer",
+        "s-1 needs one result for each read (reads: 1, results: 0)",
     );
     refuse(
         transaction(Request::Read { key: Key(1) }),
         vec![Value::Int(4)],
-        "s-1 has 4 for k1; a list holds a list, a register one number, and nil is only its initial value",
+        "s-1 has 4 for k1; a list must hold a list and a register one number, and nil cannot be written",
     );
     refuse(
         transaction(Request::Read { key: Key(2) }),
         vec![Value::Siblings(vec![Value::Int(4), Value::Int(5)])],
-        "s-1 has 4 | 5 for k2; a list holds a list, a register one number, and nil is only its initial value",
+        "s-1 has 4 | 5 for k2; a list must hold a list and a register one number, and nil cannot be written",
     );
     refuse(
         Request::Write { key: Key(2), value: Value::Nil },
         vec![],
-        "s-1 has nil for k2; a list holds a list, a register one number, and nil is only its initial value",
+        "s-1 has nil for k2; a list must hold a list and a register one number, and nil cannot be written",
     );
 }

@@ -216,7 +216,7 @@ fn the_kind_that_may_be_meant_is_named() {
     };
     check("transfer", "; a bank has it");
     check("acquire", "; a lock or a mutex has it");
-    check("txn", "; a list of transactions or a register of transactions has it");
+    check("txn", "; a transactional list or a transactional register has it");
     check("append", "");
     check("flush", "");
 }

@@ -47,11 +47,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
         }
         TurnEvent::Burst { caller, callee, calls, usually } => {
             let within = duration(turn.to.since(turn.from));
-            format!(
-                "{caller} asks {callee} {} times within {within}. Before, it was {}.",
-                count(*calls),
-                count(*usually)
-            )
+            format!("{caller} asks {callee} {} times within {within}, up from {}.", count(*calls), count(*usually))
         }
         TurnEvent::Unanswered(index) => operation(*index)
             .map_or_else(String::new, |it| format!("The first request without an answer: {}", about(run, it))),
@@ -146,7 +142,7 @@ pub(super) fn clause(run: &Run, operation: &Operation) -> String {
     let ends = match &operation.outcome {
         Outcome::Ok(value) if operation.request.is_read() => format!("and finds {}", value.in_brief()),
         Outcome::Ok(_) => "and is acknowledged".to_owned(),
-        Outcome::No(_) => "and is told no".to_owned(),
+        Outcome::No(_) => "and is answered with no".to_owned(),
         Outcome::Fail(why) => format!("and fails: {}", shortened(why)),
         Outcome::Info(why) => format!("and never learns the outcome: {}", shortened(why)),
     };

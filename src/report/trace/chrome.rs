@@ -212,7 +212,7 @@ fn operations<'a>(
             let name = match leg.kind {
                 LegKind::Call => format!("{node} asks {peer}"),
                 LegKind::Wait => format!("{node} waits ({})", leg.said),
-                _ => format!("{node} has a message"),
+                _ => format!("{node} handles a message"),
             };
             let (id, (pid, _)) = (format!("{}.{place}", operation.id), processes.place(Lane::Node(leg.node)));
             let args = json!({ "operation": operation.id, "failure": leg.failure() });

@@ -51,7 +51,7 @@ impl TraceFile {
                     None => format!("{node} calls {peer}"),
                 },
                 (LegKind::Serve, _) => format!("{node} serves {}", leg.said),
-                (LegKind::Delivery, _) => format!("{node} has the message from {peer}"),
+                (LegKind::Delivery, _) => format!("{node} handles the message from {peer}"),
                 (LegKind::Failure, _) => format!("{node} refuses"),
                 (LegKind::Work | LegKind::Message | LegKind::Disk, _) => format!("{node} computes"),
             };

@@ -129,7 +129,7 @@ impl Watch<PrimaryReplicaNode> for EpochInvariants {
         let primaries = self.primaries.entry(epoch).or_default();
         if primaries.insert(own) {
             if let Some(other) = primaries.iter().find(|&&other| other != own) {
-                let explanation = format!("it became the primary of epoch {epoch}, which replica {other} had been.");
+                let explanation = format!("it became the primary of epoch {epoch}, as replica {other} already had.");
                 breaches.push(Breach { invariant: "one_primary_per_epoch", explanation });
             }
             let is_missing =

@@ -60,7 +60,7 @@ impl Protocol for PrimaryReplica {
                 Some("only witnesses vote, but there are none: add \"witnesses\": 3".to_owned())
             }
             (Some(_), _, 2) => Some(
-                "one of two voters is no majority, so a failover needs a third replica, or \"witnesses\": 1"
+                "one of two voters is not a majority, so a failover needs a third replica, or \"witnesses\": 1"
                     .to_owned(),
             ),
             _ => None,

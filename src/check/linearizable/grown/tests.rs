@@ -30,7 +30,7 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
     check(
         "1 i1 fail 0 1\n2 i2 ok 0 1\n2 r ok[1,2] 2 3",
         &[2],
-        "s-2 reads [1, 2] (2s to 3s), but 1 certainly was not inserted: s-0 inserts 1 (0s, failed at 1s: refused).",
+        "s-2 reads [1, 2] (2s to 3s), but 1 was certainly not inserted: s-0 inserts 1 (0s, failed at 1s: refused).",
     );
     check(
         "2 r ok[1] 0 1\n1 +1 ok 2 3",
@@ -97,7 +97,7 @@ fn what_happened_in_some_order_is_linearizable() {
 
 #[test]
 fn an_object_that_was_taken_for_two_kinds_is_not_judged() {
-    let why = "k0 was used as objects of two kinds".to_owned();
+    let why = "k0 was used as two kinds of object".to_owned();
     assert_eq!(judge(&history("1 +1 ok 0 1\n1 w1 ok 2 3")), Linearizability::Unknown { why });
     // A failed operation is ignored, so it does not make the object's kind ambiguous.
     assert_eq!(judge(&history("1 +1 fail 0 1\n1 w1 ok 2 3\n2 r ok1 4 5")), Linearizability::Linearizable);
