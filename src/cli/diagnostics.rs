@@ -14,7 +14,7 @@ pub fn render(problems: &Problems, width: usize, colour: bool) -> String {
     render_as(&Level::ERROR, problems, (width, colour))
 }
 
-/// The same for what is right and may be meant otherwise.
+/// Like [`render`], for warnings: input that is valid but may not be what the user meant.
 pub(super) fn render_warnings(warnings: &Problems, width: usize, colour: bool) -> String {
     render_as(&Level::WARNING, warnings, (width, colour))
 }
@@ -32,9 +32,10 @@ fn draw(renderer: &Renderer, level: &Level<'_>, problems: &Problems, problem: &P
     let (number, column) = problems.source().line_and_column(underlined.start);
     let path = &*visible(&problems.source().name);
     let [label, help] = [&problem.label, &problem.help].map(|said| said.as_deref().map(visible));
-    // The renderer shows all control characters but these, which take as many bytes as what stands for them.
+    // The renderer escapes all control characters except these. Their replacement has the same length in bytes, so
+    // spans stay valid.
     let shown = text[line.clone()].replace(|c| ('\u{80}'..='\u{9f}').contains(&c), "\u{b7}");
-    // The renderer sees this one line: it would scan the whole file for every problem.
+    // Pass only this line to the renderer, which would otherwise scan the whole file for every problem.
     let mark = AnnotationKind::Primary
         .span(underlined.start - line.start..underlined.end - line.start)
         .label(label.as_deref());
@@ -43,11 +44,11 @@ fn draw(renderer: &Renderer, level: &Level<'_>, problems: &Problems, problem: &P
     let group = level.clone().primary_title(&*says).element(snippet);
     let help = help.as_deref().map(|help| Level::HELP.message(help));
     let drawn = renderer.render(&[group.elements(help)]);
-    // It knows no pointers, so that part of the position is added to what it drew.
+    // The renderer knows nothing of JSON Pointers, so add the pointer to the position that it printed.
     drawn.replacen(&format!("{path}:{number}:{column}"), &visible(&problems.locate(problem)), 1)
 }
 
-/// The line in which a span begins, and as much of the span as lies in it.
+/// Returns the line in which a span begins, and the part of the span within that line.
 fn first_line(text: &str, span: &Range<usize>) -> (Range<usize>, Range<usize>) {
     let start = text[..span.start].rfind('\n').map_or(0, |newline| newline + 1);
     let end = text[span.start..].find('\n').map_or(text.len(), |newline| span.start + newline);
@@ -60,7 +61,7 @@ mod tests {
     use super::*;
     use crate::scenario::{Document, Place};
 
-    /// Draws the problem that a name is unknown, which stands at the first `"stoer-1"` of `text`.
+    /// Renders an unknown-name problem at the first `"stoer-1"` in `text`, and compares the output.
     fn check(text: &str, change: impl FnOnce(Problem) -> Problem, expected: &str) {
         let document = Document::parse("split.json", text.as_bytes()).unwrap();
         let mut problems = document.problems();

@@ -11,21 +11,21 @@ use crate::kernel::Span;
 /// The exit code of an interrupted command.
 pub(super) const INTERRUPTED: u8 = 130;
 
-/// How long a run that is under way may go on.
+/// The grace period for runs in progress.
 const MOMENT: Duration = Duration::from_secs(1);
-/// How often a time limit is looked at.
+/// How often the time limit is checked.
 const TICK: Duration = Duration::from_millis(20);
 
 static IS_INTERRUPTED: AtomicBool = AtomicBool::new(false);
 static IS_CANCELLED: AtomicBool = AtomicBool::new(false);
-/// Set while no work is under way that would notice an interrupt.
+/// Set while no work is in progress that would notice an interrupt.
 static ENDS_AT_ONCE: AtomicBool = AtomicBool::new(false);
 
 /// Set when the process is interrupted; a second interruption ends it at once.
 pub(super) fn interrupted() -> &'static AtomicBool {
     static HANDLER: Once = Once::new();
     HANDLER.call_once(|| {
-        // Without a handler an interruption ends the process, and the journal keeps what was finished all the same.
+        // If the handler cannot be set, an interrupt ends the process. The journal still keeps the finished runs.
         let _ = ctrlc::set_handler(|| {
             if IS_INTERRUPTED.swap(true, Ordering::Relaxed) || ENDS_AT_ONCE.load(Ordering::Relaxed) {
                 std::process::exit(i32::from(INTERRUPTED));
@@ -66,25 +66,25 @@ pub(super) struct TimeLimit {
     start: std::time::Instant,
     limit: Option<Duration>,
     cancelled: &'static AtomicBool,
-    /// Ends the thread that looks at the clock.
+    /// Dropping this ends the thread that watches the clock.
     _end: mpsc::Sender<()>,
 }
 
 impl TimeLimit {
-    /// A time limit, counted from now; `None`: until it is interrupted.
+    /// Starts a time limit now. With `None`, only an interrupt ends the command.
     #[expect(
         clippy::disallowed_methods,
         clippy::disallowed_types,
         reason = "a budget of time is the user's own wish"
     )]
     pub(super) fn new(limit: Option<Span>) -> Self {
-        // The first run is interrupted, too.
+        // Install the handler now, so that the first run can be interrupted too.
         interrupted();
         let (end, ended) = mpsc::channel();
         let limit = limit.map(|limit| Duration::from_nanos(limit.as_nanos()));
         let mut time = Self { start: std::time::Instant::now(), limit, cancelled: cancelled(), _end: end };
         if let Some(limit) = limit {
-            // It lives as long as the process: a run may look at it at any time.
+            // The flag is leaked because a run may read it at any time.
             let flag: &'static AtomicBool = Box::leak(Box::new(AtomicBool::new(false)));
             time.cancelled = flag;
             let start = time.start;
@@ -98,12 +98,12 @@ impl TimeLimit {
         time
     }
 
-    /// Whether no run is to begin any more.
+    /// Whether it is too late to start another run.
     pub(super) fn is_over(&self) -> bool {
         interrupted().load(Ordering::Relaxed) || self.limit.is_some_and(|limit| self.start.elapsed() >= limit)
     }
 
-    /// Set when what is under way is to be given up.
+    /// Returns the flag that is set when runs in progress should be abandoned.
     pub(super) const fn cancelled(&self) -> &'static AtomicBool {
         self.cancelled
     }

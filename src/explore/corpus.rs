@@ -1,8 +1,9 @@
 //! Stored runs: the inputs needed to replay each one, and its result.
 //!
-//! An entry stands alone. It holds the scenario itself, with every default filled in, so that a file that is edited later takes no failure
-//! away; and it says by which version it was kept, because another may play other notes. A corpus is a set of entries, one for each scenario
-//! and failure, and putting two together has one result, in whatever order and however often.
+//! An entry is self-contained. It holds the scenario with every default filled in, so editing the scenario's file
+//! later cannot lose the failure. It also records the version of Partita, because another version may produce a
+//! different run. A corpus has one entry per scenario and failure. Merging corpora is commutative, associative and
+//! idempotent.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -15,12 +16,12 @@ use partita_scenario::{Document, Problems, Registry, Run, RunError, RunOptions, 
 
 use super::row::{Failure, Row};
 
-/// A run that is kept.
+/// A stored run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CorpusEntry {
-    /// The version of this form: [`CorpusEntry::VERSION`].
+    /// The version of the entry format: [`CorpusEntry::VERSION`].
     pub version: u32,
     /// The name of its scenario: for display, and for the order of entries.
     pub name: String,
@@ -29,7 +30,7 @@ pub struct CorpusEntry {
     pub seed: u64,
     /// Its failure; `None` if it holds.
     pub failure: Option<Failure>,
-    /// A hash of the scenario, whatever the seed.
+    /// A hash of the scenario without its seed.
     #[serde(serialize_with = "write_hex", deserialize_with = "read_hex")]
     pub scenario_digest: u64,
     /// The digest of everything that happened.
@@ -43,20 +44,20 @@ pub struct CorpusEntry {
     pub scenario: Value,
 }
 
-/// What makes two entries one: the scenario, and by what its run fails.
+/// The key for deduplication: the scenario and the kind of failure.
 type EntryIdentity = (u64, Option<Failure>);
 
 impl CorpusEntry {
-    /// The version of the form of entries.
+    /// The version of the entry format.
     pub const VERSION: u32 = 1;
 
-    /// The entry of a run of this scenario.
+    /// Creates the entry for a run of a scenario.
     #[must_use]
     pub fn of_run(name: &str, scenario: &Scenario, run: &Run) -> Self {
         Self::new(name, scenario, (run.seed, Failure::of_run(run), run.digest().value(), run.events))
     }
 
-    /// The entry of a run of this scenario, of which a row is left.
+    /// Creates the entry for a run from its row in a sweep.
     #[must_use]
     pub fn of_row(name: &str, scenario: &Scenario, row: &Row) -> Self {
         Self::new(name, scenario, (row.seed, row.failure.clone(), row.digest, row.events))
@@ -82,7 +83,7 @@ impl CorpusEntry {
     /// Reads a line of a corpus.
     ///
     /// # Errors
-    /// Says what is wrong with it.
+    /// If the line is not an entry, has an unsupported version, or holds a scenario that does not match its digest.
     pub fn parse(line: &str) -> Result<Self, String> {
         let entry: Self =
             serde_json::from_str(line).map_err(|error| format!("this is not an entry of a corpus: {error}"))?;
@@ -103,28 +104,28 @@ impl CorpusEntry {
         Ok(entry)
     }
 
-    /// The line of a corpus that it is.
+    /// Serializes the entry as one line of a corpus.
     #[must_use]
     pub fn line(&self) -> String {
         serde_json::to_string(self).expect("entries are plain data")
     }
 
-    /// Whether this version of Partita made its run.
+    /// Whether the entry was stored by this version of Partita.
     #[must_use]
     pub fn is_of_this_version(&self) -> bool {
         self.partita == env!("CARGO_PKG_VERSION")
     }
 
-    /// Its scenario, as one that could have been read from a file.
+    /// Reads the entry's scenario as if it came from a file.
     ///
     /// # Errors
-    /// What this version of Partita, or this set of kinds, refuses of it.
+    /// If this version of Partita rejects the scenario, or the registry lacks one of its kinds.
     pub fn read(&self, registry: &Registry) -> Result<Scenario, Box<Problems>> {
         let document = Document::from_value(self.name.as_str(), &self.scenario)?;
         Ok(Scenario::read(&document, registry)?)
     }
 
-    /// Runs it again.
+    /// Replays the stored run and compares the results.
     ///
     /// # Errors
     /// If its scenario cannot be run.
@@ -153,8 +154,8 @@ impl CorpusEntry {
         (self.scenario_digest, self.failure.clone())
     }
 
-    /// Of entries of one kind the lesser one stays: of the lowest seed, then of the newest version, the shortest; the rest only makes it
-    /// an order.
+    /// The sort key among duplicates, of which the smallest is kept: lowest seed, then newest version, then fewest
+    /// events. The other fields only break ties.
     fn rank(&self) -> (u64, Reverse<Vec<u64>>, u64, u64, String) {
         let numbers = self.partita.split(|c: char| !c.is_ascii_digit()).map(|number| number.parse().unwrap_or(0));
         (self.seed, Reverse(numbers.collect()), self.events, self.digest, self.line())
@@ -167,7 +168,7 @@ impl CorpusEntry {
 pub struct Replay {
     /// The failure of the replay.
     pub failure: Option<Failure>,
-    /// Its digest now.
+    /// The digest of the replay.
     pub digest: u64,
     /// The comparison with the stored run.
     pub outcome: ReplayOutcome,
@@ -177,11 +178,11 @@ pub struct Replay {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ReplayOutcome {
-    /// Event for event the same.
+    /// The replay is identical, event for event.
     Same,
-    /// It fails in the same way. Its digest differs, which is allowed because another version stored it.
+    /// The replay fails in the same way. Its digest differs, which is allowed because another version stored the run.
     AlikeByAnotherVersion,
-    /// It does not fail as it did.
+    /// The replay's failure differs from the stored one.
     OtherFailure,
     /// The same version produced a different run.
     OtherRun {
@@ -190,9 +191,9 @@ pub enum ReplayOutcome {
     },
 }
 
-/// Puts entries together: of those with one scenario and failure the one with the lowest seed stays; of one seed, that of the newest version,
-/// then the one with the fewest events. They are sorted by name, scenario, failure and seed. The result is the same in whatever order
-/// entries come, and however often.
+/// Merges entries, keeping one per scenario and failure: the one with the lowest seed, then the newest version, then
+/// the fewest events. The result is sorted by name, scenario, failure and seed. It does not depend on the order of
+/// the input or on duplicates in it.
 #[must_use]
 pub fn merge(entries: impl IntoIterator<Item = CorpusEntry>) -> Vec<CorpusEntry> {
     let mut kept = BTreeMap::<EntryIdentity, CorpusEntry>::new();
@@ -223,7 +224,7 @@ fn read_hex<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error>
     if is_written_so { u64::from_str_radix(&text, 16).map_err(|_| wrong()) } else { Err(wrong()) }
 }
 
-/// The largest integer that every reader of JSON reads exactly; greater ones are texts.
+/// The largest integer that every JSON reader reads exactly. Larger ones are written as strings.
 const LARGEST_EXACT: u64 = 1 << 53;
 
 fn write_exactly<S: Serializer>(value: &u64, serializer: S) -> Result<S::Ok, S::Error> {
@@ -285,7 +286,7 @@ mod tests {
             let merged = merge(a.clone());
             prop_assert_eq!(&both(&merged, &merged), &merged);
             prop_assert_eq!(&both(&merged, &[]), &merged);
-            // Of each scenario and failure the lowest seed is there, once.
+            // Each scenario and failure appears once, with its lowest seed.
             for entry in &a {
                 let alike: Vec<_> = merged.iter().filter(|kept| kept.kind() == entry.kind()).collect();
                 prop_assert!(alike.len() == 1 && alike[0].seed <= entry.seed);

@@ -1,14 +1,15 @@
 //! Bounded exhaustive search: every run of a small scenario within a few deviations from its default run. It can show that none of
 //! them fails.
 //!
-//! Delay-bounded scheduling (Emmi, Qadeer and Rakamaric, Delay-Bounded Scheduling, POPL 2011): there is one run without
-//! deviations, the scenario's own. A deviation lets a message come after what happens next at its receiver, or a fault
-//! start at another instant. All runs with no deviation are looked at, then all with one, with two, and so on, so what is
-//! found first has the fewest, and most failures need very few.
+//! This is delay-bounded scheduling (Emmi, Qadeer and Rakamaric, Delay-Bounded Scheduling, POPL 2011). The default
+//! run has no deviations. A deviation delays a message until after the next event at its receiver, or starts a fault
+//! at another time. The search makes all runs with no deviation, then all with one, with two, and so on. The first
+//! failure found therefore has the fewest deviations, and most failures need very few.
 //!
-//! Runs that begin alike are not run again from the start: depth first, a run is stopped at each choice and cloned, the
-//! clone deviates and comes to its end. What a clone comes to is what its resolved scenario comes to from the start; a test
-//! holds every explored run to that. The order of runs depends on nothing but the scenario, and one thread makes them.
+//! Runs share their common prefix. The search is depth first: it stops a run at each choice and clones it, and the
+//! clone deviates and runs to its end. Running the clone's resolved scenario from the start gives the same result,
+//! which a test checks for every explored run. The search uses one thread, and the order of runs depends only on the
+//! scenario.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -27,9 +28,9 @@ use super::row::Failure;
 pub struct Exhaustive<'a> {
     /// The seed of all runs.
     pub seed: u64,
-    /// How many deviations a run has at most.
+    /// The most deviations in one run.
     pub bound: u32,
-    /// How many runs are made at most.
+    /// The most runs to make.
     pub budget: u64,
     /// The longest time by which a message may be delayed so that it arrives after another event at its receiver; zero: only events
     /// of the same instant are reordered.
@@ -42,19 +43,19 @@ pub struct Exhaustive<'a> {
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exploration {
-    /// In how many places the scenario's own run could have gone on otherwise.
+    /// The number of points at which the default run could have deviated.
     pub choices: u64,
-    /// By number of deviations, from none on; the last one may be incomplete.
+    /// One level per number of deviations, starting at zero. The last level may be incomplete.
     pub levels: Vec<DeviationLevel>,
     /// The number of runs with each verdict.
     pub verdicts: BTreeMap<String, u64>,
-    /// How many runs differ in their digest.
+    /// The number of distinct digests among the runs.
     pub digests: u64,
     /// The number of runs that differ in clients' requests and answers, ignoring times.
     pub outcomes: u64,
     /// The number of runs that differ in the final state of nodes and disks.
     pub final_states: u64,
-    /// The ways to fail, in the order in which they were found.
+    /// The distinct failures, in the order in which they were found.
     pub failures: Vec<FoundFailure>,
     /// The extent of the search.
     pub extent: Extent,
@@ -68,7 +69,7 @@ pub struct DeviationLevel {
     pub deviations: u32,
     /// How many runs were made.
     pub runs: u64,
-    /// Whether these are all.
+    /// Whether all runs with this many deviations were made.
     pub is_complete: bool,
 }
 
@@ -76,12 +77,12 @@ pub struct DeviationLevel {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Extent {
-    /// Every run within the bound.
+    /// Every run within the bound was made.
     #[default]
     Exhausted,
-    /// The budget was spent before.
+    /// The budget ran out first.
     BudgetSpent,
-    /// It was called off.
+    /// The search was interrupted.
     Interrupted,
 }
 
@@ -91,7 +92,7 @@ pub enum Extent {
 pub struct FoundFailure {
     /// Their failure.
     pub failure: Failure,
-    /// How many there are.
+    /// The number of such runs.
     pub runs: u64,
     /// The number of deviations of the first run, which has the fewest.
     pub deviations: u32,
@@ -103,9 +104,9 @@ pub struct FoundFailure {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ExploreError {
-    /// It cannot be run.
+    /// The scenario cannot be run.
     Run(RunError),
-    /// A fault cannot start at another instant; says why.
+    /// A fault cannot be moved to another time, for the given reason.
     Fault(String),
 }
 
@@ -116,7 +117,7 @@ impl Exploration {
         self.levels.iter().map(|level| level.runs).sum()
     }
 
-    /// Whether deviations were asked for, and there was no place for one: nothing was explored but the scenario's own run.
+    /// Whether deviations were requested but none was possible, so that only the default run was explored.
     #[must_use]
     pub fn is_without_choice(&self) -> bool {
         self.choices == 0 && self.levels.len() > 1
@@ -171,7 +172,7 @@ impl Exhaustive<'_> {
             }
             let is_empty = search.level().runs == 0;
             search.level().is_complete = search.found.extent == Extent::Exhausted;
-            // Nothing is left that could be otherwise, or the end has come.
+            // Stop if no run has this many deviations, or if the search was cut short.
             if is_empty || search.found.extent != Extent::Exhausted {
                 break;
             }
@@ -183,7 +184,7 @@ impl Exhaustive<'_> {
         Ok(found)
     }
 
-    /// The run at its start, with each set of the faults that may move put off.
+    /// Returns one initial state for each subset of the movable faults, with that subset postponed.
     fn starts<'s>(&self, own: &RunInProgress<'s>) -> Result<Vec<RunInProgress<'s>>, ExploreError> {
         let ids: BTreeSet<_> = self.moved.iter().gather();
         let mut starts = vec![fork(own)?];
@@ -202,7 +203,7 @@ fn fork<'s>(run: &RunInProgress<'s>) -> Result<RunInProgress<'s>, ExploreError> 
     cloning(|| run.clone())
 }
 
-/// Goes on to the next choice. That clones the run to look ahead.
+/// Advances a run to its next choice. Looking ahead clones the run, which can fail.
 fn advance(run: &mut RunInProgress<'_>) -> Result<Option<Choice>, ExploreError> {
     cloning(|| run.advance())
 }
@@ -214,7 +215,7 @@ fn cloning<T>(act: impl FnOnce() -> T) -> Result<T, ExploreError> {
         .map_err(|panic| ExploreError::Run(RunError::NotCloneable(panic_message(&*panic).to_owned())))
 }
 
-/// A search under way.
+/// An exhaustive search in progress.
 struct ExhaustiveSearch<'s, 'a> {
     settings: &'s Exhaustive<'a>,
     is_over: &'s dyn Fn() -> bool,
@@ -223,7 +224,7 @@ struct ExhaustiveSearch<'s, 'a> {
     seen: SeenState,
 }
 
-/// What runs were like.
+/// The hashes seen so far, for counting distinct runs.
 #[derive(Default)]
 struct SeenState {
     digests: BTreeSet<u64>,
@@ -232,23 +233,24 @@ struct SeenState {
 }
 
 impl ExhaustiveSearch<'_, '_> {
-    /// Adds the choices that a run has which deviates once: each of its deliveries, or each start of the fault that is put
-    /// off.
+    /// Counts the single deviations that are possible in a run: one per delivery or, if a fault is postponed, one per
+    /// possible start of that fault.
     fn count_choices(&mut self, mut run: RunInProgress<'_>) -> Result<(), ExploreError> {
         let is_put_off = run.put_off_count() > 0;
         while let Some(choice) = advance(&mut run)?.filter(|_| !self.is_interrupted()) {
             self.found.choices += u64::from(matches!(choice, Choice::Start { .. }) == is_put_off);
         }
-        // Nodes often build their state only after the start, so a search without choices would not notice.
+        // Check that the final state can be cloned. Nodes often build their state after the start, and a search
+        // without choices would never clone it.
         fork(&run).map(drop)
     }
 
-    /// Makes all runs that go on from here with exactly this many more deviations.
+    /// Makes all continuations of `run` that have exactly `deviations` more deviations.
     fn descend(&mut self, mut run: RunInProgress<'_>, deviations: u32) -> Result<(), ExploreError> {
         let Some(fewer) = deviations.checked_sub(1) else {
             if self.may_go_on() {
                 let run = run.finish();
-                // What was cancelled under way says nothing.
+                // A run that was cancelled midway has no meaningful result.
                 if !self.is_interrupted() {
                     self.judge(&run);
                 }
@@ -257,7 +259,7 @@ impl ExhaustiveSearch<'_, '_> {
         };
         while let Some(choice) = advance(&mut run)?.filter(|_| !self.is_interrupted()) {
             let is_start = matches!(choice, Choice::Start { .. });
-            // Each fault that is put off takes a deviation.
+            // Each postponed fault needs one deviation to start.
             if run.put_off_count() > fewer as usize + usize::from(is_start) {
                 continue;
             }

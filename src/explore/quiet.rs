@@ -1,7 +1,7 @@
 //! Suppression of panic messages: a node's panic is a result, and a message for each of many runs would be noise.
 //!
-//! What a panic prints is up to the process's panic hook, which belongs to the program and not to a library. So the first
-//! quiet run puts a hook before it that does nothing but hold back the panics of threads that ask for it, and hands on all others.
+//! The panic hook, which prints panics, belongs to the program and not to a library. So the first quiet run only
+//! wraps the existing hook. The wrapper suppresses the panics of quiet threads and passes on all others.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind, set_hook, take_hook};
@@ -10,7 +10,7 @@ use std::sync::Once;
 use partita_host::SeenPanic;
 
 thread_local! {
-    /// What the last panic said while this thread is quiet.
+    /// The message of the last panic, while this thread is quiet.
     static HELD_BACK: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
@@ -24,7 +24,7 @@ pub fn quietly<T>(act: impl FnOnce() -> T) -> T {
             SeenPanic::remember(panic);
             let hold_back =
                 |said: &RefCell<Option<String>>| said.borrow_mut().as_mut().map(|said| *said = panic.to_string());
-            // A thread that ends has nothing any more to hold it back in.
+            // The thread-local may already be destroyed if the thread is exiting.
             if HELD_BACK.try_with(hold_back).ok().flatten().is_none() {
                 usual(panic);
             }
@@ -46,7 +46,7 @@ pub fn quietly<T>(act: impl FnOnce() -> T) -> T {
 mod tests {
     use super::*;
 
-    /// The hook of a test's process counts what reaches it: panics of quiet threads do not, unless they leave.
+    /// The test's hook counts the panics that reach it. A quiet thread's panics do not, unless they escape.
     #[test]
     fn only_panics_within_are_held_back() {
         let caught = |says: &'static str| catch_unwind(|| panic!("{says}")).is_err();

@@ -1,7 +1,7 @@
 //! One scenario under many seeds, at every point of a grid, on all cores.
 //!
-//! Which runs there are, and what each of them comes to, depends on nothing but the grid and the seeds: rows are the same
-//! whatever the number of threads and shards, and the collector puts them in the order of [`Row::index`].
+//! The runs and their results depend only on the grid and the seeds. Rows are the same for any number of threads and
+//! shards, and the collector sorts them by [`Row::index`].
 //!
 //! Each run builds its simulation anew. That takes less than 1% of a short run, and no state leaks into the next.
 
@@ -24,7 +24,7 @@ use super::row::Row;
 #[derive(Clone)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GridPoint {
-    /// What was set there: a JSON Pointer and a JSON text for each dimension.
+    /// The values set at this point: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
     /// The scenario with these values.
     pub scenario: Scenario,
@@ -48,7 +48,7 @@ impl Shard {
         (number <= of).then_some(Self { number, of })
     }
 
-    /// Its number and how many there are; `None` if it is all.
+    /// Returns the shard's number and the number of shards, or `None` for the whole sweep.
     #[must_use]
     pub fn part(self) -> Option<(u64, u64)> {
         (self != Self::WHOLE).then(|| (self.number.get(), self.of.get()))
@@ -67,10 +67,10 @@ pub struct Sweep {
     pub points: Vec<GridPoint>,
     /// The seeds.
     pub seeds: Range<u64>,
-    /// Which part of it is run.
+    /// The part of the sweep to run.
     pub shard: Shard,
-    /// Every n-th run is run twice, and the two are compared in full, as is the first run of each point; `None`: none.
-    /// A short sweep has at least these.
+    /// One run in n is made twice and compared in full, and so is the first run of each point, so that even a short
+    /// sweep checks determinism. `None` turns rechecking off.
     pub recheck_one_in: Option<NonZeroU64>,
     /// The data to keep of each run besides its figures.
     pub detail: Detail,
@@ -90,11 +90,11 @@ pub enum SweepError {
 #[derive(Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Discord {
-    /// Their place in the sweep.
+    /// The index of the run in the sweep.
     pub index: u64,
     /// The point of the grid.
     pub point: usize,
-    /// Both, with their traces; the verdict of the first says that it is nondeterministic.
+    /// Both runs, with their traces. The first has the verdict `nondeterministic`.
     pub runs: [Run; 2],
     /// How they differ.
     pub difference: Difference,
@@ -124,15 +124,16 @@ impl Sweep {
         self.len() == 0
     }
 
-    /// The places of this shard's runs, ascending.
+    /// Returns the indexes of this shard's runs, ascending.
     pub fn indexes(&self) -> impl Iterator<Item = u64> + '_ {
         (0..self.len()).filter(|&index| self.shard.has(index))
     }
 
-    /// Makes every run of the shard that is not in `done`, on `jobs` threads (at least one; fewer if the runs would
-    /// together exceed the memory limit of a scenario), and delivers the rows as they finish: seed by seed, each at every point, so that the rows after an interruption can be compared. Stops early if `cancel` is set,
-    /// or `row` says so: runs in progress still finish and are delivered, unless their scenario is
-    /// [cancelled](Scenario::cancelled_by).
+    /// Makes every run of the shard that is not in `done`, and delivers the rows as they finish. It uses `jobs`
+    /// threads: at least one, and fewer if the runs would together exceed a scenario's memory limit. Runs start seed
+    /// by seed, each at every point, so that the points can be compared after an interruption. Stops early if
+    /// `cancel` is set or `row` returns `Break`. Runs in progress still finish and are delivered, unless their
+    /// scenario is [cancelled](Scenario::cancelled_by).
     ///
     /// # Errors
     /// If a scenario cannot be run, or two runs of one seed differ.
@@ -171,7 +172,7 @@ impl Sweep {
                 let is_over = match finished {
                     Ok(finished) => row(finished).is_break(),
                     Err(error) => {
-                        // Of several that came at a time, the one at the lowest place.
+                        // If several errors arrive, report the one with the lowest index.
                         let is_lower = outcome.as_ref().err().is_none_or(|other| error.place() < other.place());
                         if is_lower {
                             outcome = Err(error);
@@ -187,7 +188,7 @@ impl Sweep {
         })
     }
 
-    /// The place of the run that is made as the `turn`th of all: seed by seed, each at every point.
+    /// Returns the index of the `turn`th run to start. Runs start seed by seed, each at every point.
     fn in_turn(&self, turn: u64) -> Option<u64> {
         let points = self.points.len() as u64;
         (turn < self.len()).then(|| turn % points * self.seeds_per_point() + turn / points)
@@ -201,7 +202,7 @@ impl Sweep {
         self.recheck_one_in.is_some_and(|one_in| seed == self.seeds.start || is_drawn(one_in))
     }
 
-    /// The run at a place.
+    /// Makes the run with the given index.
     fn one(&self, index: u64) -> Result<Row, SweepError> {
         let seeds = self.seeds_per_point();
         let (point, seed) = ((index / seeds) as usize, self.seeds.start + index % seeds);
@@ -223,7 +224,7 @@ impl Sweep {
 }
 
 impl SweepError {
-    /// Where it came up; a scenario that cannot be run goes before everything.
+    /// Returns the index of the run that failed. An unrunnable scenario has none, so it sorts first.
     fn place(&self) -> Option<u64> {
         match self {
             Self::Run(_) => None,
@@ -279,7 +280,7 @@ mod tests {
         }
     }
 
-    /// Seed by seed, and the first run of each point is made twice however seldom others are.
+    /// Runs are made seed by seed, and the first run of each point is rechecked however low the recheck rate is.
     #[test]
     fn points_take_turns_and_each_is_rechecked() {
         let made = rows(&sweep(2, 5..9, Shard::WHOLE), &BTreeSet::new(), 100);
@@ -295,7 +296,7 @@ mod tests {
         assert_eq!(order, [0, 4, 1, 5, 2, 6, 3, 7]);
     }
 
-    /// What is not run takes neither time nor space.
+    /// Runs that are never made cost neither time nor memory.
     #[test]
     fn a_sweep_of_any_length_can_begin() {
         let endless = sweep(3, 0..u64::MAX, Shard::WHOLE);

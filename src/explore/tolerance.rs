@@ -1,7 +1,8 @@
 //! The search for the threshold at which a hypothesis fails: a sequential test at each point, and a bisection.
 //!
-//! The system tolerates a value if its hypothesis holds in a wanted share of runs; it is broken there if that share is lower
-//! by more than a margin. Between the two either answer is right. Each point is tested seed by seed, no longer than is needed.
+//! The system tolerates a value if its hypothesis holds in the wanted share of runs. It is broken at that value if
+//! the share is lower by more than a margin. Between the two, either answer is acceptable. Each point is tested seed
+//! by seed until the test decides.
 
 use std::collections::BTreeMap;
 
@@ -12,15 +13,16 @@ use super::row::Row;
 use super::statistics::Estimate;
 use super::summary::{FailureGroup, Summary};
 
-/// A test between two rates of success which ends as soon as it knows enough: Wald's sequential probability ratio test
-/// (Sequential Tests of Statistical Hypotheses, Annals of Mathematical Statistics 16, 1945). Its bounds are 1 / error, a
-/// little wider than Wald's: the error is then never exceeded, whenever one looks (Ville's inequality).
+/// Wald's sequential probability ratio test, which decides between two success rates as soon as it has enough
+/// evidence (Sequential Tests of Statistical Hypotheses, Annals of Mathematical Statistics 16, 1945). Its bounds are
+/// 1 / error, a little wider than Wald's. By Ville's inequality, the error probability then holds at any stopping
+/// time.
 #[derive(Clone, Copy, Debug)]
 pub struct SequentialTest {
-    /// By how much a success, and a failure, speak for the higher rate, as logarithms.
+    /// The log-likelihood ratios of a success and of a failure, in favour of the higher rate.
     weights: [f64; 2],
     bound: f64,
-    /// How much has been said for the higher rate so far.
+    /// The accumulated log-likelihood ratio in favour of the higher rate.
     evidence: f64,
 }
 
@@ -33,7 +35,7 @@ impl SequentialTest {
         Self { weights, bound: -libm::log(error), evidence: 0.0 }
     }
 
-    /// Hears of a trial; answers whether the rate is high, once that is known.
+    /// Adds one trial. Once the test is decided, returns whether the rate is high.
     pub fn add(&mut self, is_success: bool) -> Option<bool> {
         self.evidence += self.weights[usize::from(!is_success)];
         (self.evidence.abs() >= self.bound).then_some(self.evidence > 0.0)
@@ -52,11 +54,11 @@ impl SequentialTest {
 pub enum Endurance {
     /// The hypothesis holds often enough.
     Tolerated,
-    /// It does not.
+    /// The hypothesis fails too often.
     Broken,
-    /// The seeds did not suffice to tell.
+    /// The seeds ran out before the test was decided.
     Undecided,
-    /// Run after run was inconclusive: nothing was put to the test.
+    /// All runs were inconclusive, so nothing was tested.
     Untested,
 }
 
@@ -66,7 +68,7 @@ impl Endurance {
         matches!(self, Self::Tolerated | Self::Untested)
     }
 
-    /// In one word.
+    /// Returns the result as one word.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -107,14 +109,15 @@ impl Trial {
     }
 }
 
-/// Which points are tested: some evenly over the range, for the curve; then ever nearer to where it first breaks.
+/// Chooses the points to test: first some evenly spaced ones for the curve, then a bisection towards the first value
+/// that breaks.
 #[derive(Clone, Debug)]
 pub struct Search {
     steps: u64,
     tested: BTreeMap<u64, Endurance>,
 }
 
-/// The points of the curve that are tested first, besides the one at the start.
+/// The number of evenly spaced points that are tested first, besides the start of the range.
 const QUARTERS: u64 = 4;
 
 impl Search {
@@ -132,7 +135,8 @@ impl Search {
         first + 1 + u64::from(widest.next_power_of_two().trailing_zeros())
     }
 
-    /// The next point to test; `None` when the cliff lies between two neighbours, or there is none.
+    /// Returns the next point to test, or `None` once the cliff lies between neighbouring points or there is no
+    /// cliff.
     #[must_use]
     pub fn next(&self) -> Option<u64> {
         let first = QUARTERS.min(self.steps);
@@ -149,8 +153,9 @@ impl Search {
         self.tested.insert(point, endurance);
     }
 
-    /// The last point before the first that is not tolerated, and that one. An untested point is passed over: nothing broke
-    /// there. `None` if the very first is not tolerated, or all are.
+    /// Returns the first point that is not tolerated, preceded by the tested point just below it. An untested point
+    /// counts as tolerated, because nothing broke there. Returns `None` if the very first point is not tolerated, or
+    /// all are.
     #[must_use]
     pub fn cliff(&self) -> Option<(u64, u64)> {
         let above = *self.tested.iter().find(|(_, endurance)| !endurance.passes())?.0;
@@ -171,13 +176,13 @@ impl Search {
 pub struct ToleranceResult {
     /// What was varied, as a JSON Pointer.
     pub pointer: String,
-    /// The share of runs that is to hold.
+    /// The share of runs in which the hypothesis should hold.
     pub wanted: f64,
-    /// By how much that share has to be missed before it counts.
+    /// How far below `wanted` the share must be for a point to count as broken.
     pub margin: f64,
     /// The points that were tested, in the order of the range.
     pub points: Vec<TestedPoint>,
-    /// The places in `points` between which the cliff lies: see [`Search::cliff`].
+    /// The indexes of the two `points` between which the cliff lies. See [`Search::cliff`].
     pub cliff: Option<(usize, usize)>,
     /// Whether the search was interrupted before it came to its end.
     pub is_interrupted: bool,
@@ -187,11 +192,11 @@ pub struct ToleranceResult {
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct TestedPoint {
-    /// What was set, as a JSON text.
+    /// The value at this point, as a JSON text.
     pub value: String,
     /// Its result.
     pub endurance: Endurance,
-    /// Of the conclusive runs, the rate of those whose hypothesis held.
+    /// The share of conclusive runs in which the hypothesis held.
     pub holding: Option<Estimate>,
     /// The summary of its runs.
     pub summary: Summary,
@@ -218,7 +223,7 @@ impl TestedPoint {
 }
 
 impl ToleranceResult {
-    /// The points behind the cliff that are tolerated all the same.
+    /// Returns the points beyond the cliff that are nevertheless tolerated.
     pub fn again(&self) -> impl Iterator<Item = &TestedPoint> {
         let behind = self.points.iter().position(|point| !point.endurance.passes()).unwrap_or(self.points.len());
         self.points[behind..].iter().filter(|point| point.endurance == Endurance::Tolerated)
@@ -231,7 +236,7 @@ pub struct Scale {
     /// The ends in units of 10^-`decimals`.
     ends: [i128; 2],
     decimals: u32,
-    /// What follows the number: a unit, or nothing.
+    /// The unit after the number, which may be empty.
     unit: String,
     steps: u64,
 }
@@ -240,14 +245,14 @@ impl Scale {
     /// Reads `from..to` and divides it into `steps` (at least 1); whole numbers are never divided.
     ///
     /// # Errors
-    /// Says what is wrong with the text.
+    /// If the text is not a valid range. The message says why.
     pub fn parse(text: &str, steps: u64) -> Result<Self, String> {
         let (from, to) = text.split_once("..").ok_or("write FROM..TO, as in 0.0..0.5 or 10ms..900ms")?;
         let written = [from, to].map(|end| end.trim().trim_matches('"'));
         let [from, to] = in_one_unit(written).unwrap_or_else(|| written.map(str::to_owned));
         let ends = [number(&from)?, number(&to)?];
         let [one, other] = [&ends[0].2, &ends[1].2];
-        // Nothing is nothing in any unit.
+        // Zero needs no unit.
         let unit = match (ends[0].0, ends[1].0) {
             _ if one == other => one.clone(),
             (0, _) if one.is_empty() => other.clone(),
@@ -290,14 +295,14 @@ impl Scale {
     }
 }
 
-/// Digits, how many of them stand behind the point, and the unit.
+/// Parses a number into its digits, its number of decimal places and its unit.
 fn number(text: &str) -> Result<(i128, u32, String), String> {
     let end = text.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-').unwrap_or(text.len());
     let (digits, unit) = text.split_at(end);
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
     let is_number = fraction.bytes().all(|c| c.is_ascii_digit()) && !whole.trim_start_matches('-').is_empty();
     let joined = format!("{whole}{fraction}");
-    // Beyond this a range has no need of digits.
+    // No range needs more than 18 digits.
     if !is_number || joined.len() > 18 {
         return Err(format!("{text:?} is not a number of at most 18 digits with an optional unit"));
     }

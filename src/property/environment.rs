@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use crate::kernel::stable_hash_str;
 
-/// What the process's environment says.
+/// The settings read from environment variables.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(super) struct Environment {
     seed: Option<u64>,
@@ -15,13 +15,13 @@ pub(super) struct Environment {
 }
 
 impl Environment {
-    /// That of this process.
+    /// Reads the environment of this process.
     #[expect(clippy::disallowed_methods, reason = "tests are told by variables which seeds to run")]
     pub(super) fn of_process() -> Result<Self, String> {
         Self::read(|name| std::env::var(name).ok().filter(|value| !value.is_empty()))
     }
 
-    /// What these variables say.
+    /// Reads the settings through `variable`, which looks up a variable by name.
     pub(super) fn read(variable: impl Fn(&str) -> Option<String>) -> Result<Self, String> {
         let cases = variable("PARTITA_CASES").map(|text| {
             text.parse()
@@ -41,13 +41,13 @@ impl Environment {
         })
     }
 
-    /// The seeds of a test that would run `count` seeds from `first` on.
+    /// Returns the seeds to run: `count` seeds starting at `first`, unless the environment overrides either.
     pub(super) fn seeds(&self, first: u64, count: u64) -> impl Iterator<Item = u64> + use<> {
         let (first, count) = (self.seed.unwrap_or(first), self.cases.unwrap_or(count));
         (0..count).map(move |place| first.wrapping_add(place))
     }
 
-    /// The folder of kept failures, if there is one; `usual` unless another is named.
+    /// Returns the folder of kept failures: `usual` by default, or `None` if keeping is turned off.
     pub(super) fn regressions(&self, usual: &Path) -> Option<PathBuf> {
         match &self.regressions {
             Some(none) if none.as_os_str() == "none" => None,
@@ -57,13 +57,13 @@ impl Environment {
     }
 }
 
-/// A number as it stands; anything else, such as a commit hash, as a number of its own.
+/// Parses a seed. Text that is not a number, such as a commit hash, is hashed.
 fn seed(text: &str) -> u64 {
     text.parse().unwrap_or_else(|_| stable_hash_str(text))
 }
 
-/// What `cargo test` needs to be told to run the tests of this process and no others: examples are not among those that
-/// it runs by name otherwise.
+/// Returns the `--example` flag that `cargo test` needs to run this process's tests, or an empty string. Cargo does
+/// not run the tests of examples by default.
 pub(super) fn target_flag() -> String {
     std::env::current_exe()
         .ok()
@@ -71,7 +71,8 @@ pub(super) fn target_flag() -> String {
         .map_or_else(String::new, |example| format!(" --example {example}"))
 }
 
-/// The example whose tests a program holds: `target/debug/examples/register-0123456789abcdef`.
+/// Returns the name of the example if `program` is its test binary, such as
+/// `target/debug/examples/register-0123456789abcdef`.
 fn example(program: &Path) -> Option<String> {
     let folder = program.parent()?.file_name()?;
     let (name, _hash) = program.file_stem()?.to_str()?.rsplit_once('-')?;

@@ -9,18 +9,18 @@ use crate::kernel::Arrange;
 
 use super::CommandError;
 
-/// What a folder is known by that a run or a test of Jepsen left, and what its history is called. Jepsen writes it
-/// twice, and once more for each object and in its log.
+/// The history's file name in the output folder of a run or a Jepsen test, and the files that identify such a folder.
+/// Only one file is taken, because Jepsen writes the history twice, and again per object and in its log.
 const LEFT_BEHIND: [(&str, &[&str]); 3] = [
     ("history.jsonl", &["manifest.json"]),
     ("history.edn", &["results.edn", "jepsen.log", "test.jepsen", "test.fressian", "history.txt"]),
     ("history.txt", &["results.edn", "jepsen.log", "test.jepsen", "test.fressian"]),
 ];
 
-/// Enough of a file to hold its first event.
+/// The number of bytes to read to find a file's first event.
 const BEGINNING: u64 = 64 << 10;
 
-/// The histories of a folder and the folders in it, or the file itself.
+/// Returns the history files below a folder, or the path itself if it is a file.
 pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, CommandError> {
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);
@@ -35,7 +35,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, CommandError> {
         for entry in fs::read_dir(&folder).map_err(failed)? {
             let entry = entry.map_err(failed)?;
             let (path, kind) = (entry.path(), entry.file_type().map_err(failed)?);
-            // A link to a folder may lead round in a circle, as `latest` does in a store of Jepsen.
+            // Links to folders are not followed. They may form a cycle, as `latest` does in Jepsen's store.
             if kind.is_dir() {
                 folders.push(path);
             } else if is_history(&path) && path.is_file() {
@@ -56,7 +56,7 @@ pub(super) fn histories(path: &Path) -> Result<Vec<PathBuf>, CommandError> {
 fn is_history(path: &Path) -> bool {
     match path.extension().and_then(|ending| ending.to_str()) {
         Some("edn" | "jsonl" | "log" | "txt") => true,
-        // Most files in JSON are something else.
+        // Most JSON files are not histories, so check the content.
         Some("json") => {
             let mut beginning = Vec::new();
             let read = File::open(path).and_then(|file| file.take(BEGINNING).read_to_end(&mut beginning));
@@ -66,7 +66,7 @@ fn is_history(path: &Path) -> bool {
     }
 }
 
-/// The history in a folder that a run or a test left.
+/// Returns the history file if this is the output folder of a run or a Jepsen test.
 fn left_in(folder: &Path) -> Option<PathBuf> {
     let is_left = |(history, signs): &&(&str, &[&str])| {
         folder.join(history).is_file() && signs.iter().any(|sign| folder.join(sign).exists())
@@ -74,8 +74,7 @@ fn left_in(folder: &Path) -> Option<PathBuf> {
     LEFT_BEHIND.iter().find(is_left).map(|(history, _)| folder.join(history))
 }
 
-/// The history of the test or run that left this file, which is something else: it is in the same folder, or in one
-/// of those above.
+/// Given another output file of a test or run, returns its history file from the same folder or a parent folder.
 pub(super) fn beside(path: &Path) -> Option<PathBuf> {
     const LEVELS: usize = 3;
     path.ancestors().skip(1).take(LEVELS).find_map(left_in).filter(|history| history != path)

@@ -9,15 +9,15 @@ use crate::load::{History, Outcome};
 
 use super::isolation::Judgement;
 
-/// The answer on one file.
+/// The result for one file.
 pub(super) struct Judged {
     pub(super) imported: Imported,
     pub(super) said: Said,
-    /// Why nothing was put to the test, if that is so.
+    /// The reason why the history tested nothing, if so.
     pub(super) vacuous: Option<String>,
-    /// With which options the answer may be another one.
+    /// Hints at options that might change the result.
     pub(super) hints: Vec<&'static str>,
-    /// What a document has besides, under its name.
+    /// An extra field for the JSON output: its name and value.
     pub(super) details: Option<(&'static str, Json)>,
 }
 
@@ -30,11 +30,11 @@ impl Judged {
     }
 }
 
-/// What was found of single operations, or of transactions.
+/// The checker's result, for single operations or for transactions.
 pub(super) enum Said {
     Operations {
         answer: Consistent,
-        /// The longest linearizable prefix and what cannot follow it, where that was looked for.
+        /// The longest linearizable prefix and the operations that cannot follow it, if they were computed.
         prefix: Option<Prefix>,
     },
     Transactions(Judgement),
@@ -66,7 +66,7 @@ impl Said {
         }
     }
 
-    /// Whether a read that found nil is among what refutes the history.
+    /// Whether the counterexample contains a read that returned nil.
     pub(super) fn is_refuted_by_nil(&self, history: &History) -> bool {
         let Self::Operations { answer: Consistent::No { operations, .. }, .. } = self else { return false };
         operations.iter().map(|&index| &history.operations[index]).any(|operation| match &operation.outcome {

@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use crate::check::Budget;
 
-/// How long an answer is waited for when the time is over. A search gives up within it and tells what it knows; what does not look at
-/// its budget, such as the reading of a file, is left behind.
+/// How long to wait for results after the time limit. A search stops within this time and reports what it knows. Work
+/// that ignores its budget, such as reading a file, is abandoned.
 const MOMENT: Duration = Duration::from_millis(500);
 
-/// The answer for each file, in their order; `None` if the time was over before there was one.
+/// Returns the result for each file, in order, or `None` for a file that was not judged in time.
 #[expect(
     clippy::disallowed_methods,
     clippy::disallowed_types,
@@ -25,7 +25,7 @@ pub(super) fn judge_all<T: Send + 'static>(
     judge: impl Fn(&Path, Budget) -> T + Send + Sync + 'static,
 ) -> Vec<Option<T>> {
     let start = std::time::Instant::now();
-    // It lives as long as the process, which ends with this command.
+    // Leaking the flag is harmless, because the process ends with this command.
     let cancelled: &'static AtomicBool = Box::leak(Box::new(AtomicBool::new(limit.is_some_and(|it| it.is_zero()))));
     let budget = Budget { cancelled: Some(cancelled), ..Budget::default() };
     let work = Arc::new((paths.to_vec(), AtomicUsize::new(0), judge));

@@ -4,14 +4,15 @@ use serde_json::Value;
 
 use super::edit::{faults, members};
 
-/// The number of messages that stays readable. Chance counts as this many, and stays if more matter.
+/// The most message faults that a reader can follow. A random network counts as this many, and is kept if more
+/// messages matter.
 pub(super) const MOST_LEFT: usize = 8;
-/// The families of faults that decide the passage of single messages by chance.
+/// The fault families that affect single messages at random.
 const BY_CHANCE: [&str; 6] = ["loss", "burst_loss", "duplication", "reordering", "corruption", "latency"];
-/// The settings of links that do.
+/// The link settings that are probabilities.
 const SHARES: [&str; 3] = ["loss", "duplication", "corruption"];
 
-/// Whether chance decides how messages fare.
+/// Whether the network or the scheduler treats messages randomly.
 pub(super) fn has_chance(scenario: &Value) -> bool {
     let of_priorities = scenario.get("scheduling").is_some_and(|scheduling| !scheduling.is_null());
     of_priorities || has_chance_on_links(&scenario["network"]) || faults(scenario).any(is_by_chance)

@@ -3,8 +3,9 @@
 
 use std::ops::ControlFlow::{self, Continue};
 
-/// A part of `count` items, by their places, of which no single item can be left out, if `fails` answers alike when asked again:
-/// `fails` is asked of parts in the order of the list, never of the whole. First the empty list is tried. Breaks off when it does.
+/// Returns the indexes of a failing subset of `count` items. If `fails` is deterministic, no single item can be
+/// removed from the subset. `fails` gets sorted subsets, starting with the empty one, and never the whole list. It
+/// can end the search by returning `Break`.
 pub(super) fn ddmin(
     count: usize,
     mut fails: impl FnMut(&[usize]) -> ControlFlow<(), bool>,
@@ -17,7 +18,7 @@ pub(super) fn ddmin(
     while items.len() >= 2 {
         let size = items.len().div_ceil(parts);
         let places = items.len().div_ceil(size);
-        // Behind the part that went last: those before it were asked of already, with more around them.
+        // Resume after the chunk that was removed last. Earlier chunks were already tried, in a longer list.
         let mut smaller = None;
         for place in (0..places).map(|turn| (first + turn) % places) {
             let rest = [&items[..place * size], &items[items.len().min((place + 1) * size)..]].concat();
@@ -48,7 +49,7 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
-        /// What fails is whatever holds all of some items: exactly they are left.
+        /// If a failure needs a fixed set of items, exactly those items remain.
         #[test]
         fn what_matters_is_left(count in 0usize..60, needed in prop::collection::btree_set(0usize..60, 0..6)) {
             let needed: Vec<_> = needed.into_iter().filter(|&item| item < count).collect();
@@ -61,7 +62,7 @@ mod tests {
             prop_assert!(asked <= (count + 2) * (count + 2), "{} times for {}", asked, count);
         }
 
-        /// Where items matter in ways that depend on each other, what is left fails, and not without any one of its items.
+        /// When items depend on each other, the result still fails, and removing any one item makes it pass.
         #[test]
         fn nothing_left_can_be_left_out(count in 1usize..30, modulus in 2usize..6) {
             let fails = |part: &[usize]| part.len() % modulus == count % modulus && part.contains(&(count / 2));
@@ -74,7 +75,7 @@ mod tests {
             }
         }
 
-        /// Nothing is asked after it was broken off.
+        /// The predicate is not called again after it returns `Break`.
         #[test]
         fn it_can_be_broken_off(count in 1usize..60, matters in 0usize..60, after in 0usize..40) {
             let (mut asked, matters) = (0, matters % count);

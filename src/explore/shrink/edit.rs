@@ -1,4 +1,4 @@
-//! The parts of a scenario as text, and edits to them.
+//! Helpers that read and edit a scenario's JSON.
 
 use std::collections::BTreeSet;
 
@@ -12,14 +12,14 @@ use super::task::Size;
 /// A client's name, and an operation of its script.
 pub(super) type Scripted = (String, Value);
 
-/// Nothing is made shorter than this: a person reads milliseconds.
+/// The shortest duration that shrinking produces. Anything below a millisecond is hard to read.
 pub(super) const SHORTEST: Span = Span::from_millis(1);
 
 /// The pointers to the expectations of each phase.
 pub(super) const EXPECTATION_LISTS: [&str; 4] =
     ["/hypothesis/before", "/hypothesis/during", "/hypothesis/after/hold", "/hypothesis/always"];
 
-/// Whether an expectation of the hypothesis is of the check with this name.
+/// Whether an expectation of the hypothesis refers to the named check.
 pub(super) fn names_check(expectation: &Value, check: &str) -> bool {
     expectation.as_str() == Some(check) || expectation.get(check).is_some()
 }
@@ -49,7 +49,7 @@ pub(super) fn faults(scenario: &Value) -> impl Iterator<Item = &Value> {
     scenario["faults"].as_array().into_iter().flatten()
 }
 
-/// Whether a fault is the fate of a single message.
+/// Whether a fault targets a single message.
 pub(super) fn is_of_message(fault: &Value) -> bool {
     fault.get("message").is_some()
 }
@@ -62,7 +62,7 @@ fn script(client: &Value) -> &[Value] {
     client["operations"]["script"].as_array().map(Vec::as_slice).unwrap_or_default()
 }
 
-/// Each operation of each client's script.
+/// Returns the scripted operations of all clients.
 pub(super) fn scripts(scenario: &Value) -> Vec<Scripted> {
     let of_client = |(name, client)| {
         let name: &String = name;
@@ -71,7 +71,7 @@ pub(super) fn scripts(scenario: &Value) -> Vec<Scripted> {
     members(&scenario["clients"]).flat_map(of_client).collect()
 }
 
-/// A scenario in which clients do only this.
+/// Returns the scenario with its scripts replaced by `operations`.
 pub(super) fn with_scripts<'o>(
     scenario: &Value,
     operations: impl IntoIterator<Item = &'o Scripted> + Clone,
@@ -86,7 +86,7 @@ pub(super) fn with_scripts<'o>(
     changed
 }
 
-/// A scenario whose scripts are empty. They are not copied first: they may be most of it.
+/// Returns the scenario with empty scripts. It avoids cloning the scripts, which may be most of the scenario.
 fn without_scripts(scenario: &Value) -> Value {
     let strip_client = |(name, client): (&String, &Value)| {
         let mut stripped = Map::new();
@@ -131,10 +131,10 @@ pub(super) fn kinds(scenario: &Value) -> Vec<String> {
     members(&scenario["services"]).flat_map(of_service).collect()
 }
 
-/// The settings that limit the requests at a replica, each with its least value.
+/// The settings that limit the number of requests at a replica, each with its minimum.
 const LIMITS: [(&str, u64); 2] = [("max_waiting", 0), ("max_concurrent", 1)];
 
-/// The limits of a scenario that could be lower, and the sizes of its batch jobs: the pointer, the value and the least value.
+/// Returns the limits and batch sizes that could be lowered, each as pointer, value and minimum.
 pub(super) fn limits(scenario: &Value) -> Vec<(String, u64, u64)> {
     let of_kind = |kind: String| {
         LIMITS.into_iter().filter_map(move |(name, least)| {

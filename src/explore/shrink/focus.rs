@@ -12,7 +12,8 @@ use super::edit::{Scripted, scripts, with_scripts};
 use super::freeze::{Fates, freeze_only};
 use super::search::Shrinker;
 
-/// Leaves only some of the operations, the fewest first: as the network is, or with the messages of these named.
+/// Tries to keep only one group of operations, smallest group first. Each group is tried on the unchanged network,
+/// and then with the fates of its messages frozen.
 pub(super) fn focus(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let has_chance = has_chance(&shrinker.best);
     let run = shrinker.traced()?;
@@ -28,7 +29,7 @@ pub(super) fn focus(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
             return Continue(());
         }
     }
-    // Or the others do no more than shift chance, while there is still all of it.
+    // The other operations may matter only because they shift the random draws, so try other seeds too.
     for group in &groups {
         if shrinker.ask_under_other_seeds(&|best| with_scripts(best, group))? {
             break;
@@ -37,7 +38,8 @@ pub(super) fn focus(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// The operations that the check names; those on their objects that were open at the same time; all on their objects.
+/// Returns up to three groups of operations: those that the failed check names, those concurrent with them on the
+/// same keys, and all on those keys.
 fn groups(shrinker: &Shrinker<'_>) -> Vec<Vec<Scripted>> {
     let history = shrinker.run.history();
     let named: Vec<_> = shrinker.named().iter().map(|&place| &history.operations[place]).collect();
@@ -61,7 +63,7 @@ fn groups(shrinker: &Shrinker<'_>) -> Vec<Vec<Scripted>> {
     groups
 }
 
-/// The objects that a request is about.
+/// Returns the keys that a request accesses.
 fn keys(request: &Request) -> Vec<Key> {
     match request {
         Request::Transaction(parts) => parts.iter().flat_map(keys).collect(),

@@ -1,10 +1,10 @@
 //! Removal of randomness from the network: every message takes the same time and none is lost, except for those that matter, which
 //! are listed one by one.
 //!
-//! Before that a message's fate hangs on how many were sent before it on its link, and so removing an operation changes
-//! the fates of messages that have nothing to do with it. After that a fate belongs to its message, and stays with it when
-//! operations go ([`Lineage::renumbered`]). So both go at once: of a long run the messages of a few operations can be named, and
-//! those of all cannot.
+//! On a random network, a message's fate depends on how many messages were sent before it on its link. Removing an
+//! operation therefore changes the fates of unrelated messages. Once frozen, a fate stays with its message when
+//! operations are removed ([`Lineage::renumbered`]). A long run has too many messages to list, so it can only be
+//! frozen while most of its operations are removed in the same step.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow::{self, Continue};
@@ -21,25 +21,25 @@ use super::edit::{Scripted, is_of_message, scripts, with_scripts};
 use super::lineage::{Lineage, Place};
 use super::search::Shrinker;
 
-/// More messages than these are not named: something else has to go before.
+/// The most messages that are frozen. With more, other passes have to shrink the scenario first.
 const MOST_NAMED: usize = 2_000;
-/// How many times later than the latest a message comes that is to come after all others.
+/// To make a message arrive after all others, the longest delay is multiplied by this factor.
 const LATER: u64 = 4;
-/// What a message takes if none is faster.
+/// The latency of the frozen network, unless a message of the run was faster.
 const USUAL: Span = Span::from_millis(1);
 
-/// How the messages of a run fared, where all others take the same time.
+/// The fates of a run's messages, relative to a network with constant latency.
 pub(super) struct Fates {
     lineage: Lineage,
-    /// What a message takes.
+    /// The constant latency.
     usual: Span,
-    /// In the order in which they were sent.
+    /// The messages, in the order in which they were sent.
     messages: Vec<FrozenFate>,
     /// The names of nodes.
     names: Vec<String>,
 }
 
-/// How a message fared.
+/// The fate of one message.
 struct FrozenFate {
     route: (NodeId, NodeId, &'static str),
     origin: Option<Place>,
@@ -47,7 +47,7 @@ struct FrozenFate {
 }
 
 impl Fates {
-    /// Those of a run with its trace.
+    /// Collects the fates from a traced run.
     pub(super) fn of(run: &Run) -> Self {
         let lineage = Lineage::of(run);
         let time = |message: &SentMessage| match message.passage {
@@ -64,8 +64,8 @@ impl Fates {
         Self { usual, messages, names: run.names.clone(), lineage }
     }
 
-    /// The messages that fared otherwise than they would, of these operations or of none, the slightest first; each with its
-    /// number on its route.
+    /// Returns the messages that were delayed, duplicated or lost, each with its number on its route, least affected
+    /// first. Messages caused by operations outside `operations` are ignored.
     fn unusual(&self, operations: &[Scripted]) -> Vec<(&FrozenFate, u64)> {
         let present = self.lineage.present(operations);
         let mut counts = BTreeMap::<_, u64>::new();
@@ -81,7 +81,7 @@ impl Fates {
         unusual
     }
 
-    /// By how much a message differs from one that takes the usual time; one that is lost differs most.
+    /// Returns a message's extra delay. A lost or duplicated message gets the maximum.
     fn excess(&self, fate: &FrozenFate) -> Span {
         match &fate.passage {
             Passage::Takes { time, copies } if copies.is_empty() => *time - self.usual,
@@ -90,12 +90,12 @@ impl Fates {
         }
     }
 
-    /// How much later than usual a message comes, if it does.
+    /// Returns how much later than usual a message arrives, or zero if it never does.
     fn late(&self, fate: &FrozenFate) -> Span {
         if let Passage::Takes { time, .. } = fate.passage { time - self.usual } else { Span::ZERO }
     }
 
-    /// The faults that make a message fare as it did; or, if it was late, later.
+    /// Returns the faults that reproduce a message's fate. `later`, if given, replaces the delay of a late message.
     fn named(&self, (fate, nth): &(&FrozenFate, u64), later: Option<Span>) -> Vec<Value> {
         let deeds = match &fate.passage {
             Passage::Barred => Vec::new(),
@@ -114,7 +114,7 @@ impl Fates {
     }
 }
 
-/// Replaces chance in the network by the messages that matter, if they are few.
+/// Replaces the network's randomness by faults on the messages that matter, if there are few of them.
 pub(super) fn freeze(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     if has_chance(&shrinker.best) {
         let fates = Fates::of(shrinker.traced()?);
@@ -124,7 +124,8 @@ pub(super) fn freeze(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Replaces chance by the messages that matter where clients do only this; says whether that fails alike.
+/// Keeps only `operations` and replaces randomness by faults on the messages that matter. Returns whether the result
+/// fails in the same way.
 pub(super) fn freeze_only(
     shrinker: &mut Shrinker<'_>,
     fates: &Fates,
@@ -148,7 +149,7 @@ pub(super) fn freeze_only(
     if !shrinker.fails(with(&unusual, None))? {
         return Continue(false);
     }
-    // Most failures need no more than a few that are very late, and still fewer if these are later than anything else.
+    // Most failures need only a few very late messages, and even fewer if those arrive after everything else.
     let latest = unusual.iter().map(|(fate, _)| fates.late(fate)).max().unwrap_or_default();
     let (mut chosen, mut late) = (&*unusual, None);
     'fewer: for count in (0..).map(|power| 1 << power).take_while(|count| count * 2 <= unusual.len()) {
@@ -166,11 +167,11 @@ pub(super) fn freeze_only(
     Continue(true)
 }
 
-/// A scenario whose links all take the same time, and lose, copy and damage nothing.
+/// Returns the scenario with a constant latency on all links, and no loss, duplication or corruption.
 fn without_chance(scenario: &Value, latency: Span) -> Value {
     let mut still = scenario.clone();
     still["network"] = json!({ "latency": latency.to_string() });
-    // What priorities held back is among the messages that are named, and so is what single messages' faults did.
+    // The frozen fates already include the effects of priority scheduling and of single-message faults.
     still.as_object_mut().and_then(|still| still.shift_remove("scheduling"));
     if let Some(faults) = still["faults"].as_array_mut() {
         faults.retain(|fault| !is_by_chance(fault) && !is_of_message(fault));

@@ -9,10 +9,10 @@ use super::ddmin::ddmin;
 use super::edit::{faults, is_of_message, scripts, span, with, with_scripts};
 use super::search::Shrinker;
 
-/// How many times later messages are tried.
+/// The factors by which message delays are multiplied.
 const LATER: [u64; 2] = [4, 20];
 
-/// Leaves out single messages where others can be later instead, or operations can.
+/// Removes single-message faults by delaying other messages longer, or by starting operations later.
 pub(super) fn late(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     if shrinker.size().messages == 0 {
         return Continue(());
@@ -39,7 +39,7 @@ fn delayed(fault: &Value, times: u64) -> Value {
     }
 }
 
-/// Lets operations start later instead of their requests being late.
+/// Tries to replace the delay of a request by a later start of its operation.
 fn requests(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let lineage = shrinker.lineage()?;
     let requests = faults(&shrinker.best).enumerate().filter_map(|(place, fault)| {

@@ -1,5 +1,5 @@
-//! The operation, if any, that caused each message of a run. It keeps the faults of single messages attached to them when
-//! operations are removed.
+//! Maps each message of a run to the operation that caused it, if any. This keeps single-message faults attached to
+//! the right messages when operations are removed.
 
 use std::collections::BTreeMap;
 
@@ -14,19 +14,19 @@ use super::edit::{Scripted, scripts};
 
 /// A link and a kind of message, by name.
 type Route = (String, String, String);
-/// An operation of a run, by its place in the history.
+/// The index of an operation in the history.
 pub(super) type Place = usize;
 
-/// The messages of a run and where they come from.
+/// The operation that caused each message of a run.
 pub(super) struct Lineage {
-    /// Where each operation stands, by its client and number.
+    /// The index of each operation, by client and operation number.
     places: BTreeMap<(String, u64), Place>,
-    /// The messages of each route in their order: which operation each comes of.
+    /// For each route, the operation that caused each of its messages, in sending order.
     origins: BTreeMap<Route, Vec<Option<Place>>>,
 }
 
 impl Lineage {
-    /// That of a run with its trace.
+    /// Builds the lineage of a traced run.
     pub(super) fn of(run: &Run) -> Self {
         let history = run.history();
         let id = |operation: &Operation| (history.clients[operation.client as usize].clone(), operation.number);
@@ -40,20 +40,20 @@ impl Lineage {
         Self { places, origins }
     }
 
-    /// Which operation a message of the run comes of.
+    /// Returns the operation that caused a message.
     pub(super) fn origin(&self, message: &SentMessage, run: &Run) -> Option<Place> {
         let of_route = self.origins.get(&route(message, run))?;
         *of_route.get(usize::try_from(message.nth).ok()?.checked_sub(1)?)?
     }
 
-    /// The client and the number of the operation that the message comes of which a fault names.
+    /// Returns the client and the number of the operation that caused the message which a fault targets.
     pub(super) fn of_fault(&self, message: &Value) -> Option<(String, u64)> {
         let nth = usize::try_from(message["nth"].as_u64()?).ok()?;
         let place = (*self.origins.get(&route_of_fault(message))?.get(nth.checked_sub(1)?)?)?;
         self.places.iter().find(|(_, of)| **of == place).map(|(id, _)| id.clone())
     }
 
-    /// Whether each operation of the run is still there among these.
+    /// Returns, for each operation of the run, whether it is among `operations`.
     pub(super) fn present<'o>(&self, operations: impl IntoIterator<Item = &'o Scripted>) -> Vec<bool> {
         let mut present = vec![false; self.places.len()];
         for (client, operation) in operations {
@@ -65,8 +65,8 @@ impl Lineage {
         present
     }
 
-    /// A scenario with fewer operations than the run had, in which single messages are numbered as they are without those that came of the
-    /// others. The fault of a message that came of one of those is left out.
+    /// Renumbers the single-message faults of a scenario from which operations were removed, so that they target the
+    /// same messages as before. Drops a fault if the operation that caused its message was removed.
     pub(super) fn renumbered(&self, mut scenario: Value) -> Value {
         let present = self.present(&scripts(&scenario));
         if let Some(faults) = scenario["faults"].as_array_mut() {
@@ -94,11 +94,11 @@ fn route(message: &SentMessage, run: &Run) -> Route {
     (run.name(message.from).to_owned(), run.name(message.to).to_owned(), message.kind.to_owned())
 }
 
-/// Follows causes back to the calls by which clients asked.
+/// Traces messages back to the client calls that caused them.
 struct Origins {
-    /// For each record of the trace: which operation led to it.
+    /// The operation that caused each trace record.
     of_records: Vec<Option<Place>>,
-    /// The operations of the calls from one node to another, in the order in which they were made.
+    /// For each client and contact, the operations of the calls between them, in call order.
     asked: BTreeMap<(NodeId, NodeId), Vec<Place>>,
 }
 

@@ -7,28 +7,29 @@ use partita_kernel::Span;
 use super::chance::{MOST_LEFT, has_chance};
 use super::edit::{LENGTHS, faults, limits, members, size, span, span_at};
 
-/// How much a scenario is: what stands first goes before all that follows.
+/// The size of a scenario. Sizes are compared field by field, in declaration order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct ScenarioSize {
-    /// Faults, single messages and operations. Chance in the network counts as much as the messages that may take its place.
+    /// The number of faults, single messages and operations. A random network counts as the most messages that may
+    /// replace it.
     parts: u64,
-    /// Clients, services and replicas.
+    /// The number of clients, services and replicas.
     cast: u64,
-    /// Everything else that is said: the parts of the text.
+    /// The number of JSON values in the scenario.
     said: u64,
     /// The sum of the limits of services.
     room: u64,
-    /// How long operations are started, to two digits.
+    /// The duration of the load, rounded to two significant digits.
     duration: Span,
-    /// Whether messages take a time of their own.
+    /// Whether the network's latency differs from the plain one.
     latency: bool,
-    /// The digits that it takes to say when things happen and for how long.
+    /// The total number of significant digits in start times and durations.
     digits: u64,
-    /// The sum of these instants and lengths, in nanoseconds.
+    /// The sum of all start times and durations, in nanoseconds.
     times: u128,
 }
 
-/// What messages take where nothing else is said.
+/// The default latency of messages.
 pub(super) const PLAIN_LATENCY: &str = "1ms";
 
 impl ScenarioSize {
@@ -50,7 +51,7 @@ impl ScenarioSize {
     }
 }
 
-/// The values in a text, and the members and lists around them.
+/// Counts the JSON values in `value`, including objects and arrays.
 fn said(value: &Value) -> u64 {
     1 + match value {
         Value::Array(items) => items.iter().map(said).sum(),
@@ -59,7 +60,7 @@ fn said(value: &Value) -> u64 {
     }
 }
 
-/// The instants and lengths of faults and operations.
+/// Returns the start times and durations of faults and operations.
 fn times(scenario: &Value) -> impl Iterator<Item = Span> {
     let of_fault = |fault| members(fault).flat_map(|(_, settings)| members(settings));
     let faults = faults(scenario).flat_map(of_fault).filter(|(name, _)| LENGTHS.contains(&name.as_str()));
@@ -68,14 +69,14 @@ fn times(scenario: &Value) -> impl Iterator<Item = Span> {
     faults.map(|(_, value)| value).chain(operations).filter_map(span)
 }
 
-/// A length rounded up to two digits.
+/// Rounds a duration up to two significant digits.
 pub(super) fn coarse(length: Span) -> Span {
     let nanos = length.as_nanos();
     let unit = 10u64.pow(nanos.checked_ilog10().unwrap_or(0).saturating_sub(1));
     Span::from_nanos(nanos.div_ceil(unit).saturating_mul(unit))
 }
 
-/// The digits of a number without the zeros at its end.
+/// Counts the digits of a number, ignoring trailing zeros.
 fn digits(mut number: u64) -> u64 {
     while number > 0 && number.is_multiple_of(10) {
         number /= 10;

@@ -1,4 +1,4 @@
-//! Merging two into one: faults of one family, where a failure needs the time of both, and clients.
+//! Shrinking passes that merge two faults of one family, or two clients, into one.
 
 use std::ops::ControlFlow::{self, Continue};
 
@@ -12,10 +12,10 @@ use partita_scenario::escaped;
 use super::edit::{members, names_at, scripts, span, with, with_scripts, without};
 use super::search::Shrinker;
 
-/// Of more faults or clients than this not every pair is tried.
+/// The most faults or clients for which every pair is tried.
 const MOST: usize = 8;
 
-/// Leaves out faults whose time another one of their family, on whatever it is, can take over.
+/// Removes a fault by extending another fault of the same family over its time, even if their targets differ.
 pub(super) fn merge_faults(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     while let Some(faults) = shrinker.best["faults"].as_array().filter(|faults| faults.len() <= MOST).cloned() {
         let merged = pairs(faults.len()).filter_map(|(one, other)| {
@@ -32,7 +32,7 @@ pub(super) fn merge_faults(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Leaves out clients whose operations another one with the same settings can do.
+/// Removes a client by giving its operations to another client with the same settings.
 pub(super) fn merge_clients(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     loop {
         let names = names_at(&shrinker.best, "/clients");
@@ -50,7 +50,7 @@ fn pairs(count: usize) -> impl Iterator<Item = (usize, usize)> {
     pairs.filter(|(one, other)| one != other)
 }
 
-/// A scenario in which a client does what another did, too, in sessions of their own.
+/// Returns the scenario in which `client` also issues the operations of `other`, in separate sessions.
 fn taken_over(scenario: &Value, client: &str, other: &str) -> Value {
     let next = |field: &str| {
         let own = scripts(scenario).into_iter().filter(|(name, _)| name == client);
@@ -78,7 +78,7 @@ fn taken_over(scenario: &Value, client: &str, other: &str) -> Value {
     fewer
 }
 
-/// A fault for as long as it and another of its family are there, from the first to the last instant.
+/// Returns `fault`, extended to cover the time of `other` too. Returns `None` if their families differ.
 fn spanning(fault: &Value, other: &Value) -> Option<Value> {
     let (family, from, until) = extent(fault)?;
     let (of_other, other_from, other_until) = extent(other)?;
@@ -92,7 +92,7 @@ fn spanning(fault: &Value, other: &Value) -> Option<Value> {
     Some(spanning)
 }
 
-/// A fault's family, and from when until when it is there, if it says so.
+/// Returns a fault's family, start and end, if the fault specifies them.
 fn extent(fault: &Value) -> Option<(&str, u64, u64)> {
     let (family, settings) = members(fault).find(|(_, settings)| settings.is_object())?;
     let nanos = |name: &str| settings[name].as_str().and_then(|text| parse_duration(text).ok()).map(Span::as_nanos);

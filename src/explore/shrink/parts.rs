@@ -12,7 +12,7 @@ use super::edit::{
 };
 use super::search::Shrinker;
 
-/// A way to keep a scenario if it fails alike: from the best one, by a change.
+/// A strategy that applies a change to the best scenario and keeps the result if it fails in the same way.
 type Ask<'s> = fn(&mut Shrinker<'s>, &dyn Fn(&Value) -> Value) -> ControlFlow<(), bool>;
 
 pub(super) fn faults<'s>(shrinker: &mut Shrinker<'s>, ask: Ask<'s>) -> ControlFlow<()> {
@@ -33,7 +33,7 @@ pub(super) fn operations<'s>(shrinker: &mut Shrinker<'s>, ask: Ask<'s>) -> Contr
     Continue(())
 }
 
-/// Leaves out clients who do nothing, or nothing that matters.
+/// Removes the clients that the failure does not need.
 pub(super) fn clients(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     for name in names_at(&shrinker.best, "/clients") {
         shrinker.keep(|best| without(best, &format!("/clients/{}", escaped(&name))))?;
@@ -41,8 +41,9 @@ pub(super) fn clients(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Leaves out services without use. The last worker of a queue goes only with the queue, which would otherwise fail for want of
-/// workers. If the system has to recover, any worker may be needed for that, so all go together.
+/// Removes the services that the failure does not need. A queue's last worker is only removed together with the
+/// queue, which would otherwise fail for lack of workers. If the system has to recover, it may need any worker, so
+/// all are removed together.
 pub(super) fn services(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let (workers, needs_recovery) = (shrinker.workers(), shrinker.preserved.needs_recovery());
     let without_service = |scenario: &Value, name: &str| without(scenario, &format!("/services/{}", escaped(name)));
@@ -62,11 +63,12 @@ pub(super) fn services(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Of more operations than this it is not tried one by one whether their first target matters.
+/// The most operations whose first targets are tested one by one.
 const MOST_CONTACTS: usize = 12;
 
-/// Leaves out the first target of operations where it does not matter: of all, or else of one after the other. Only when no operation
-/// can go any more, for without that the first target of an operation depends on those before it.
+/// Removes the first target of operations where it does not matter: from all at once, or else one by one. This runs
+/// only when no more operations can be removed, because an unspecified first target depends on the earlier
+/// operations.
 pub(super) fn contacts(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let mut operations = scripts(&shrinker.best);
     let silent = |operations: &[Scripted], places: &[usize]| {
@@ -89,7 +91,7 @@ pub(super) fn contacts(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Fewer replicas, the last ones first, down to one. What was asked of one that goes is asked of another.
+/// Removes replicas, highest number first, down to one. Requests to a removed replica go to another one.
 pub(super) fn replicas(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     super::shards::remove(shrinker)?;
     for pointer in kinds(&shrinker.best) {
@@ -108,14 +110,14 @@ fn service_at(pointer: &str) -> String {
     pointer.split('/').nth(2).map(unescaped).unwrap_or_default()
 }
 
-/// Returns the lowest number of replicas that includes those that faults name, as a minority. With fewer, the faults may be more than
-/// a correct system tolerates.
+/// Returns the smallest replica count in which the replicas that faults name exist and are a minority. With fewer,
+/// the faults may exceed what a correct system tolerates.
 fn least_replicas(scenario: &Value, pointer: &str) -> u64 {
     let named = replicas_in_faults(scenario, &service_at(pointer));
     (2 * named.len() as u64).max(named.last().copied().unwrap_or_default()).saturating_add(1)
 }
 
-/// Makes operations that ask a replica that is gone ask another one first: with 2 left, number 2 becomes number 0.
+/// Redirects operations whose first target was removed. With 2 replicas left, replica 2 becomes replica 0.
 fn retargeted(scenario: &Value, pointer: &str, replicas: u64) -> Value {
     let service = service_at(pointer);
     let mut operations = scripts(scenario);

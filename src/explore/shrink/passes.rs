@@ -15,7 +15,7 @@ use super::times::{end, round, shorten};
 /// Up to this number of faults, it is worth trying to remove them from the run at its full length.
 const FEW_FAULTS: usize = 16;
 
-/// Everything, again and again, until nothing gets smaller or the budget is spent.
+/// Repeats all passes until nothing gets smaller or the budget is spent.
 pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     expectations(shrinker)?;
     if shrinker.preserved.keeps_system {
@@ -23,7 +23,8 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     }
     if shrinker.is_of_figure() {
         shrinker.insist_on_faults()?;
-        // Cut short, a run may need a harmless fault to fail a share of its operations.
+        // Remove faults before shortening the run: in a short run, even a harmless fault can fail a large share of
+        // operations.
         if shrinker.size().faults <= FEW_FAULTS {
             faults(shrinker, Shrinker::ask)?;
         }
@@ -34,24 +35,24 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     loop {
         let before = shrinker.best.clone();
         end(shrinker)?;
-        // Without chance in the network, what is removed shifts no message's fate.
+        // Once the network is deterministic, removing something does not change the fates of other messages.
         network(shrinker)?;
         freeze(shrinker)?;
         faults(shrinker, Shrinker::ask)?;
-        // Whole clients and services go in a few runs; single operations may use up the budget.
+        // Removing whole clients and services takes few runs, while single operations may use up the budget.
         clients(shrinker)?;
         services(shrinker)?;
         capacities(shrinker)?;
         operations(shrinker, Shrinker::ask_without_operations)?;
-        // Clients and services that have lost their operations can go now.
+        // Clients and services that have lost their operations can be removed now.
         clients(shrinker)?;
-        // A figure may be that of one client, which must not get the load of another.
+        // A failed figure may belong to one client, which must not take over another client's load.
         if !shrinker.is_of_figure() {
             merge_clients(shrinker)?;
         }
         services(shrinker)?;
         replicas(shrinker)?;
-        // Before anything is shortened: what fits one seed to the millisecond fits no other.
+        // Try other seeds before shortening anything: timings tuned to one seed will not fail under another.
         let mut is_cut = is_first && !under_other_seeds(shrinker)?;
         is_first = false;
         settings(shrinker)?;
@@ -70,8 +71,8 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     }
 }
 
-/// Leaves out faults and operations, and chance, where another seed allows for it; whether it came to the end. It takes a
-/// quarter of the budget at most, and goes on from there when it is called again.
+/// Removes faults and operations that are not needed under some other seed. Uses at most a quarter of the budget, and
+/// returns whether it finished. The next call continues with what is left.
 fn under_other_seeds(shrinker: &mut Shrinker<'_>) -> ControlFlow<(), bool> {
     if !shrinker.hangs_on_its_seed()? {
         return Continue(true);

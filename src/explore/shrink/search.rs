@@ -19,47 +19,48 @@ use super::measure::ScenarioSize;
 use super::preserved::Preserved;
 use super::task::{ShrinkError, Shrinking, Size};
 
-/// Of runs with fewer events the trace is kept: it costs little, and the next step may need it.
+/// Runs with at most this many events keep their trace. That costs little, and the next step may need it.
 const TRACED: u64 = 200_000;
 
-/// How many other seeds are tried for each part that goes at first, later, and for all of them at most.
+/// The number of other seeds tried per removed part, early and late in the search, and the maximum per candidate.
 const SEEDS_AT_FIRST: u64 = 4;
 const SEEDS_LATER: u64 = 16;
 const MOST_SEEDS: u64 = 32;
 
-/// See the module.
+/// The state of a shrinking search: the best scenario so far, the failure to preserve, and the budget.
 pub(super) struct Shrinker<'a> {
     settings: Shrinking<'a>,
-    /// What gives up a run that is under way.
+    /// The flag that cancels a run in progress.
     cancelled: Option<&'static AtomicBool>,
     target: Failure,
-    /// The largest cause of the original failure, if it has an account of causes.
+    /// The largest cause of the original failure, if its causes are known.
     cause: Option<CauseSignature>,
-    /// The expectation that the original fails, among those of the same check; `None` if the judge sees another failure.
+    /// The phase and limit of the expectation that the original fails. `None` if the judge reports another failure.
     clause: Option<(Phase, Option<Limit>)>,
     pub(super) preserved: Preserved,
-    /// The resolved original without the settings that have been reset. Its clients are not scripted: a script fixes the session of
-    /// each operation, so under other settings its operations would queue where the original's do not.
+    /// The resolved original, without the settings that have been reset. Its clients are not scripted. A script fixes
+    /// the session of each operation, so under other settings scripted operations would queue where the original's do
+    /// not.
     original: Value,
-    /// The pointers to the settings without which the original does not fail alike.
+    /// The pointers to the settings that the original needs in order to fail in the same way.
     needed: BTreeSet<String>,
-    /// The settings with which the original is not refuted, as pointers and values. No smaller scenario may be refuted with one.
+    /// The settings that repair the original, as pointers and values. Each must repair every smaller scenario too.
     repairs: Vec<(String, Value)>,
     /// Whether the original fails only with its faults, so that a smaller scenario must not fail without them.
     needs_faults: bool,
     pub(super) runs: u64,
-    /// After how many runs the present pass has to end.
+    /// The run count at which the current pass has to end.
     last: u64,
-    /// How many other seeds are tried for each part that goes.
+    /// The number of other seeds tried per removed part.
     seeds: u64,
-    /// The smallest scenario so far that fails alike.
+    /// The smallest scenario so far that fails in the same way.
     pub(super) best: Value,
     measure: ScenarioSize,
     size: Size,
     /// The run of the best scenario.
     pub(super) run: Run,
     lineage: Option<Rc<Lineage>>,
-    /// The hashes of scenarios that did not fail alike, and are not run again.
+    /// The hashes of rejected scenarios, so that they are not run again.
     refused: BTreeSet<u64>,
 }
 
@@ -75,7 +76,7 @@ fn refuted_clause(run: &Run) -> Option<(Phase, Option<Limit>)> {
 }
 
 impl<'a> Shrinker<'a> {
-    /// A search that begins with a scenario whose run fails by `target`.
+    /// Starts a search from a scenario whose run fails with `target`.
     pub(super) fn new(
         settings: Shrinking<'a>,
         cancelled: Option<&'static AtomicBool>,
@@ -128,7 +129,8 @@ impl<'a> Shrinker<'a> {
         Continue(())
     }
 
-    /// Whether a scenario that fails does so without its faults too. Single messages stand for chance in the network, and stay.
+    /// Whether a failing scenario also fails without its faults. Single-message faults are kept, because they stand
+    /// in for the network's randomness.
     fn fails_without_faults(&mut self, scenario: &Value) -> bool {
         let messages = faults(scenario).filter(|fault| is_of_message(fault)).cloned().collect();
         let healthy = with(scenario, "/faults", messages);
@@ -149,7 +151,7 @@ impl<'a> Shrinker<'a> {
         Continue(is_repair)
     }
 
-    /// Whether a scenario with another value of a setting runs, and is not refuted.
+    /// Whether a scenario runs without being refuted once a setting is changed to the given value.
     fn is_repaired(&mut self, scenario: &Value, (pointer, value): &(String, Value)) -> ControlFlow<(), bool> {
         if self.is_over() {
             return Break(());
@@ -196,7 +198,7 @@ impl<'a> Shrinker<'a> {
         self.size
     }
 
-    /// Whether the budget or the time is spent, of the whole search or of the present pass.
+    /// Whether the time, the total budget or the budget of the current pass is spent.
     pub(super) fn is_over(&self) -> bool {
         self.runs >= self.last || self.is_exhausted()
     }
@@ -207,7 +209,7 @@ impl<'a> Shrinker<'a> {
         self.runs >= self.settings.budget || is_cancelled() || (self.settings.is_over)()
     }
 
-    /// Lets a pass take a share of the budget at most: `None` if that was not enough.
+    /// Runs a pass with at most `1 / one_in` of the budget. Returns `None` if that was not enough.
     pub(super) fn within<T>(
         &mut self,
         one_in: u64,
@@ -225,13 +227,13 @@ impl<'a> Shrinker<'a> {
         }
     }
 
-    /// Keeps what a change makes of the best scenario if that is less and fails alike; says whether it did. Nothing is made when the
-    /// end has come.
+    /// Applies a change to the best scenario, and keeps the result if it is smaller and fails in the same way.
+    /// Returns whether it was kept. Once the budget is spent, `change` is not called.
     pub(super) fn keep(&mut self, change: impl Fn(&Value) -> Value) -> ControlFlow<(), bool> {
         self.ask(&change)
     }
 
-    /// Keeps the first of several changes that [`Self::keep`] would; says whether there is one.
+    /// Tries each choice with [`Self::keep`] until one is kept, and returns whether any was.
     pub(super) fn keep_first<C>(
         &mut self,
         choices: impl IntoIterator<Item = C>,
@@ -245,7 +247,7 @@ impl<'a> Shrinker<'a> {
         Continue(false)
     }
 
-    /// As [`Self::keep`], for passes that are told how to ask.
+    /// Like [`Self::keep`], but not generic, so that a pass can take it as a function pointer.
     pub(super) fn ask(&mut self, change: &dyn Fn(&Value) -> Value) -> ControlFlow<(), bool> {
         if self.is_over() {
             return Break(());
@@ -254,7 +256,8 @@ impl<'a> Shrinker<'a> {
         if ScenarioSize::of(&candidate) >= self.measure { Continue(false) } else { self.fails(candidate) }
     }
 
-    /// As [`Self::ask`], of a change that leaves out operations. Where messages are named, they stay the same messages.
+    /// Like [`Self::ask`], for a change that removes operations. It first tries to keep single-message faults on the
+    /// same messages.
     pub(super) fn ask_without_operations(&mut self, change: &dyn Fn(&Value) -> Value) -> ControlFlow<(), bool> {
         if self.size.messages > 0 {
             let lineage = self.lineage()?;
@@ -265,8 +268,8 @@ impl<'a> Shrinker<'a> {
         self.ask(change)
     }
 
-    /// As [`Self::ask`], under one of the next seeds: where the failure hangs on chance that shifts when something goes,
-    /// another seed may need less. The more goes, the more seeds it is worth.
+    /// Like [`Self::ask`], but tries the following seeds. Removing a part shifts the random draws, so a smaller
+    /// scenario may fail only under another seed. The more parts are removed, the more seeds are tried.
     pub(super) fn ask_under_other_seeds(&mut self, change: &dyn Fn(&Value) -> Value) -> ControlFlow<(), bool> {
         if self.is_over() {
             return Break(());
@@ -284,12 +287,12 @@ impl<'a> Shrinker<'a> {
         Continue(false)
     }
 
-    /// Tries more of other seeds from now on: what is small is run fast.
+    /// Tries more seeds from now on, which is affordable because small scenarios run fast.
     pub(super) const fn try_harder(&mut self) {
         self.seeds = SEEDS_LATER;
     }
 
-    /// Whether clients see something else of the best scenario under another seed.
+    /// Whether the history or the event count of the best scenario changes under another seed.
     pub(super) fn hangs_on_its_seed(&mut self) -> ControlFlow<(), bool> {
         if self.is_over() {
             return Break(());
@@ -300,14 +303,15 @@ impl<'a> Shrinker<'a> {
         Continue(self.play(&other, false).is_ok_and(|run| seen(&run) != seen(&self.run)))
     }
 
-    /// The operations that the check names which decides the verdict, by their places in the history.
+    /// Returns the history indexes of the operations that the deciding check names.
     pub(super) fn named(&self) -> Vec<usize> {
         let check = Failure::deciding(self.run.verdict, &self.run.checks);
         let places = check.map(|check| check.operations.as_slice()).unwrap_or_default();
         places.iter().copied().filter(|&place| place < self.run.history().operations.len()).collect()
     }
 
-    /// Whether a scenario fails alike, which may be more than the best one; if it is less, it is kept. What is refused does not.
+    /// Whether a candidate fails in the same way; an invalid one does not. The candidate may be larger than the best
+    /// scenario, and replaces it only if it is smaller.
     pub(super) fn fails(&mut self, candidate: Value) -> ControlFlow<(), bool> {
         let Some(run) = self.failing_run(&candidate)? else { return Continue(false) };
         self.adopt_if_smaller(candidate, run);
@@ -349,8 +353,8 @@ impl<'a> Shrinker<'a> {
             && largest_cause(run) == self.cause
     }
 
-    /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. Where no other
-    /// service is called any more, the failure does not name it, but its check knows it.
+    /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. If only
+    /// one service is still called, the failure omits its name, so the name is taken from the check.
     fn has_target(&self, run: &Run) -> bool {
         let Some(mut failure) = (self.settings.judge)(run) else { return false };
         if failure.service.is_none() && self.target.service.is_some() {
@@ -360,7 +364,7 @@ impl<'a> Shrinker<'a> {
         failure.is_like(&self.target)
     }
 
-    /// The run of the best scenario with its trace.
+    /// Returns the run of the best scenario, running it again if it has no trace.
     pub(super) fn traced(&mut self) -> ControlFlow<(), &Run> {
         if !self.run.trace.is_keeping() {
             if self.is_over() {
@@ -373,8 +377,8 @@ impl<'a> Shrinker<'a> {
         Continue(&self.run)
     }
 
-    /// Runs the best scenario once more, with its trace: it has to fail alike, and where it ran before to come to the same. If there is no
-    /// time for that, the run stays that it was judged by.
+    /// Runs the best scenario once more, with a trace. It must fail in the same way, with the same digest as before.
+    /// If the run is cancelled, the earlier run is kept.
     pub(super) fn replay(&mut self) -> Result<(), ShrinkError> {
         let best = self.best.clone();
         let run = match self.play(&best, true) {
@@ -389,7 +393,7 @@ impl<'a> Shrinker<'a> {
         Ok(())
     }
 
-    /// Which operations the messages of the best scenario come of.
+    /// Returns the operation that caused each message of the best scenario.
     pub(super) fn lineage(&mut self) -> ControlFlow<(), Rc<Lineage>> {
         if self.lineage.is_none() {
             self.lineage = Some(Rc::new(Lineage::of(self.traced()?)));

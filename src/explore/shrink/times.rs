@@ -12,7 +12,8 @@ use super::edit::{LENGTHS, SHORTEST, faults, members, scripts, span, span_at, wi
 use super::measure::coarse;
 use super::search::Shrinker;
 
-/// Ends the load as early as it still fails: behind the operations that the check names, or where a bisection finds.
+/// Ends the load as early as possible while the scenario still fails. Tries just after the operations that the check
+/// names, then bisects.
 pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let mut high = span_at(&shrinker.best, "/duration").unwrap_or_default();
     let operations = &shrinker.run.history().operations;
@@ -27,7 +28,7 @@ pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     }
     while high - low > SHORTEST {
         let middle = coarse(low + Span::from_nanos((high - low).as_nanos() / 2));
-        // Two digits are fine enough.
+        // Two significant digits are precise enough.
         if middle >= high {
             break;
         }
@@ -68,7 +69,7 @@ fn shorten_duration(scenario: &mut Value, duration: Span) {
     }
 }
 
-/// Begins earlier, and lets faults be as brief and messages as prompt as fails alike.
+/// Removes idle time at the start, then shortens faults and message delays while the failure stays the same.
 pub(super) fn shorten(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let starts: Vec<_> = times(&shrinker.best).into_iter().filter(|pointer| pointer.ends_with("/at")).collect();
     let mut idle = starts.iter().filter_map(|pointer| span_at(&shrinker.best, pointer)).min().unwrap_or_default();
@@ -100,14 +101,15 @@ pub(super) fn shorten(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Half as long or less, of a single digit: 50ms, 20ms, 10ms, 5ms.
+/// Halves a duration and rounds it down to one significant digit: 50ms, 20ms, 10ms, 5ms.
 fn briefer(length: Span) -> Span {
     let half = length.as_nanos() / 2;
     let unit = 10u64.pow(half.checked_ilog10().unwrap_or(0));
     Span::from_nanos(half / unit * unit)
 }
 
-/// Rounder instants and lengths, the roundest first: of faults, and of operations all at once or one by one.
+/// Rounds the start times and durations of faults and operations as coarsely as possible: all at once, then one by
+/// one.
 pub(super) fn round(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     const GRAINS: [Span; 4] =
         [Span::from_secs(1), Span::from_millis(100), Span::from_millis(10), Span::from_millis(1)];
@@ -143,13 +145,13 @@ pub(super) fn round(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// The duration at a pointer, rounded half up to a multiple of `grain`, if it is not smaller than that.
+/// Returns the duration at a pointer, rounded half up to a multiple of `grain`, or `None` if it is below `grain`.
 fn rounded(scenario: &Value, pointer: &str, grain: Span) -> Option<Span> {
     let (nanos, grain) = (span_at(scenario, pointer)?.as_nanos(), grain.as_nanos());
     (nanos >= grain).then(|| Span::from_nanos((nanos + grain / 2) / grain * grain))
 }
 
-/// The pointers to the instants and lengths of faults and operations.
+/// Returns the pointers to the start times and durations of faults and operations.
 fn times(scenario: &Value) -> Vec<String> {
     let mut pointers = Vec::new();
     for (place, fault) in faults(scenario).enumerate() {
