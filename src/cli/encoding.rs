@@ -1,6 +1,6 @@
 //! The encodings in which editors and shells save text files.
 
-/// The same text in UTF-8, without a byte-order mark. Other bytes stay as they are: their parser refuses them.
+/// Converts text to UTF-8 without a byte-order mark. Bytes that cannot be decoded are left for the parser to reject.
 pub(super) fn in_utf8(bytes: Vec<u8>) -> Vec<u8> {
     let decoded = match bytes.as_slice() {
         [0xef, 0xbb, 0xbf, text @ ..] => Some(text.to_vec()),
@@ -30,7 +30,7 @@ mod tests {
         for saved in [text.as_bytes().to_vec(), format!("\u{feff}{text}").into_bytes(), le.clone(), be] {
             assert_eq!(in_utf8(saved.clone()), text.as_bytes(), "{saved:?}");
         }
-        // A part of a character is no text.
+        // Input that ends in the middle of a character is left unchanged.
         for length in [le.len() - 1, 16] {
             assert_eq!(in_utf8(le[..length].to_vec()), &le[..length]);
         }

@@ -6,7 +6,7 @@ use crate::scenario::RunError;
 
 use super::output::CommandError;
 
-/// Runs something in which nodes may panic, without a word on the terminal. Answers how long it took, too.
+/// Calls a function without printing the panics of nodes. Returns its result and the time that it took.
 #[expect(
     clippy::disallowed_methods,
     clippy::disallowed_types,

@@ -8,17 +8,17 @@ use partita_scenario::{Aspect, Covered};
 
 use super::row::Row;
 
-/// Something that was covered.
+/// How often an item was covered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Sight {
-    /// In how many runs.
+    /// The number of runs that covered it.
     pub runs: u64,
     /// The lowest seed among them.
     pub first_seed: u64,
 }
 
-/// The items that runs have covered, and those that they never have.
+/// The items that some run covered, and the coverable items that no run did.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Coverage {
     seen: BTreeMap<(Aspect, String), Sight>,
@@ -26,7 +26,7 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    /// The coverage of these rows, compared with the possible coverage of their runs.
+    /// Combines the coverage of rows, and compares it with the items that their runs could have covered.
     #[must_use]
     pub fn of<'a>(rows: impl Iterator<Item = &'a Row>, coverable: &Covered) -> Self {
         let mut seen = BTreeMap::<(Aspect, String), Sight>::new();
@@ -62,7 +62,7 @@ impl Coverage {
     }
 }
 
-/// Runs one after the other, and how many of them in succession have covered nothing new.
+/// Counts consecutive runs that covered nothing new.
 #[derive(Clone, Debug, Default)]
 pub struct Plateau {
     seen: BTreeSet<(Aspect, String)>,
@@ -70,7 +70,7 @@ pub struct Plateau {
 }
 
 impl Plateau {
-    /// Adds the next run; answers how many runs up to it have covered nothing new.
+    /// Adds the next run, and returns the number of consecutive runs that have covered nothing new.
     pub fn add(&mut self, covered: &Covered) -> u64 {
         let before = self.seen.len();
         self.seen.extend(covered.iter().map(|(aspect, name)| (aspect, name.to_owned())));
@@ -115,7 +115,7 @@ mod tests {
         check(&["a"], &[], 0);
         check(&["a"], &[], 1);
         check(&[], &[], 2);
-        // The same name in another aspect is something else.
+        // The same name under another aspect is a different item.
         check(&[], &["a"], 0);
         check(&["a"], &["a"], 1);
     }

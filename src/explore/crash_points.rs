@@ -18,7 +18,7 @@ use super::quiet::quietly;
 pub struct CrashPoints {
     /// The request, as in `shoppers-17`.
     pub request: String,
-    /// What it asks for.
+    /// A description of the request's operation.
     pub asks: String,
     /// When it was sent.
     pub sent: Time,
@@ -26,7 +26,7 @@ pub struct CrashPoints {
     pub outcome: Outcome,
     /// The expectations that the run refutes without a crash.
     pub refuted: Vec<String>,
-    /// The crashes, in the order of time.
+    /// The crashes, in time order.
     pub crashes: Vec<CrashPoint>,
 }
 
@@ -34,11 +34,11 @@ pub struct CrashPoints {
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashPoint {
-    /// When.
+    /// The time of the crash.
     pub at: Time,
     /// The name of the process.
     pub node: String,
-    /// The last thing that it did for the request.
+    /// The process's last step for the request before it crashed.
     pub after: String,
     /// The outcome of the request; `None` if it was never sent.
     pub outcome: Option<Outcome>,
@@ -56,9 +56,9 @@ pub enum CrashPointsError {
     Run(RunError),
     /// No client has sent such a request.
     NoSuchRequest(String),
-    /// Without a name one is chosen that changes something and was answered, and there is none.
+    /// No request was named, and there is no answered request that changes state to use as the default.
     NoRequest,
-    /// The scenario has no room for another fault, in words.
+    /// The scenario does not accept another fault, for the given reason.
     Refused(String),
 }
 
@@ -78,10 +78,10 @@ impl std::error::Error for CrashPointsError {}
 /// The largest number of crashes.
 const MOST: usize = 1_000;
 
-/// Runs a scenario once, and then again with a crash for every step that a request has caused: the process that has just done the step is
-/// down for `down`. `request` names the request; by default it is the first that changes something and is
-/// answered after a quarter of the run. Steps at or after `duration`, where no fault can start, are left out, and so are those after
-/// the first thousand.
+/// Runs a scenario once, and then once more for each step that a request caused. In each repeat, the process that
+/// just took the step crashes and is down for `down`. `request` names the request; the default is the first that
+/// changes state and is answered after a quarter of the run. Only the first thousand steps are tried, and none at or
+/// after `duration`, when no fault can start.
 ///
 /// # Errors
 /// See [`CrashPointsError`].
@@ -96,7 +96,8 @@ pub fn crash_points(
     crash_points_and_rest(scenario, registry, seed, request, down, is_over, &mut |_| {}).map(|(found, _)| found)
 }
 
-/// [`crash_points`], and the number of steps that were not tried. Each run with a crash is passed to `see`.
+/// Like [`crash_points`], but also returns the number of steps that were not tried. Each run with a crash is passed
+/// to `see`.
 #[doc(hidden)]
 pub fn crash_points_and_rest(
     scenario: &Scenario,
@@ -164,7 +165,8 @@ fn refused(problems: Problems) -> CrashPointsError {
     CrashPointsError::Refused(format!("cannot add a crash to this scenario: {}", says.join("; ")))
 }
 
-/// `settled` is when services have started, and have leaders.
+/// Returns the index of the request to study. `settled` is the time by which services have started and elected
+/// leaders.
 fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usize, CrashPointsError> {
     let mut operations = history.operations.iter();
     let is_change =
@@ -180,8 +182,8 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
     }
 }
 
-/// The calls that serve a request, by their numbers: its own, and those that services make for it, also when workers take it from a
-/// queue.
+/// Returns the numbers of the calls that serve a request: the client's own, and those that services and queue workers
+/// make for it.
 fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
     let (history, mut calls) = (run.history(), BTreeSet::new());
     let Some(trees) = run.details().spans.as_ref() else { return calls };
@@ -200,7 +202,8 @@ fn is_for_request(run: &Run, call: u64) -> bool {
     !matches!(request, Some(Request::Acknowledge { .. } | Request::Fill { .. } | Request::Forget { .. }))
 }
 
-/// What processes do because of a request until it is done: each a nanosecond after that, with the process and what it did.
+/// Returns the steps that a request causes until it is done: the time one nanosecond after the step, the process, and
+/// a description.
 fn steps(run: &Run, place: usize) -> Vec<(Time, NodeId, String)> {
     let operation = &run.history().operations[place];
     let calls = calls_for(run, place);
@@ -224,13 +227,13 @@ fn steps(run: &Run, place: usize) -> Vec<(Time, NodeId, String)> {
         is_caused[number] = true;
         let node = NodeId(fact.a);
         let is_process = run.homes.get(fact.a as usize).is_some_and(|home| home.service.is_some());
-        // Once the client has its answer, timers are no longer about it.
+        // Timers that fire after the client has its answer no longer belong to the request.
         let is_step = matches!(tag, Tag::Deliver | Tag::Request | Tag::Answer | Tag::Disk | Tag::WorkDone)
             || tag == Tag::Timer && fact.time <= operation.completed;
         if is_process && is_step && seen.insert((fact.time, node)) {
             let label = run.trace.label(record.label);
             let (kind, _) = label.split_once('\t').unwrap_or((label, ""));
-            // The label of a timer is its value in Rust.
+            // A timer's label is its `Debug` text, so use the tag's name instead.
             let after = if kind.is_empty() || tag == Tag::Timer {
                 tag.name().to_owned()
             } else {

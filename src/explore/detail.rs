@@ -21,13 +21,13 @@ pub struct Detail {
 }
 
 impl Detail {
-    /// Whether anything more is kept.
+    /// Whether any optional data is requested.
     pub(super) const fn is_asked(self) -> bool {
         self.bucket_ns.is_some() || self.requests
     }
 }
 
-/// Until when a run warmed up, in nanoseconds; for ever, if it ended before.
+/// Returns the end of a run's warm-up in nanoseconds, or `u64::MAX` if the run ended during it.
 pub(super) fn warm_up(run: &Run) -> u64 {
     run.windows.of(Phase::Always).first().map_or(u64::MAX, |measured| measured.start.since(Time::ZERO).as_nanos())
 }
@@ -36,7 +36,7 @@ pub(super) fn warm_up(run: &Run) -> u64 {
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Bucket {
-    /// How many there were.
+    /// The number of operations.
     pub invoked: u64,
     /// How many were answered.
     pub answered: u64,
@@ -44,7 +44,7 @@ pub struct Bucket {
     pub latencies: Counts,
 }
 
-/// The buckets of a run, from 0 until its last operation was meant to start, warm-up included.
+/// Returns a run's buckets, from time 0 to the intended start of its last operation, warm-up included.
 pub(super) fn series(run: &Run, width: Span) -> Vec<Bucket> {
     let mut buckets: Vec<(Bucket, Vec<Span>)> = Vec::new();
     for operation in run.load_operations() {
@@ -77,7 +77,7 @@ pub struct Asked {
     pub key: Option<u64>,
     /// When it was meant to start, in nanoseconds.
     pub intended_ns: u64,
-    /// When it did.
+    /// When it actually started, in nanoseconds.
     pub invoked_ns: u64,
     /// When it ended.
     pub completed_ns: u64,
@@ -107,7 +107,8 @@ pub(super) fn requests(run: &Run) -> Vec<Asked> {
     run.load_operations().iter().map(asked).collect()
 }
 
-/// A mean within one run, whose operations are not independent, by batch means; in billionths.
+/// A mean within one run, in billionths. The operations of a run are not independent, so the error is estimated by
+/// batch means.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct WithinRun {

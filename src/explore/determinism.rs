@@ -9,19 +9,19 @@ use super::quiet::quietly;
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Difference {
-    /// What differs, in words: "digest", "verdict" ...
+    /// The names of the parts that differ, such as "digest" or "verdict".
     pub what: Vec<&'static str>,
     /// The number of the first event that differs, or that only one of the runs has; `None` if all events agree.
     pub event: Option<usize>,
 }
 
-/// Runs a scenario twice with full traces; answers both runs, and how they differ if they do.
+/// Runs a scenario twice with full traces. Returns both runs, and their difference if there is one.
 ///
 /// # Errors
 /// If the scenario cannot be run.
 pub fn check_determinism(scenario: &Scenario, seed: u64) -> Result<(Run, Run, Option<Difference>), RunError> {
     let options = RunOptions { seed, keep_trace: true };
-    // A panic is heard once.
+    // The second run is quiet, so that a panic is printed only once.
     let (first, second) = (scenario.run(options)?, quietly(|| scenario.run(options))?);
     let same = [
         ("digest", first.digest().value() == second.digest().value()),
@@ -37,7 +37,7 @@ pub fn check_determinism(scenario: &Scenario, seed: u64) -> Result<(Run, Run, Op
     Ok((first, second, difference))
 }
 
-/// The number of the first record in which two kept traces differ, provenance apart.
+/// Returns the index of the first record in which two traces differ, ignoring provenance.
 #[must_use]
 pub fn first_difference(one: &Trace, other: &Trace) -> Option<usize> {
     let (one, other) = (one.records(), other.records());

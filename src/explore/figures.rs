@@ -20,8 +20,9 @@ pub struct FigureMean {
     pub runs: u64,
     /// The number of runs without a value, for example because the measured period never ended.
     pub without: u64,
-    /// The mean over the runs that have one, with its interval; for a quantile of all clients' latencies, the quantile of all runs
-    /// together. The value is infinite if it is so in some run, and the ends are if the runs allow no interval.
+    /// The mean over the runs that have a value, with its interval. For a latency quantile of all clients, it is the
+    /// quantile of the pooled runs. The value is infinite if it is infinite in some run. The interval is unbounded if
+    /// the runs allow no estimate.
     pub mean: Estimate,
     /// The standard deviation of the runs' numbers; `None` with fewer than two.
     pub deviation: Option<f64>,
@@ -35,7 +36,7 @@ pub fn pooled_quantile(column: &str) -> Option<(f64, bool)> {
     Some((f64::from(thousandths) / 1e3, counts_unanswered))
 }
 
-/// The estimates of all figures of these runs, in the order of their columns; without those that no run has measured.
+/// Returns the estimate of each figure that some run measured, in column order.
 #[must_use]
 pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence: f64) -> Vec<FigureMean> {
     let latencies = OnceCell::new();
@@ -45,7 +46,7 @@ pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence:
         let unit = known.first().map(|&(_, unit)| unit).or(is_endless.then_some(Unit::Time))?;
         let known: Vec<f64> = known.into_iter().map(|(number, _)| number).collect();
         let (runs, all) = (known.len() as u64, rows.clone().count() as u64);
-        // A figure of the only client is that of all clients.
+        // With only one client, its figure equals the figure of all clients.
         let of_all = column
             .rsplit('.')
             .next()
@@ -62,7 +63,7 @@ pub fn figure_means<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence:
         } else if let Some(counts) = rows.clone().map(|row| counts(row, column, of_all)).collect::<Option<Vec<_>>>() {
             mean_share(&counts, confidence)?
         } else {
-            // Nothing that is measured is negative.
+            // No figure can be negative.
             mean_of_runs(&known, confidence)?.within(0.0, if unit == Unit::Share { 1.0 } else { f64::MAX })
         };
         Some(FigureMean { column: column.to_owned(), unit, runs, without: all - runs, mean, deviation: spread })
@@ -82,8 +83,8 @@ fn counts(row: &Row, column: &str, of_all: Option<&str>) -> Option<(u64, u64)> {
 }
 
 impl FigureMean {
-    /// About how many runs make the interval no wider than this: of a share as it stands, of anything else as a part of the
-    /// mean. `None` where nothing is known of how much runs differ, or the mean is zero.
+    /// Estimates the number of runs needed for an interval no wider than `width`. The width is absolute for a share,
+    /// and relative to the mean for other figures. Returns `None` if the variance is unknown or the mean is zero.
     #[must_use]
     pub fn runs_for_width(&self, width: f64, confidence: f64) -> Option<u64> {
         let width = if self.unit == Unit::Share { width } else { width * self.mean.value };
@@ -121,7 +122,7 @@ mod tests {
             (1, 2, f64::INFINITY, None),
             "the worst runs count"
         );
-        // A deviation of 1 and a width of a tenth of 5.
+        // The standard deviation is 1, and the width is a tenth of the mean of 5.
         assert_eq!(ok.runs_for_width(0.1, 0.95), Some(observations_for_width(1.0, 0.5, 0.95)));
         assert_eq!(max.runs_for_width(0.1, 0.95), None);
     }

@@ -11,8 +11,8 @@ use partita_kernel::Span;
 /// Answered operations by latency: each value, in nanoseconds to three digits, with its count.
 pub type Counts = Vec<(u64, u64)>;
 
-/// Latencies put together. Quantiles of many runs come from here; those of single runs are never averaged: that would be no
-/// quantile of anything.
+/// The pooled latencies of many runs. Quantiles over runs come from here, because an average of per-run quantiles is
+/// not a quantile.
 #[derive(Clone, Debug)]
 pub struct Latencies {
     answered: Histogram<u64>,
@@ -33,7 +33,7 @@ impl Latencies {
         self.answered.record(latency.as_nanos()).expect("the histogram grows");
     }
 
-    /// Adds others, and operations that were never answered.
+    /// Adds a histogram of answered operations, and a number of unanswered ones.
     pub fn add_all(&mut self, counts: &[(u64, u64)], unanswered: u64) {
         for &(latency, count) in counts {
             self.answered.record_n(latency, count).expect("the histogram grows");
@@ -41,14 +41,14 @@ impl Latencies {
         self.unanswered += unanswered;
     }
 
-    /// The answered ones.
+    /// Returns the histogram of the answered operations.
     #[must_use]
     pub fn counts(&self) -> Counts {
         let recorded = self.answered.iter_recorded();
         recorded.map(|value| (value.value_iterated_to(), value.count_at_value())).collect()
     }
 
-    /// How many operations there are, with those that were never answered.
+    /// Returns the number of operations, including unanswered ones.
     #[must_use]
     pub fn operations(&self) -> u64 {
         self.answered.len() + self.unanswered
@@ -76,8 +76,8 @@ impl Latencies {
     }
 }
 
-/// Answered operations by latency, as a histogram of them would count them; a run has too few operations to search a histogram
-/// for them.
+/// Counts latencies in the same buckets as a histogram would. For the few operations of one run, sorting is cheaper
+/// than scanning a histogram.
 #[must_use]
 pub(super) fn counted(mut latencies: Vec<Span>) -> Counts {
     latencies.sort_unstable();
@@ -93,9 +93,9 @@ pub(super) fn counted(mut latencies: Vec<Span>) -> Counts {
     counts
 }
 
-/// Histograms as an HdrHistogram log (version 1.3, each V2, deflated and in base64), which the tools of that name open. Each has
-/// a tag without white space and commas, or none if that is empty, and spans this time from 0 on. Those tools show what has no tag
-/// unless they are asked for one.
+/// Writes histograms as an HdrHistogram log (version 1.3, each V2, deflated and in base64). Each histogram spans the
+/// time from 0 to `duration`. Its tag has no white space or commas, and an empty tag is omitted. HdrHistogram's tools
+/// show the untagged histogram by default.
 #[must_use]
 pub fn histogram_log<'a>(histograms: impl Iterator<Item = (String, &'a Latencies)>, duration: Span) -> Vec<u8> {
     let (mut log, mut serializer) = (Vec::new(), V2DeflateSerializer::new());
@@ -174,7 +174,7 @@ mod tests {
         assert_eq!(interval.tag(), None);
     }
 
-    /// The bytes that a base64 text stands for.
+    /// Decodes base64.
     fn base64(text: &str) -> Vec<u8> {
         let digit = |c: u8| match c {
             b'A'..=b'Z' => c - b'A',

@@ -1,7 +1,7 @@
 //! Layer 7: experiments with many runs. It is the only layer with threads below the command line.
 //!
-//! Absent here: another way to run a scenario. Everything goes through [`partita_scenario::Scenario::run`]. Files and
-//! progress are the command line's.
+//! This layer has no way of its own to run a scenario: everything goes through [`partita_scenario::Scenario::run`].
+//! Files and progress output belong to the command line.
 
 mod corpus;
 mod coverage;

@@ -11,9 +11,9 @@ use super::statistics::{Estimate, mean_share};
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Moment {
-    /// Where it begins, in nanoseconds.
+    /// The start of the bucket, in nanoseconds.
     pub start_ns: u64,
-    /// The mean of the runs' availabilities in it.
+    /// The mean availability of the runs in this bucket.
     pub availability: Option<Estimate>,
     /// The latencies of all runs together.
     pub latencies: Latencies,

@@ -1,7 +1,8 @@
-//! Two scenarios under the same seeds, seed by seed.
+//! The paired comparison of two scenarios under the same seeds.
 //!
-//! A seed plays the same arrivals, keys and fates of messages to both (common random numbers), so what differs under one
-//! seed differs because of the scenarios, and the difference of two means is known far better than each of them.
+//! A seed gives both scenarios the same arrivals, keys and message fates (common random numbers). Differences under
+//! one seed are therefore due to the scenarios, and the difference of two means is known far more precisely than
+//! either mean.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +14,7 @@ use super::statistics::{Estimate, PairedCounts, mean, mean_of_runs};
 /// Equal differences have no variance to test against. A sign test needs this many of them at 95%.
 const LEAST_EQUAL_PAIRS: usize = 6;
 
-/// Whether differences are equal but for rounding: that of floats, or that of shares to parts per billion.
+/// Whether all differences are equal, apart from the rounding of floats and of shares to parts per billion.
 fn are_equal(differences: &[f64]) -> bool {
     differences.windows(2).all(|pair| (pair[0] - pair[1]).abs() <= (pair[0].abs() * 1e-9).max(3e-9))
 }
@@ -24,7 +25,7 @@ fn are_equal(differences: &[f64]) -> bool {
 pub struct Paired {
     /// How many seeds both have run.
     pub seeds: u64,
-    /// Whose hypothesis held.
+    /// The number of seeds under which both hypotheses, only one, or neither held.
     pub holding: PairedCounts,
     /// The verdicts of the first and the second scenario, with the seeds that gave them, ascending.
     pub verdicts: BTreeMap<(String, String), Vec<u64>>,
@@ -36,7 +37,7 @@ pub struct Paired {
     pub one_sided: Vec<String>,
 }
 
-/// One figure under both.
+/// One figure under both scenarios.
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PairedFigure {
@@ -44,16 +45,16 @@ pub struct PairedFigure {
     pub column: String,
     /// The unit of its values.
     pub unit: Unit,
-    /// Under how many seeds both runs have a number.
+    /// The number of seeds under which both runs have a value.
     pub pairs: u64,
     /// The number of seeds without a value (for example because the measured period never ended), for the first and the second
     /// scenario.
     pub without: [u64; 2],
-    /// The mean of each over the pairs; infinite if something never ended in one of its runs.
+    /// Each scenario's mean over the pairs. It is infinite if the measured period never ended in one of its runs.
     pub means: [f64; 2],
     /// The mean of the second minus the first over the pairs, with the interval of the paired t-test.
     pub difference: Estimate,
-    /// Whether the difference is not zero even if the intervals of all figures are to be right together (Bonferroni).
+    /// Whether the difference is significant after a Bonferroni correction for the number of figures.
     pub is_clear: bool,
 }
 
@@ -99,7 +100,7 @@ impl Paired {
         }
     }
 
-    /// The seeds under which the two come to different verdicts.
+    /// Returns the number of seeds under which the two verdicts differ.
     #[must_use]
     pub fn changed(&self) -> usize {
         self.verdicts.iter().filter(|((one, other), _)| one != other).map(|(_, seeds)| seeds.len()).sum()
@@ -186,7 +187,8 @@ mod tests {
         assert_eq!(found.verdicts[&("holds".to_owned(), "refuted".to_owned())], [1, 3]);
         let [fail, max] = &found.figures[..] else { panic!("{:?}", found.figures) };
         assert_eq!((fail.column.as_str(), fail.means, fail.difference.value), ("fail", [25.0, 27.0], 2.0));
-        // Differences 2, 1, 3, 2: a deviation of 0.8165, and 3.182 of the t-distribution with three degrees.
+        // The differences 2, 1, 3, 2 have a standard deviation of 0.8165. The t-quantile for three degrees of freedom
+        // is 3.182.
         assert!((fail.difference.width() / 2.0 - 3.182 * 0.8165 / 2.0).abs() < 1e-3, "{:?}", fail.difference);
         assert_eq!(
             (max.pairs, max.without, max.difference.value, max.unit),
@@ -202,7 +204,7 @@ mod tests {
         assert_eq!((found.figures.len(), found.same, found.one_sided), (0, 1, vec!["p99_ns".to_owned()]));
     }
 
-    /// The same luck in both runs: paired, a small difference is seen that is lost between two separate means.
+    /// Both runs share their noise, so pairing reveals a small difference that two separate means would hide.
     #[test]
     fn pairing_sees_what_separate_means_do_not() {
         let luck = [900, 100, 500, 300, 700, 200, 800, 400];
@@ -222,7 +224,7 @@ mod tests {
         assert!(separate[0].high > separate[1].low, "{separate:?}");
     }
 
-    /// Twenty figures of pure chance: one alone often seems to differ, all together seldom.
+    /// With twenty figures of pure noise, a single one often seems to differ, but seldom after the correction.
     #[test]
     fn chance_is_not_taken_for_a_difference() {
         use partita_kernel::{Draw, SplitMix64};

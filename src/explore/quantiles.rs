@@ -82,7 +82,8 @@ impl GroupedLatencies {
         Some(Estimate { value, low, high: value * factor })
     }
 
-    /// Returns the place among the values of the quantile of some groups; beyond them if its operation had no answer.
+    /// Returns the index in `values` of the quantile of some groups. It is past the end if that operation had no
+    /// answer.
     fn place(&self, share: f64, groups: &[usize], sizes: &[u64]) -> usize {
         let rank = (share * groups.iter().map(|&group| sizes[group]).sum::<u64>() as f64).max(1.0);
         let (mut low, mut high) = (0, self.values.len());

@@ -16,7 +16,7 @@ use super::latencies::{Counts, counted};
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Row {
-    /// Its place in the whole sweep, all shards together.
+    /// The run's index in the whole sweep, over all shards.
     pub index: u64,
     /// The point of the grid.
     pub point: usize,
@@ -43,7 +43,7 @@ pub struct Row {
     pub dropped: u64,
     /// Operations, without the warm-up.
     pub invoked: u64,
-    /// Those of them that were answered.
+    /// The number of those operations that were answered.
     pub answered: u64,
     /// The measured figures, by their column in a table.
     pub figures: Vec<(String, Measure)>,
@@ -63,7 +63,7 @@ pub struct Row {
     /// Every request, if that was asked for.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<Asked>,
-    /// What it covered.
+    /// The run's coverage.
     pub covered: Covered,
 }
 
@@ -78,7 +78,7 @@ pub enum Measure {
     Share(u64),
     /// A duration, in nanoseconds.
     Time(u64),
-    /// It did not come to an end.
+    /// The measured period never ended.
     Never,
     /// There was nothing to measure.
     Nothing,
@@ -145,12 +145,13 @@ pub fn figure_name(column: &str) -> &str {
 pub struct Failure {
     /// The name of the check, without the service that it is about.
     pub check: String,
-    /// The service that it is about, where several are called: each is judged by itself, and a bug of one is none of another.
+    /// The service that the check is about, if several are called. Each service is judged separately, so their
+    /// failures are distinct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<String>,
     /// The class of the refutation, or `inconclusive`.
     pub class: String,
-    /// What kind of violation was found, where the check tells several apart ([`Check::anomaly`]).
+    /// The kind of violation, if the check distinguishes several ([`Check::anomaly`]).
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anomaly: Option<String>,
 }
@@ -184,15 +185,16 @@ impl Failure {
         checks.iter().find(|check| check.verdict == verdict)
     }
 
-    /// Whether another failure may be of the same bug: by the same check on the same service, of the same class, and of a kind that the
-    /// same violation may show itself as.
+    /// Whether another failure may come from the same bug. It must have the same check, service and class, and an
+    /// anomaly that the same violation can cause.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         let kinds = self.anomaly.as_deref().zip(other.anomaly.as_deref());
         (&self.check, &self.service, &self.class) == (&other.check, &other.service, &other.class)
             && (self.anomaly == other.anomaly || kinds.is_some_and(|(one, other)| may_be_one(one, other)))
     }
 
-    /// The check's name as reports have it: `linearizable`, or where several services are called `linearizable:store`.
+    /// Returns the check's name as reports print it: `linearizable`, or `linearizable:store` if several services are
+    /// called.
     #[must_use]
     pub fn name(&self) -> String {
         self.service.as_ref().map_or_else(|| self.check.clone(), |service| format!("{}:{service}", self.check))
@@ -287,7 +289,7 @@ impl Row {
     }
 }
 
-/// The columns of all that was measured of any of these runs, in the order in which they come up.
+/// Returns the columns of all figures that any of these runs measured, in order of first appearance.
 #[must_use]
 pub fn figure_columns<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Vec<&'a str> {
     let (mut columns, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED]));
@@ -330,7 +332,7 @@ mod tests {
 pub(super) mod testing {
     use super::{Measure, Row};
 
-    /// The row of a run with nothing but a seed, a verdict and figures; its place is its seed.
+    /// Builds a row from only a seed, a verdict and figures. Its index is its seed.
     pub(in super::super) fn row(seed: u64, verdict: &str, figures: Vec<(String, Measure)>) -> Row {
         Row {
             index: seed,

@@ -36,15 +36,15 @@ impl Estimate {
         other.map_or(self, |other| Self { low: self.low.min(other.low), high: self.high.max(other.high), ..self })
     }
 
-    /// Returns a value of whose error nothing is known.
+    /// Returns an estimate with an unbounded interval.
     pub(super) const fn without_interval(value: f64) -> Self {
         Self { value, low: f64::NEG_INFINITY, high: f64::INFINITY }
     }
 }
 
-/// The rate of `successes` among `trials` independent trials, with the score interval of Wilson (Probable Inference, the
-/// Law of Succession, and Statistical Inference, JASA 22, 1927): unlike the textbook's, it is sound near 0 and 1, where
-/// rates of failures lie. `confidence` is between 0 and 1; `None` without a trial.
+/// Returns the success rate of independent trials with Wilson's score interval (Probable Inference, the Law of
+/// Succession, and Statistical Inference, JASA 22, 1927). Unlike the normal approximation, it is sound near 0 and 1,
+/// where failure rates lie. `confidence` is between 0 and 1. Returns `None` if there are no trials.
 #[must_use]
 pub fn rate(successes: u64, trials: u64, confidence: f64) -> Option<Estimate> {
     if trials == 0 {
@@ -54,7 +54,7 @@ pub fn rate(successes: u64, trials: u64, confidence: f64) -> Option<Estimate> {
     let share = successes as f64 / n;
     let centre = (share + z * z / (2.0 * n)) / (1.0 + z * z / n);
     let half = z / (1.0 + z * z / n) * libm::sqrt(share * (1.0 - share) / n + z * z / (4.0 * n * n));
-    // Rounding must not take an end past what is certain.
+    // With no successes, or only successes, the end is exactly 0 or 1, whatever the rounding.
     let low = if successes == 0 { 0.0 } else { (centre - half).max(0.0) };
     let high = if successes == trials { 1.0 } else { (centre + half).min(1.0) };
     Some(Estimate { value: share, low, high })
@@ -64,18 +64,18 @@ pub fn rate(successes: u64, trials: u64, confidence: f64) -> Option<Estimate> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PairedCounts {
-    /// Those that succeeded under both.
+    /// The trials that succeeded under both settings.
     pub both: u64,
-    /// Under the first alone.
+    /// The trials that succeeded only under the first.
     pub first: u64,
-    /// Under the second alone.
+    /// The trials that succeeded only under the second.
     pub second: u64,
-    /// Under neither.
+    /// The trials that failed under both.
     pub neither: u64,
 }
 
 impl PairedCounts {
-    /// How many trials.
+    /// Returns the number of trials.
     #[must_use]
     pub const fn trials(&self) -> u64 {
         self.both + self.first + self.second + self.neither
@@ -104,13 +104,13 @@ impl PairedCounts {
         })
     }
 
-    /// The p-value of no difference: how probable a split of the trials that differ would be, at least as uneven as this one, if
-    /// each setting won as often. It is not the probability that there is no difference. The exact test of McNemar (Note on the Sampling Error of the Difference between Correlated Proportions, Psychometrika 12, 1947),
-    /// two-sided.
+    /// Returns the two-sided p-value of McNemar's exact test (Note on the Sampling Error of the Difference between
+    /// Correlated Proportions, Psychometrika 12, 1947). It is the probability that the discordant trials split at
+    /// least this unevenly if both settings are equally good. It is not the probability that there is no difference.
     #[must_use]
     pub fn p_value(&self) -> f64 {
         let (fewer, all) = (self.first.min(self.second), self.first + self.second);
-        // Each term of the binomial distribution from the one before, as logarithms: 2^-n alone would be 0.
+        // Compute each binomial term from the previous one, in logarithms, because 2^-n would underflow.
         let mut term = -(all as f64) * std::f64::consts::LN_2;
         let mut tail = libm::exp(term);
         for k in 1..=fewer {
@@ -140,7 +140,8 @@ pub fn observations_for_width(deviation: f64, width: f64, confidence: f64) -> u6
     })
 }
 
-/// The least number from `least` (at least 1) on for which something is not too wide, which more of it never is again.
+/// Returns the smallest count, from `least` (at least 1) on, for which `is_wide` is false. It must stay false for all
+/// larger counts.
 fn fewest(least: u64, is_wide: impl Fn(u64) -> bool) -> u64 {
     let mut enough = least;
     while is_wide(enough) && enough < 1 << 50 {
@@ -154,7 +155,7 @@ fn fewest(least: u64, is_wide: impl Fn(u64) -> bool) -> u64 {
     high
 }
 
-/// The standard deviation of observations, of which there are at least two.
+/// Returns the standard deviation of at least two observations.
 #[must_use]
 pub(super) fn deviation(observations: &[f64]) -> f64 {
     let n = observations.len() as f64;
@@ -163,8 +164,8 @@ pub(super) fn deviation(observations: &[f64]) -> f64 {
     libm::sqrt(squares / (n - 1.0))
 }
 
-/// The mean of independent observations with Student's interval; `None` without one. A single observation has an
-/// interval without ends.
+/// Returns the mean of independent observations with Student's interval, or `None` if there are none. A single
+/// observation has an unbounded interval.
 #[must_use]
 pub fn mean(observations: &[f64], confidence: f64) -> Option<Estimate> {
     let n = observations.len() as f64;
@@ -215,28 +216,29 @@ pub(super) fn mean_share(runs: &[(u64, u64)], confidence: f64) -> Option<Estimat
 /// Research 30, 1982: between 10 and 30; more gain little).
 const BATCHES: usize = 20;
 
-/// How many observations a batch has at least. With shorter ones, batches depend on each other as neighbours do: where each
-/// observation is 0.8 of the one before and chance, an interval of 95% from batches of two holds the truth in 60 cases of a
-/// hundred, from batches of five in 79, and from these in 92, before what is said of [`batch_means`].
+/// The fewest observations in a batch. Shorter batches are correlated, like neighbouring observations. For an
+/// autoregression with coefficient 0.8, a 95% interval covers the true mean in 60% of cases with batches of two, in
+/// 79% with five, and in 92% with this size. These numbers are without the corrections of [`batch_means`].
 const SHORTEST_BATCH: usize = 20;
 
-/// Over how many independent observations the error of a mean is doubled. Of fewer, and the more so of the latencies of a busy queue,
-/// which are far from normal, Student's interval is too narrow. Measured with queues at 80% of their capacity (M/D/1, M/M/1) and
-/// autoregressions: of the intervals of 95%, 93 to 99 in a hundred hold the truth, from 400 observations on.
+/// The effective number of independent observations at which the error of a mean is doubled. With few of them
+/// Student's interval is too narrow, especially for the skewed latencies of a busy queue. This was calibrated on
+/// queues at 80% load (M/D/1, M/M/1) and on autoregressions: from 400 observations on, 95% intervals cover the true
+/// mean in 93% to 99% of cases.
 const FEW: f64 = 40.0;
 
-/// The mean of observations in the order in which they were made, and its standard error by the method of batch means:
-/// neighbours may depend on each other, long batches hardly do. What dependence is left between batches is taken for a
-/// first-order autoregression, as N-Skart does (Tafazzoli, Steiger and Wilson, IEEE Transactions on Automatic Control 56, 2011); and
-/// the error is greater where all observations say no more than a few independent ones. `None` with fewer observations than 20
-/// batches of 20 need.
+/// Returns the mean of a time series and its standard error by batch means: neighbouring observations may be
+/// correlated, but long batches hardly are. The remaining correlation between batches is modelled as a first-order
+/// autoregression, as in N-Skart (Tafazzoli, Steiger and Wilson, IEEE Transactions on Automatic Control 56, 2011).
+/// The error is increased if the effective sample size is small. Returns `None` with too few observations for 20
+/// batches of 20.
 #[must_use]
 pub(super) fn batch_means(observations: &[f64]) -> Option<(f64, f64)> {
     let size = observations.len() / BATCHES;
     if size < SHORTEST_BATCH {
         return None;
     }
-    // What does not fill a batch is left out at the start, where a run is least like itself later.
+    // Drop the remainder from the start of the run, which is furthest from the steady state.
     let used = &observations[observations.len() - size * BATCHES..];
     let means: Vec<f64> = used.chunks(size).map(|batch| batch.iter().sum::<f64>() / size as f64).collect();
     let n = BATCHES as f64;
@@ -247,8 +249,8 @@ pub(super) fn batch_means(observations: &[f64]) -> Option<(f64, f64)> {
     }
     let products: f64 = means.windows(2).map(|pair| (pair[0] - mean) * (pair[1] - mean)).sum();
     let found = products / squares;
-    // Of so few batches the correlation comes out too low by about this (Kendall, Note on Bias in the Estimation of
-    // Autocorrelation, Biometrika 41, 1954).
+    // Correct for the downward bias of the correlation among so few batches (Kendall, Note on Bias in the Estimation
+    // of Autocorrelation, Biometrika 41, 1954).
     let correlation = (found + (1.0 + 3.0 * found.max(0.0)) / n).clamp(0.0, 0.9);
     let error = libm::sqrt(squares / (n - 1.0) / n * (1.0 + correlation) / (1.0 - correlation));
     let independent = deviation(used) * deviation(used) / (error * error);
@@ -332,8 +334,8 @@ mod tests {
         assert_eq!(mean(&[], 0.95), None);
     }
 
-    /// The first from Newcombe's second table; the others follow from the definition: what never differs has no
-    /// difference, and what always does has that of two certain rates.
+    /// The first case is from Newcombe's second table. The others follow from the definition, for trials that never
+    /// differ and trials that always do.
     #[test]
     fn paired_rates_are_those_of_the_tables() {
         let check = |[both, first, second, neither]: [u64; 4], value, low, high, chance| {
@@ -362,8 +364,8 @@ mod tests {
         }
     }
 
-    /// Each observation is near the one before: as if they were independent, the interval would hold the truth half as often
-    /// as it says.
+    /// Neighbouring observations are correlated. An interval that assumed independence would cover the true mean far
+    /// less often than it claims.
     #[test]
     fn batch_means_bear_dependence() {
         let mut draws = SplitMix64::new(9);
@@ -380,15 +382,15 @@ mod tests {
             batched += covers(batch_interval(value, error, 0.9));
             naive += covers(mean(&series, 0.9).unwrap());
         }
-        // 900 expected; three deviations are 28, and the intervals are rather too wide.
+        // 900 are expected, and three standard deviations are 28. The intervals tend to be too wide.
         assert!((872..970).contains(&batched), "{batched}");
         assert!(naive < 600, "{naive}");
         assert_eq!(batch_means(&[1.0; 399]), None);
         assert_eq!(batch_means(&[1.0; 401]), Some((1.0, 0.0)));
     }
 
-    /// A queue whose server is busy for 80% of the time, and each request takes 1: neighbours wait for the same ones before them. The
-    /// mean is 3 (Pollaczek and Khinchine).
+    /// A queue at 80% load with a service time of 1, so consecutive requests wait for the same backlog. The mean
+    /// latency is 3 (Pollaczek and Khinchine).
     #[test]
     fn the_latencies_of_a_busy_queue_have_intervals_that_hold() {
         let mut draws = SplitMix64::new(80);
@@ -407,12 +409,12 @@ mod tests {
                 estimate.low <= 3.0 && 3.0 <= estimate.high
             });
             let covered = covered.count();
-            // 190 expected; three deviations are 9.
+            // 190 are expected, and three standard deviations are 9.
             assert!(covered > 180, "{covered} of 200 with {requests} requests");
         }
     }
 
-    /// The shortest run that has an interval has one that can be believed.
+    /// Even the shortest run that gets an interval gets a reliable one.
     #[test]
     fn the_shortest_batches_are_long_enough() {
         let mut draws = SplitMix64::new(4);
@@ -449,7 +451,7 @@ mod tests {
         assert_eq!(unknown.within(0.0, 1.0), unknown);
     }
 
-    /// Of many experiments, as many as the confidence says have an interval with the truth in it.
+    /// Over many experiments, the share of intervals that cover the true value matches the confidence.
     #[test]
     fn intervals_cover_the_truth() {
         let mut draws = SplitMix64::new(5);
@@ -463,7 +465,7 @@ mod tests {
             rates += u32::from(estimate.low <= 0.1 && 0.1 <= estimate.high);
             let mut counts = PairedCounts::default();
             for _ in 0..60 {
-                // The same luck under both: the second setting succeeds more often by 0.2.
+                // Both settings share the draw, and the second's success rate is higher by 0.2.
                 match draws.below(10) {
                     0..=5 => counts.both += 1,
                     6..=8 => counts.second += 1,
@@ -473,7 +475,8 @@ mod tests {
             let estimate = counts.difference(0.9).unwrap();
             differences += u32::from(estimate.low <= 0.2 && 0.2 <= estimate.high);
         }
-        // 1,800 expected; three deviations are 40, and a rate of 50 trials takes few values.
+        // 1,800 are expected, and three standard deviations are 40. A rate of 50 trials is discrete, so it needs more
+        // slack.
         assert!(means.abs_diff(1_800) < 50, "{means}");
         assert!(rates.abs_diff(1_800) < 90, "{rates}");
         assert!(differences.abs_diff(1_800) < 90, "{differences}");

@@ -14,15 +14,15 @@ use super::statistics::{Estimate, mean_share, rate};
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Summary {
-    /// How many runs.
+    /// The number of runs.
     pub runs: u64,
     /// The number of runs with each verdict.
     pub verdicts: BTreeMap<String, u64>,
     /// The number of runs that were made twice, with the same result.
     pub rechecked: u64,
-    /// The rate of runs whose hypothesis held, among all of them: an inconclusive one did not.
+    /// The share of all runs whose hypothesis held. Inconclusive runs count as not holding.
     pub holding: Option<Estimate>,
-    /// The same among those that were conclusive.
+    /// The same share among the conclusive runs.
     pub holding_of_conclusive: Option<Estimate>,
     /// The mean of the runs' availabilities; its interval is at least the binomial one of all operations.
     pub availability: Option<Estimate>,
@@ -43,7 +43,7 @@ pub struct Summary {
 pub struct FailureGroup {
     /// Their failure.
     pub failure: Failure,
-    /// How many there are.
+    /// The number of such runs.
     pub runs: u64,
     /// The lowest seed among them.
     pub lowest_seed: u64,
@@ -57,7 +57,7 @@ pub struct FailureGroup {
 const QUANTILES: [f64; 4] = [0.5, 0.9, 0.99, 0.999];
 
 impl Summary {
-    /// Sums up rows, with intervals of this confidence (between 0 and 1).
+    /// Summarizes rows, with intervals of the given confidence (between 0 and 1).
     #[must_use]
     pub fn of<'a>(rows: impl Iterator<Item = &'a Row> + Clone, confidence: f64) -> Self {
         let mut verdicts = BTreeMap::<String, u64>::new();

@@ -195,7 +195,7 @@ impl Property {
         Scenario::read(&document, &self.registry).map_err(|problems| problems.to_string())
     }
 
-    /// Replays what was kept, then runs the cases; answers the story of the first failure.
+    /// Replays the kept failures, then runs the cases. The error is the report of the first failure.
     fn test(
         &self,
         environment: &Environment,
@@ -281,18 +281,19 @@ impl CaseTally {
     }
 }
 
-/// A test under way.
+/// A test in progress.
 struct Tester<'a> {
     property: &'a Property,
     environment: &'a Environment,
     judge: &'a dyn Fn(&Run) -> Result<(), String>,
     name: String,
-    /// Where failures are kept, if they are.
+    /// The store of failures, unless keeping is turned off.
     regressions: Option<Regressions>,
 }
 
 impl Tester<'_> {
-    /// By what a run fails: a refuted hypothesis, or the property. What was not put to the test is no failure.
+    /// Returns the failure of a run: a refuted hypothesis or a violated property. An inconclusive run is not a
+    /// failure.
     fn failure(&self, run: &Run) -> Option<Failure> {
         match run.verdict {
             Verdict::Refuted(_) | Verdict::Nondeterministic => Failure::of_run(run),
@@ -356,7 +357,7 @@ impl Tester<'_> {
         let document = Document::from_value("shrunk", &shrunk.scenario).map_err(|problems| problems.to_string())?;
         let smaller = Scenario::read(&document, &self.property.registry).map_err(|problems| problems.to_string())?;
         let (digest, text) = (shrunk.run.digest().value(), &document.source().text);
-        // A story that cannot be kept is told all the same.
+        // The failure is reported even if it cannot be saved.
         let commands = match self.regressions.as_ref().map(|kept| kept.keep(digest, text)) {
             Some(Ok(file)) => self.commands(&smaller, smaller.seed, Some(&file))?,
             Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
@@ -366,12 +367,12 @@ impl Tester<'_> {
         Err(format!("{head}\n\n{story}\n{commands}"))
     }
 
-    /// What the property says against a run.
+    /// Returns the property's error message for a run, or an empty string.
     fn complaint(&self, run: &Run) -> String {
         (self.judge)(run).err().map(|says| format!("\nproperty: {says}\n")).unwrap_or_default()
     }
 
-    /// What to type next. Writes the trace if it was asked for.
+    /// Returns the commands that the user can run next. Also writes the trace, if requested.
     fn commands(&self, scenario: &Scenario, seed: u64, kept: Option<&Path>) -> Result<String, String> {
         let test = format!("cargo test{} {}", environment::target_flag(), shell_word(&self.name));
         let mut text = String::new();

@@ -150,7 +150,8 @@ impl AnyScenario {
             .boxed()
     }
 
-    /// A fault on the first service. That it meets nothing is no reason to doubt a run: there are others.
+    /// Generates a fault on the first service. The fault may miss without making the run inconclusive, because many
+    /// other runs follow.
     fn fault(&self, service: &str) -> BoxedStrategy<Value> {
         let one = json!({ "one": { "of": service } });
         let (families, all) = (self.families.clone(), self.duration_ms);
@@ -168,7 +169,7 @@ impl AnyScenario {
                 };
                 json!({ family: fault, "may_miss": true })
             })
-            // What is too short, or changes nothing, is drawn again: the format alone says where that begins.
+            // Redraw faults that are too short or have no effect. The scenario format decides which those are.
             .prop_filter("a fault as scenario files have it", is_fault)
             .boxed()
     }

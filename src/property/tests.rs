@@ -26,7 +26,7 @@ const UNSYNCED: &str = r#"{
     "hypothesis": { "always": ["linearizable"] }
 }"#;
 
-/// What a test panics with; none if it does not.
+/// Returns a test's panic message, or `None` if it does not panic.
 fn story(test: impl FnOnce()) -> Option<String> {
     catch_unwind(AssertUnwindSafe(test)).err().map(|story| *story.downcast::<String>().expect("a text"))
 }
@@ -81,7 +81,7 @@ fn a_failure_is_shrunk_kept_and_replayed_first() {
     assert_eq!(files.len(), 1, "{files:?}");
     let name = files[0].file_name().and_then(|name| name.to_str()).expect("UTF-8");
     assert!(name.starts_with("mine-it-works-"), "{name}");
-    // A test that would find nothing fails by what was kept; one of another name does not.
+    // A test that finds nothing itself still fails on its kept failure. A test with another name does not.
     let safe = property().set("/services/store/single/sync", "\"always\"").program("mine");
     let replayed = story(|| safe.check_file(&file, 0..20)).expect("it is replayed");
     assert!(replayed.contains(&format!("as it was kept in {}", files[0].display())), "{replayed}");
@@ -141,7 +141,7 @@ fn variables_change_a_test() {
     );
 }
 
-/// A story is worth more than the file that it cannot be kept in.
+/// A failure is reported even if its file cannot be written.
 #[test]
 fn a_failure_that_cannot_be_kept_is_told() {
     let folder = folder("unwritable");
@@ -153,7 +153,7 @@ fn a_failure_that_cannot_be_kept_is_told() {
         Environment::read(|name| (name == "PARTITA_TRACE").then(|| trace.clone())).expect("it is right");
     let scenario = property.scenario(&file).expect("it is right");
     let mut tester = tester(&property, &environment);
-    // Nothing can be replayed of a folder that is none.
+    // The path is not a folder, so there is nothing to replay.
     tester.regressions = Some(Regressions::new(folder.join("kept/below"), "unwritable"));
     let told =
         (0..20).find_map(|seed| tester.run(&Case { scenario: scenario.clone(), seed }).err()).expect("it fails");
@@ -191,7 +191,7 @@ fn a_kept_failure_that_no_longer_fails_has_passed_unless_its_run_stops_early() {
     assert!(stopped.len() == 1 && stopped[0].contains("0000000000000007.json stops before its end"), "{stopped:?}");
 }
 
-/// What a node answers depends on how often one was asked in other runs.
+/// A nondeterministic node, whose answers depend on the number of requests in other runs.
 mod counting {
     use std::sync::atomic::{AtomicI64, Ordering};
 
@@ -371,7 +371,7 @@ mod random {
         assert!(told.contains("0 faults, 6 operations"), "{told}");
     }
 
-    /// What needs three operations is left with three, however many there were.
+    /// A failure that needs three operations is shrunk to three, however many there were.
     #[test]
     fn a_random_failure_is_shrunk_to_its_cause() {
         let forgetful = json!({ "majority_register": { "replicas": 3, "without": ["quorum_query"] } });
@@ -381,7 +381,7 @@ mod random {
         assert!(told.contains("after      0 faults, 1 single message, 3 operations, 1 client"), "{told}");
     }
 
-    /// Whatever the name of a test, and however short its scenarios are.
+    /// Generated scenarios are valid for any test name and any duration.
     #[test]
     fn no_scenario_is_drawn_that_is_refused() {
         for milliseconds in [10, 20, 100, 300] {

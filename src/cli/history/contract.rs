@@ -12,28 +12,29 @@ use crate::host::Request;
 use crate::kernel::Time;
 use crate::load::{History, Outcome};
 
-/// What is to hold of objects that need not be linearizable.
+/// The contract to check for objects that need not be linearizable.
 #[derive(Clone, Copy)]
 pub(super) enum Contract {
-    /// What goes in comes out, with anomalies up to these limits.
+    /// Every enqueued item is dequeued, with anomalies up to these limits.
     Queue(QueueLimits),
-    /// Sums lie between what was certainly added and what may have been, from this on.
+    /// A counter that starts at this value stays between the sum of the certain additions and the sum of the possible
+    /// ones.
     Bounds(i64),
     /// No id is given out twice.
     UniqueIds,
     /// A lock has one holder at a time.
     MutualExclusion,
-    /// What was acknowledged is there when it is read last.
+    /// Every acknowledged write is visible to the final read.
     Durable,
-    /// No element of a set is lost or there twice, and if it is strict, none stale.
+    /// No element of a set is lost or duplicated. In strict mode, none may be stale either.
     SetFull { is_strict: bool },
     /// All reads of a bank show the same total.
     Bank { total: Option<i64>, allows_negative: bool },
-    /// Reads of the same registers agree in what was written first.
+    /// Reads of the same registers agree on the order of the writes.
     LongFork,
 }
 
-/// How many anomalies of a kind there may be: `redelivered=3`.
+/// Parses the allowed number of anomalies of one kind, as in `redelivered=3`.
 pub(super) fn allowed(text: &str) -> Result<(QueueAnomaly, u64), String> {
     let (name, limit) = text.split_once('=').ok_or("write KIND=N, as in redelivered=3")?;
     let kind = QueueAnomaly::ALL.into_iter().find(|anomaly| anomaly.name() == name);
@@ -63,14 +64,14 @@ impl Contract {
 }
 
 impl Contract {
-    /// What is known besides the verdict, and the name that it has in a document: of a set the fates of its elements.
+    /// Returns an extra field for the JSON output, with its name. Only sets have one: the fates of their elements.
     pub(super) fn details(self, history: &History) -> Option<(&'static str, Json)> {
         matches!(self, Self::SetFull { .. }).then(|| ("elements", fates(history)))
     }
 }
 
-/// The elements of sets by their fates, each with three times: when it was known, and when the last reads began that
-/// have it and that lack it.
+/// Groups the elements of sets by their fates. Each has three times: when it became known, and the starts of the last
+/// read that has it and of the last read that lacks it.
 fn fates(history: &History) -> Json {
     let found = set_full(history);
     let began = |read: Option<usize>| read.map(|read| history.operations[read].invoked.as_nanos());

@@ -10,7 +10,7 @@ use crate::check::transactions::{
 };
 use crate::load::History;
 
-/// What was found of transactions, and what was asked for.
+/// The isolation found in a history, and the criterion that was requested.
 pub(super) struct Judgement {
     criterion: Criterion,
     history: TransactionHistory,
@@ -43,7 +43,7 @@ impl Judgement {
         self.isolation.anomalies.iter().any(|anomaly| anomaly.kind == AnomalyKind::GarbageRead)
     }
 
-    /// What it is, and the strongest level that it satisfies.
+    /// Returns the verdict in words, with the strongest level that the history satisfies.
     pub(super) fn summary(&self) -> String {
         let criterion = self.criterion;
         let asked = match self.isolation.answer_to(criterion) {
@@ -54,11 +54,11 @@ impl Judgement {
         format!("{asked}; {}.", self.isolation.strongest_in_words())
     }
 
-    /// Each anomaly with its story, a line for each sentence.
+    /// Describes each anomaly, one sentence per line.
     pub(super) fn anomalies(&self) -> String {
         let mut text = String::new();
         for anomaly in &self.isolation.anomalies {
-            // Writing into a text cannot fail.
+            // Writing to a `String` cannot fail.
             let ruled_out: Vec<_> = self.isolation.ruled_out_by(anomaly).iter().map(ToString::to_string).collect();
             let _ = writeln!(text, "  {anomaly}, which rules out {}:", ruled_out.join(" and "));
             for sentence in &anomaly.story {

@@ -73,12 +73,12 @@ pub(super) fn document(path: &Path, judged: &Judged) -> Json {
     document
 }
 
-/// What a reader of the verdict has to know besides.
+/// Returns the importer's notes and the hints that accompany the verdict.
 fn hints(judged: &Judged) -> impl Iterator<Item = &str> {
     judged.imported.notes.iter().map(String::as_str).chain(judged.hints.iter().copied())
 }
 
-/// Puts the words of the history in the place of the numbers that stand for them.
+/// Replaces interned numbers by the history's original words.
 fn restore_words(words: &Words, json: &mut Json) {
     match json {
         Json::String(text) => *text = words.tell(text),

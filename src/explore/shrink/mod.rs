@@ -1,9 +1,10 @@
 //! Reduction of a failing run to its cause: the smallest standalone scenario found that fails in the same way.
 //!
-//! It works on the resolved scenario, as a text that a person could have written: faults are explicit, operations are
-//! listed one by one. Every step proposes a smaller scenario; it is kept if its run fails by the same check, class and anomaly.
-//! It never asks more of the system than the original does, so that a repair can be tested on it: see `preserved.rs`.
-//! Removing a fault or an operation shifts no other draw (kernel contract), which is what makes most removals succeed.
+//! Shrinking works on the resolved scenario, in a form that a person could have written: faults are explicit, and
+//! operations are listed one by one. Each step proposes a smaller scenario, which is kept if its run fails with the
+//! same check, class and anomaly. The result never asks more of the system than the original does, so a repair can be
+//! tested on it (see `preserved.rs`). Most removals succeed because the kernel guarantees that removing a fault or an
+//! operation shifts no other random draw.
 
 mod capacities;
 mod chance;
@@ -41,7 +42,7 @@ pub use task::{ShrinkError, Shrinking, Shrunk, Size};
 /// Shrinks the run of a scenario under a seed within a budget of runs.
 ///
 /// # Errors
-/// If the run does not fail, or its resolved form does not fail alike.
+/// If the run does not fail, or its resolved form does not fail in the same way.
 pub fn shrink(scenario: &Scenario, seed: u64, registry: &Registry, budget: u64) -> Result<Shrunk, ShrinkError> {
     Shrinking::new(registry, budget).shrink(scenario, seed)
 }
@@ -58,7 +59,7 @@ impl Shrinking<'_> {
     /// Shrinks the run of a scenario under a seed. A run that is [cancelled](Scenario::cancelled_by) ends the search, too.
     ///
     /// # Errors
-    /// If the run does not fail, or its resolved form does not fail alike.
+    /// If the run does not fail, or its resolved form does not fail in the same way.
     pub fn shrink(&self, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
         self.shrink_with_parts(scenario, seed).map(|(shrunk, _)| shrunk)
     }
@@ -98,7 +99,7 @@ impl Shrinking<'_> {
         let play = || scenario.run(RunOptions { seed, keep_trace: false }).map_err(ShrinkError::Run);
         let run = play()?;
         let failure = (self.judge)(&run).ok_or(ShrinkError::Holds)?;
-        // A search among runs that differ by chance would remove parts at random.
+        // If runs were nondeterministic, the search would remove parts at random.
         if play()?.digest().value() != run.digest().value() {
             return Err(ShrinkError::NotReplayed);
         }

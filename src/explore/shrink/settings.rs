@@ -38,7 +38,7 @@ pub(super) fn expectations(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// The network at its plainest: a constant latency, else whatever of it can go.
+/// Replaces the network by a constant latency. If that loses the failure, removes its settings one by one.
 pub(super) fn network(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     if shrinker.keep(|best| with(best, "/network", json!({ "latency": PLAIN_LATENCY })))? {
         return Continue(());

@@ -15,13 +15,13 @@ use super::super::row::Failure;
 pub struct Shrinking<'a> {
     /// The kinds of service that its scenario may name.
     pub registry: &'a Registry,
-    /// How many runs it may take.
+    /// The most runs that shrinking may make.
     pub budget: u64,
     /// Returns the failure of a run, if any.
     pub judge: &'a dyn Fn(&Run) -> Option<Failure>,
-    /// Whether time is up: asked before each run.
+    /// Whether time is up. It is called before each run.
     pub is_over: &'a dyn Fn() -> bool,
-    /// Hears before each run how many there were, and how large the smallest scenario is so far.
+    /// Called before each run with the number of runs so far and the size of the smallest scenario.
     pub watch: &'a dyn Fn(u64, Size),
 }
 
@@ -37,15 +37,15 @@ impl<'a> Shrinking<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Size {
-    /// Its faults, those of single messages apart.
+    /// The number of faults, excluding single-message faults.
     pub faults: usize,
-    /// The messages that are lost, late or copied by name: faults of the family `message`.
+    /// The number of single-message faults (the family `message`), which drop, delay or duplicate one message.
     pub messages: usize,
-    /// The operations that its clients are asked to do.
+    /// The number of client operations.
     pub operations: usize,
-    /// Its clients.
+    /// The number of clients.
     pub clients: usize,
-    /// The replicas of all its services.
+    /// The number of replicas of all services.
     pub replicas: u64,
 }
 
@@ -62,7 +62,7 @@ impl fmt::Display for Size {
     }
 }
 
-/// A failure, reduced.
+/// The result of shrinking a failure.
 #[derive(Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Shrunk {
@@ -74,11 +74,11 @@ pub struct Shrunk {
     pub run: Run,
     /// The size of the original, with its operations listed.
     pub before: Size,
-    /// How large the scenario is.
+    /// The size of the shrunk scenario.
     pub after: Size,
     /// How many runs it took.
     pub runs: u64,
-    /// Whether the budget ended before no step made it smaller.
+    /// Whether the budget ran out before shrinking was finished.
     pub is_exhausted: bool,
     /// The parts that proved irrelevant, in a few words each.
     pub irrelevant: Vec<String>,
@@ -88,14 +88,14 @@ pub struct Shrunk {
 #[derive(Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ShrinkError {
-    /// It did not fail.
+    /// The run did not fail.
     Holds,
-    /// It cannot be run.
+    /// The scenario cannot be run.
     Run(RunError),
-    /// Its resolved form is refused: a defect of the simulator.
+    /// The resolved scenario is invalid, which is a bug in the simulator.
     Resolved(Box<Problems>),
-    /// Its resolved form does not fail in the same way: a defect of the simulator, or a node that uses something outside its
-    /// context.
+    /// The resolved scenario does not fail in the same way. Either the simulator has a bug, or a node uses something
+    /// outside its context.
     NotReplayed,
 }
 
