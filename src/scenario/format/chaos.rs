@@ -134,7 +134,8 @@ impl Chaos {
         Span::from_nanos((span.as_nanos() as f64 * self.time_factor).round() as u64)
     }
 
-    /// Multiplies the durations in the fields of a fault by the time factor. Names, and the settings of a service, stay.
+    /// Multiplies the durations in a fault's fields by the time factor. Names and service settings are left
+    /// unchanged.
     fn stretch_fields(&self, fields: &mut Value) {
         for (name, value) in fields.as_object_mut().into_iter().flatten() {
             match value {

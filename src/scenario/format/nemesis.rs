@@ -82,7 +82,8 @@ pub(crate) fn generators(
 ) -> Vec<Generator> {
     let mut generators = Vec::new();
     for (name, written) in written {
-        // Chaos names its faults after their families. Other names stay free, so that a new family refuses no stored file.
+        // Chaos names its faults after their families, so those names are reserved. Other family names stay free, so
+        // that adding a family does not invalidate stored files.
         if entries(Timing::Nemesis).any(|entry| entry.family.name == name.value && !entry.chaos.is_empty()) {
             let says = format!(
                 "\"{}\" is the name of a fault family, which is used for its faults without an id",

@@ -54,7 +54,8 @@ pub(crate) fn judge_against_store(
     };
     let by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
     let (mut findings, mut leads): (Vec<_>, Vec<_>) = by_store.into_iter().map(judge).unzip();
-    // A store whose reads could not have been old, such as one without writes, does not spoil the result of the others.
+    // A store whose reads could not have been stale, such as one without writes, does not make the combined result
+    // inconclusive.
     let gravity = |finding: &Finding| {
         let rank = match finding.verdict {
             Verdict::Inconclusive if finding.not_judged.iter().any(|it| it.could_change_verdict) => 2,

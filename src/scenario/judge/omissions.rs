@@ -94,8 +94,8 @@ impl ServiceEvidence<'_> {
             .omitting([Omission { could_change_verdict: holds && outdated.count > slack, ..outdated }])
     }
 
-    /// Counts the acknowledged writes that got an earlier timestamp than a write that had got its own before they were sent. The last
-    /// writer wins, so they had no effect; but a later write hides that from the final state.
+    /// Counts the acknowledged writes whose timestamp is lower than that of a write stamped before they were sent.
+    /// The last writer wins, so they had no effect, but a later write hides that from the final state.
     fn outdated_by_clocks(&self, is_counted: impl Fn(usize, &Operation) -> bool) -> Omission {
         let stores = self.scope.stores.iter().map(|&store| &self.scenario.services[store].name);
         let replicas: NodeSet = stores.flat_map(|name| self.simulation.replicas(name)).collect();
@@ -185,7 +185,8 @@ pub(crate) fn with_side_stores(
     finding.omitting(all.iter().filter(is_side_store).filter_map(omission))
 }
 
-/// Lists the lost writes that a phase does not count because they were due before it. Its faults may well have lost them.
+/// Lists the lost writes that a phase does not count because they were due before it. The phase's faults may still
+/// have caused the loss.
 pub(crate) fn with_earlier_losses(finding: Finding, count: u64, slack: u64) -> Finding {
     let words = text!("{} from before this phase", Text::count(count, "lost write"));
     let could_change_verdict = finding.verdict == Verdict::Holds && count > slack;

@@ -6,18 +6,19 @@ use std::ops::Range;
 use partita_check::finding::{Omission, Text, text};
 use partita_kernel::{Arrange, Span, Time};
 
-/// A shortfall of fewer operations, or of fewer standard deviations of a Poisson process, may be chance.
+/// A shortfall below this number of operations, or below `DEVIATIONS` standard deviations of a Poisson process, may
+/// be due to chance.
 const FEWEST: u64 = 10;
 const DEVIATIONS: u64 = 3;
 
-/// The shortest good time from which a rate is computed.
+/// The shortest healthy period from which a rate is computed.
 const SHORTEST_GOOD_TIME: Span = Span::from_millis(200);
 
 /// An operation of the subject.
 #[derive(Clone, Copy)]
 pub(crate) struct Sample {
     pub(crate) due: Time,
-    /// If it was bad, the time for which further operations would have been bad too.
+    /// For a failed or slow operation, the time during which further operations would have been failed or slow too.
     pub(crate) excess: Option<Span>,
 }
 
@@ -29,7 +30,7 @@ pub(crate) struct OfferedLoad {
     pub(crate) arrivals: Option<Vec<Time>>,
 }
 
-/// Operations, and the time and the amount of offered load in which they came.
+/// A period of time, with its number of operations and its offered load.
 #[derive(Clone, Copy)]
 struct Stretch {
     operations: u64,
@@ -58,7 +59,8 @@ impl OfferedLoad {
         }
     }
 
-    /// Estimates the operations that were not sent while the subject was bad. The `samples` are those of the window, in any order.
+    /// Estimates the operations that were not sent while the subject was failing or slow. `samples` has the
+    /// operations of the window, in any order.
     pub(crate) fn suppressed_operations(&self, mut samples: Vec<Sample>) -> Option<Omission> {
         samples.arrange_by_key(|sample| sample.due);
         let (mut bad, mut periods) = (self.stretch(0, Time::ZERO..Time::ZERO), Vec::new());
@@ -75,7 +77,7 @@ impl OfferedLoad {
         let overall = self.stretch(samples.len(), Time::ZERO..Time::MAX).without(bad);
         let (mut count, mut time) = (0, Span::ZERO);
         for (own, before) in periods {
-            // The rate afterwards is the second choice, because it may include the backlog.
+            // Prefer the rate before the bad period, because the rate afterwards may include the backlog.
             let good = [before, overall].into_iter().find(|it| it.time >= SHORTEST_GOOD_TIME)?;
             if let Some(missing) = shortfall((good.operations, good.load), (own.operations, own.load)) {
                 (count, time) = (count + missing, time + own.time);
@@ -85,8 +87,8 @@ impl OfferedLoad {
     }
 }
 
-/// Returns how many items a bad period lacks at the rate of a good one, unless that may be chance. Each is given as its items and its
-/// amount of offered load.
+/// Returns how many more items a bad period would have had at the rate of a good one, or `None` if the difference may
+/// be due to chance. Each period is given as its number of items and its offered load.
 pub(crate) fn shortfall((good, good_load): (u64, u64), (sent, bad_load): (u64, u64)) -> Option<u64> {
     let expected = u64::try_from((u128::from(good) * u128::from(bad_load)).checked_div(good_load.into())?).ok()?;
     expected.checked_sub(sent).filter(|&missing| missing >= FEWEST.max(DEVIATIONS * expected.isqrt()))
@@ -101,7 +103,8 @@ pub(crate) fn suppressed(count: u64, noun: &str, bad_time: Span) -> Omission {
     Omission { reason: "suppressed", count, words, could_change_verdict: false }
 }
 
-/// Returns the samples and the interval of each period from a bad operation until the first good one after all excess.
+/// Returns the samples and the interval of each bad period. A period starts at a bad operation, and ends at the first
+/// good one after every `excess` has passed.
 fn bad_periods(samples: &[Sample]) -> Vec<(Range<usize>, Range<Time>)> {
     let (mut periods, mut open) = (Vec::new(), None);
     for (index, &Sample { due, excess }) in samples.iter().enumerate() {

@@ -121,7 +121,7 @@ impl Scenario {
             self.routes.is_inner(service) || self.routes.stores(service).len() > 1 || self.shares_stores(service)
         };
         let clauses = self.hypothesis.clauses().into_iter();
-        // Expectations of load read the host's measures.
+        // Load expectations use the host's measurements, so they need no history.
         let named = clauses
             .filter(|it| !(it.what.needs.load && matches!(it.what.judged_by, JudgedBy::Callers(_))))
             .filter_map(|it| self.routes.place(&it.subject?.value));

@@ -26,7 +26,7 @@ impl Connections<'_> {
     /// Whether a caller could be served: some replica that it can reach can serve, with all the services that it needs for that.
     /// `known` caches the answer for each replica. It is `false` during the search, so a cycle serves no caller.
     pub(crate) fn serves(&self, call: (NodeId, usize), asked: &RoutedRequest, known: &mut KnownReplicas) -> bool {
-        // Before a run, a request is an example for all keys.
+        // Before a run, the request stands for requests to all keys.
         self.serves_keys(call, (asked, self.at_first), known)
     }
 

@@ -23,7 +23,8 @@ pub(crate) struct ObjectScope {
 pub(crate) struct ObjectScopes {
     pub(crate) whole: ObjectScope,
     pub(crate) parts: Vec<ObjectScope>,
-    /// The scope of all consumers that share the service's messages, unless the service takes none or is its group by itself.
+    /// The scope of all consumers that share the service's messages. `None` if the service consumes no messages or is
+    /// alone in its group.
     pub(crate) of_consumers: Option<ObjectScope>,
 }
 

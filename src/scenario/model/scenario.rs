@@ -86,7 +86,7 @@ pub struct Scenario {
     pub(crate) services: Vec<ServiceSpec>,
     pub(crate) clients: Vec<ClientSpec>,
     pub(crate) plan: Plan,
-    /// The ids of the faults of the plan that only keep their windows.
+    /// The ids of the muted faults, which have no effect but still define the phases.
     pub(crate) muted: BTreeSet<String>,
     pub(crate) nemeses: Vec<Generator>,
     pub(crate) chaos: Option<Chaos>,
@@ -98,7 +98,8 @@ pub struct Scenario {
     pub(crate) points: Vec<Switch>,
     /// A flag that cancels the scenario's runs when it is set.
     pub(crate) cancelled: Option<&'static AtomicBool>,
-    /// For checks of a run, the faults that their explanations do not suspect. Both are indices into the run's lists.
+    /// For each check, the faults that its explanation must not suspect. Checks and faults are indices into the run's
+    /// lists.
     pub(crate) cleared_faults: BTreeMap<usize, BTreeSet<usize>>,
 }
 

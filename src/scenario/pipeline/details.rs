@@ -57,7 +57,7 @@ static NO_DETAILS: RunDetails = RunDetails {
 };
 
 impl RunDetails {
-    /// Whether a fault only kept its window.
+    /// Whether a fault was muted, so that it defined the phases but had no effect.
     #[must_use]
     pub fn is_muted(&self, fault: &FaultReport) -> bool {
         self.muted.contains(&fault.id)

@@ -19,7 +19,7 @@ use crate::reader::yaml;
 pub struct Document {
     source: Arc<Source>,
     tree: Tree,
-    /// Whether it is no longer as its author wrote it.
+    /// Whether the document was edited after it was parsed.
     is_changed: bool,
     included: Arc<IncludedFiles>,
 }
@@ -57,7 +57,8 @@ impl Document {
         Self::parse(name, format!("{value:#}").as_bytes())
     }
 
-    /// A document of which no message is to be shown, since it has no text: reading it takes half of the time.
+    /// Builds a document without source text, which halves the time to read it. Its problems have no positions, so
+    /// they must not be shown.
     #[doc(hidden)]
     pub fn without_text(value: &Value) -> Self {
         let source = Arc::new(Source { name: String::new(), text: String::new() });
@@ -129,7 +130,8 @@ impl Document {
         Ok(document)
     }
 
-    /// Adds the content of a file that it names, or why that cannot be read. This layer reads no files.
+    /// Adds the content of a file that the document refers to, or the error from reading it. This layer reads no
+    /// files itself.
     #[doc(hidden)]
     pub fn include(&mut self, name: String, content: Result<Value, String>) {
         Arc::make_mut(&mut self.included).insert(name, content);
@@ -144,12 +146,12 @@ impl Document {
         Self { source: Arc::clone(&self.source), tree, is_changed: self.is_changed, included: Arc::default() }
     }
 
-    /// Whether it is no longer as its author wrote it.
+    /// Whether the document was edited after it was parsed.
     pub(crate) const fn is_changed(&self) -> bool {
         self.is_changed
     }
 
-    /// The bytes of the entry at `pointer`, with its key and the comma that parts it from its neighbours.
+    /// Returns the byte range of the entry at `pointer`, including its key and its separating comma.
     fn extent(&self, pointer: &str) -> Result<Range<usize>, String> {
         let (parents, _) = pointer.rsplit_once('/').ok_or_else(|| not_a_pointer(pointer))?;
         let missing = || format!("there is nothing at {pointer} that `null` could remove");
@@ -169,7 +171,7 @@ impl Document {
         })
     }
 
-    /// Which bytes to replace by which text in order to set the value at `pointer`.
+    /// Returns the byte range to replace, and its new text, in order to set the value at `pointer`.
     fn edit(&self, pointer: &str, value: &str) -> Result<(Range<usize>, String), String> {
         let tokens = pointer_tokens(pointer).ok_or_else(|| not_a_pointer(pointer))?;
         let Some((last, parents)) = tokens.split_last() else {
@@ -201,7 +203,8 @@ impl Document {
         })
     }
 
-    /// The space before an entry: a line break and the indentation if it begins a line, otherwise a blank.
+    /// Returns the white space to put before an entry: a line break and indentation if the entry begins a line,
+    /// otherwise a space.
     fn space_before(&self, start: usize) -> &str {
         let text = &self.source.text[..start];
         let line = text.trim_end_matches([' ', '\t']);
@@ -213,7 +216,7 @@ fn not_a_pointer(text: &str) -> String {
     format!("{text:?} is not a JSON Pointer: it must begin with `/`, as in /services/store")
 }
 
-/// The tokens of a pointer, so that those into one list are in the order of the list.
+/// Returns a sort key for a pointer, so that pointers into one list sort by index.
 fn by_place(pointer: &str) -> Vec<(Option<usize>, &str)> {
     pointer.split('/').map(|token| (list_index(token), token)).collect()
 }
@@ -232,7 +235,7 @@ fn problems_of(source: Arc<Source>, flaws: Vec<SyntaxError>) -> Problems {
     problems
 }
 
-/// Why `token` leads nowhere from `parent`, which stands at `place`.
+/// Explains why `parent`, which is at `place`, has no child named `token`.
 fn nothing_at(parent: &Tree, place: &Place, token: &str) -> String {
     let missing = place.child(token, 0..0).pointer;
     let whole = if place.pointer.is_empty() { "the document" } else { &place.pointer };
@@ -284,7 +287,7 @@ mod tests {
         check(&["/a=null"], r#"{ "b": [1, 2 , 3], "c": {"d~": 0} }"#);
         check(&["/c=null"], r#"{ "a": 1, "b": [1, 2 , 3] }"#);
         check(&["/c/d~0=null"], r#"{ "a": 1, "b": [1, 2 , 3], "c": {} }"#);
-        // The pointers mean the file as it stands, in whatever order they come.
+        // All pointers refer to the unchanged file, whatever their order.
         check(&["/b/0=null", "/b/2=null", "/b/1=5"], r#"{ "a": 1, "b": [5], "c": {"d~": 0} }"#);
         check(&["/b=null", "/b/1=null"], r#"{ "a": 1, "c": {"d~": 0} }"#);
         check(&["/d=null"], "/d=null: there is nothing at /d that `null` could remove");

@@ -40,7 +40,7 @@ fn allow_at(schema: &mut Value, root: &Value) {
     let (mut outer, inner): (Map<_, _>, Map<_, _>) =
         std::mem::take(keywords).into_iter().partition(|(keyword, _)| ANNOTATIONS.contains(&keyword.as_str()));
     if inner.iter().all(|(keyword, argument)| keyword == "type" && argument == "string") {
-        // It accepts every string already.
+        // The schema already accepts every string.
         outer.extend(inner);
     } else {
         outer.insert("if".into(), json!({ "$ref": format!("#/$defs/{definition}") }));

@@ -13,7 +13,7 @@ use crate::reader::tree::{Member, Tree, TreeValue};
 /// Deeper nesting than this is refused.
 const DEPTH_LIMIT: usize = 128;
 
-/// What is wrong with a text as JSON.
+/// A JSON syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct SyntaxError {
     pub(crate) span: Range<usize>,
@@ -31,22 +31,22 @@ impl SyntaxError {
     }
 }
 
-/// Reads one JSON value that is the whole text: the tree, or one syntax error, or all the repeated keys.
+/// Parses a text that holds one JSON value. Returns the tree, or one syntax error, or all duplicate keys.
 pub(crate) fn parse(text: &str) -> Result<Tree, Vec<SyntaxError>> {
     let mut parser = Parser { text, at: 0, depth: 0, repeated: Vec::new() };
     let tree = parser.document().map_err(|flaw| vec![flaw])?;
     if parser.repeated.is_empty() { Ok(tree) } else { Err(flaws_of(text, parser.repeated)) }
 }
 
-/// A key that its object has already.
+/// A duplicate key in an object.
 struct Repeated {
     key: String,
     span: Range<usize>,
-    /// Where it stands for the first time.
+    /// The position of the key's first occurrence.
     first: usize,
 }
 
-/// One pass over the text, however many keys are repeated.
+/// Builds the errors for all duplicate keys in one pass over the text.
 fn flaws_of(text: &str, mut repeated: Vec<Repeated>) -> Vec<SyntaxError> {
     repeated.arrange_by_key(|again| again.first);
     let (mut line, mut at) = (1, 0);
@@ -82,7 +82,7 @@ impl Parser<'_> {
         }
     }
 
-    /// What is wrong where the text begins at `start` with lines that are no JSON, and an object follows.
+    /// Returns an error if the text at `start` has lines that are not JSON, such as a title, followed by an object.
     fn title_above(&self, start: usize) -> Option<SyntaxError> {
         let (rest, end) = (&self.text[start..], self.text[start..].find('\n')?);
         let object = end + rest[end..].find("\n{")? + 1;
@@ -149,7 +149,7 @@ impl Parser<'_> {
         Ok(TreeValue::List(items))
     }
 
-    /// Steps over what stands between two entries. True at the closing bracket, which is stepped over too.
+    /// Skips the separator between two entries. At the closing bracket, consumes it and returns `true`.
     fn closes(&mut self, close: u8, open: usize, first: bool) -> Parsed<bool> {
         self.skip_space();
         let comma = self.at;
@@ -336,14 +336,14 @@ impl Parser<'_> {
         self.text.as_bytes().get(self.at).copied()
     }
 
-    /// Steps over one ASCII character; where it stood.
+    /// Consumes one ASCII character, and returns its position.
     fn take(&mut self) -> usize {
         self.at += 1;
         self.at - 1
     }
 }
 
-/// The text itself if it is a number of RFC 8259, section 6.
+/// Returns the text if it is a valid number by RFC 8259, section 6.
 fn well_formed_number(text: &str) -> Option<&str> {
     fn digits(text: &str) -> Option<&str> {
         let rest = text.trim_start_matches(|c: char| c.is_ascii_digit());

@@ -118,7 +118,7 @@ impl Problem {
     }
 }
 
-/// Words separated by commas, cut short after a dozen.
+/// Joins words with commas, and truncates the list after a dozen.
 pub(crate) fn listed<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     const LISTED: usize = 12;
     let words: Vec<&str> = words.into_iter().collect();
@@ -141,10 +141,10 @@ const SHOWN: usize = 100;
 pub struct Problems {
     source: Arc<Source>,
     sorted: Vec<Problem>,
-    /// Names of services that were read before it was known which there are.
+    /// The service names that were read before all services were known, to be checked later.
     services: Vec<(Place, String)>,
     remarks: Vec<Problem>,
-    /// Whether a value is only tried in a place, so that nobody reads the hints.
+    /// Whether this is a trial read, whose hints are never shown.
     is_trial: bool,
 }
 
@@ -160,7 +160,7 @@ impl Problems {
         Self::new(Arc::clone(&self.source))
     }
 
-    /// The same for a trial, which only finds out whether a value has problems.
+    /// Returns an empty collection for a trial read, which only tests whether a value has problems.
     pub(crate) fn for_trial(&self) -> Self {
         Self { is_trial: true, ..self.of_same_source() }
     }
@@ -179,18 +179,18 @@ impl Problems {
         }
     }
 
-    /// Notes that a value names a service, to be looked for when all are known.
+    /// Records a reference to a service, to be checked once all services are known.
     pub(crate) fn mention_service(&mut self, place: &Place, name: &str) {
         self.services.push((place.clone(), name.to_owned()));
     }
 
-    /// The services that values have named so far, with their places.
+    /// Returns the references to services recorded so far, with their positions.
     pub(crate) fn mentioned_services(&mut self) -> Vec<(Place, String)> {
         std::mem::take(&mut self.services)
     }
 
-    /// Notes something that is valid and probably not meant. Reports show it without its position, so it begins with the service or
-    /// client that it is about.
+    /// Records a warning about a value that is valid but probably unintended. Reports show it without its position,
+    /// so it is prefixed with the service or client that it concerns.
     pub(crate) fn remark(&mut self, mut remark: Problem) {
         let name = |token: &str| quoted(&token.replace("~1", "/").replace("~0", "~"));
         let subject = match remark.place.pointer.split('/').collect::<Vec<_>>()[..] {
@@ -202,7 +202,7 @@ impl Problems {
         self.remarks.push(remark);
     }
 
-    /// What was noted so far.
+    /// Returns the warnings recorded so far.
     pub(crate) fn remarks(&mut self) -> Vec<Problem> {
         std::mem::take(&mut self.remarks)
     }

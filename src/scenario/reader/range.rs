@@ -19,8 +19,8 @@ pub(crate) struct Range {
 }
 
 impl Range {
-    /// Whole numbers between two whole ones, else numbers with `finer` decimal places more than these have. Otherwise which
-    /// end is wrong, and why.
+    /// Builds the range between two values. It has whole numbers if both ends are whole, and otherwise `finer` more
+    /// decimal places than the ends. The error names the invalid end and the reason.
     pub(crate) fn between(low: &Value, high: &Value, finer: usize) -> Result<Self, (&'static str, String)> {
         let converted = low.as_str().zip(high.as_str()).and_then(|(low, high)| in_one_unit([low, high]));
         let converted = converted.map(|ends| ends.map(Value::String));
@@ -79,12 +79,13 @@ impl Range {
         (0..=(high - low) / step).map(value).collect()
     }
 
-    /// This many in the notation of the file.
+    /// Formats a count of the range's smallest steps in the notation of the file.
     pub(crate) fn written(&self, count: u64) -> Value {
         written(count, self.decimals, &self.unit)
     }
 
-    /// Its ends, and round numbers between them: with even steps, or, where the ends lie far apart, with about even ratios.
+    /// Returns the ends of the range and round numbers between them. The steps are equal, or roughly geometric if the
+    /// ends are far apart.
     pub(crate) fn stops(&self) -> Vec<Value> {
         const MOST_STEPS: u64 = 24;
         const FAR: u64 = 16;
@@ -112,7 +113,7 @@ impl Range {
         counts.into_iter().map(short).collect()
     }
 
-    /// A value of the same quantity, as a number to compare.
+    /// Converts a value to a number in the range's unit, for comparisons.
     pub(crate) fn amount(&self, value: &Value) -> Option<f64> {
         let (number, unit) = number(value)?;
         if unit == self.unit { number.parse().ok() } else { amount_in(value.as_str()?, &self.unit) }
@@ -129,7 +130,8 @@ fn written(count: u64, decimals: usize, unit: &str) -> Value {
     json!(number + unit)
 }
 
-/// A value's number and unit, as they are written; `None` if it is no number that has neither sign nor exponent.
+/// Splits a value into its number and unit, as written. Returns `None` unless the number is plain, with no sign or
+/// exponent.
 fn number(value: &Value) -> Option<(String, String)> {
     let text = match value {
         Value::Number(number) => number.to_string(),

@@ -60,7 +60,7 @@ impl Tree {
         pointer_tokens(pointer)?.iter().try_fold(self, |tree, token| tree.child(token))
     }
 
-    /// The part one pointer token down.
+    /// Returns the child that one pointer token names.
     #[must_use]
     pub(crate) fn child(&self, token: &str) -> Option<&Self> {
         match &self.node {
@@ -69,7 +69,7 @@ impl Tree {
         }
     }
 
-    /// A value that stands in no text, all of it taken to stand at `span`.
+    /// Builds a tree from a value that has no source text. Every node gets the position `span`.
     pub(crate) fn of_value(value: &Value, span: &Range<usize>) -> Self {
         let node = match value {
             Value::Null => TreeValue::Null,
@@ -112,7 +112,7 @@ fn number_value(text: &str) -> Value {
     whole.unwrap_or_else(|_| Value::from(text.parse::<f64>().expect("the parser checked the number")))
 }
 
-/// The tokens of a JSON Pointer, unescaped; nothing if it is none.
+/// Returns the unescaped tokens of a JSON Pointer, or `None` if the pointer is invalid.
 pub(crate) fn pointer_tokens(pointer: &str) -> Option<Vec<String>> {
     if pointer.is_empty() {
         return Some(Vec::new());
@@ -148,7 +148,7 @@ mod tests {
         let check = |pointer, expected: Option<&str>| {
             let found = document.tree().pointer(pointer).map(|tree| tree.to_value().to_string());
             assert_eq!(found.as_deref(), expected, "{pointer}");
-            // The same reading of RFC 6901 as serde_json's.
+            // Pointers resolve as they do in `serde_json`.
             let value = document.tree().to_value().pointer(pointer).map(Value::to_string);
             assert_eq!(found, value, "{pointer}");
         };

@@ -1,7 +1,7 @@
 //! Quantities with units, in exact decimal arithmetic: `"250ms"`, `"200/s"`, `"20%"`, `"4KiB"`, `"10Mbit/s"`.
 //!
-//! No float takes part, so what a file says is what a run uses, to the nanosecond and to the part per billion.
-//! Each reader returns an exact integer or says why there is none.
+//! No floating point is used, so a run uses exactly the file's values, to the nanosecond and to the part per billion.
+//! Each reader returns an exact integer or an error.
 
 mod number;
 mod time;
@@ -28,12 +28,12 @@ impl Frequency {
     /// The mean time between two events, rounded to nanoseconds half up.
     #[must_use]
     pub const fn mean_interval(self) -> Span {
-        // At most `per`: the quotient fits.
+        // The quotient is at most `per`, so the cast is safe.
         Span::from_nanos(((self.per.as_nanos() as u128 + self.events as u128 / 2) / self.events as u128) as u64)
     }
 }
 
-/// A unit's name and how many of the smallest unit one of it is.
+/// A unit's name, and its size as a multiple of the smallest unit.
 type Unit = (&'static str, u64);
 
 const DRIFT_UNITS: &[Unit] = &[("ppb", 1), ("ppm", 1_000), ("%", 10_000_000)];
@@ -61,7 +61,7 @@ const BANDWIDTH_UNITS: &[Unit] = &[
     ("GiB/s", 8 << 30),
 ];
 
-/// One billion: ratios and drifts count parts of it.
+/// Ratios and drifts are counted in parts per billion.
 const BILLION: u64 = 1_000_000_000;
 
 /// By how much a clock runs fast (or slow, if negative), such as `50ppm`.
@@ -148,12 +148,12 @@ pub(crate) fn integer(number: &str) -> Result<i64, String> {
     signed(negative, Decimal::of_number(magnitude)?.times(1).map_err(|misfit| misfit.says("one"))?)
 }
 
-/// A whole number from 0, however it is written.
+/// Parses a non-negative whole number in any notation.
 pub(crate) fn count(number: &str) -> Result<u64, String> {
     Decimal::of_number(number)?.times(1).map_err(|misfit| misfit.says("one"))
 }
 
-/// A JSON number from 0, in billionths.
+/// Parses a non-negative JSON number into billionths.
 pub(crate) fn billionths(number: &str) -> Result<u128, String> {
     if let Ok(whole) = count(number) {
         return Ok(u128::from(whole) * u128::from(BILLION));
@@ -161,7 +161,7 @@ pub(crate) fn billionths(number: &str) -> Result<u128, String> {
     Decimal::of_number(number)?.times(BILLION).map(u128::from).map_err(|misfit| misfit.says("a billionth"))
 }
 
-/// A number without sign and exponent, then one of the units; perhaps with a space between them.
+/// Parses a number without sign or exponent, an optional space, and one of the units.
 fn split_unit(text: &str, units: &[Unit]) -> Result<(Decimal, u64), String> {
     let (decimal, name) = split_number(text)?;
     let Some(&(_, factor)) = units.iter().find(|(unit, _)| *unit == name) else {
@@ -171,7 +171,7 @@ fn split_unit(text: &str, units: &[Unit]) -> Result<(Decimal, u64), String> {
     Ok((decimal, factor))
 }
 
-/// What a text with a unit measures.
+/// The kind of quantity that a unit measures.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum UnitKind {
     Duration,

@@ -25,7 +25,7 @@ use crate::run::recovery::{Probing, freeze};
 use crate::run::replica_set::SCALE;
 use crate::run::settling::Settling;
 
-/// The tokens of this layer, in class [`class::CHECK`].
+/// The tokens that this layer schedules, in class [`class::CHECK`].
 const END_OF_LOAD: u64 = 0;
 const END_OF_RUN: u64 = 1;
 const END_OF_RECOVERY: u64 = 2;

@@ -14,8 +14,8 @@ fn scenario(service: Value, chaos: Value) -> Scenario {
     Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
-/// What no register of a majority is for: its disks may not lie, its hosts have no time servers, and it asks for no time.
-/// Neither are there clients, objects of theirs and zones here.
+/// The templates that do not apply to this majority register: its disks must not lie, its hosts have no time servers,
+/// and it reads no clock. The scenario also has no clients, objects or zones.
 const OF_OTHERS: [&str; 16] = [
     "surge",
     "switch",
@@ -60,11 +60,11 @@ fn every_family_has_a_nemesis_in_a_preset() {
         assert_eq!(names(&generators), expected);
         for Generator { nemesis, .. } in &generators {
             let times = (nemesis.start.as_nanos(), nemesis.stop.as_nanos());
-            // What takes its own time starts early enough to be over by then.
+            // A fault that ends by itself starts early enough to finish in time.
             let is_in_time =
                 if nemesis.what.ends_by_itself() { times.1 <= 17_000_000_000 } else { times.1 == 17_000_000_000 };
             assert!(times.0 == 3_000_000_000 && is_in_time, "{}: {times:?}", nemesis.name);
-            // Wrong settings may be more than a kind promises to tolerate. Those of chaos are slow, not wrong.
+            // Wrong settings in general may exceed what a kind tolerates, but chaos only makes timings slower.
             let is_beyond = is_beyond(nemesis.what.profile().demand, tolerance);
             assert_eq!(is_beyond, nemesis.what.kind() == "wrong_settings", "{}", nemesis.name);
             assert_eq!(nemesis.keep.is_some(), nemesis.what.takes_out() && level != "harsh", "{}", nemesis.name);
@@ -98,7 +98,7 @@ fn a_swarm_has_each_family_in_half_of_its_seeds() {
         }
     }
     assert_eq!(counts.len(), templates().len() - OF_OTHERS.len());
-    // The deviation of 400 tosses is 10.
+    // The standard deviation of 400 coin tosses is 10.
     assert!(counts.values().all(|count| count.abs_diff(200) < 50), "{counts:?}");
 }
 
@@ -106,8 +106,8 @@ fn subject(tolerance: Tolerance, written: &Value) -> ChaosTarget<'_> {
     ChaosTarget { tolerance, replicas: 5, zones: Vec::new(), clients: Vec::new(), ..page::example(written) }
 }
 
-/// Templates that need more or less of a service than the tolerance of their effect: failing disks can end all processes, other
-/// settings are only slower, wiped disks count as damage, and clients are no service.
+/// The templates whose eligible services do not follow from the tolerance of their effect. Failing disks can end all
+/// processes, changed settings are only slower, wiped disks count as damage, and clients are not services.
 const SPECIAL: [&str; 10] = [
     "disk-errors",
     "sync-errors",
@@ -223,7 +223,7 @@ fn wrong_settings_are_slow_timings() {
     assert_eq!(subject(tolerance, &written).slower(4), expected);
 }
 
-/// The load grows for services in front of others, whose clients they protect from it or not.
+/// Surges target services that call other services, to test whether they protect their callees.
 #[test]
 fn services_in_front_have_surges() {
     let surges = |services: Value| {

@@ -119,7 +119,7 @@ fn a_fan_out_ends_near_the_limit() {
     for services in [nested, in_one_event] {
         let run = one_request(services);
         stopped(&run, "for requests that pile up");
-        // Of 40,000 calls, no more are made than fill the limit, and that of the client.
+        // Of the 40,000 possible calls, only the 5,000 that fill the limit are made, plus the client's own.
         assert!(run.census.sent <= 5_001, "{:?}", run.census);
     }
 }

@@ -50,7 +50,7 @@ impl ServiceEvidence<'_> {
     pub(crate) fn dropped_writes(&self) -> &DroppedWrites {
         self.dropped.get_or_init(|| {
             let mut dropped = DroppedWrites::default();
-            // A run that may drop such a write keeps its calls.
+            // Any run that could drop such a write keeps its calls, so without calls there is nothing to find.
             if self.simulation.exchanges().is_empty() {
                 return dropped;
             }

@@ -1,4 +1,4 @@
-//! Shapes made of shapes: lists, maps, alternatives, definitions, and changed values.
+//! Compound shapes: lists, maps, alternatives, definitions and conversions.
 
 use std::sync::LazyLock;
 
@@ -64,7 +64,7 @@ impl<T> Form<Vec<T>> for List<T> {
             input.unexpected(&self.expects(), None);
             return None;
         }
-        // Every item is read, even after one that cannot be: all problems are wanted.
+        // Keep reading after an invalid item, so that all problems are reported.
         let read =
             items.iter().enumerate().map(|(index, item)| self.shape.0.read(input.child(&index.to_string(), item)));
         let read: Vec<Option<Reading<T>>> = read.collect();
@@ -110,14 +110,14 @@ pub fn by_pointer<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)
     Shape::new(Entrywise { shape, keys: POINTERS, known: Vec::new() })
 }
 
-/// An object whose keys are titles for people, in the order of the file.
+/// An object whose keys are human-readable titles, in the order of the file.
 #[must_use]
 pub(crate) fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
     Shape::new(Entrywise { shape, keys: TITLES, known: Vec::new() })
 }
 
-/// An object whose keys are names of points (`[a-z][a-z0-9_.-]*`), in the order of the file. The schema tells of those that are
-/// `known`, each with what it is; others are read as well.
+/// An object whose keys are names of points (`[a-z][a-z0-9_.-]*`), in the order of the file. The schema lists the
+/// `known` points with their descriptions, but other names are accepted too.
 #[must_use]
 pub(crate) fn point_names<T: 'static>(
     known: impl IntoIterator<Item = (String, String)>,
@@ -129,22 +129,22 @@ pub(crate) fn point_names<T: 'static>(
 struct Entrywise<T> {
     shape: Shape<T>,
     keys: KeyRule,
-    /// Keys that the schema tells of, each with what it is.
+    /// The keys that the schema lists, each with its description.
     known: Vec<(String, String)>,
 }
 
-/// What the keys of an object may be.
+/// The rule for the valid keys of an object.
 #[derive(Clone, Copy)]
 struct KeyRule {
-    /// One of them.
+    /// The word for one key in messages.
     noun: &'static str,
-    /// All of them.
+    /// The plural of `noun`.
     plural: &'static str,
-    /// What stands for one of them in a hint.
+    /// The placeholder for a key in hints.
     placeholder: &'static str,
-    /// What they look like, for JSON Schema.
+    /// The regular expression of a key, for JSON Schema.
     pattern: &'static str,
-    /// Why a text is no such key, if it is none.
+    /// Returns the reason why a key is invalid, if it is.
     flaw: fn(&str) -> Option<&'static str>,
 }
 
@@ -236,7 +236,7 @@ impl<T> Form<Entries<T>> for Entrywise<T> {
 /// One of two shapes, distinguished by their JSON types: `"all"` or `["store-0"]`.
 ///
 /// # Panics
-/// If both read values of one JSON type.
+/// If both shapes accept the same JSON type.
 #[must_use]
 pub fn either<T: 'static>(one: Shape<T>, other: Shape<T>) -> Shape<T> {
     assert!(
@@ -254,7 +254,7 @@ struct EitherForm<T> {
 }
 
 impl<T> EitherForm<T> {
-    /// Returns the hint for a value of neither type that is valid as the only element of a list.
+    /// Returns a hint if a value of the wrong type would be valid when wrapped in a list.
     fn help_of_list(&self, input: &Input<'_>) -> Option<String> {
         let list = Tree { node: TreeValue::List(vec![input.tree.clone()]), span: input.tree.span.clone() };
         let shape =
@@ -264,7 +264,7 @@ impl<T> EitherForm<T> {
         problems.is_empty().then(|| format!("write [{}]", quoted_value(input.tree)))
     }
 
-    /// Returns the hint that the alternative for objects has for a value of neither type.
+    /// Returns the hint that the object alternative gives for a value of the wrong type.
     fn help_of_object(&self, input: &Input<'_>) -> Option<String> {
         let object = [&self.one, &self.other].into_iter().find(|shape| shape.0.types().overlaps(Types::OBJECT))?;
         let mut problems = (!input.problems.is_trial()).then(|| input.problems.of_same_source())?;
@@ -309,7 +309,7 @@ pub fn named<T: 'static>(name: impl Into<String>, build: impl Fn() -> Shape<T> +
 
 struct Definition<T, B> {
     name: String,
-    /// Built at its first use: a shape may contain itself.
+    /// Built lazily, because a shape may contain itself.
     shape: LazyLock<Shape<T>, B>,
 }
 
@@ -320,7 +320,7 @@ impl<T: 'static, B: Fn() -> Shape<T> + Send + Sync> Form<T> for Definition<T, B>
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         if !definitions.0.contains_key(&self.name) {
-            // Known from now on, so that a reference inside its own description finds it.
+            // Reserve the name first, so that a recursive reference finds it.
             definitions.0.insert(self.name.clone(), Value::Null);
             let schema = self.shape.0.describe(definitions);
             definitions.0.insert(self.name.clone(), schema);
@@ -421,7 +421,8 @@ impl Form<String> for ServiceName {
     }
 }
 
-/// The same shape, which also remarks on values that are valid and probably not meant: with what is said, and a help.
+/// Wraps a shape so that it also warns about values that are valid but probably unintended. Each warning has a
+/// message and a help text.
 pub(crate) fn remarking<T: 'static>(
     shape: Shape<T>,
     remarks: impl Fn(&T) -> Vec<(&'static str, &'static str)> + Send + Sync + 'static,

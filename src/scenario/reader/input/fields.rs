@@ -1,4 +1,4 @@
-//! Objects: the fields that a reader asks for, read or described.
+//! Object shapes. One reader function both parses an object's fields and describes them for the schema.
 
 use serde_json::{Map, Value, json};
 
@@ -24,7 +24,7 @@ type Reader<T> = dyn Fn(&mut Fields<'_>) -> Option<T> + Send + Sync;
 /// There are hundreds of readers and fields, so the code that is generic over their types is kept short.
 struct ObjectShape<T>(Box<Reader<T>>);
 
-/// The fields that a reader asks for.
+/// Collects the schema of the fields that a reader asks for.
 fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitions) -> Describing<'a> {
     let describing = Describing {
         definitions,
@@ -41,7 +41,7 @@ fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitio
     }
 }
 
-/// Tries a value that is no object in each field that a reader asks for.
+/// Tries a value that is not an object in each of the reader's fields, to guess what the user meant.
 fn short_form<'a>(ask: &dyn Fn(&mut Fields<'_>), input: &'a Input<'_>) -> Option<ShortForm<'a>> {
     let mut fields = Fields(Mode::Trying(ShortForm::of(input)?));
     ask(&mut fields);
@@ -49,7 +49,7 @@ fn short_form<'a>(ask: &dyn Fn(&mut Fields<'_>), input: &'a Input<'_>) -> Option
     Some(short_form)
 }
 
-/// Lets `read` read an object, and answers its resolved form. `ask` is the same reader without a result.
+/// Reads an object with `read`, and returns its resolved form. `ask` is the same reader with its result discarded.
 fn read_object(
     input: Input<'_>,
     read: &mut dyn FnMut(&mut Fields<'_>),
@@ -103,8 +103,8 @@ impl<T> Form<T> for ObjectShape<T> {
     }
 }
 
-/// The brace that opens an object: what is missing from an object is missing there. A whole object would
-/// underline many lines.
+/// Returns the position of an object's opening brace, where missing fields are reported. Underlining the whole object
+/// would cover many lines.
 fn opening(tree: &Tree, problems: &Problems) -> std::ops::Range<usize> {
     let written = problems.source().text.as_bytes().get(tree.span.start) == Some(&b'{');
     tree.span.start..if written { tree.span.start + 1 } else { tree.span.end }
@@ -149,7 +149,7 @@ impl Fields<'_> {
         if is_absent { Some(None) } else { field.value.map(Some) }
     }
 
-    /// Reads or describes a field; answers whether the object that is read lacks it.
+    /// Reads or describes a field. Returns whether the field is missing from the object being read.
     fn ask(&mut self, name: &str, doc: &str, field: &mut dyn AnyField, absence: Absence) -> bool {
         let members = match &mut self.0 {
             Mode::Reading(members) => members,
@@ -199,7 +199,7 @@ impl Fields<'_> {
         }
     }
 
-    /// Tells the schema that exactly one of these fields has to be there. The reader checks that itself.
+    /// Tells the schema that exactly one of these fields is required. The reader has to check that itself.
     pub(crate) fn describe_as_alternatives<const N: usize>(&mut self, names: [&str; N]) {
         if let Mode::Describing(describing) = &mut self.0 {
             describing.kinds.extend(names.map(str::to_owned));
@@ -268,7 +268,7 @@ impl<'a, T> Field<'a, T> {
 
 /// A [`Field`] of any type.
 trait AnyField {
-    /// Keeps the value, and answers its resolved form.
+    /// Stores the value, and returns its resolved form.
     fn read(&mut self, input: Input<'_>) -> Option<Value>;
     /// Reads without keeping the value.
     fn accepts(&self, input: Input<'_>) -> bool;
@@ -305,7 +305,7 @@ struct Members<'a> {
     /// The resolved form of each member, once it was asked for.
     asked: Vec<Option<Value>>,
     defaults: Map<String, Value>,
-    /// What has no kind, and the kinds, if none is here.
+    /// If the object lacks a key for its kind: the noun for the object, and the names of the possible kinds.
     kindless: Option<(String, Vec<String>)>,
 }
 
@@ -356,7 +356,7 @@ impl Members<'_> {
                 continue;
             }
             let place = self.place.child(&member.key, member.key_span.clone());
-            // Where no key says the kind, the first stranger is taken for a misspelt one.
+            // If the object lacks a kind, treat the first unknown key as a misspelt kind.
             let problem = match self.kindless.take() {
                 Some((noun, kinds)) => {
                     Problem::unknown_kind(&place, &noun, &member.key, kinds.iter().map(String::as_str))
@@ -370,7 +370,7 @@ impl Members<'_> {
         }
     }
 
-    /// The members in the order of the file, then the defaults.
+    /// Returns the resolved object: its members in file order, followed by the defaults.
     fn resolved(self) -> Value {
         let named = |(member, asked): (&Member, Option<Value>)| {
             (member.key.clone(), asked.unwrap_or_else(|| member.value.to_value()))
@@ -385,7 +385,7 @@ struct Describing<'a> {
     properties: Map<String, Value>,
     required: Vec<String>,
     kinds: Vec<String>,
-    /// A field with which the object needs no kind.
+    /// A field whose presence makes the kind optional.
     kindless_with: Option<String>,
 }
 
@@ -417,7 +417,8 @@ impl Describing<'_> {
         if !self.kinds.is_empty() {
             let mut choices: Vec<Value> = self.kinds.iter().map(|kind| json!({ "required": [kind] })).collect();
             if let Some(other) = self.kindless_with {
-                // The field stands within `anyOf`, because readers of the schema take a choice's `required` for the name of a kind.
+                // Wrap the field in `anyOf`, because our schema readers treat a choice's `required` as the name of a
+                // kind.
                 choices.push(json!({ "anyOf": [{ "required": [other] }], "not": { "anyOf": choices } }));
             }
             schema.insert("oneOf".into(), json!(choices));

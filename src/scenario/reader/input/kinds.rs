@@ -29,8 +29,8 @@ pub fn tagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape
     Shape::new(TaggedForm { noun: noun.into(), kinds: kinds.into() })
 }
 
-/// The name of a kind whose settings all have defaults. It is the part of [`tagged`] that is text, for objects that have other fields
-/// beside the kind.
+/// Reads the name of a kind whose settings all have defaults. This is the string form of [`tagged`], for objects that
+/// have other fields beside the kind.
 pub(crate) fn untagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
     Shape::new(Untagged(TaggedForm { noun: noun.into(), kinds: kinds.into() }))
 }
@@ -72,7 +72,7 @@ impl<T: 'static> TaggedForm<T> {
         object(move |fields| fields.kind_among(&noun, &kinds))
     }
 
-    /// The names that stand for their kinds alone.
+    /// Returns the names of the kinds that may be written without settings.
     fn bare_names(&self, definitions: &mut Definitions) -> Vec<&str> {
         let may_be_bare = |kind: &&Kind<T>| {
             let settings = kind.settings.0.describe(definitions);
@@ -81,7 +81,7 @@ impl<T: 'static> TaggedForm<T> {
         self.kinds.iter().filter(may_be_bare).map(|kind| kind.name.as_str()).collect()
     }
 
-    /// Returns a hint if a value that is no object fits the settings of a kind.
+    /// Returns a hint if a value that is not an object fits the settings of a kind.
     fn guess(&self, input: &Input<'_>) -> Option<String> {
         let mut short_form = ShortForm::of(input)?;
         short_form.try_kinds(&self.kinds);

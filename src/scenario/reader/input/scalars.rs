@@ -1,4 +1,4 @@
-//! Shapes of single values: numbers, texts, choices, and texts with units.
+//! Scalar shapes: numbers, strings, choices, and quantities with units.
 
 use std::ops::RangeInclusive;
 
@@ -12,16 +12,16 @@ use partita_call::HedgeAfter;
 use partita_host::Drift;
 use partita_kernel::Span;
 
-/// A form without parts.
+/// The reader of a scalar value.
 pub(super) trait Scalar<T>: Send + Sync {
-    /// The value, or why there is none in a few words, where there is more to say than what is expected.
+    /// Converts the value. The error may give a short reason, if there is more to say than what was expected.
     fn value(&self, node: &TreeValue) -> Result<T, Option<String>>;
     fn schema(&self) -> Value;
     fn types(&self) -> Types;
     fn expects(&self) -> String;
 }
 
-/// Makes a form of a scalar.
+/// Adapts a [`Scalar`] to the [`Form`] trait.
 pub(super) struct ScalarForm<S>(pub(super) S);
 
 impl<T, S: Scalar<T>> Form<T> for ScalarForm<S> {
@@ -133,10 +133,10 @@ impl Scalar<String> for Text {
     }
 }
 
-/// What a name looks like, for JSON Schema.
+/// The regular expression of a name, for JSON Schema.
 pub(super) const NAME_PATTERN: &str = "^[a-z][a-z0-9_-]*$";
 
-/// Why a text is no name, if it is none.
+/// Returns the reason why a string is not a valid name, if it is not.
 pub(crate) fn name_flaw(text: &str) -> Option<&'static str> {
     let inner = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '_' || c == '-';
     let good = text.starts_with(|c: char| c.is_ascii_lowercase()) && text.chars().all(inner);
@@ -175,7 +175,7 @@ impl Scalar<String> for Name {
     }
 }
 
-/// The number that stands there as one. A text of which `is_number` is true has quotes too many.
+/// Returns the text of a JSON number. For a string that satisfies `is_number`, the error advises removing the quotes.
 fn number_in(node: &TreeValue, is_number: impl Fn(&str) -> bool) -> Result<&str, Option<String>> {
     match node {
         TreeValue::Number(number) => Ok(number),
@@ -325,7 +325,7 @@ impl<T: Clone + Send + Sync> Scalar<T> for OneOf<T> {
     }
 }
 
-/// A text of a number and a unit.
+/// A string that consists of a number and a unit.
 struct WithUnit<T> {
     quantity: UnitKind,
     value: fn(&str) -> Result<T, String>,

@@ -37,15 +37,15 @@ pub struct Spanned<T> {
     pub place: Place,
 }
 
-/// What every shape does, in its two modes.
+/// The implementation of a shape, which can read a value or describe itself.
 pub(super) trait Form<T>: Send + Sync {
     /// Reads the value, or reports at least one problem.
     fn read(&self, input: Input<'_>) -> Option<Reading<T>>;
-    /// The JSON Schema of what it reads.
+    /// Returns the JSON Schema of the accepted values.
     fn describe(&self, definitions: &mut Definitions) -> Value;
-    /// The JSON types that it reads.
+    /// Returns the accepted JSON types.
     fn types(&self) -> Types;
-    /// What it reads, in words: `a duration such as "250ms"`.
+    /// Describes the accepted values in words: `a duration such as "250ms"`.
     fn expects(&self) -> String;
 }
 
@@ -57,12 +57,12 @@ pub(super) struct Input<'a> {
 }
 
 impl<'a> Input<'a> {
-    /// A part of this value.
+    /// Returns the input for a field or an element of this value.
     pub(super) fn child<'b>(&'b mut self, token: &str, tree: &'b Tree) -> Input<'b> {
         Input { tree, place: self.place.child(token, tree.span.clone()), problems: self.problems }
     }
 
-    /// Reports that this is not what was expected.
+    /// Reports that the value is not what was expected.
     pub(super) fn unexpected(self, expects: &str, label: Option<String>) {
         self.problems.add(Problem { label, ..self.mismatch(expects) });
     }
@@ -77,7 +77,7 @@ impl<'a> Input<'a> {
     }
 }
 
-/// What stands in the file, in words.
+/// Describes a value for an error message.
 fn found(node: &TreeValue) -> String {
     const SHOWN: usize = 40;
     match node {
@@ -123,7 +123,7 @@ impl<T: 'static> Shape<T> {
         schema.insert("title".into(), json!(title));
         schema.insert("description".into(), json!(description));
         for (keyword, argument) in body.as_object().cloned().unwrap_or_default() {
-            // A single value has a title of its own.
+            // A scalar's schema already has a title, which is kept.
             schema.entry(keyword).or_insert(argument);
         }
         if !definitions.0.is_empty() {

@@ -10,7 +10,7 @@ use partita_kernel::Span;
 mod validator;
 use validator::violation;
 
-/// Reads a text: the value, or the problems as plain text.
+/// Reads a JSON text, and returns the value or the problems as plain text.
 fn read<T: 'static>(shape: &Shape<T>, text: &str) -> Result<Reading<T>, String> {
     let document = Document::parse("a.json", text.as_bytes()).map_err(|problems| problems.to_string())?;
     let mut problems = document.problems();
@@ -24,7 +24,7 @@ fn read<T: 'static>(shape: &Shape<T>, text: &str) -> Result<Reading<T>, String> 
     }
 }
 
-/// The messages alone, with their labels.
+/// Returns only the messages of the problems, with their labels.
 fn complaints<T: 'static>(shape: &Shape<T>, text: &str) -> Vec<String> {
     let errors = read(shape, text).map(drop).expect_err(text);
     let part = |line: &str| line.strip_prefix("error: ").or_else(|| line.strip_prefix("  = ")).map(str::to_owned);
@@ -161,7 +161,7 @@ fn defaults_are_read_through_their_shape_and_fill_the_resolved_form() {
         "latency": { "uniform": { "high": "2ms", "low": "0s" } }, "load": "200/s", "page": "4KiB",
         "bandwidth": "10Mbit/s", "zones": {}, "faults": [],
     });
-    // As texts: the order of the fields counts too.
+    // Compare as strings, because the order of the fields matters too.
     assert_eq!(reading.resolved.to_string(), expected.to_string());
 }
 
@@ -171,7 +171,7 @@ fn a_resolved_form_reads_to_the_same_value_and_is_its_own_resolved_form() {
         let reading = read(&sample(), text).unwrap();
         let again = read(&sample(), &reading.resolved.to_string()).unwrap();
         assert_eq!(again.resolved, reading.resolved, "{text}");
-        // Places differ; all else is the same.
+        // Only the source positions differ.
         let plain = |mut sample: Sample| {
             let nowhere = Place { pointer: String::new(), span: 0..0 };
             sample.faults.iter_mut().for_each(|fault| fault.whom.place = nowhere.clone());
@@ -462,7 +462,7 @@ fn alternatives_of_one_type_are_a_mistake_of_the_program() {
     let _ = either(text(), name());
 }
 
-/// Puts `with` in the place of the `nth` part of a value, counted in the order of the text.
+/// Replaces the `nth` part of a value, counted in text order, by `with`.
 fn replace(value: &mut Value, nth: &mut usize, with: &Value) {
     if *nth == 0 {
         *value = with.clone();

@@ -136,7 +136,7 @@ fn same(ours: &Value, theirs: &Value) -> bool {
     }
 }
 
-/// Accepts what `serde_json` accepts, as the same value, apart from repeated keys.
+/// Checks that the parser accepts the same texts as `serde_json`, with the same values, apart from duplicate keys.
 fn agrees_with_serde_json(text: &str) {
     let theirs = serde_json::from_str::<Value>(text);
     match (parse(text), &theirs) {
@@ -146,7 +146,7 @@ fn agrees_with_serde_json(text: &str) {
         }
         (Ok(_), Err(error)) => panic!("{text:?} was accepted; serde_json says {error}"),
         (Err(flaws), Err(_)) => {
-            // Whatever is wrong, its position can be shown.
+            // Every error has a valid position in the text.
             assert!(flaws.iter().all(|flaw| text.get(flaw.span.clone()).is_some()), "{text:?}: {flaws:?}");
         }
     }

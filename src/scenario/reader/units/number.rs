@@ -38,7 +38,7 @@ pub(super) struct Decimal {
     pub(super) scale: u32,
 }
 
-/// Why a number is no whole multiple of the smallest unit.
+/// Why a number cannot be converted to a whole number of the smallest unit.
 pub(super) enum Misfit {
     TooFine,
     TooLarge,
@@ -54,8 +54,8 @@ impl Misfit {
 }
 
 impl Decimal {
-    /// Digits with an optional fraction, times 10^exponent. Nothing if it is not that; an error if it is beyond
-    /// every quantity.
+    /// Parses digits with an optional fraction, multiplied by 10^exponent. Returns `None` if the text has another
+    /// form, and an error if the number is out of range.
     fn parse(text: &str, exponent: i32) -> Option<Result<Self, String>> {
         let (whole, fraction) = match text.split_once('.') {
             Some((_, "")) => return None,
@@ -99,9 +99,10 @@ impl Decimal {
         Self::parse(digits, exponent).unwrap_or_else(|| Err("it is not a number".into()))
     }
 
-    /// How many smallest units this many units are, exactly.
+    /// Multiplies the number by the size of its unit, exactly.
     pub(super) fn times(self, unit: u64) -> Result<u64, Misfit> {
-        // Tens that the unit has in common with 10^scale cancel first, so nothing overflows that fits.
+        // Cancel the common factors of the unit and 10^scale first, so that no representable result overflows on the
+        // way.
         let Some(power) = 10_u128.checked_pow(self.scale) else { return Err(Misfit::TooFine) };
         let common = gcd(power, unit.into());
         let (divisor, factor) = (power / common, u128::from(unit) / common);

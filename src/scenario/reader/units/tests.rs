@@ -240,7 +240,7 @@ proptest! {
         prop_assert_eq!(pattern.is_match(&text), rate(&text).is_ok());
     }
 
-    /// The decimal arithmetic against plain integers: `whole.fraction` with nine places.
+    /// Checks the decimal arithmetic against plain integers, on `whole.fraction` with nine decimal places.
     #[test]
     fn seconds_are_a_billion_nanoseconds(whole in 0..10_000_000_000_u64, fraction in 0..BILLION) {
         prop_assert_eq!(duration(&format!("{whole}.{fraction:09}s")), Ok(Span::from_nanos(whole * BILLION + fraction)));

@@ -3,7 +3,7 @@
 
 use serde_json::Value;
 
-/// Where `value` breaks `schema`, if it does.
+/// Returns the first violation of `schema` by `value`, if any.
 pub fn violation(schema: &Value, value: &Value) -> Option<String> {
     Validator { root: schema }.check(schema, value, "").err()
 }
