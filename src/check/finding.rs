@@ -26,7 +26,7 @@ pub struct Finding {
     pub subject: FindingSubject,
     pub phase: Phase,
     pub verdict: Verdict,
-    /// The value that was measured; `None` if the result is no quantity.
+    /// The measured value, or `None` if the result is not a quantity.
     pub measured: Option<Number>,
     pub limit: Option<Limit>,
     pub witness: Witness,
@@ -43,7 +43,7 @@ pub struct Finding {
     pub states_expected: bool,
     /// The checker's observations, in sentences. They name no cause.
     pub explanation: Text,
-    /// What the checker saw at the other stores of the service, if they have a verdict of the same kind.
+    /// The explanations for the service's other stores that have the same kind of verdict.
     pub further_explanations: Vec<Text>,
 }
 

@@ -92,7 +92,7 @@ pub enum Linearizability {
 pub struct Refutation {
     /// The object.
     pub key: Key,
-    /// What kind of violation the core shows.
+    /// The kind of violation that the core shows.
     pub anomaly: &'static str,
     /// A linearization of the longest prefix of the history (up to the end of some operation) that was found to have one.
     pub linearized: Vec<usize>,

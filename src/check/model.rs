@@ -81,7 +81,7 @@ pub enum Decision {
     Linearizable,
     /// The operations have no linearization.
     Refuted {
-        /// What kind of violation it is: a name without numbers.
+        /// The kind of violation, as a name without numbers.
         anomaly: &'static str,
         /// A small set of operations, in invocation order, that has no linearization by itself.
         core: Vec<usize>,

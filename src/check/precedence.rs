@@ -14,9 +14,9 @@ pub(super) fn precedes(a: &Operation, b: &Operation) -> bool {
     bounded && (a.completed < b.invoked || (same_session && a.completed <= b.invoked))
 }
 
-/// Returns for each operation the one of its session that ends at the very instant of its invocation. This is the
-/// only precedence that times alone do not show. Operations are (session, invocation, end), in invocation order.
-/// Those of one session may overlap if reads were shifted to an earlier start.
+/// Returns, for each operation, the operation of the same session that ends exactly when it is invoked. This is the
+/// only precedence that times alone do not show. Operations are (session, invocation, end), in invocation order. A
+/// session's operations may overlap if reads were shifted to an earlier start.
 pub(super) fn predecessors(operations: impl Iterator<Item = (u64, Time, Option<Time>)>) -> Vec<Option<u32>> {
     // For each session, the operations that may still touch a later one; only the last is kept per end time.
     let mut latest: BTreeMap<u64, Vec<(u32, Time)>> = BTreeMap::new();

@@ -15,7 +15,7 @@ pub(super) enum Written<'h> {
     Element(i64),
 }
 
-/// What an operation wrote, or may have written.
+/// Returns the value that an operation wrote or may have written.
 pub(super) fn written(operation: &Operation) -> Option<Written<'_>> {
     let answer = match &operation.outcome {
         Outcome::Fail(_) => return None,
@@ -33,7 +33,7 @@ pub(super) fn written(operation: &Operation) -> Option<Written<'_>> {
     }
 }
 
-/// Whether an operation changed its object, whatever that is, and was acknowledged.
+/// Whether an operation changed an object of any type and was acknowledged.
 pub(super) fn is_acknowledged_change(operation: &Operation) -> bool {
     let changes = matches!(
         operation.request,

@@ -7,7 +7,7 @@ use super::latencies::Latencies;
 use super::row::Row;
 use super::statistics::{Estimate, mean_share};
 
-/// The same bucket of many runs.
+/// One time bucket, aggregated over many runs.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Moment {

@@ -26,7 +26,8 @@ pub(super) struct Printer<'a> {
     /// The operations whose times are left out.
     untimed: Vec<OperationMention>,
     omits_asides: bool,
-    /// If letters stand for generated values: the values that have got one so far, in the order of the alphabet.
+    /// The generated values that have been given a letter so far, in alphabetical order. `None` if letters are not
+    /// used.
     lettered: Option<RefCell<Vec<String>>>,
 }
 

@@ -85,7 +85,7 @@ fn summary(replicas: &[&GuardUse]) -> Option<String> {
         _ => says.push(format!("{deed} {deeds} of {requests}")),
     }
     if failed > 0 {
-        // The name of the guard stands before the first clause.
+        // The guard's name precedes the first clause.
         says.push(match says.is_empty() {
             true => format!("saw {failed} of {requests} fail or be given up"),
             false => format!("{failed} failed or {} given up", by_number(failed, "was", "were")),

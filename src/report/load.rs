@@ -42,7 +42,8 @@ pub(super) fn document(run: &Run) -> Vec<Value> {
     run.replica_loads().iter().map(replica).collect()
 }
 
-/// The load of each service that had any, and of its replicas; of many replicas, the busiest.
+/// Writes the load of each service that had any, and of its replicas. If there are many replicas, only the busiest
+/// are shown.
 pub(super) fn lines(text: &mut String, run: &Run) {
     let mut head = "load";
     for replicas in run.replica_loads().chunk_by(|one, other| service(run, one) == service(run, other)) {

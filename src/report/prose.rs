@@ -36,7 +36,7 @@ const fn is_whole(run: &Run) -> bool {
 /// The value that a name in an answer stands for.
 pub(super) enum NamedValue<'a> {
     Figure(&'a Figure),
-    /// The availability of all clients during the faults, which is no figure of a run.
+    /// The availability of all clients during the faults, which is not one of a run's figures.
     AvailabilityDuringFaults(u64),
     /// The value that a check has measured.
     Check(&'a Check),

@@ -13,7 +13,8 @@ pub(super) const LINES: usize = 24;
 pub(super) struct Part {
     /// The part's texts from the longest to the shortest; at least one. An empty text omits the part.
     pub(super) forms: Vec<String>,
-    /// The number of forms that are dropped before the blank lines between parts are.
+    /// The number of final forms held in reserve. They are used only if removing blank lines does not make the report
+    /// fit.
     pub(super) spare: usize,
     /// Parts with a smaller weight are shortened first.
     pub(super) weight: u8,

@@ -28,7 +28,7 @@ fn percentage(parts: u64) -> String {
     words(Quantity::Share((parts + 500_000) / 1_000_000 * 1_000_000))
 }
 
-/// Writes a line for each shard of a service; of many shards, for those with the most requests.
+/// Writes a line for each shard of a service. If there are many, only the shards with the most requests are shown.
 pub(super) fn lines(text: &mut String, run: &Run, service: &str) {
     let (replicas, shares) = (replicas(run, service), shares(run, service));
     let groups = replicas.chunks(replicas.len() / shares.len().max(1));

@@ -244,7 +244,7 @@ fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
     settings.unwrap_or(&Value::Null)
 }
 
-/// What a fault does, and its targets.
+/// Describes a fault's effect and its targets.
 fn hit(run: &Run, fault: &FaultReport) -> String {
     if run.details().is_muted(fault) {
         return format!("{} \"{}\" is muted", fault.kind, fault.id);

@@ -114,7 +114,7 @@ fn rechecked(runs: u64) -> String {
     }
 }
 
-/// How many runs hold, of all and of those that were conclusive.
+/// Writes the share of runs that hold, among all runs and among the conclusive ones.
 fn holding(text: &mut String, subject: SummarySubject<'_>, summary: &Summary) {
     let Some(holding) = &summary.holding else { return };
     let _ = writeln!(text, "  holding       {}", percentages(holding, subject.confidence));

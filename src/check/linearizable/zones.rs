@@ -41,7 +41,7 @@ impl Cluster {
         Some(self.last.0)
     }
 
-    /// Where the zone begins: at the first end if it is forward, at the last invocation if not.
+    /// Returns the start of the zone: the earliest end for a forward zone, and otherwise the latest invocation.
     fn low(&self) -> Option<Time> {
         self.first_end().min(self.last_call())
     }

@@ -63,7 +63,7 @@ impl EdgeKind {
     }
 }
 
-/// What an edge was inferred from: an object and two of its versions.
+/// The evidence for an edge: an object and two of its versions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct EdgeEvidence {
     pub(super) key: Key,

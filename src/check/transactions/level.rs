@@ -36,7 +36,7 @@ pub enum Order {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Level {
-    /// What transactions may see.
+    /// The isolation level.
     pub isolation: IsolationLevel,
     /// The order that transactions must respect.
     pub order: Order,

@@ -38,7 +38,7 @@ impl Judgement {
         }
     }
 
-    /// Whether something was read that was never written.
+    /// Whether a read returned a value that was never written.
     pub(super) fn has_garbage(&self) -> bool {
         self.isolation.anomalies.iter().any(|anomaly| anomaly.kind == AnomalyKind::GarbageRead)
     }

@@ -55,7 +55,7 @@ impl Said {
         matches!(self, Self::Operations { answer: Consistent::No { .. }, .. })
     }
 
-    /// Whether something was read that was never written.
+    /// Whether a read returned a value that was never written.
     pub(super) fn has_garbage(&self) -> bool {
         match self {
             Self::Operations { answer: Consistent::No { anomaly, .. }, .. } => {

@@ -123,7 +123,7 @@ impl<'a> Walk<'a> {
         // The long form has the choice in one of its fields.
         let is_long = long_form(&forms).is_some();
         let scalars: Vec<_> = forms.iter().filter(|form| is_scalar(form) && !is_long).collect();
-        // The bare names in a list of kinds, such as steps, are no choice of a setting.
+        // A bare name in a list of kinds, such as a step, is not a setting with alternatives.
         let is_element = place.pointer.rsplit('/').next().is_some_and(|token| token.parse::<usize>().is_ok());
         for form in scalars.iter().filter(|_| !is_element) {
             for step in steps(form, value, self.timeout) {
@@ -169,7 +169,7 @@ impl<'a> Walk<'a> {
             let value = object.get(name);
             let may_change = declared("only").is_none_or(|only| contains(only, name));
             if may_change && (value.is_some() || is_extended && !is_kind(name)) {
-                // The kind of a service is no part of the names of its settings.
+                // The names of a service's settings omit the service's kind.
                 let is_service = is_kind(name) && place.pointer.matches('/').count() == 2;
                 let place = if is_service { place.child(name) } else { place.field(name) };
                 self.setting(field, value, &place, is_kind(name) || contains(&schema["required"], name));

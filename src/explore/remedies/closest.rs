@@ -8,7 +8,7 @@ use super::plan::{Candidate, HELPED, Rejected};
 use super::result::{Miss, NearMiss};
 use super::trial::Outcome;
 
-/// The largest number of changes in a result that are no tested remedies.
+/// The most near misses that a result lists.
 pub(super) const CLOSEST: usize = 3;
 
 /// Returns the changes that helped most, each setting once. A pair is listed only if it is better than either of its changes.

@@ -35,7 +35,7 @@ pub(super) struct Candidate {
     pub(super) seed: usize,
 }
 
-/// A candidate that is no remedy.
+/// A candidate that turned out not to be a remedy.
 pub(super) struct Rejected {
     /// The candidate, with the seed that rejected it.
     pub(super) candidate: Candidate,

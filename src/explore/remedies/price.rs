@@ -66,7 +66,8 @@ impl PricedFigures {
         let replicas = Figure { name: REPLICAS, subject: Subject::Run, quantity: Quantity::Count(replicas) };
         let priced = |figure: &Figure| {
             let place = PRICED.iter().position(|(name, _)| *name == figure.name)?;
-            // The availability of all clients follows from that of each, and that of a service is no concern of its users.
+            // Show availability per client only. The total follows from those values, and a service's availability
+            // does not matter to users.
             let is_shown = figure.name != "availability" || matches!(figure.subject, Subject::Client(_));
             is_shown.then(|| ((place, figure.subject.clone()), figure.quantity))
         };

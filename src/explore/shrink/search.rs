@@ -161,7 +161,8 @@ impl<'a> Shrinker<'a> {
         Continue(failure.is_ok_and(|failure| failure.is_none_or(|it| it.class == Verdict::Inconclusive.name())))
     }
 
-    /// Resets a setting to its default if both the best scenario and the original fail alike without it, and returns whether it did.
+    /// Resets a setting to its default if both the best scenario and the original still fail in the same way. Returns
+    /// whether it did.
     pub(super) fn reset(&mut self, pointer: &str) -> ControlFlow<(), bool> {
         if self.best.pointer(pointer).is_none() || self.needed.contains(pointer) {
             return Continue(false);
@@ -318,7 +319,8 @@ impl<'a> Shrinker<'a> {
         Continue(true)
     }
 
-    /// Returns the run of a scenario if it fails alike, and needs the faults and the bug that the original needs.
+    /// Returns the run of a scenario if it fails in the same way, and depends on the same faults and bug as the
+    /// original.
     fn failing_run(&mut self, candidate: &Value) -> ControlFlow<(), Option<Run>> {
         if self.is_over() {
             return Break(());

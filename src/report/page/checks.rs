@@ -26,7 +26,7 @@ fn witness(check: &Check) -> impl Iterator<Item = usize> {
     check.operations.iter().copied().take(if check.verdict == Verdict::Holds { 0 } else { MOST_OPERATIONS })
 }
 
-/// Returns a check as the type `Check` of `web/model.js` describes it. Its operations are places among those that are `shown`.
+/// Converts a check to the type `Check` of `web/model.js`. Its operations are indices into `shown`.
 pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
     let explained = run.details().finding(check);
     let finding = &explained.finding;

@@ -137,7 +137,7 @@ fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
     let explained = run.details().finding(check);
     let links = explained.links();
     let most = if check.edges.iter().any(|edge| edge.kind == "lost") { LOST } else { OPERATIONS };
-    // Of the reads that missed the same write, one is enough.
+    // If several reads missed the same write, show only one.
     let missed = |index: usize| stale.iter().find(|stale| stale.read == index);
     let subject = |index: usize| missed(index).map_or((index, false), |stale| (stale.overwritten_by, true));
     let operations = check.operations.iter().copied().filter(|&index| seen.insert(subject(index))).take(most);

@@ -23,7 +23,7 @@ pub(super) fn written(request: &Request) -> Option<Value> {
     }
 }
 
-/// Returns the `Details` (see `web/model.js`) of the operations that a drawing may show, by their places among those that are `shown`.
+/// Returns the `Details` (see `web/model.js`) of the operations that a drawing may show, by their index in `shown`.
 /// These are the witnesses of safety violations, and the other operations on their keys.
 pub(super) fn details(run: &Run, shown: &[usize]) -> Json {
     let operations = &run.history().operations;

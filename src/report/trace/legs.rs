@@ -162,7 +162,7 @@ impl<'a> RequestTree<'_, 'a> {
                         self.add_message(effect, parent)
                     }
                     Some(Tag::Disk) => Some(self.add_own(LegKind::Disk, record, effect, parent)),
-                    // The work that follows other work is for another request.
+                    // Work that starts when other work ends belongs to another request.
                     Some(Tag::WorkDone) if reading.tag(record) == Some(Tag::WorkDone) => None,
                     Some(Tag::WorkDone) if parent == serve => Some(parent),
                     Some(Tag::WorkDone) => Some(self.add_own(LegKind::Work, record, effect, parent)),

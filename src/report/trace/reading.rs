@@ -227,7 +227,7 @@ impl<'a> TraceReading<'a> {
         found.into_iter().map(|(_, happening)| happening).collect()
     }
 
-    /// What a happening is, in words.
+    /// Describes a happening in words.
     pub(super) fn words(&self, happening: &Happening) -> String {
         match self.message(happening.record).filter(|_| happening.is_sending) {
             Some(message) => {

@@ -52,7 +52,7 @@ pub(super) struct StoredSpan {
     pub(super) shared: Option<usize>,
 }
 
-/// The outcomes that are no errors.
+/// The outcomes that are not errors.
 pub(super) const DEGRADED: &str = "degraded";
 const REDIRECTED: &str = "redirected";
 const OPEN: &str = "open";

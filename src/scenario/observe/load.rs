@@ -178,7 +178,7 @@ impl<'a> LoadWindow<'a> {
         self.services(named).flat_map(|service| self.replicas_meant(service, named)).collect()
     }
 
-    /// The same, without the services that had no load.
+    /// Like [`Self::nodes`], without the services that had no load.
     pub(crate) fn loaded_nodes(&self, named: Option<Named>) -> Vec<NodeId> {
         let loaded = self.services(named).filter(|&service| self.is_loaded(service));
         loaded.flat_map(|service| self.replicas_meant(service, named)).collect()

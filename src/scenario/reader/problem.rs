@@ -184,7 +184,7 @@ impl Problems {
         self.services.push((place.clone(), name.to_owned()));
     }
 
-    /// Returns the references to services recorded so far, with their positions.
+    /// Removes and returns the references to services recorded so far, with their positions.
     pub(crate) fn mentioned_services(&mut self) -> Vec<(Place, String)> {
         std::mem::take(&mut self.services)
     }
@@ -202,7 +202,7 @@ impl Problems {
         self.remarks.push(remark);
     }
 
-    /// Returns the warnings recorded so far.
+    /// Removes and returns the warnings recorded so far.
     pub(crate) fn remarks(&mut self) -> Vec<Problem> {
         std::mem::take(&mut self.remarks)
     }

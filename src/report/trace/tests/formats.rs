@@ -46,7 +46,7 @@ fn check_chrome(file: &TraceFile, (from, until): Part) {
         let end = ends.insert(thread(event), start + length).unwrap_or(0.0);
         assert!(length >= 0.0 && end <= start + 1e-3, "{event}");
     }
-    // Asynchronous spans are balanced: what began last ends first, and not before it began.
+    // Asynchronous spans nest properly: the last to begin is the first to end, and none ends before it begins.
     let mut open: BTreeMap<(&str, &str), Vec<&Value>> = BTreeMap::new();
     for event in events.iter().filter(|event| event["ph"] == "b" || event["ph"] == "e") {
         let stack = open.entry((text(&event["cat"]), text(&event["id"]))).or_default();

@@ -27,7 +27,7 @@ impl Message {
 pub(crate) struct Backlog<'w> {
     pub(crate) messages: Vec<Message>,
     pub(crate) workers: &'w [usize],
-    /// The replica that got the messages, if they are only those of one.
+    /// The replica that received the messages, if they all went to the same one.
     pub(crate) member: Option<NodeId>,
 }
 
