@@ -26,13 +26,14 @@ pub struct Finding {
     pub subject: FindingSubject,
     pub phase: Phase,
     pub verdict: Verdict,
-    /// The value that was measured; `None` if the result is no quantity.
+    /// The measured value, or `None` if the result is not a quantity.
     pub measured: Option<Number>,
     pub limit: Option<Limit>,
     pub witness: Witness,
     /// The number of operations, calls or other items on which the verdict rests; `None` if the check counts none.
     pub judged: Option<u64>,
-    /// What the check left out, and why. Together with `judged`, the counts add up to the check's whole population.
+    /// The items that the check left out, with reasons. Their counts and `judged` add up to the check's whole
+    /// population.
     pub not_judged: Vec<Omission>,
     /// The result in a few words.
     pub observed: Text,
@@ -42,7 +43,7 @@ pub struct Finding {
     pub states_expected: bool,
     /// The checker's observations, in sentences. They name no cause.
     pub explanation: Text,
-    /// What the checker saw at the other stores of the service, if they have a verdict of the same kind.
+    /// The explanations for the service's other stores that have the same kind of verdict.
     pub further_explanations: Vec<Text>,
 }
 
@@ -111,7 +112,7 @@ pub struct Link {
 }
 
 impl Finding {
-    /// A finding without a name yet, which [`of_check`](Self::of_check) gives it.
+    /// Creates an unnamed finding. [`of_check`](Self::of_check) names it.
     pub fn new(verdict: Verdict, observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
         Self {
             check: String::new(),
@@ -167,7 +168,7 @@ impl Finding {
         self
     }
 
-    /// Adds what the findings on other stores, shards or endpoints have judged and left out.
+    /// Adds the judged and omitted items of the findings on other stores, shards or endpoints.
     #[must_use]
     pub fn with_accounts_of<'a>(mut self, others: impl IntoIterator<Item = &'a Self>) -> Self {
         for other in others {

@@ -60,7 +60,7 @@ impl Budget {
         self.steps == 0 || self.entries == 0 || self.is_cancelled()
     }
 
-    /// Whether the caller needs no answer any more.
+    /// Whether the caller has cancelled the check.
     pub(super) fn is_cancelled(&self) -> bool {
         self.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
     }
@@ -92,7 +92,7 @@ pub enum Linearizability {
 pub struct Refutation {
     /// The object.
     pub key: Key,
-    /// What kind of violation the core shows.
+    /// The kind of violation that the core shows.
     pub anomaly: &'static str,
     /// A linearization of the longest prefix of the history (up to the end of some operation) that was found to have one.
     pub linearized: Vec<usize>,
@@ -169,7 +169,7 @@ pub(super) fn linearizable_as_asked_typed(history: &History, budget: Budget) -> 
     let kinds = Kinds::of(history);
     for (key, operations) in objects(history) {
         match kinds.kind(&operations) {
-            None => judge.give_up(|| format!("{key} was used as objects of two kinds")),
+            None => judge.give_up(|| format!("{key} was used as two kinds of object")),
             Some(InferredKind::Register) => judge.object(&Register::default(), key, &operations),
             Some(InferredKind::Log) => judge.object(&AppendLog, key, &operations),
             Some(InferredKind::Set) => judge.object(&GrowOnlySet, key, &operations),
@@ -200,7 +200,7 @@ struct ObjectJudge<'h> {
 }
 
 impl<'h> ObjectJudge<'h> {
-    /// Requests that concern no object cannot be judged.
+    /// Creates a judge. A request that concerns no object makes the answer unknown.
     fn new(history: &'h History, budget: Budget, explaining: Budget, has_object: impl Fn(&Request) -> bool) -> Self {
         let mut judge = Self { history, budget, explaining, refutation: None, also: Vec::new(), unknown: None };
         let everything: Vec<usize> = (0..history.operations.len()).collect();

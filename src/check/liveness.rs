@@ -18,7 +18,7 @@ pub struct Recovery {
     pub probes: History,
     /// For each probe, whether permanent failures left no replica that could have served it.
     pub excused: Vec<bool>,
-    /// What nodes wait for, with their names, when the last of the operations has ended or was given up.
+    /// Each node's name and what it was still waiting for when the last probe ended or was abandoned.
     pub pending: Vec<(String, Vec<String>)>,
 }
 
@@ -32,7 +32,7 @@ pub(super) enum Liveness {
     Stuck { stuck: usize, probes: usize, story: Text },
 }
 
-/// How many objects and nodes a story names.
+/// The maximum number of objects and nodes that an explanation lists.
 const NAMED: usize = 5;
 
 /// How many reasons of one node an explanation names.
@@ -81,7 +81,8 @@ impl Recovery {
             .then(|| text!("They ended with {}.", Text::list(outcomes.iter().map(Text::prose), REASONS)));
         let since = if has_faults { "The load and all faults had ended" } else { "The load had ended" };
         let sentences = Text::list(&sentences, NAMED);
-        let story = text!("{} at {}; {} later, these were not completed: {}.", since, self.healed, within, sentences);
+        let story =
+            text!("{} at {}; {} later, operations were still unfinished: {}.", since, self.healed, within, sentences);
         Liveness::Stuck { stuck: stuck.len(), probes: asked.len(), story: story.then(ends).then(pending) }
     }
 }

@@ -7,13 +7,13 @@ use super::latencies::Latencies;
 use super::row::Row;
 use super::statistics::{Estimate, mean_share};
 
-/// The same bucket of many runs.
+/// One time bucket, aggregated over many runs.
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Moment {
-    /// Where it begins, in nanoseconds.
+    /// The start of the bucket, in nanoseconds.
     pub start_ns: u64,
-    /// The mean of the runs' availabilities in it.
+    /// The mean availability of the runs in this bucket.
     pub availability: Option<Estimate>,
     /// The latencies of all runs together.
     pub latencies: Latencies,

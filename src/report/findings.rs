@@ -26,7 +26,8 @@ pub(super) struct Printer<'a> {
     /// The operations whose times are left out.
     untimed: Vec<OperationMention>,
     omits_asides: bool,
-    /// If letters stand for generated values: the values that have got one so far, in the order of the alphabet.
+    /// The generated values that have been given a letter so far, in alphabetical order. `None` if letters are not
+    /// used.
     lettered: Option<RefCell<Vec<String>>>,
 }
 
@@ -169,7 +170,7 @@ impl<'a> Printer<'a> {
     }
 
     fn operation(&self, OperationMention { id, deed, times, failure, .. }: &OperationMention) -> String {
-        // Ids are no key: the same operation may have another id in the history of a service.
+        // Match by times, because the same operation may have another id in the history of a service.
         let remark = match self.untimed.iter().any(|listed| listed.times == *times) {
             true => failure.as_ref().map(|reason| self.prose(reason)),
             false => Some(self.print(times)),

@@ -41,7 +41,7 @@ pub(super) fn document(run: &Run) -> Vec<Value> {
     run.guards.iter().map(guard).collect()
 }
 
-/// What the guards of each service and client did, replicas together; guards without any work are left out.
+/// Writes what the guards of each service and client did, summed over replicas. Idle guards are left out.
 pub(super) fn lines(text: &mut String, run: &Run, width: usize) {
     let mut groups: Vec<Vec<&GuardUse>> = Vec::new();
     for guard in &run.guards {
@@ -85,7 +85,7 @@ fn summary(replicas: &[&GuardUse]) -> Option<String> {
         _ => says.push(format!("{deed} {deeds} of {requests}")),
     }
     if failed > 0 {
-        // The name of the guard stands before the first clause.
+        // The guard's name precedes the first clause.
         says.push(match says.is_empty() {
             true => format!("saw {failed} of {requests} fail or be given up"),
             false => format!("{failed} failed or {} given up", by_number(failed, "was", "were")),

@@ -42,7 +42,8 @@ pub(super) fn document(run: &Run) -> Vec<Value> {
     run.replica_loads().iter().map(replica).collect()
 }
 
-/// The load of each service that had any, and of its replicas; of many replicas, the busiest.
+/// Writes the load of each service that had any, and of its replicas. If there are many replicas, only the busiest
+/// are shown.
 pub(super) fn lines(text: &mut String, run: &Run) {
     let mut head = "load";
     for replicas in run.replica_loads().chunk_by(|one, other| service(run, one) == service(run, other)) {
@@ -95,7 +96,7 @@ fn of_replica(load: &ReplicaLoad) -> String {
 }
 
 fn summary(busy: Quantity, most: Quantity, waited: Quantity) -> String {
-    // A tenth of a percent is enough to read, unless it is all there is.
+    // Truncate to a tenth of a percent, unless that would give zero.
     let busy = match busy {
         Quantity::Share(parts @ 1_000_000..) => words(Quantity::Share(parts / 1_000_000 * 1_000_000)),
         other => words(other),

@@ -21,7 +21,7 @@ pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> Stri
     sweep_text(subject, points, false)
 }
 
-/// Returns the same text. For a scenario that only measures, it leaves out the verdicts of points at which all runs were complete.
+/// As [`sweep_story`]. For a scenario that only measures, it omits the verdicts of points whose runs all completed.
 pub(crate) fn sweep_text(subject: SummarySubject<'_>, points: &[PointSummary], only_measures: bool) -> String {
     let mut text = String::new();
     for PointSummary { values, summary } in points {
@@ -114,7 +114,7 @@ fn rechecked(runs: u64) -> String {
     }
 }
 
-/// How many runs hold, of all and of those that were conclusive.
+/// Writes the share of runs that hold, among all runs and among the conclusive ones.
 fn holding(text: &mut String, subject: SummarySubject<'_>, summary: &Summary) {
     let Some(holding) = &summary.holding else { return };
     let _ = writeln!(text, "  holding       {}", percentages(holding, subject.confidence));

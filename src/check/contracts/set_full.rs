@@ -1,4 +1,4 @@
-//! The life of each element of a set that is read again and again (as Jepsen's checker `set-full`).
+//! The fate of each element of a set that is read repeatedly, as in Jepsen's checker `set-full`.
 //!
 //! An element is *known* once its insertion is acknowledged or a read returns it. The reads that began last decide its fate. If
 //! the last read contains the element, it *lasts*. If the last reads lack it and began after it was known, it is *lost*.
@@ -135,7 +135,7 @@ impl<'h> Life<'h> {
                 if same.len() > 1 {
                     self.duplicated.push((self.key, same[0], same.len(), read));
                 }
-                // A read that was over before the insertion began cannot have seen it.
+                // A read that completed before the insertion began cannot have seen the element.
                 if completed < self.invoked(self.elements[place].inserted) {
                     continue;
                 }
@@ -201,7 +201,7 @@ impl SetReport {
             self.elements.iter().filter(|element| element.fate == ElementFate::Lost).collect();
         if let Some(first) = lost.first() {
             let seen =
-                first.last_present.map_or("never read".to_owned(), |read| format!("last read by {}", told(read)));
+                first.last_present.map_or("never read".to_owned(), |read| format!("last seen when {}", told(read)));
             let missing = first.last_absent.map_or_else(String::new, told);
             let story = format!(
                 "{} lost; the first: {}; {seen}; missing since then: {missing}.",
@@ -212,7 +212,7 @@ impl SetReport {
         }
         if let Some(&(_, element, times, read)) = self.duplicated.first() {
             let story = format!(
-                "{} duplicated; the first: {element} is there {times} times: {}.",
+                "{} duplicated; the first: {element} appears {times} times: {}.",
                 count(self.duplicated.len(), "element"),
                 told(read)
             );
@@ -222,7 +222,7 @@ impl SetReport {
         let first = stale().max_by_key(|element| element.stale).filter(|_| is_strict)?;
         let (span, missing) = (first.stale.unwrap_or_default(), first.last_absent.map_or_else(String::new, told));
         let story = format!(
-            "{} stale; the longest for {span}: {}; missing: {missing}.",
+            "{} stale; the stalest was missing for {span}: {}, but {missing}.",
             count(stale().count(), "element"),
             told(first.inserted)
         );
@@ -253,13 +253,13 @@ mod tests {
         check("1 i7 info 0 1\n2 r ok[] 2 3", &[(7, NeverRead, false)]);
         check("1 i7 ok 0 1\n2 r ok[7] 2 3", &[(7, Lasting, false)]);
         check("1 i7 ok 0 1\n2 r ok[] 2 3", &[(7, Lost, false)]);
-        // What happens at the same time as the insertion proves its presence, and not its absence.
+        // A read concurrent with the insertion can prove the element present, but not absent.
         check("1 i7 ok 2 5\n2 r ok[7] 1 3", &[(7, Lasting, false)]);
         check("1 i7 ok 2 5\n2 r ok[] 3 6", &[(7, NeverRead, false)]);
         check("1 i7 info 2 5\n2 r ok[7] 3 4\n2 r ok[] 6 7", &[(7, Lost, false)]);
-        // Missing for a while.
+        // An element that is missing for a while is stale.
         check("1 i7 ok 0 1\n2 r ok[] 2 3\n2 r ok[7] 4 5", &[(7, Lasting, true)]);
-        // Of two reads at the same time the one counts that began last.
+        // Of two concurrent reads, the one that began last decides.
         check("1 i7 ok 0 1\n2 r ok[] 2 9\n3 r ok[7] 3 4", &[(7, Lasting, true)]);
         check("1 i7 ok 0 1\n1 i8 ok 2 3\n2 r ok[7,8] 4 5\n2 r ok[8] 6 7", &[(7, Lost, false), (8, Lasting, false)]);
         check("2 r ok[] 0 1\n1 i7 ok 2 3\n2 r ok[7] 4 5", &[(7, Lasting, false)]);
@@ -278,25 +278,25 @@ mod tests {
             stale,
             true,
             Some(
-                "1 element stale; the longest for 2s: s-0 inserts 7 (0s, acknowledged at 1s); missing: s-1 reads [] (3s to 4s).",
+                "1 element stale; the stalest was missing for 2s: s-0 inserts 7 (0s, acknowledged at 1s), but s-1 reads [] (3s to 4s).",
             ),
         );
         check(
             "1 i7 ok 0 1\n2 r ok[7,7] 2 3",
             false,
-            Some("1 element duplicated; the first: 7 is there 2 times: s-1 reads [7, 7] (2s to 3s)."),
+            Some("1 element duplicated; the first: 7 appears 2 times: s-1 reads [7, 7] (2s to 3s)."),
         );
         check(
             "1 i7 ok 0 1\n2 r ok[7] 2 3\n2 r ok[] 4 5",
             false,
             Some(
-                "1 element lost; the first: s-0 inserts 7 (0s, acknowledged at 1s); last read by s-1 reads [7] (2s to 3s); missing since \
+                "1 element lost; the first: s-0 inserts 7 (0s, acknowledged at 1s); last seen when s-1 reads [7] (2s to 3s); missing since \
                  then: s-2 reads [] (4s to 5s).",
             ),
         );
     }
 
-    /// Each element by the definition: all reads are looked at for each.
+    /// A naive oracle that scans all reads for each element.
     fn literal(history: &History) -> Vec<(i64, ElementFate, bool)> {
         let reads: Vec<(&Operation, &[i64])> = history
             .operations

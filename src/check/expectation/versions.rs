@@ -17,7 +17,7 @@ use crate::window::Phase;
 use crate::writes::{Kinds, written};
 use partita_kernel::{Arrange, Span};
 
-/// The items of the checks of reads.
+/// The noun for the items that the checks of reads judge.
 const READ: &str = "answered read";
 
 impl Evidence<'_> {
@@ -39,7 +39,7 @@ impl Evidence<'_> {
         stale.arrange_by_key(|stale| (Reverse(stale.by), stale.read));
         let story = match stale.first() {
             None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
-            Some(worst) => text!("The worst: {}.", self.staleness(worst)),
+            Some(worst) => text!("The stalest read: {}.", self.staleness(worst)),
         };
         let observed = Text::count(stale.len(), "stale read");
         let verdict = count_verdict(stale.len(), at_most);
@@ -86,7 +86,7 @@ impl Evidence<'_> {
             return Finding::inconclusive("nothing", why).of_population((0, READ), phase, omitted);
         }
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
-        let worst = stale.first().map(|worst| text!("; the worst: {}", self.staleness(worst)));
+        let worst = stale.first().map(|worst| text!("; the stalest read: {}", self.staleness(worst)));
         let story = text!(
             "Of {} that began {} or more after a write of their object was acknowledged, {} returned that \
              value or a newer one{}.",
@@ -113,7 +113,7 @@ impl Evidence<'_> {
                 "Every read returned the last version that was acknowledged before it began, or a newer one.".into()
             }
             Some((read, stale)) => text!(
-                "The furthest behind: {}, {} after that value was overwritten: {}; {} had been acknowledged by then.",
+                "The read furthest behind: {}, {} after that value was overwritten: {}; {} had been acknowledged by then.",
                 clause(self.history, read),
                 stale.by,
                 clause(self.history, stale.overwritten_by),
@@ -127,7 +127,7 @@ impl Evidence<'_> {
         finding.of_population((reads.len(), READ), phase, self.omitted_reads(phase, &reads, |more| !more.is_empty()))
     }
 
-    /// Judges for how long the values that reads returned had been overwritten.
+    /// Judges the age of reads: the time since the returned value was overwritten.
     pub(super) fn age(&self, phase: Phase, at_most: Span) -> Finding {
         let reads = self.freshness_in(phase);
         let oldest = reads.iter().filter_map(|read| read.stale).max_by_key(|stale| (stale.by, Reverse(stale.read)));
@@ -187,7 +187,8 @@ impl Evidence<'_> {
         finding.of_population((examined, "failed or read write"), phase, omitted)
     }
 
-    /// Counts the writes of a phase that may have taken effect in objects of two kinds, and in other objects without a live replica.
+    /// Counts the writes of a phase that cannot be judged: those to objects used as two kinds, and those to objects
+    /// without a live replica.
     fn writes_without_evidence(&self, phase: Phase, end: &FinalState) -> (usize, usize) {
         let (kinds, mut mixed, mut unseen) = (Kinds::of(self.history), 0, 0);
         for (key, operations) in objects(self.history) {

@@ -177,8 +177,8 @@ pub fn served_by_column(
     rows
 }
 
-/// Returns the figures of some operations of one client, under a name of their own. `overdue` has the
-/// operations of that part which count as unanswered without having started.
+/// Returns the figures of some operations of one client, under the given name. The `overdue` operations never started, and count as
+/// unanswered.
 #[must_use]
 pub fn figures_of_part(name: &str, operations: &[&Operation], windows: &Windows, overdue: &[Overdue]) -> Vec<Figure> {
     let of = |phase| Metrics::in_phase(operations.iter().copied(), windows, phase);

@@ -41,7 +41,7 @@ impl Cluster {
         Some(self.last.0)
     }
 
-    /// Where the zone begins: at the first end if it is forward, at the last invocation if not.
+    /// Returns the start of the zone: the earliest end for a forward zone, and otherwise the latest invocation.
     fn low(&self) -> Option<Time> {
         self.first_end().min(self.last_call())
     }
@@ -157,7 +157,7 @@ where
             Outcome::Ok(Value::Siblings(_)) | Outcome::No(Value::Siblings(_)) => {
                 "these are siblings, but a linearizable object has one value"
             }
-            _ => "it found the expected value and changed nothing",
+            _ => "the compare-and-set failed although it found the expected value",
         };
         let sentence = text!("{}: {}.", self.clause(entry.operation), why);
         Some(Contradiction { anomaly: CONTRADICTORY_ANSWER, core: vec![entry.operation], sentence })
@@ -254,7 +254,7 @@ where
             .or_else(|| Some(self.back_and_forth(&one, &other)))
     }
 
-    /// `old` is seen after `new` was written and acknowledged, although it was there before `new`.
+    /// Whether `old` is read after the newer value `new` was acknowledged.
     fn is_stale(&self, old: &Cluster, new: &Cluster) -> bool {
         new.writer.is_some_and(|writer| self.is_older(old, writer) && self.precedes(writer, old.last.1))
     }
@@ -271,7 +271,7 @@ where
         Some(Contradiction::new(NO_ORDER, old.origin().chain([writer, reader]), sentence))
     }
 
-    /// `new` is seen, and then `old` again.
+    /// Whether the newer value `new` is read, and then `old` again.
     fn is_inverted(&self, old: &Cluster, new: &Cluster) -> bool {
         let seen_before = |first: (Time, usize)| self.precedes(first.1, old.last.1);
         new.writer.is_some_and(|writer| self.is_older(old, writer)) && new.first.is_some_and(seen_before)
