@@ -629,7 +629,7 @@ INTACT
 ## Profiles
 
 This list has the values that each profile draws, and its nemeses. In a harsh swarm, the parameters of each fault family are drawn
-between the calm and harsh values in [chaos](chaos.md#families), on a logarithmic scale. `partita run --details` prints the draws of a seed.
+between the calm and harsh values in [chaos](chaos-families.md#families), on a logarithmic scale. `partita run --details` prints the draws of a seed.
 
 PROFILES
 

@@ -1,6 +1,6 @@
 //! What the pages quote is what the binaries print, and what they explain is all of the example.
 //!
-//! A quotation is a fenced block that begins with "```text output of: " and the command. Its lines are lines of what the
+//! A quotation is a fenced block that begins with "```console", and then "$ " and the command. Its lines are lines of what the
 //! command prints, in that order; a line "..." stands for those that are left out, and blank lines are free. A block that begins with
 //! "```json " and a name is a file; the commands of its page run in a folder with these files, those of other pages in the root.
 
@@ -9,6 +9,14 @@ use std::process::Command;
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+/// Returns the paths of the README and of all pages of the manual.
+fn pages() -> Vec<String> {
+    let entries = std::fs::read_dir(root().join("docs")).expect("the manual");
+    let paths = entries.map(|entry| Path::new("docs").join(entry.expect("an entry").file_name()));
+    let pages = paths.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
+    pages.map(|path| path.display().to_string()).chain(["README.md".to_owned()]).collect()
 }
 
 /// A quotation: the command, and the lines of its output.
@@ -22,7 +30,8 @@ fn quotations(page: &str) -> Vec<Quotation<'_>> {
     let mut lines = page.lines();
     let mut found = Vec::new();
     while let Some(line) = lines.next() {
-        if let Some(command) = line.strip_prefix("```text output of: ") {
+        if line == "```console" {
+            let command = lines.next().and_then(|line| line.strip_prefix("$ ")).expect("a command after a prompt");
             found.push(Quotation { command, lines: lines.by_ref().take_while(|line| *line != "```").collect() });
         }
     }
@@ -99,20 +108,9 @@ fn printed(command: &str, folder: &Path) -> String {
 #[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
 fn what_the_pages_quote_is_printed() {
     let (mut quoted, mut wrong) = (0, String::new());
-    for page in [
-        "README.md",
-        "docs/tutorial.md",
-        "docs/your-own-protocol.md",
-        "docs/property-testing.md",
-        "docs/sweeps.md",
-        "docs/exploring.md",
-        "docs/health-checks.md",
-        "docs/services.md",
-        "docs/suites.md",
-        "docs/remedies.md",
-    ] {
-        let text = std::fs::read_to_string(root().join(page)).expect("the page");
-        let folder = folder(page, &text);
+    for page in pages() {
+        let text = std::fs::read_to_string(root().join(&page)).expect("the page");
+        let folder = folder(&page, &text);
         for Quotation { command, lines } in quotations(&text) {
             let printed = printed(command, &folder);
             if let Some(line) = missing(&lines, &printed) {
@@ -124,7 +122,7 @@ fn what_the_pages_quote_is_printed() {
         }
     }
     assert!(wrong.is_empty(), "{wrong}");
-    assert!(quoted >= 3, "only {quoted} quotations were found");
+    assert!(quoted >= 30, "only {quoted} quotations were found");
 }
 
 #[test]
@@ -149,7 +147,7 @@ fn a_false_quotation_is_found() {
     check(&["...", "three", "two"], Some("two"));
     check(&["thre"], Some("thre"));
 
-    let page = "text\n```text output of: partita list\none\n\ntwo\n```\nmore\n```\nno quotation\n```\n";
+    let page = "text\n```console\n$ partita list\none\n\ntwo\n```\nmore\n```\nno quotation\n```\n";
     assert_eq!(quotations(page), [Quotation { command: "partita list", lines: vec!["one", "", "two"] }]);
 }
 

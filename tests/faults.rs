@@ -14,8 +14,8 @@ fn the_pages_of_faults_are_what_is_printed() {
         let file = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs").join(name);
         std::fs::read_to_string(file).unwrap_or_default()
     };
-    assert!(page("faults.md") == families_page(), "stale: partita list --faults > docs/faults.md");
-    assert!(page("chaos.md") == chaos_page(), "stale: partita list --chaos > docs/chaos.md");
+    assert!(page("fault-families.md") == families_page(), "stale: partita list --faults > docs/fault-families.md");
+    assert!(page("chaos-families.md") == chaos_page(), "stale: partita list --chaos > docs/chaos-families.md");
 }
 
 /// What every fault may say.

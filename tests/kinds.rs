@@ -18,7 +18,7 @@ enum Scope {
 /// A file or folder, its kinds, and the text that it must contain for each, with `KIND` in place of the name.
 const LISTS: [(&str, Scope, &str); 5] = [
     ("README.md", Scope::Stores, "`KIND`"),
-    ("docs/scenario-format.md", Scope::All, "\n| `KIND` |"),
+    ("docs/stores.md", Scope::All, "\n| `KIND` |"),
     ("tests/laws", Scope::All, "\"KIND\""),
     ("tests/nemesis.rs", Scope::ReplicatedStores, "\"KIND\""),
     ("tests/services/swarm.rs", Scope::Stores, "\"KIND\""),

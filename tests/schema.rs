@@ -317,10 +317,10 @@ fn without(document: &Document, pointer: &str) -> Document {
     Document::from_value("broken.json", &value).expect("JSON")
 }
 
-/// The page explains the format by one scenario, to which each fragment adds fields.
+/// The page explains the format by one scenario, to which each fragment adds fields. The guide to chaos continues it.
 #[test]
 fn the_example_that_grows_is_right() {
-    let page = read(&root().join("docs/scenario-format.md"));
+    let page = read(&root().join("docs/scenario-format.md")) + &read(&root().join("docs/chaos.md"));
     let mut example: Value = serde_json::from_str(&blocks(&page)[0].1).expect("JSON");
     let fragments = page.split("```json\n").skip(1).filter_map(|rest| rest.split_once("```")).map(|(text, _)| text);
     let mut added = 0;

@@ -30,16 +30,14 @@ jobs:
           node-version: 22
       - uses: actions/configure-pages@v5
       - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
-      # The README becomes the front page. Jekyll copies the playground unchanged, because it has no front matter.
-      - name: Gather the manual and the playground
+      # The book gets a folder, because it has a page that is also named playground.html.
+      - name: Build the book and the playground
         run: |
-          mkdir -p target/site
-          cp -r README.md CHANGELOG.md LICENSE-APACHE LICENSE-MIT docs scenarios target/site
-          src/playground/build target/site/playground.html
-      - uses: actions/jekyll-build-pages@v1
-        with:
-          source: target/site
-          destination: _site
+          .ci/book --repository "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"
+          mkdir _site
+          mv target/book _site/docs
+          echo '<!doctype html><meta http-equiv="refresh" content="0; url=docs/"><a href="docs/">The manual</a>' > _site/index.html
+          src/playground/build _site/playground.html
       - uses: actions/upload-pages-artifact@v3
 
   deploy:

@@ -28,13 +28,13 @@ pub(super) struct ListArguments {
     /// Prints the catalogue of all scenarios, as in docs/catalogue.md
     #[arg(long, group = "instead")]
     markdown: bool,
-    /// Lists the families of faults, as in docs/faults.md
+    /// Lists the families of faults, as in docs/fault-families.md
     #[arg(long, group = "instead")]
     faults: bool,
     /// Lists the points that `maybe` can enable, as in docs/points.md
     #[arg(long, group = "instead")]
     points: bool,
-    /// Lists the faults of `chaos` and `swarm`, as in docs/chaos.md
+    /// Lists the faults of `chaos` and `swarm`, as in docs/chaos-families.md
     #[arg(long, group = "instead")]
     chaos: bool,
 }

@@ -1,4 +1,4 @@
-//! All families of faults, for `docs/faults.md` and the schema of scenario files.
+//! All families of faults, for `docs/fault-families.md` and the schema of scenario files.
 
 use super::family::Family;
 use super::{links, nodes, partition, staged};
@@ -48,17 +48,17 @@ const fn is_same(mut one: &[u8], mut other: &[u8]) -> bool {
 }
 
 const INTRO: &str = "\
-# Faults
+# Fault families
 
 What can fail, printed by `partita list --faults`. [The reference](scenario-reference.md#faults) has the parameters with their values, [the
-scenario file](scenario-format.md#faults) the rules for all faults. Every fault counts what it touches; one without any effect makes the
+guide](faults.md#rules) the rules for all faults. Every fault counts what it touches; one without any effect makes the
 run inconclusive.
 
 | family | effect | parameters | touches | elsewhere |
 |---|---|---|---|---|
 ";
 
-/// The page `docs/faults.md`.
+/// The page `docs/fault-families.md`.
 #[must_use]
 pub fn families_page() -> String {
     use std::fmt::Write as _;
