@@ -13,6 +13,7 @@ use crate::format::controls::WrittenControls;
 use crate::format::grid::WrittenGrid;
 use crate::format::layout::Layout;
 use crate::format::network::{LinkChanges, NetworkSpec};
+use crate::format::synonyms::problems_with_synonyms;
 use crate::format::written::{WrittenFile, file};
 use crate::format::{faults, nemesis, parameters, points};
 use crate::lint::fencing::check_fences;
@@ -41,7 +42,7 @@ pub(crate) struct Base {
 impl Scenario {
     /// Reads the scenario with the values written in its file. The sweep, swarm variations and controls are returned unchecked.
     pub(crate) fn read_base(document: &Document, registry: &Registry) -> Result<Base, Problems> {
-        let mut problems = document.problems();
+        let mut problems = problems_with_synonyms(document);
         let (expanded, unused) = parameters::expand(document, &mut problems).unzip();
         if !problems.is_empty() {
             return Err(problems);

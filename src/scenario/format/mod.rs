@@ -28,6 +28,7 @@ pub(crate) mod scale;
 pub(crate) mod scheduling;
 pub(crate) mod shard_names;
 pub(crate) mod shards;
+pub(crate) mod synonyms;
 pub(crate) mod trigger;
 pub(crate) mod variants;
 pub(crate) mod vary;

@@ -136,6 +136,9 @@ pub(crate) fn quoted(name: &str) -> String {
 /// How many problems a message shows.
 const SHOWN: usize = 100;
 
+/// Groups of field names that mean the same.
+pub(crate) type Synonyms = &'static [&'static [&'static str]];
+
 /// The problems of one file, sorted by position and without duplicates.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Problems {
@@ -146,18 +149,30 @@ pub struct Problems {
     remarks: Vec<Problem>,
     /// Whether a value is only tried in a place, so that nobody reads the hints.
     is_trial: bool,
+    /// The names to suggest for an unknown field.
+    synonyms: Synonyms,
 }
 
 impl Problems {
     /// Returns an empty collection.
     #[must_use]
     pub fn new(source: Arc<Source>) -> Self {
-        Self { source, sorted: Vec::new(), services: Vec::new(), remarks: Vec::new(), is_trial: false }
+        Self { source, sorted: Vec::new(), services: Vec::new(), remarks: Vec::new(), is_trial: false, synonyms: &[] }
+    }
+
+    /// Sets the names to suggest for an unknown field.
+    pub(crate) fn with_synonyms(self, synonyms: Synonyms) -> Self {
+        Self { synonyms, ..self }
+    }
+
+    /// Returns the group of synonyms that contains `name`; empty if there is none.
+    pub(crate) fn synonyms_of(&self, name: &str) -> &'static [&'static str] {
+        self.synonyms.iter().copied().find(|group| group.contains(&name)).unwrap_or_default()
     }
 
     /// An empty collection for the same text.
     pub(crate) fn of_same_source(&self) -> Self {
-        Self::new(Arc::clone(&self.source))
+        Self::new(Arc::clone(&self.source)).with_synonyms(self.synonyms)
     }
 
     /// The same for a trial, which only finds out whether a value has problems.

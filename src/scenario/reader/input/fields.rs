@@ -362,12 +362,26 @@ impl Members<'_> {
                     Problem::unknown_kind(&place, &noun, &member.key, kinds.iter().map(String::as_str))
                         .suggest(&member.key, names())
                 }
-                None => Problem::new(&place, format!("unknown field {}", quoted(&member.key)))
-                    .suggest(&member.key, names())
-                    .help(format!("known fields: {}", listed(names()))),
+                None => {
+                    let problem = Problem::new(&place, format!("unknown field {}", quoted(&member.key)))
+                        .help(format!("known fields: {}", listed(names())));
+                    match self.synonym_hint(&member.key, known) {
+                        Some(hint) => problem.label(hint),
+                        None => problem.suggest(&member.key, names()),
+                    }
+                }
             };
             self.problems.add(problem);
         }
+    }
+
+    /// Suggests the known fields that mean the same as the unknown `name`. Fields that the file has not set yet are preferred.
+    fn synonym_hint(&self, name: &str, known: &Describing<'_>) -> Option<String> {
+        let synonyms = self.problems.synonyms_of(name).iter().filter(|&&other| known.properties.contains_key(other));
+        let (present, absent): (Vec<&str>, _) =
+            synonyms.partition(|&&other| self.members.iter().any(|member| member.key == other));
+        let names: Vec<_> = if absent.is_empty() { present } else { absent }.into_iter().map(quoted).collect();
+        (!names.is_empty()).then(|| format!("did you mean {}?", names.join(" or ")))
     }
 
     /// The members in the order of the file, then the defaults.
