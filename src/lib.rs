@@ -3,6 +3,32 @@
 //! A scenario says which services run, who calls them, what breaks and what is expected to hold; one seed
 //! decides everything else. The same scenario and seed give the same run, event for event, on every machine.
 //!
+//! # Writing a protocol
+//!
+//! A protocol needs these ten items. Each has an example, and [`prelude`] imports them and has a complete small store.
+//!
+//! | item | purpose |
+//! |---|---|
+//! | [`Node`](host::Node) | the trait of a replica: handlers for requests, messages and timers |
+//! | [`Context`](host::Context) | a handler's access to network, time, randomness and disk; begin with its essential methods |
+//! | [`Message`](host::Message) | the trait of the messages between replicas |
+//! | [`Request`](host::Request) | an operation of a client, such as a read or a write |
+//! | [`Reply`](host::Reply) | its outcome: done, not done or unknown |
+//! | [`WriteAheadLog`](store::WriteAheadLog) | the state that survives a crash |
+//! | [`View`](host::View) | the state that a replica shows to checks and reports |
+//! | [`Protocol`](store::Protocol) | the trait of a kind of service: it builds the replicas and declares their promises |
+//! | [`Tolerance`](store::Tolerance) | the faults under which the promises hold |
+//! | [`Registry`](scenario::Registry) | gives the kind a name and settings in scenario files |
+//!
+//! A binary that hands its registry to
+#![cfg_attr(feature = "cli", doc = "[`cli::main`]")]
+#![cfg_attr(not(feature = "cli"), doc = "`cli::main` (feature `cli`)")]
+//! has the whole command line; `examples/register.rs` is one.
+//!
+//! # Running a scenario
+//!
+//! Use the program `partita`, or [`scenario::Scenario`]:
+//!
 //! ```
 //! use partita::check::Verdict;
 //! use partita::scenario::{Registry, RunOptions, Scenario};
@@ -31,14 +57,8 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Where to begin
+//! # Other tasks
 //!
-//! - To run scenarios: the program `partita`, or [`scenario::Scenario`] as above.
-//! - To write a protocol: [`host::Node`] is the trait that it implements, [`store::Protocol`] makes a kind of service of it, and
-//!   [`scenario::Registry`] gives that kind a name in scenario files. A binary that hands its registry to
-#![cfg_attr(feature = "cli", doc = "  [`cli::main`]")]
-#![cfg_attr(not(feature = "cli"), doc = "  `cli::main` (feature `cli`)")]
-//!   has the whole command line. [`prelude`] has the imports for that, and `examples/register.rs` is an example.
 //! - To test a protocol under `cargo test`: [`check_file`] with a scenario file, or `check` with random scenarios (feature `proptest`);
 //!   see [`property`].
 //! - To drive a simulation by hand: [`host::Builder`], [`host::Simulation`].

@@ -18,11 +18,78 @@ use crate::{
 
 /// The API that a node's handlers use. Messages, calls, replies and writes are sent when the handler's work ends; timers are set
 /// at once.
+///
+/// # Essential
+///
+/// These methods are enough for a replicated protocol. Each has an example.
+///
+/// - Know the replicas: [`me`](Self::me), [`replicas`](Self::replicas), [`others`](Self::others), [`majority`](Self::majority)
+/// - Talk to replicas and clients: [`send`](Self::send), [`reply`](Self::reply)
+/// - Wait and measure time: [`set_timer`](Self::set_timer), [`cancel_timer`](Self::cancel_timer),
+///   [`monotonic_now`](Self::monotonic_now)
+/// - Draw random numbers: [`random`](Self::random)
+/// - Keep state across a crash: [`disk`](Self::disk), [`ready`](Self::ready)
+/// - Appear in reports and traces: [`role`](Self::role), [`note`](Self::note)
+///
+/// ```
+#[doc = include_str!("example_setup.txt")]
+/// /// Answers its requests together, once none has arrived for 50 ms.
+/// #[derive(Clone)]
+/// struct Slow(Vec<RequestId>);
+///
+/// impl Node for Slow {
+///     type Message = std::convert::Infallible;
+///     type Timer = ();
+///
+///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+///         self.0.push(id);
+///         cx.set_timer((), Span::from_millis(50));
+///     }
+///
+///     fn timer(&mut self, _: (), cx: &mut Context<'_, Self>) {
+///         for id in self.0.drain(..) {
+///             cx.reply(id, Reply::Ok(Value::Nil));
+///         }
+///     }
+/// }
+///
+/// assert_eq!(ask(1, Slow(Vec::new()), READ), Reply::Ok(Value::Nil));
+/// ```
+///
+/// `ask(replicas, node, request)` is a helper of these examples, not a part of the API. It starts that many copies of the node,
+/// sends the request to the first, and returns the reply; the example of [`Node`] shows how. `READ` is a [`Request::Read`].
+///
+/// # Advanced
+///
+/// - Call other services: [`service`](Self::service), [`name_of`](Self::name_of), [`directory`](Self::directory),
+///   [`listed`](Self::listed), [`call`](Self::call), [`call_on_terms`](Self::call_on_terms),
+///   [`call_in_version`](Self::call_in_version), [`use_pool`](Self::use_pool)
+/// - Pass requests on: [`forward`](Self::forward), [`pass_back`](Self::pass_back), [`trail`](Self::trail),
+///   [`leave_trail`](Self::leave_trail), [`notify`](Self::notify)
+/// - Read the details of a request: [`terms`](Self::terms), [`version`](Self::version), [`time_left`](Self::time_left),
+///   [`is_awaited`](Self::is_awaited), [`headers`](Self::headers)
+/// - Add details to a call or reply: [`reply_seen`](Self::reply_seen), [`attach_headers`](Self::attach_headers),
+///   [`reply_with_headers`](Self::reply_with_headers), [`take_reply_headers`](Self::take_reply_headers),
+///   [`session_position`](Self::session_position), [`raise_session_position`](Self::raise_session_position)
+/// - Use the wall clock: [`wall_now`](Self::wall_now), [`set_wall_timer`](Self::set_wall_timer), [`stamped`](Self::stamped)
+/// - Model processor and memory: [`work`](Self::work), [`compute`](Self::compute), [`compute_until`](Self::compute_until),
+///   [`was_skipped`](Self::was_skipped), [`take_back`](Self::take_back), [`holds`](Self::holds)
+/// - End the process, or follow an operator: [`exit`](Self::exit), [`is_draining`](Self::is_draining), [`is_on`](Self::is_on)
+/// - Test rare paths: [`reached`](Self::reached), [`maybe`](Self::maybe)
+/// - Draw other random numbers: [`random_seed`](Self::random_seed), [`chance`](Self::chance),
+///   [`repeatable_draws`](Self::repeatable_draws), [`service_id`](Self::service_id),
+///   [`has_fixed_settings`](Self::has_fixed_settings)
+/// - Report figures: [`count`](Self::count), [`count_many`](Self::count_many), [`gauge`](Self::gauge),
+///   [`measure`](Self::measure), [`spend`](Self::spend), [`begin_wait`](Self::begin_wait), [`end_wait`](Self::end_wait)
+/// - Report on queues and topics: [`track_message`](Self::track_message), [`recover_messages`](Self::recover_messages),
+///   [`consumer_groups`](Self::consumer_groups), [`report_group`](Self::report_group)
+/// - Inform traces and checks: [`span`](Self::span), [`resume`](Self::resume), [`begin_delivery`](Self::begin_delivery),
+///   [`record`](Self::record), [`note_merge`](Self::note_merge), [`drawn_at`](Self::drawn_at)
 pub struct Context<'a, N: Node> {
     pub(crate) core: &'a mut Core,
     pub(crate) messages: &'a mut Pool<N::Message>,
     pub(crate) timers: &'a mut Timers<N::Timer>,
-    /// Of the request that is handled.
+    /// The terms of the current request.
     pub(crate) terms: &'a Terms,
     /// When its caller stops waiting, on this node's monotonic clock.
     pub(crate) expires: Option<u64>,
@@ -32,8 +99,18 @@ pub struct Context<'a, N: Node> {
     pub(crate) count: u32,
 }
 
-impl<'a, N: Node> Context<'a, N> {
+/// # Essential methods
+impl<N: Node> Context<'_, N> {
     /// Returns this node's id.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// // The replica with the lowest id is the primary.
+    /// let is_primary = cx.replicas().next() == Some(cx.me());
+    /// # assert!(is_primary);
+    /// # });
+    /// ```
     #[must_use]
     pub const fn me(&self) -> NodeId {
         self.me
@@ -41,6 +118,15 @@ impl<'a, N: Node> Context<'a, N> {
 
     /// Returns all replicas of this service, including this one, in ascending order. In a service with shards, these are the
     /// replicas of one shard.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// // In a service with three replicas:
+    /// assert_eq!(cx.replicas().len(), 3);
+    /// assert!(cx.replicas().any(|replica| replica == cx.me()));
+    /// # });
+    /// ```
     pub fn replicas(&self) -> impl DoubleEndedIterator<Item = NodeId> + ExactSizeIterator + Clone + use<N> {
         (0..self.count as usize).map({
             let first = self.first;
@@ -49,30 +135,78 @@ impl<'a, N: Node> Context<'a, N> {
     }
 
     /// Returns the other replicas of this service.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// // In a service with three replicas:
+    /// assert_eq!(cx.others().count(), 2);
+    /// assert!(cx.others().all(|replica| replica != cx.me()));
+    /// # });
+    /// ```
     pub fn others(&self) -> impl DoubleEndedIterator<Item = NodeId> + Clone + use<N> {
         let me = self.me;
         self.replicas().filter(move |&node| node != me)
     }
 
     /// Returns the size of the smallest majority of the replicas.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// // In a service with three replicas:
+    /// assert_eq!(cx.majority(), 2);
+    /// # });
+    /// ```
     #[must_use]
     pub const fn majority(&self) -> usize {
         self.count as usize / 2 + 1
     }
 
-    /// Returns the name of a node, such as `api-0`.
-    #[must_use]
-    pub fn name_of(&self, node: NodeId) -> &str {
-        self.core.parts.get(node.0 as usize).map_or("?", |part| &part.name)
-    }
-
-    /// Returns the replicas of another service, if one has this name.
-    pub fn service(&self, name: &str) -> Option<impl ExactSizeIterator<Item = NodeId> + Clone + use<N>> {
-        let &(first, count) = self.core.services.get(name)?;
-        Some((0..count as usize).map(move |index| NodeId(first + u32::try_from(index).unwrap_or(u32::MAX))))
-    }
-
     /// Sends a message to a replica of this service. A message to the node itself arrives right after this handler.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// #[derive(Clone, Debug, Hash)]
+    /// enum Probe {
+    ///     Ping,
+    ///     Pong,
+    /// }
+    /// # impl Message for Probe {
+    /// #     fn kind(&self) -> &'static str {
+    /// #         "probe"
+    /// #     }
+    /// # }
+    ///
+    /// /// Replies once another replica has answered a ping.
+    /// #[derive(Clone)]
+    /// struct Pinger(Option<RequestId>);
+    ///
+    /// impl Node for Pinger {
+    ///     type Message = Probe;
+    ///     type Timer = ();
+    ///
+    ///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+    ///         self.0 = Some(id);
+    ///         for replica in cx.others() {
+    ///             cx.send(replica, Probe::Ping);
+    ///         }
+    ///     }
+    ///
+    ///     fn receive(&mut self, from: NodeId, message: &Probe, cx: &mut Context<'_, Self>) {
+    ///         match message {
+    ///             Probe::Ping => cx.send(from, Probe::Pong),
+    ///             Probe::Pong => {
+    ///                 if let Some(id) = self.0.take() {
+    ///                     cx.reply(id, Reply::Ok(Value::Nil));
+    ///                 }
+    ///             }
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// assert_eq!(ask(3, Pinger(None), READ), Reply::Ok(Value::Nil));
+    /// ```
     ///
     /// # Panics
     /// If `to` is not a replica of this service: messages stay inside one service.
@@ -83,6 +217,247 @@ impl<'a, N: Node> Context<'a, N> {
         }
         let slot = self.messages.put(message);
         self.core.outbox.push(Outgoing::Send { to, body: Body::Message(slot) });
+    }
+
+    /// Replies to a request. Call it once for each request, in [`Node::request`] or in a later handler.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// /// Answers 7 to everything.
+    /// #[derive(Clone)]
+    /// struct Constant;
+    ///
+    /// impl Node for Constant {
+    ///     type Message = std::convert::Infallible;
+    ///     type Timer = ();
+    ///
+    ///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+    ///         cx.reply(id, Reply::Ok(Value::Int(7)));
+    ///     }
+    /// }
+    ///
+    /// assert_eq!(ask(1, Constant, READ), Reply::Ok(Value::Int(7)));
+    /// ```
+    pub fn reply(&mut self, id: RequestId, reply: Reply) {
+        self.answer(id, reply, None);
+    }
+
+    /// Sets a timer to fire after `after` on this node's monotonic clock. It replaces a pending timer with that key.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// /// Gives up on each request after a second.
+    /// #[derive(Clone)]
+    /// struct Stuck;
+    ///
+    /// impl Node for Stuck {
+    ///     type Message = std::convert::Infallible;
+    ///     type Timer = RequestId;
+    ///
+    ///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+    ///         cx.set_timer(id, Span::from_secs(1));
+    ///     }
+    ///
+    ///     fn timer(&mut self, id: RequestId, cx: &mut Context<'_, Self>) {
+    ///         cx.reply(id, Reply::NotDone(NotDone::Unavailable));
+    ///     }
+    /// }
+    ///
+    /// assert_eq!(ask(1, Stuck, READ), Reply::NotDone(NotDone::Unavailable));
+    /// ```
+    pub fn set_timer(&mut self, timer: N::Timer, after: Span) {
+        let deadline = self.monotonic(ClockInfluence::Rate).saturating_add(after.as_nanos());
+        self.set(timer, Deadline::Monotonic(deadline));
+    }
+
+    /// Cancels a timer, if it is pending.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// /// Answers with the number of the first timer that fires.
+    /// #[derive(Clone)]
+    /// struct Timers;
+    ///
+    /// impl Node for Timers {
+    ///     type Message = std::convert::Infallible;
+    ///     type Timer = (RequestId, i64);
+    ///
+    ///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+    ///         cx.set_timer((id, 1), Span::from_secs(1));
+    ///         cx.set_timer((id, 2), Span::from_secs(2));
+    ///         cx.cancel_timer((id, 1));
+    ///     }
+    ///
+    ///     fn timer(&mut self, (id, number): Self::Timer, cx: &mut Context<'_, Self>) {
+    ///         cx.reply(id, Reply::Ok(Value::Int(number)));
+    ///     }
+    /// }
+    ///
+    /// assert_eq!(ask(1, Timers, READ), Reply::Ok(Value::Int(2)));
+    /// ```
+    pub fn cancel_timer(&mut self, timer: N::Timer) {
+        if let Some(event) = self.timers.remove(timer) {
+            self.core.agenda.cancel(event);
+        }
+    }
+
+    /// Returns this node's monotonic clock in nanoseconds. It never goes back, but may run fast or slow.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// let lease_ends = cx.monotonic_now() + Span::from_millis(500).as_nanos();
+    /// // In this or a later handler:
+    /// let has_lease = cx.monotonic_now() < lease_ends;
+    /// # assert!(has_lease);
+    /// # });
+    /// ```
+    pub fn monotonic_now(&mut self) -> u64 {
+        self.monotonic(ClockInfluence::Both)
+    }
+
+    /// Returns the random number generator of this incarnation. Its methods are those of [`Draw`].
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// let election_timeout = Span::from_millis(cx.random().in_range(150..=300));
+    /// cx.set_timer((), election_timeout);
+    /// # });
+    /// ```
+    pub fn random(&mut self) -> &mut Stream {
+        self.core.stream(self.me)
+    }
+
+    /// Starts a disk operation; [`Node::disk`] receives its result. A disk runs its operations in order.
+    ///
+    /// A write is durable only after a sync. `partita::store::WriteAheadLog` adds checksums, group commit and recovery.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// use std::collections::BTreeMap;
+    ///
+    /// /// Replies once it has recorded the request durably.
+    /// #[derive(Clone)]
+    /// struct Journal(BTreeMap<DiskId, RequestId>);
+    ///
+    /// impl Node for Journal {
+    ///     type Message = std::convert::Infallible;
+    ///     type Timer = ();
+    ///
+    ///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+    ///         cx.disk(DiskOperation::Append { file: "journal".into(), data: b"a request".to_vec() });
+    ///         let sync = cx.disk(DiskOperation::Sync { file: "journal".into() });
+    ///         self.0.insert(sync, id);
+    ///     }
+    ///
+    ///     fn disk(&mut self, operation: DiskId, result: &DiskResult, cx: &mut Context<'_, Self>) {
+    ///         if result.is_err() {
+    ///             cx.exit("the disk has failed");
+    ///         } else if let Some(id) = self.0.remove(&operation) {
+    ///             cx.reply(id, Reply::Ok(Value::Nil));
+    ///         }
+    ///     }
+    /// }
+    ///
+    /// assert_eq!(ask(1, Journal(BTreeMap::new()), READ), Reply::Ok(Value::Nil));
+    /// ```
+    pub fn disk(&mut self, what: DiskOperation) -> DiskId {
+        let operation = self.core.part(self.me).drive.number();
+        let slot = self.core.disk_operations.put(what);
+        self.core.outbox.push(Outgoing::Disk { operation, slot });
+        operation
+    }
+
+    /// Marks this node as ready. Until then its host refuses requests, but delivers messages from replicas. A refused request
+    /// has no effect, so a store that never calls this is unavailable, but not incorrect.
+    ///
+    /// The default of [`Node::start`] calls it. A node that overrides `start` must call it, there or after its recovery.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// /// Starts a timer before it accepts requests.
+    /// #[derive(Clone)]
+    /// struct Ticker;
+    ///
+    /// impl Node for Ticker {
+    ///     type Message = std::convert::Infallible;
+    ///     type Timer = ();
+    ///
+    ///     fn start(&mut self, cx: &mut Context<'_, Self>) {
+    ///         cx.set_timer((), Span::from_millis(100));
+    ///         cx.ready();
+    ///     }
+    ///
+    ///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+    ///         cx.reply(id, Reply::Ok(Value::Nil));
+    ///     }
+    /// }
+    ///
+    /// assert_eq!(ask(1, Ticker, READ), Reply::Ok(Value::Nil));
+    /// ```
+    pub fn ready(&mut self) {
+        if !self.core.state(self.me).is_ready {
+            self.core.state(self.me).is_ready = true;
+            self.core.annotate(Tag::Ready, self.me, 0, "");
+            self.core.misuse.iter_mut().for_each(|misuse| misuse.note_ready(self.me));
+        }
+    }
+
+    /// Declares this node's role in an epoch (term, view, ballot). The leader of a service is its live replica with the role
+    /// `"leader"` and the highest epoch.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// // After winning the election of a term. A fault that selects the leader now hits this replica.
+    /// let term = 4;
+    /// cx.role("leader", term);
+    /// # });
+    /// ```
+    pub fn role(&mut self, role: &'static str, epoch: u64) {
+        if self.core.part(self.me).role != Some((role, epoch)) {
+            self.core.end_role(self.me);
+            let (at, node) = (self.core.now(), self.me);
+            let place = self.core.roles.len();
+            let part = self.core.part(node);
+            (part.role, part.role_place) = (Some((role, epoch)), place);
+            self.core.roles.push(RoleTaken { at, node, role, epoch, until: None });
+            self.core.annotate(Tag::Role, self.me, epoch, role);
+            self.core.show(self.me, SeenSign::Role(role));
+        }
+    }
+
+    /// Adds a note to the trace, and so to the story of a failure. It must depend only on this node's state.
+    ///
+    /// ```
+    #[doc = include_str!("example_setup.txt")]
+    /// # in_handler(|cx| {
+    /// let votes = 1;
+    /// cx.note(&format!("has {votes} of {} votes", cx.majority()));
+    /// # });
+    /// ```
+    pub fn note(&mut self, text: &str) {
+        self.core.keep_note(self.me, text);
+        self.core.annotate(Tag::Note, self.me, 0, text);
+        self.core.show(self.me, SeenSign::Note(text));
+    }
+}
+
+/// # Advanced methods
+///
+/// These and all further methods are [listed by purpose](#advanced) above.
+impl<'a, N: Node> Context<'a, N> {
+    /// Returns the name of a node, such as `api-0`.
+    #[must_use]
+    pub fn name_of(&self, node: NodeId) -> &str {
+        self.core.parts.get(node.0 as usize).map_or("?", |part| &part.name)
+    }
+
+    /// Returns the replicas of another service, if one has this name.
+    pub fn service(&self, name: &str) -> Option<impl ExactSizeIterator<Item = NodeId> + Clone + use<N>> {
+        let &(first, count) = self.core.services.get(name)?;
+        Some((0..count as usize).map(move |index| NodeId(first + u32::try_from(index).unwrap_or(u32::MAX))))
     }
 
     /// Sends a request to a node of another service. [`Node::answer`] receives the reply, or an error after `timeout` on
@@ -136,11 +511,6 @@ impl<'a, N: Node> Context<'a, N> {
     #[must_use]
     pub const fn terms(&self) -> &'a Terms {
         self.terms
-    }
-
-    /// Replies to a request.
-    pub fn reply(&mut self, id: RequestId, reply: Reply) {
-        self.answer(id, reply, None);
     }
 
     /// Replies to a request, and gives the client a causal context for the object. The client sends it with its next request on that
@@ -212,12 +582,6 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.outbox.push(Outgoing::Send { to: id.from, body });
     }
 
-    /// Sets a timer to fire after `after` on this node's monotonic clock. It replaces a pending timer with that key.
-    pub fn set_timer(&mut self, timer: N::Timer, after: Span) {
-        let deadline = self.monotonic(ClockInfluence::Rate).saturating_add(after.as_nanos());
-        self.set(timer, Deadline::Monotonic(deadline));
-    }
-
     /// Sets a timer to fire when this node's wall clock shows `at` (nanoseconds as in [`WallTime`]); it follows
     /// steps of that clock.
     pub fn set_wall_timer(&mut self, timer: N::Timer, at: u64) {
@@ -231,19 +595,7 @@ impl<'a, N: Node> Context<'a, N> {
         self.timers.set(self.core, self.me, timer, deadline, cause);
     }
 
-    /// Cancels a timer, if it is pending.
-    pub fn cancel_timer(&mut self, timer: N::Timer) {
-        if let Some(event) = self.timers.remove(timer) {
-            self.core.agenda.cancel(event);
-        }
-    }
-
-    /// Returns this node's monotonic clock in nanoseconds. It never goes back, but may run fast or slow.
-    pub fn monotonic_now(&mut self) -> u64 {
-        self.monotonic(ClockInfluence::Both)
-    }
-
-    /// The same, for something that depends on the clock only so far.
+    /// Reads the monotonic clock. `reach` selects the kinds of clock fault that can affect the caller.
     fn monotonic(&mut self, reach: ClockInfluence) -> u64 {
         let now = self.core.now();
         let clock = &self.core.part(self.me).clock;
@@ -262,11 +614,6 @@ impl<'a, N: Node> Context<'a, N> {
         self.core.wall_at(self.me)
     }
 
-    /// Returns the random number generator of this incarnation.
-    pub fn random(&mut self) -> &mut Stream {
-        self.core.stream(self.me)
-    }
-
     /// Draws a seed from [`Self::random`] for a library's own generator, whichever version of `rand` it uses:
     /// `StdRng::from_seed(cx.random_seed())`.
     pub fn random_seed<const BYTES: usize>(&mut self) -> [u8; BYTES] {
@@ -275,14 +622,6 @@ impl<'a, N: Node> Context<'a, N> {
             chunk.copy_from_slice(&self.random().next_u64().to_le_bytes()[..chunk.len()]);
         }
         seed
-    }
-
-    /// Starts a disk operation; [`Node::disk`] receives its result. A disk runs its operations in order.
-    pub fn disk(&mut self, what: DiskOperation) -> DiskId {
-        let operation = self.core.part(self.me).drive.number();
-        let slot = self.core.disk_operations.put(what);
-        self.core.outbox.push(Outgoing::Disk { operation, slot });
-        operation
     }
 
     /// Occupies a core of this machine for `work`, while the node goes on handling events; [`Node::computed`] is called at the
@@ -328,38 +667,6 @@ impl<'a, N: Node> Context<'a, N> {
     /// the delay in its host's settings; the disk keeps everything.
     pub fn exit(&mut self, why: &str) {
         self.core.exit(self.me, why);
-    }
-
-    /// Marks this node as ready. Until then its host refuses requests, but delivers messages from replicas. A refused request
-    /// has no effect, so a store that never calls this is unavailable, but not incorrect.
-    pub fn ready(&mut self) {
-        if !self.core.state(self.me).is_ready {
-            self.core.state(self.me).is_ready = true;
-            self.core.annotate(Tag::Ready, self.me, 0, "");
-            self.core.misuse.iter_mut().for_each(|misuse| misuse.note_ready(self.me));
-        }
-    }
-
-    /// Declares this node's role in an epoch (term, view, ballot). The leader of a service is its live replica with the role
-    /// `"leader"` and the highest epoch.
-    pub fn role(&mut self, role: &'static str, epoch: u64) {
-        if self.core.part(self.me).role != Some((role, epoch)) {
-            self.core.end_role(self.me);
-            let (at, node) = (self.core.now(), self.me);
-            let place = self.core.roles.len();
-            let part = self.core.part(node);
-            (part.role, part.role_place) = (Some((role, epoch)), place);
-            self.core.roles.push(RoleTaken { at, node, role, epoch, until: None });
-            self.core.annotate(Tag::Role, self.me, epoch, role);
-            self.core.show(self.me, SeenSign::Role(role));
-        }
-    }
-
-    /// Adds a note to the trace, and so to the story of a failure. It must depend only on this node's state.
-    pub fn note(&mut self, text: &str) {
-        self.core.keep_note(self.me, text);
-        self.core.annotate(Tag::Note, self.me, 0, text);
-        self.core.show(self.me, SeenSign::Note(text));
     }
 
     /// Records that a rare path was reached, so that coverage shows which runs tested it.

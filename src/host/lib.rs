@@ -1,7 +1,10 @@
 //! Layer 1: the environment of a node: run queue, network, clock, disk, crash and restart; the [`Node`] trait.
 //!
-//! To write a protocol, implement [`Node`] and use the [`Context`] that its handlers get. To drive a simulation without a scenario
-//! file, start with [`Builder`]. A node can rely on these guarantees:
+//! A protocol needs six items of this module. It implements [`Node`], whose handlers act through a [`Context`]. Replicas exchange
+//! [`Message`]s, answer each [`Request`] with a [`Reply`], and show their state in a [`View`]. To drive a simulation without a
+//! scenario file, start with [`Builder`]. Most other items serve faults, reports and the built-in services.
+//!
+//! A node can rely on these guarantees:
 //!
 //! 1. Handlers run one at a time, to completion. Events of one instant happen in the order of [`class`]: faults end, faults start,
 //!    clocks change, nodes start, disk operations complete, work ends, messages arrive, timers fire, clients act. Within a class
@@ -29,12 +32,14 @@
 //! This layer knows nothing of JSON, scenarios, checkers or stores. Clients are ends of links without a process;
 //! layer 4 decides what they do.
 
+// First, so that the documentation of `Context` begins with its essential methods.
+mod context;
+
 mod builder;
 mod calls;
 mod chance;
 mod choice;
 mod clocks;
-mod context;
 mod core;
 mod disk;
 mod event;

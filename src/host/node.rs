@@ -25,6 +25,39 @@ pub struct NodeId(pub u32);
 /// State that is not `Clone` goes into a [`NoClone`](crate::NoClone).
 ///
 /// Callbacks run one at a time, in the order that [the `host` module](crate) describes. All of them have default implementations.
+///
+/// This example drives a node directly. To run one in a scenario, with clients, faults and checks, implement
+/// `partita::store::Protocol` as well.
+///
+/// ```
+/// # mod partita { pub use partita_host as host; pub mod prelude { pub use partita_host::*; pub use partita_kernel::Span; } }
+/// use partita::host::{Builder, HostSettings, Step, ZoneId};
+/// use partita::prelude::*;
+///
+/// /// Counts its requests.
+/// #[derive(Clone)]
+/// struct Counter(i64);
+///
+/// impl Node for Counter {
+///     type Message = std::convert::Infallible;
+///     type Timer = ();
+///
+///     fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+///         self.0 += 1;
+///         cx.reply(id, Reply::Ok(Value::Int(self.0)));
+///     }
+/// }
+///
+/// let mut builder = Builder::new(1);
+/// let replicas = builder.service("counter", &[ZoneId(0)], &HostSettings::default(), |_| Counter(0));
+/// let client = builder.client("client", ZoneId(0));
+/// let mut simulation = builder.finish()?;
+///
+/// simulation.call(client, NodeId(replicas.start), Request::Read { key: Key(0) }, Span::from_secs(1), 0);
+/// let Step::Answer { result, .. } = simulation.run() else { panic!("the call has not ended") };
+/// assert_eq!(result, Ok(Reply::Ok(Value::Int(1))));
+/// # Ok::<(), partita::host::BuildError>(())
+/// ```
 pub trait Node: Clone + 'static {
     /// The messages between replicas of this service. They never leave the service. Use [`Infallible`] if there are none.
     type Message: Message;
@@ -92,6 +125,28 @@ pub trait Node: Clone + 'static {
 }
 
 /// A message between replicas of one service. [`DebugMessage`](crate::DebugMessage) implements it for a library's message type.
+///
+/// ```
+/// # mod partita { pub use partita_host as prelude; }
+/// use partita::prelude::*;
+///
+/// #[derive(Clone, Debug, Hash)]
+/// enum Election {
+///     AskForVote { term: u64 },
+///     Vote { term: u64, is_granted: bool },
+/// }
+///
+/// impl Message for Election {
+///     fn kind(&self) -> &'static str {
+///         match self {
+///             Self::AskForVote { .. } => "ask_for_vote",
+///             Self::Vote { .. } => "vote",
+///         }
+///     }
+/// }
+///
+/// assert_eq!(Election::Vote { term: 3, is_granted: true }.kind(), "vote");
+/// ```
 pub trait Message: Clone + Debug + Hash + 'static {
     /// Returns the name of the message's type, such as `"vote"`. Reports show it, and triggers and message faults select by it.
     fn kind(&self) -> &'static str;
@@ -122,6 +177,31 @@ impl Message for Infallible {
 }
 
 /// The state that a node reports in [`Node::observe`].
+///
+/// ```
+/// # mod partita { pub use partita_host as prelude; }
+/// use partita::prelude::*;
+///
+/// /// Stores one object with its version.
+/// #[derive(Clone)]
+/// struct Replica {
+///     version: u64,
+///     value: Value,
+/// }
+///
+/// impl Node for Replica {
+///     type Message = std::convert::Infallible;
+///     type Timer = ();
+///
+///     fn observe(&self, view: &mut View) {
+///         view.entry(Key(0), self.version, self.value.clone());
+///     }
+/// }
+///
+/// let mut view = View::default();
+/// Replica { version: 3, value: Value::Int(7) }.observe(&mut view);
+/// assert_eq!(view.entries, [(Key(0), 3, Value::Int(7))]);
+/// ```
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct View {

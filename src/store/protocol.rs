@@ -12,6 +12,40 @@ use crate::onward::{CallSelection, OnwardCalls, RoutedRequest};
 /// Declarations are checked, not trusted: a checker tests each [`Promise`]. [`can_serve`](Self::can_serve) explains an unanswered
 /// operation, and exempts it from `liveness`. Both must be deterministic and free of side effects. Only [`node`](Self::node) is
 /// required; by default a kind promises nothing and tolerates no faults.
+///
+/// ```
+/// # mod partita { pub mod prelude { pub use partita_host::*; pub use partita_store::*; } }
+/// use partita::prelude::*;
+///
+/// /// The settings of the service.
+/// struct Memory {
+///     capacity: usize,
+/// }
+///
+/// /// One replica.
+/// #[derive(Clone)]
+/// struct Replica {
+///     capacity: usize,
+/// }
+/// # impl Node for Replica {
+/// #     type Message = std::convert::Infallible;
+/// #     type Timer = ();
+/// # }
+///
+/// impl Protocol for Memory {
+///     type Node = Replica;
+///
+///     fn node(&self, _: Birth) -> Replica {
+///         Replica { capacity: self.capacity }
+///     }
+///
+///     fn promises(&self) -> Vec<Promise> {
+///         vec![Promise::Linearizable]
+///     }
+/// }
+///
+/// assert_eq!(Memory { capacity: 100 }.tolerates(), Tolerance::NOTHING);
+/// ```
 pub trait Protocol: Send + Sync + 'static {
     /// The type of a replica.
     type Node: Node;
@@ -267,6 +301,17 @@ pub enum Crashes {
 }
 
 /// The faults under which a service keeps its promises. It need not stay available under them.
+///
+/// [`Protocol::tolerates`] returns it. Start from [`asynchronous`](Self::asynchronous) or [`NOTHING`](Self::NOTHING):
+///
+/// ```
+/// # mod partita { pub mod prelude { pub use partita_host::*; pub use partita_store::*; } }
+/// use partita::prelude::*;
+///
+/// // A protocol whose leases are safe only while clocks drift by at most 1%.
+/// let tolerance = Tolerance { drift_ppb: 10_000_000, ..Tolerance::asynchronous(Crashes::Minority) };
+/// assert!(tolerance.partitions && !tolerance.damage);
+/// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tolerance {

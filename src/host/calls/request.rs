@@ -34,6 +34,29 @@ pub enum Value {
 }
 
 /// A request from a client or another service.
+///
+/// A node matches the requests that it supports, and refuses the others.
+///
+/// ```
+/// # mod partita { pub use partita_host as prelude; }
+/// use partita::prelude::*;
+/// use std::collections::BTreeMap;
+///
+/// fn apply(objects: &mut BTreeMap<Key, Value>, request: &Request) -> Reply {
+///     match request {
+///         Request::Read { key } => Reply::Ok(objects.get(key).cloned().unwrap_or_default()),
+///         Request::Write { key, value } => {
+///             objects.insert(*key, value.clone());
+///             Reply::Ok(Value::Nil)
+///         }
+///         _ => Reply::NotDone(NotDone::Unsupported),
+///     }
+/// }
+///
+/// let mut objects = BTreeMap::new();
+/// apply(&mut objects, &Request::Write { key: Key(1), value: Value::Int(7) });
+/// assert_eq!(apply(&mut objects, &Request::Read { key: Key(1) }), Reply::Ok(Value::Int(7)));
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
 #[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
@@ -182,6 +205,28 @@ pub enum Request {
 }
 
 /// The answer to a [`Request`]. It says whether the request took effect, certainly did not, or may have.
+///
+/// Checkers rely on the difference, so reply [`NotDone`](Self::NotDone) only if the request can never take effect.
+///
+/// ```
+/// # mod partita { pub use partita_host as prelude; }
+/// use partita::prelude::*;
+///
+/// /// The reply to a write when its coordinator stops waiting.
+/// fn outcome(sent: usize, acknowledged: usize, majority: usize) -> Reply {
+///     if acknowledged >= majority {
+///         Reply::Ok(Value::Nil)
+///     } else if sent == 0 {
+///         Reply::NotDone(NotDone::Unavailable)
+///     } else {
+///         // A replica may have stored the value, or may still receive it.
+///         Reply::Unknown("no majority has answered".into())
+///     }
+/// }
+///
+/// assert_eq!(outcome(3, 2, 2), Reply::Ok(Value::Nil));
+/// assert!(matches!(outcome(3, 0, 2), Reply::Unknown(_)));
+/// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
 #[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]

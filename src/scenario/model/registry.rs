@@ -30,6 +30,46 @@ pub(crate) enum EitherProtocol<P: Protocol, Q> {
 
 /// The kinds of service and the expectations that scenario files can use. [`Registry::standard`] has the built-in ones; add your
 /// own.
+///
+/// ```
+/// # mod partita {
+/// #     pub use partita_scenario as scenario;
+/// #     pub mod prelude { pub use {partita_host::*, partita_scenario::Registry, partita_store::*}; }
+/// # }
+/// use partita::prelude::*;
+/// use partita::scenario::Scenario;
+/// use partita::scenario::input::count;
+///
+/// /// A protocol with one setting.
+/// struct Memory {
+///     capacity: u32,
+/// }
+/// # #[derive(Clone)]
+/// # struct Replica;
+/// # impl Node for Replica {
+/// #     type Message = std::convert::Infallible;
+/// #     type Timer = ();
+/// # }
+/// # impl Protocol for Memory {
+/// #     type Node = Replica;
+/// #     fn node(&self, _: Birth) -> Replica {
+/// #         Replica
+/// #     }
+/// # }
+///
+/// let registry = Registry::standard().with("memory", "Keeps objects in memory.", 1..=1, |fields| {
+///     let capacity = fields.optional("capacity", "The largest number of objects.", count(1..=1_000_u32), 100);
+///     Some(Memory { capacity: capacity? })
+/// });
+/// let file = br#"{
+///     "version": 1, "title": "A kind of my own", "duration": "1s",
+///     "services": { "store": { "memory": { "capacity": 10 } } },
+///     "clients": { "c": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 } } },
+///     "hypothesis": { "always": ["linearizable"] }
+/// }"#;
+/// assert!(Scenario::parse("own.json", file, &registry).is_ok());
+/// assert!(Scenario::parse("own.json", file, &Registry::standard()).is_err());
+/// ```
 #[derive(Clone, Default)]
 pub struct Registry {
     kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
