@@ -32,7 +32,7 @@ pub struct Declaration {
     notes_completions: bool,
     never_computes: bool,
     discards_writes: bool,
-    /// If it follows read preferences: the number of nodes with data in each group, and the number of all its nodes.
+    /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
     replica_reads: Option<(u32, u32)>,
     /// The read preferences of its calls, each with the callee.
     read_preferences: Vec<(String, ReadPreference)>,
@@ -72,25 +72,25 @@ pub enum GroupSource {
     Changes,
 }
 
-/// The most that the side calls of a service do.
+/// What a service's side calls can do, ordered from the least to the greatest effect.
 #[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum SideCalls {
     #[default]
     None,
-    /// They pass the request on unchanged, or compensate it.
+    /// Side calls pass the request on unchanged, or compensate it.
     Unchanged,
-    /// They generate requests, and writes only for a write.
+    /// Side calls generate their own requests, but write only if the original request is a write.
     Generated,
-    /// They generate writes for any request.
+    /// Side calls may generate writes for any request.
     Writes,
 }
 
 /// The part that a service plays in a system.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 enum Function {
-    /// It may hold objects.
+    /// A service that may hold objects.
     #[default]
     Store,
     Router,
@@ -179,7 +179,7 @@ impl Declaration {
     }
 }
 
-/// What the upper layers read.
+/// The declarations of built-in kinds, and the accessors for higher layers.
 #[doc(hidden)]
 impl Declaration {
     #[must_use]
@@ -187,7 +187,7 @@ impl Declaration {
         Self { call_plan: Some(plan), ..self }
     }
 
-    /// Returns its calls for one request. Without a declared plan, it may make all of its calls.
+    /// Returns the calls that the service makes for one request. Without a declared plan, it may make all of its calls.
     pub fn call_plan(&self) -> CallPlan {
         let call = |it: &Dependency| CallPlan::Call {
             service: it.service.clone(),
@@ -199,7 +199,7 @@ impl Declaration {
         self.call_plan.clone().unwrap_or_else(|| CallPlan::Each(onward.map(call).collect()))
     }
 
-    /// Its steps name these endpoints.
+    /// Declares the endpoints that the service's steps name.
     #[must_use]
     pub fn with_endpoints(mut self, names: impl IntoIterator<Item = String>) -> Self {
         self.endpoints.extend(names);
@@ -215,7 +215,7 @@ impl Declaration {
         self.has_fences
     }
 
-    /// It takes locks at these services.
+    /// Declares the services at which this one takes locks.
     #[must_use]
     pub fn with_locks(mut self, services: impl IntoIterator<Item = String>) -> Self {
         self.locks.extend(services);
@@ -226,7 +226,7 @@ impl Declaration {
         &self.locks
     }
 
-    /// It sends fencing tokens to these services, each with the place of the call in its file.
+    /// Declares the services that get fencing tokens from this one, each with the position of the call in the scenario file.
     #[must_use]
     pub fn with_fenced_calls(mut self, calls: impl IntoIterator<Item = (String, crate::Provenance)>) -> Self {
         self.fenced_calls.extend(calls);
@@ -237,7 +237,7 @@ impl Declaration {
         &self.fenced_calls
     }
 
-    /// Consumer groups can read it.
+    /// Declares that consumer groups can read this service.
     #[must_use]
     pub fn serving_groups(self, source: GroupSource) -> Self {
         Self { group_source: Some(source), ..self }
@@ -247,7 +247,8 @@ impl Declaration {
         self.group_source
     }
 
-    /// It [takes its messages](Self::takes_from) as a member of this consumer group: from a topic, or the changes of a store.
+    /// Declares that the service [takes its messages](Self::takes_from) as a member of this consumer group, from a topic or from
+    /// the change feed of a store.
     #[must_use]
     pub fn in_group(self, group: &str, follows_changes: bool) -> Self {
         Self { group: Some(group.to_owned()), follows_changes, ..self }
@@ -324,20 +325,20 @@ impl Declaration {
         if let Function::Queue { max_deliveries, .. } = self.function { max_deliveries } else { None }
     }
 
-    /// It moves its dead letters to this queue.
+    /// Declares the queue to which dead letters are moved.
     #[must_use]
     pub fn moving_dead_letters_to(mut self, queue: String) -> Self {
         self.calls.push(Dependency { service: queue.clone(), attempts: 1, patience: None, attempt: None });
         Self { dead_letters_to: Some(queue), ..self }
     }
 
-    /// Its replicas answer [`Request::Probe`](partita_host::Request::Probe), and get these probes.
+    /// Declares the health probes that the replicas get. They must answer [`Request::Probe`](partita_host::Request::Probe).
     #[must_use]
     pub fn with_health(self, health: Option<HealthChecks>) -> Self {
         Self { health, ..self }
     }
 
-    /// As a queue, it redelivers a message after this time.
+    /// Declares the time after which a queue redelivers a message.
     #[must_use]
     pub fn with_visibility_timeout(self, timeout: Span) -> Self {
         Self { visibility_timeout: Some(timeout), ..self }
@@ -347,7 +348,7 @@ impl Declaration {
         self.visibility_timeout
     }
 
-    /// As a queue, it takes back the messages of a worker whose process has ended.
+    /// Declares whether a queue takes back the messages of a worker whose process has ended.
     #[must_use]
     pub fn redelivering_on_disconnect(self, redelivers_on_disconnect: bool) -> Self {
         Self { redelivers_on_disconnect, ..self }
@@ -357,7 +358,7 @@ impl Declaration {
         self.redelivers_on_disconnect
     }
 
-    /// As a cache, it acknowledges writes before its store has them.
+    /// Declares whether a cache acknowledges writes before its store has them.
     #[must_use]
     pub fn writing_behind(self, writes_behind: bool) -> Self {
         Self { writes_behind, ..self }
@@ -367,7 +368,7 @@ impl Declaration {
         self.writes_behind
     }
 
-    /// As a cache with a capacity, it drops a value that is younger than this only to make room.
+    /// Declares, for a cache with a capacity, the age below which a value is dropped only to make room.
     #[must_use]
     pub fn with_eviction_age(self, eviction_age: Option<Span>) -> Self {
         Self { eviction_age, ..self }
@@ -377,7 +378,7 @@ impl Declaration {
         self.eviction_age
     }
 
-    /// As a lock service, it frees a lock after this time without a renewal.
+    /// Declares the time without a renewal after which a lock service frees a lock.
     #[must_use]
     pub(crate) fn with_lease(self, lease: Option<Span>) -> Self {
         Self { lease, ..self }
@@ -387,7 +388,7 @@ impl Declaration {
         self.lease
     }
 
-    /// As a worker, it restarts that timeout at this interval.
+    /// Declares the interval at which a worker extends the visibility timeout of its messages.
     #[must_use]
     pub fn with_heartbeat(self, heartbeat: Option<Span>) -> Self {
         Self { heartbeat, ..self }
@@ -397,7 +398,8 @@ impl Declaration {
         self.heartbeat
     }
 
-    /// It has no leader, and a request waits for exactly as many replicas as [`Protocol::can_serve`] requires.
+    /// Declares that the service has no leader, and that a request waits for exactly as many replicas as [`Protocol::can_serve`]
+    /// requires.
     #[must_use]
     pub fn with_quorums(self) -> Self {
         Self { has_quorums: true, ..self }
@@ -407,13 +409,13 @@ impl Declaration {
         self.has_quorums
     }
 
-    /// One of its circuit breakers counts an answer that takes this long as a failure.
+    /// Declares that one of the service's circuit breakers counts an answer that takes this long as a failure.
     #[must_use]
     pub fn with_slow_after(self, limit: Option<Span>) -> Self {
         Self { slow_after: self.slow_after.into_iter().chain(limit).min(), ..self }
     }
 
-    /// Its replicas give an election up after at most this time.
+    /// Declares the longest time that a replica waits for an election to succeed.
     #[must_use]
     pub fn with_election_timeout(self, timeout: Span) -> Self {
         Self { election_timeout: Some(timeout), ..self }
@@ -447,7 +449,7 @@ impl Declaration {
         self.health.as_ref().map_or(&[], |health| &health.calls)
     }
 
-    /// The probe calls whose failure leaves it without a ready replica.
+    /// The calls that health probes depend on: if one keeps failing, no replica is ready.
     pub fn probe_needs(&self) -> &[crate::OnwardCall] {
         self.health.as_ref().map_or(&[], |health| &health.needs)
     }
@@ -456,7 +458,7 @@ impl Declaration {
         self.dead_letters_to.as_deref()
     }
 
-    /// As a worker, it tells the host which messages it has completed.
+    /// Declares that a worker reports its completed messages to the host.
     #[must_use]
     pub fn noting_completions(self) -> Self {
         Self { notes_completions: true, ..self }
@@ -470,8 +472,8 @@ impl Declaration {
         self.acknowledges_before_work
     }
 
-    /// It follows the read preference of a request. Only the first `replicas` of the `nodes` in a group have data, and callers leave
-    /// out the others.
+    /// Declares that the service follows the read preference of a request. Only the first `replicas` of the `nodes` in a group have
+    /// data, and callers skip the others.
     #[must_use]
     pub fn serving_replica_reads(self, replicas: u32, nodes: u32) -> Self {
         Self { replica_reads: Some((replicas, nodes)), ..self }

@@ -1,5 +1,5 @@
-//! Every store on disks that fail: it may lose what the disk lost, but never panic; and where the disk says that it
-//! failed, never lie.
+//! Tests of the stores on failing disks. A store may lose what its disk lost, but must not panic. If the disk reports its failures,
+//! the store must also give no wrong answer.
 
 use super::harness::{Call, Harness, is_linearizable, read, slow_disks, write};
 use super::{MajorityRegister, Protocol, Quorum, Raft, Single, Transactional};
@@ -9,7 +9,7 @@ use partita_kernel::{Draw, Span, SplitMix64};
 const HALF: u64 = 500_000_000;
 const FAULT: FaultId = FaultId(77);
 
-/// Disks that say that they failed.
+/// Faults that never return wrong data silently.
 const HONEST: [DiskFault; 8] = [
     DiskFault::Errors { of: DiskAccess::Reads, ppb: HALF },
     DiskFault::Errors { of: DiskAccess::Writes, ppb: HALF },
@@ -21,7 +21,7 @@ const HONEST: [DiskFault; 8] = [
     DiskFault::Stall,
 ];
 
-/// Disks that do not.
+/// Faults that corrupt data silently.
 const LYING: [DiskFault; 4] = [
     DiskFault::BitRot { ppb: HALF / 10 },
     DiskFault::BitRot { ppb: HALF },
@@ -29,7 +29,7 @@ const LYING: [DiskFault; 4] = [
     DiskFault::Misdirection { ppb: 2 * HALF },
 ];
 
-/// Sends random requests while the disk of the first replica fails now and then, and it crashes; then heals it.
+/// Sends random requests while the first replica suffers disk faults and crashes, and then heals it.
 fn trouble<P: Protocol>(protocol: P, replicas: u32, what: DiskFault, seed: u64) -> Harness {
     let host = HostSettings { restart_after: Span::from_millis(20), ..slow_disks() };
     let mut store = Harness::new(protocol, replicas as usize, &host);
@@ -52,7 +52,7 @@ fn trouble<P: Protocol>(protocol: P, replicas: u32, what: DiskFault, seed: u64) 
     store
 }
 
-/// Trouble after which the first replica serves again.
+/// Runs [`trouble`], checks that the first replica serves again, and returns the calls.
 fn trial<P: Protocol>(protocol: P, replicas: u32, what: DiskFault, seed: u64) -> Vec<Call> {
     let mut store = trouble(protocol, replicas, what, seed);
     store.ask(0, read()).expect("all is healed");
@@ -71,7 +71,7 @@ fn a_store_on_a_disk_that_says_that_it_fails_stays_right() {
         // A replica whose disk has failed leaves until it is restarted.
         let raft = trouble(Raft::default(), 3, what, seed).calls;
         assert!(is_linearizable(&raft), "raft, {what:?}, seed {seed}: {raft:#?}");
-        // It is not linearizable, but serves.
+        // A quorum store is not linearizable, so only check that it serves again.
         trial(Quorum::default(), 3, what, seed);
     }
 }

@@ -8,7 +8,7 @@ use partita_host::{Key, Request};
 
 use crate::log::{RecordReader, put_number};
 
-/// The name of the count of requests that a fence has refused.
+/// The name of the counter of requests that a fence has refused.
 pub(crate) const REFUSED_BY_FENCE: &str = "refused_by_fence";
 
 /// The parts of fencing that can be left out.
@@ -32,7 +32,7 @@ impl FenceRules {
     /// Returns the key and the token of a request, if a fence applies to it.
     pub(crate) fn fence_of(self, request: &Request, token: Option<u64>) -> Option<(Key, u64)> {
         let token = token.filter(|_| self.covers_reads || !request.is_read())?;
-        // A compensation only takes back what its own request has written.
+        // A compensation passes every fence, because it only undoes its own request's write.
         request.key().filter(|_| !matches!(request, Request::Undo { .. })).map(|key| (key, token))
     }
 }

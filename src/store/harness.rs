@@ -33,7 +33,7 @@ pub fn done() -> Ending {
     Ok(Reply::Ok(Value::Nil))
 }
 
-/// Hosts whose disks take ten milliseconds to sync, longer than a message to go and its answer to come.
+/// Host settings with disks that take 10 ms to sync, which is longer than a round trip.
 pub fn slow_disks() -> HostSettings {
     let disk = DiskTiming { sync: Sampler::constant(Span::from_millis(10)), ..DiskTiming::default() };
     HostSettings { disk, ..HostSettings::default() }
@@ -47,9 +47,9 @@ pub type Ending = Result<Reply, CallError>;
 pub struct Call {
     pub request: Request,
     pub invoked: Time,
-    /// When it ended, and how.
+    /// The time and the result of the call's end.
     pub end: Option<(Time, Ending)>,
-    /// What the client has seen of the object by it, if the store told.
+    /// The causal context of the reply, if it has one.
     pub seen: Option<CausalContext>,
 }
 
@@ -64,12 +64,12 @@ pub struct Harness {
 const CALL_TIMEOUT: Span = Span::from_secs(2);
 
 impl Harness {
-    /// Starts the replicas, all links taking a millisecond, and lets them get ready.
+    /// Starts the replicas on links with a latency of 1 ms, and waits until they are ready.
     pub fn new<P: Protocol>(protocol: P, replicas: usize, host: &HostSettings) -> Self {
         Self::with_links(protocol, replicas, host, &Link::default(), 1)
     }
 
-    /// The same with links of this kind between the replicas.
+    /// Like [`Self::new`], with the given links between the replicas.
     pub fn with_links<P: Protocol>(
         protocol: P,
         replicas: usize,
@@ -90,7 +90,7 @@ impl Harness {
         harness
     }
 
-    /// Sends a request to a replica; answers its number among the calls.
+    /// Sends a request to a replica, and returns its index in `calls`.
     pub fn call(&mut self, replica: u32, request: Request) -> usize {
         self.call_on_terms(replica, request, Terms::NONE)
     }
@@ -108,7 +108,7 @@ impl Harness {
         self.ask_on_terms(replica, request, Terms::NONE).0
     }
 
-    /// The same, with what the client has seen by it.
+    /// Like [`Self::ask`], with terms. Also returns the causal context of the reply.
     pub fn ask_on_terms(&mut self, replica: u32, request: Request, terms: Terms) -> (Ending, Option<CausalContext>) {
         let number = self.call_on_terms(replica, request, terms);
         loop {
@@ -125,7 +125,7 @@ impl Harness {
         while self.step() != Some(self.waits) {}
     }
 
-    /// Runs to the next thing that is told, and answers its token.
+    /// Runs until the next answer or token, and returns the token if it is one.
     fn step(&mut self) -> Option<u64> {
         match self.simulation.run() {
             Step::Answer { tag, result, seen, .. } => {
@@ -139,7 +139,7 @@ impl Harness {
         }
     }
 
-    /// Lets replicas crash and their disks lose what `keeps` does not keep, and lets them get ready again.
+    /// Crashes and restarts replicas, and waits until they are ready. `keeps` decides which unsynced writes survive.
     pub fn power_cycle(&mut self, replicas: &[u32], keeps: CrashKeeps) {
         replicas.iter().for_each(|&replica| self.crash(replica, keeps));
         self.run_for(Span::from_millis(5));
@@ -163,7 +163,7 @@ impl Harness {
         self.simulation.restart(FaultId(replica.into()), NodeId(replica));
     }
 
-    /// Parts the replicas into two groups, until healed; the client reaches both.
+    /// Partitions the replicas into two groups until [`Self::heal`]. The client reaches both.
     pub fn part(&mut self, group: &[u32], other: &[u32]) {
         let set = |nodes: &[u32]| nodes.iter().copied().map(NodeId).collect::<NodeSet>();
         self.simulation.cut(CUT, Cut::Groups(vec![set(group), set(other)]), CutAt::SendAndArrival);
@@ -184,7 +184,7 @@ impl Harness {
 
 const CUT: FaultId = FaultId(1_000);
 
-/// Sends random requests to random replicas while replicas crash and links fail, and answers what the client saw.
+/// Sends random requests to random replicas while replicas crash and links fail, and returns the client's calls.
 pub fn chaos<P: Protocol>(protocol: P, replicas: u32, requests: &[&str], seed: u64) -> Vec<Call> {
     let latency = Sampler::uniform(Span::ZERO, Span::from_millis(4)).expect("an interval");
     let link = Link { latency, loss_ppb: 50_000_000, duplication_ppb: 50_000_000, ..Link::default() };
@@ -216,17 +216,17 @@ pub fn chaos<P: Protocol>(protocol: P, replicas: u32, requests: &[&str], seed: u
     harness.calls
 }
 
-/// What a call says to the oracle.
+/// A call that may have taken effect, as the linearizability oracle sees it.
 struct OracleEffect<'a> {
     request: &'a Request,
     invoked: Time,
-    /// When the answer came, and what it was; the end of time, if the effect may come at any time.
+    /// The time of the answer; `Time::MAX` if the outcome is unknown, because the call may then take effect at any time.
     completed: Time,
     answer: Option<&'a Reply>,
 }
 
 impl OracleEffect<'_> {
-    /// What the register holds after it, if it could have been answered so before.
+    /// Returns the register's value after this call, or `None` if the call's answer is impossible for the value `held`.
     fn after(&self, held: &Value) -> Option<Value> {
         let (answer, next) = match self.request {
             Request::Write { value, .. } => (Reply::Ok(Value::Nil), value.clone()),
@@ -238,8 +238,8 @@ impl OracleEffect<'_> {
     }
 }
 
-/// Whether there is an order of the calls, one after the other, that explains every answer (Wing and Gong, Testing and
-/// Verifying Concurrent Objects, 1993, with states that were seen before left out).
+/// Whether some sequential order of the calls explains every answer (Wing and Gong, Testing and Verifying Concurrent Objects,
+/// 1993). The search skips states that it has already visited.
 pub fn is_linearizable(calls: &[Call]) -> bool {
     let effects: Vec<_> = calls.iter().filter_map(effect).collect();
     assert!(effects.len() <= 64, "one bit for each call");

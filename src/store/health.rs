@@ -21,13 +21,13 @@ pub struct HealthChecks {
     pub lists_all_if_none: bool,
     /// The calls of all probes.
     pub calls: Vec<Dependency>,
-    /// The same, with their requests and endpoints.
+    /// The calls of all probes, with their requests and endpoints.
     pub reads: Vec<OnwardCall>,
-    /// Those without which the service ends up with no replica to call.
+    /// The probe calls that must succeed for any replica to stay available to callers.
     pub needs: Vec<OnwardCall>,
 }
 
-/// When a probe is made, and how many results in a row count.
+/// The schedule of a probe, and the numbers of consecutive results that change a replica's health.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]

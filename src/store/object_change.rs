@@ -33,7 +33,7 @@ pub(crate) enum ObjectAction {
 }
 
 impl ObjectAction {
-    /// Whether the action fits an object with this value: a number is no list, and a counter does not overflow.
+    /// Whether the action can be applied to this value: the types must match, and a counter must not overflow.
     pub(crate) const fn fits(&self, held: &Value) -> bool {
         match (self, held) {
             (Self::Set { .. } | Self::Remove(..) | Self::Subtract(..), _)
@@ -70,7 +70,8 @@ impl ObjectAction {
 }
 
 impl ObjectChange {
-    /// The change that a request asks for, if it is one that the store supports. The sum of a subtraction is still 0.
+    /// Returns the change that a request asks for, or `None` if it is no supported write. For a subtraction, the caller has to fill
+    /// in the sum.
     pub(crate) fn of(request: &Request, idempotency: Option<IdempotencyKey>) -> Option<Self> {
         let action = match request {
             Request::Write { value, .. } => ObjectAction::Set { value: value.clone(), expected: None },
@@ -92,7 +93,7 @@ impl ObjectChange {
         Some(Self { key: request.key()?, action })
     }
 
-    /// The request that asked for it.
+    /// Returns the request that corresponds to this change.
     pub(crate) fn request(&self) -> Request {
         let key = self.key;
         let undo = |write, of| Request::Undo { write: Box::new(write), of, unless_applied: false };
@@ -114,7 +115,7 @@ impl ObjectChange {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct KeyLedger {
     pub(crate) tombstones: Tombstones,
-    /// The sum that was added under each key, and not compensated.
+    /// The sum of the uncompensated additions under each key.
     added: BTreeMap<IdempotencyKey, i64>,
 }
 

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use partita_host::{EndpointId, Request};
 
-/// The place of a setting in its file. Only the reader of the file knows the type.
+/// The position of a setting in the scenario file. Its type is erased, because it belongs to a higher layer.
 #[doc(hidden)]
 pub type Provenance = Option<Arc<dyn Any + Send + Sync>>;
 
@@ -25,13 +25,13 @@ pub struct RoutedRequest {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum CallSelection {
-    /// All that may be made.
+    /// All calls that may be made.
     Possible,
-    /// Those without which there is no full answer, when caches are full.
+    /// The calls that a full answer needs when caches are warm.
     Needed,
-    /// The same when caches are empty.
+    /// The calls that a full answer needs when caches are empty.
     NeededAtFirst,
-    /// Those whose answer may be the answer.
+    /// The calls whose reply may be passed on as the service's own.
     Answering,
 }
 
@@ -42,7 +42,7 @@ pub enum CallSelection {
 pub struct OnwardCall {
     pub service: String,
     pub asked: RoutedRequest,
-    /// Whether the caller generates the request, and does not pass on its own.
+    /// Whether the caller generates this request instead of passing on the one that it received.
     pub is_generated: bool,
     pub written_at: Provenance,
 }
@@ -53,7 +53,7 @@ pub struct OnwardCall {
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct OnwardCalls {
     pub calls: Vec<OnwardCall>,
-    /// The choices by endpoint that have no branch for the request, each with the endpoints that it has.
+    /// The steps that branch by endpoint and have no branch for this request, each with the endpoints that it does handle.
     pub missing_branches: Vec<(Vec<String>, Provenance)>,
 }
 
@@ -73,9 +73,9 @@ pub enum CallPlan {
         service: String,
         /// The largest number of requests, with retries and repetitions.
         attempts: u64,
-        /// `None` keeps the kind of the request.
+        /// Whether the call is a read; `None` if it is the same as the incoming request.
         is_read: Option<bool>,
-        /// `None` keeps the endpoint of the request.
+        /// The endpoint of the call; `None` if it is that of the incoming request.
         endpoint: Option<EndpointId>,
     },
     /// All of these plans, in a row or in parallel.

@@ -48,11 +48,11 @@ fn checksum(previous: Checksum, payload: &[u8]) -> Checksum {
 pub(super) struct LogReader {
     /// The total length in bytes of the complete, valid records so far.
     pub(super) valid: u64,
-    /// The checksum of the last of them.
+    /// The checksum of the last valid record.
     pub(super) last: Checksum,
-    /// Whether the bytes after them are invalid.
+    /// Whether the bytes after the valid records are corrupt.
     pub(super) damaged: bool,
-    /// The bytes after them, which the next chunk may complete to a record.
+    /// The bytes after the valid records. The next chunk may complete them to a record.
     rest: Vec<u8>,
 }
 
@@ -239,7 +239,7 @@ mod tests {
         (any::<u64>(), value).prop_map(|(number, value)| Pair(number, value))
     }
 
-    /// The bytes of the records, and where each of them ends.
+    /// Returns the encoded records, and the offset at which each ends.
     fn write(records: &[Pair]) -> (Vec<u8>, Vec<usize>) {
         let (mut bytes, mut ends, mut last) = (Vec::new(), Vec::new(), 0);
         for record in records {

@@ -19,10 +19,10 @@ use format::{Checksum, LogReader, write_record};
 pub use format::{LogRecord, RecordReader, put_bytes, put_number, put_value};
 pub use write_ahead::WriteAheadLog;
 
-/// The rare path of every kind of service that keeps such a log.
+/// The rare path that every kind with a log declares: recovery has truncated a torn tail.
 pub const TORN_TAIL: &str = "cut the torn tail of a log";
 
-/// A point of every kind of service that keeps such a log.
+/// The rare point that every kind with a log declares.
 pub const SHORT_GROUP: RarePoint = RarePoint {
     name: "log.short_group",
     doc: "Only one of several pending records is written; the others wait for the next group commit.",
@@ -48,7 +48,7 @@ pub enum Acceptance {
 /// The result of a completed disk operation for the user of the log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum LogEvent<R> {
-    /// Nothing yet.
+    /// There is nothing for the user to handle.
     Nothing,
     /// These records were found on the disk, in this order, each with its number in the log, from 1.
     Recovered(Vec<(u64, R)>),
@@ -63,10 +63,10 @@ pub enum LogEvent<R> {
 /// The state of the pending records after a failure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogFailure {
-    /// They are not in the file. The log still takes new records.
+    /// The records are not in the file. The log still takes new ones.
     NotWritten,
-    /// They may or may not be durable. The log rejects new records, because the file's content is unknown after a failed sync
-    /// (Rebello and others, Can Applications Recover from fsync Failures?, USENIX ATC 2020). A restart reads it again.
+    /// The records may or may not be durable. The log rejects new records, because the file's content is unknown after a failed
+    /// sync (Rebello and others, Can Applications Recover from fsync Failures?, USENIX ATC 2020). A restart reads it again.
     Unknown,
 }
 
@@ -94,13 +94,13 @@ enum LogState {
     Closed,
     Reading(DiskId, LogReader),
     Cutting(DiskId),
-    /// For the sync of what was read.
+    /// The sync of the recovered records.
     Opening(DiskId),
     Idle,
-    /// For an append that will leave this checksum as the last.
+    /// An append, with the checksum of its last record.
     Appending(DiskId, Checksum),
     Syncing(DiskId),
-    /// For the next step of a replacement that will leave this checksum as the last.
+    /// The current step of a replacement, with the checksum of the replacement's last record.
     Replacing(DiskId, LogStep, Checksum),
     Broken,
 }
@@ -111,10 +111,10 @@ enum LogStep {
     /// Any file left by an earlier replacement is being removed.
     Clearing,
     Writing,
-    /// The new file is synced.
+    /// The new file is being synced.
     Syncing,
     Renaming,
-    /// The new name is synced.
+    /// The rename is being synced.
     Ending,
 }
 
@@ -186,7 +186,7 @@ impl<R: LogRecord> Log<R> {
     /// Returns the pending records with their numbers, in order.
     pub fn pending(&self) -> impl DoubleEndedIterator<Item = (u64, &R)> {
         let first = self.accepted + 1;
-        // A replacement has a number among theirs.
+        // A pending replacement takes up one record number.
         let before = self.replacement.as_ref().map_or(usize::MAX, |(before, _)| *before);
         let number = move |place: usize| first + place as u64 + u64::from(place >= before);
         self.pending.iter().enumerate().map(move |(place, record)| (number(place), record))
@@ -228,7 +228,7 @@ impl<R: LogRecord> Log<R> {
     pub fn disk<N: Node>(&mut self, done: DiskId, result: &DiskResult, cx: &mut Context<'_, N>) -> LogEvent<R> {
         match (std::mem::replace(&mut self.state, LogState::Idle), result) {
             (LogState::Reading(read, replay), _) if read == done => self.after_read(replay, result, cx),
-            // The file is as it was before: `last` stays.
+            // A failed append leaves the file unchanged, so `last` stays valid.
             (LogState::Appending(append, _), Err(_)) if append == done => self.fail(LogFailure::NotWritten),
             (LogState::Replacing(step, LogStep::Clearing, last), Err(DiskError::NotFound)) if step == done => {
                 self.replace_on(LogStep::Clearing, last, cx)
@@ -409,7 +409,7 @@ impl SeenRecords {
     /// Returns the records pushed since the last call, with their numbers.
     pub fn look<'l, R: LogRecord>(&mut self, log: &'l Log<R>) -> impl Iterator<Item = (u64, &'l R)> + use<'l, R> {
         let last = log.last();
-        // What a crash or a failed disk took has left its numbers to others.
+        // After a crash or a disk failure, new records reuse the numbers of lost ones.
         let before = std::mem::replace(&mut self.0, last).min(last);
         log.pending().skip(usize::try_from(before.saturating_sub(log.accepted())).unwrap_or(usize::MAX))
     }

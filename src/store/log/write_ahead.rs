@@ -54,6 +54,20 @@ use super::{Acceptance, Log, LogEvent, LogRecord, LogState, RecordReader, put_by
 /// }
 ///
 /// let counter = Counter { count: 0, log: WriteAheadLog::new("counter") };
+/// # let mut builder = Builder::new(1);
+/// # builder.service("counter", &[ZoneId(0)], &HostSettings::default(), move |_| counter.clone());
+/// # let client = builder.client("client", ZoneId(0));
+/// # let mut simulation = builder.finish().unwrap();
+/// # let second = partita_kernel::Span::from_secs(1);
+/// # for count in 1..=2 {
+/// #     simulation.schedule_token(simulation.now() + second, class::FAULT_START, 0);
+/// #     assert!(matches!(simulation.run(), Step::Token { .. }));
+/// #     simulation.call(client, NodeId(0), Request::Read { key: Key(0) }, second, 0);
+/// #     let Step::Answer { result, .. } = simulation.run() else { panic!("the call has not ended") };
+/// #     assert_eq!(result, Ok(Reply::Ok(Value::Int(count))));
+/// #     simulation.crash(FaultId(1), NodeId(0), CrashSettings { silent: false, keeps: CrashKeeps::Nothing });
+/// #     simulation.restart(FaultId(1), NodeId(0));
+/// # }
 /// ```
 #[derive(Clone, Debug)]
 pub struct WriteAheadLog<Output> {
@@ -66,7 +80,7 @@ pub struct WriteAheadLog<Output> {
     durable: u64,
     /// The number of records in the file at the end of recovery.
     found: u64,
-    /// Each output with the number of writes before it.
+    /// The held outputs, each with the number of writes that must be durable before its release.
     held: VecDeque<(u64, Output)>,
 }
 
@@ -176,7 +190,7 @@ impl<Output> WriteAheadLog<Output> {
         self.pass_on(cx);
     }
 
-    /// Gives the waiting writes to the log, in order and as far as it takes them.
+    /// Passes the waiting writes to the log in order, until it accepts no more.
     fn pass_on<N: Node>(&mut self, cx: &mut Context<'_, N>) {
         while self.log.is_open() {
             match self.waiting.pop_front() {

@@ -1,8 +1,8 @@
 //! The part of a node that carries out a client's operation, in up to two phases with a majority each.
 //!
-//! A phase is the procedure `communicate` of Attiya, Bar-Noy and Dolev (1995): ask every replica until a majority has
-//! answered. It is asked again of those that have not, because messages and answers get lost; asking twice changes
-//! nothing, because replicas only ever move to newer values.
+//! A phase is the procedure `communicate` of Attiya, Bar-Noy and Dolev (1995): ask every replica until a majority has answered.
+//! Because messages get lost, the request is resent to silent replicas. A duplicate is harmless, since replicas only move to newer
+//! values.
 
 use std::cmp::Ordering;
 
@@ -12,7 +12,7 @@ use super::message::{MajorityRegisterMessage as Message, RegisterTag, Tagged};
 use super::points;
 use super::{MajorityRegisterNode, MajorityRegisterSafeguard as Safeguard, MajorityRegisterTimer as Timer};
 
-/// An operation under way. A crash of the coordinator forgets it.
+/// An operation in progress. It is lost if the coordinator crashes.
 #[derive(Clone, Debug)]
 pub(super) struct RegisterOperation {
     id: RequestId,
@@ -29,15 +29,15 @@ enum RegisterGoal {
 
 #[derive(Clone, Debug)]
 enum RegisterPhase {
-    /// What is the newest that a majority holds? Every completed operation has left its value or a newer one at a
-    /// majority, and two majorities have a replica in common.
+    /// The first phase, which finds the newest value at a majority. Every completed operation has left its value or a newer one at
+    /// a majority, and any two majorities overlap.
     Query {
         answered: NodeSet,
         newest: Tagged,
-        /// Those of them that hold it.
+        /// The replicas that have answered with the newest value.
         holders: NodeSet,
     },
-    /// Let a majority hold this or something newer.
+    /// The second phase, which waits until a majority holds this value or a newer one.
     Store { stored: NodeSet, newer: Tagged },
 }
 
@@ -68,7 +68,7 @@ impl MajorityRegisterNode {
         number
     }
 
-    /// The time to ask again has come.
+    /// Handles the resend timer of an operation.
     pub(super) fn ask_again(&mut self, number: u64, cx: &mut Cx<'_>) {
         if cx.maybe(points::GIVE_UP_EARLY.name) {
             self.give_up(number, cx);
@@ -77,7 +77,7 @@ impl MajorityRegisterNode {
         }
     }
 
-    /// Asks the replicas in a new phase.
+    /// Sends the first requests of a phase.
     fn ask(&mut self, number: u64, cx: &mut Cx<'_>) {
         let most = if cx.maybe(points::ASK_FEWER.name) { cx.majority() } else { usize::MAX };
         self.send_to_silent(number, most, cx);
@@ -95,7 +95,7 @@ impl MajorityRegisterNode {
         cx.set_timer(Timer::Resend(number), self.settings.resend_after);
     }
 
-    /// A replica tells what it holds.
+    /// Handles a replica's answer to a query.
     pub(super) fn found(&mut self, from: NodeId, number: u64, held: &Tagged, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let RegisterPhase::Query { answered, newest, holders } = &mut operation.phase else { return };
@@ -116,12 +116,11 @@ impl MajorityRegisterNode {
         }
     }
 
-    /// A majority has told what it holds: lets a majority hold what the operation read or writes.
+    /// Starts the second phase once a majority has answered the query: stores the value that the operation reads or writes.
     ///
-    /// A write takes a higher tag than the newest (Lynch and Shvartsman, 1997). A read writes back what it has found
-    /// before it answers with it: otherwise a later read, whose majority may have heard of it nowhere, could answer with
-    /// an older value (the new-old inversion; Attiya, Bar-Noy and Dolev, 1995). Those replicas that were found to hold
-    /// it need not be asked to store it; if they are a majority, the read is done.
+    /// A write takes a tag above the newest one (Lynch and Shvartsman, 1997). A read writes its result back before it replies.
+    /// Otherwise a later read could reach a majority without that value, and return an older one (the new-old inversion; Attiya,
+    /// Bar-Noy and Dolev, 1995). Replicas that already hold the value are skipped; if they are a majority, the read is done.
     fn after_query(&mut self, number: u64, newest: Tagged, holders: NodeSet, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let (stored, newer) = match &operation.goal {
@@ -133,7 +132,7 @@ impl MajorityRegisterNode {
                     return;
                 }
                 cx.reached("a read wrote back");
-                // Where a majority holds it already, all are asked as if none did.
+                // The rare point forces a needless write-back, which goes to all replicas.
                 let holders = if is_held { NodeSet::default() } else { holders };
                 (holders, newest)
             }
@@ -147,7 +146,7 @@ impl MajorityRegisterNode {
         self.ask(number, cx);
     }
 
-    /// A replica says that it holds what the operation lets it hold, or something newer.
+    /// Handles a replica's acknowledgement that it holds the operation's value or a newer one.
     pub(super) fn stored(&mut self, from: NodeId, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let RegisterPhase::Store { stored, newer } = &mut operation.phase else { return };
@@ -161,8 +160,8 @@ impl MajorityRegisterNode {
         }
     }
 
-    /// Ends an operation that found no majority in time. A write that no replica was asked to store had no effect, and
-    /// a read never has one; any other write may be seen from now on, later, or never.
+    /// Ends an operation that reached no majority in time. Reads, and writes in their first phase, had no effect. A write in its
+    /// second phase may become visible at any time, or never.
     pub(super) fn give_up(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get(&number) else { return };
         let reply = match (&operation.goal, &operation.phase) {
@@ -184,7 +183,7 @@ impl MajorityRegisterNode {
 }
 
 impl RegisterPhase {
-    /// The replicas that need not be asked any more.
+    /// The replicas that have answered in this phase.
     const fn heard(&self) -> &NodeSet {
         match self {
             Self::Query { answered, .. } => answered,
@@ -201,7 +200,7 @@ impl RegisterPhase {
 }
 
 impl RegisterOperation {
-    /// The register that a write sets, and to what, once it has a tag.
+    /// Returns the key and the tagged value of a write that has reached its second phase.
     pub(super) const fn tagged(&self) -> Option<(Key, &Tagged)> {
         match (&self.goal, &self.phase) {
             (RegisterGoal::Write(_), RegisterPhase::Store { newer, .. }) => Some((self.key, newer)),
@@ -209,8 +208,8 @@ impl RegisterOperation {
         }
     }
 
-    /// What it waits for, among replicas given with their numbers in the service: `2 of replicas 1, 2 to store it
-    /// (write k3)`.
+    /// Describes what the operation waits for: `2 of replicas 1, 2 to store it (write k3)`. `replicas` has each replica with its
+    /// number in the service.
     pub(super) fn waits_for(&self, replicas: &[(NodeId, u32)]) -> String {
         let heard = self.phase.heard();
         let silent: Vec<_> = replicas

@@ -5,23 +5,23 @@ use std::fmt;
 use crate::log::{LogRecord, RecordReader, put_number, put_value};
 use partita_host::{Key, Message, NodeId, Value};
 
-/// The version of a register's value: any two writes of a register have different ones.
+/// The version of a register's value. Every write of a register has a different one.
 ///
-/// Lynch and Shvartsman (1997) order writes by a counter and, where two have the same, by the writer. Their writers run
-/// one write after the other and never come back from a crash. A coordinator here runs many at once, and comes back
-/// without knowing which counters it has used: so the writer is not the node but its operation.
+/// Lynch and Shvartsman (1997) order writes by a counter, and break ties by the writer's id. Their writers run one write at a time
+/// and never restart. Here a coordinator runs many at once, and forgets its counters in a crash, so the tag also includes the
+/// number of the operation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RegisterTag {
-    /// One more than the highest that a majority knew.
+    /// One more than the highest counter that the write's query found.
     pub(super) counter: u64,
     /// The coordinator of the write.
     pub(super) coordinator: NodeId,
-    /// The write among all those of its coordinator, in all incarnations.
+    /// The number that distinguishes this write from all others of its coordinator, across restarts.
     pub(super) operation: u64,
 }
 
 impl fmt::Debug for RegisterTag {
-    /// Stored traces have this text.
+    /// Keeps the name `Tag`, which stored traces contain.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { counter, coordinator, operation } = self;
         f.debug_struct("Tag")
@@ -32,7 +32,7 @@ impl fmt::Debug for RegisterTag {
     }
 }
 
-/// What a register holds, with its version.
+/// A register's value with its version.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Tagged {
     pub(super) tag: RegisterTag,
@@ -40,40 +40,40 @@ pub struct Tagged {
 }
 
 impl Tagged {
-    /// What a register holds that was never written: less than every write.
+    /// The initial state of a register. Its tag is lower than that of every write.
     pub(super) const UNWRITTEN: Self =
         Self { tag: RegisterTag { counter: 0, coordinator: NodeId(0), operation: 0 }, value: Value::Nil };
 }
 
-/// A message of the protocol. The operation is the coordinator's number for it, and ties an answer to what was asked.
+/// A message of the protocol. Its `operation` is the coordinator's number for the operation, and matches answers to requests.
 #[derive(Clone, Hash, Debug)]
 pub enum MajorityRegisterMessage {
-    /// What do you hold?
+    /// Asks a replica for its value of a register.
     Query {
-        /// For this operation.
+        /// The operation that asks.
         operation: u64,
-        /// In this register.
+        /// The register.
         key: Key,
     },
     /// The answer to a query.
     Found {
-        /// The operation that had asked.
+        /// The operation that asked.
         operation: u64,
-        /// What the replica holds durably.
+        /// The replica's durable value.
         held: Tagged,
     },
-    /// Hold this, unless you hold something newer.
+    /// Tells a replica to store a value, unless it has a newer one.
     Store {
-        /// For this operation.
+        /// The operation that asks.
         operation: u64,
-        /// In this register.
+        /// The register.
         key: Key,
-        /// What to hold.
+        /// The value to store.
         newer: Tagged,
     },
-    /// The answer to a store: the replica holds that or something newer, durably.
+    /// Acknowledges that the replica durably holds the value of a `Store`, or a newer one.
     Stored {
-        /// The operation that had asked.
+        /// The operation that asked.
         operation: u64,
     },
 }
@@ -99,7 +99,7 @@ impl Message for MajorityRegisterMessage {
         }
     }
 
-    /// The register trusts its network: it has no checksums of its own.
+    /// The protocol has no checksums of its own, so every message can be corrupted.
     fn corrupt(&mut self, draw: u64) -> bool {
         let bit = 1u64 << (draw % 64);
         match self {
@@ -118,7 +118,7 @@ fn size_of_tagged(tagged: &Tagged) -> u32 {
     tagged.value.size_bytes().saturating_add(20)
 }
 
-/// What a replica's log records: a register came to hold something newer.
+/// A record of a replica's log: a new value of a register.
 #[derive(Clone, Debug)]
 pub(super) struct Update {
     pub(super) key: Key,

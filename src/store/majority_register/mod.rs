@@ -1,13 +1,13 @@
 //! `majority_register`: linearizable registers on a majority of replicas, without a leader.
 //!
-//! Attiya, Bar-Noy and Dolev, Sharing Memory Robustly in Message-Passing Systems, Journal of the ACM 42(1), 1995 (the
-//! unbounded emulator), for many writers as in Lynch and Shvartsman, Robust Emulation of Shared Memory Using Dynamic
-//! Quorum-Acknowledged Broadcasts, FTCS 1997; a textbook account is the (N, N) atomic register of Cachin, Guerraoui and
-//! Rodrigues, Reliable and Secure Distributed Programming, 2011. Every replica [holds](replica) each register with a
-//! [tag](message::RegisterTag) and [coordinates](coordinator) what it is asked.
+//! Attiya, Bar-Noy and Dolev, Sharing Memory Robustly in Message-Passing Systems, Journal of the ACM 42(1), 1995 (the unbounded
+//! emulator), for many writers as in Lynch and Shvartsman, Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged
+//! Broadcasts, FTCS 1997; a textbook account is the (N, N) atomic register of Cachin, Guerraoui and Rodrigues, Reliable and Secure
+//! Distributed Programming, 2011. Every replica [holds](replica) each register with a [tag](message::RegisterTag) and
+//! [coordinates](coordinator) the requests that it receives.
 //!
-//! There is no compare-and-set: registers of this kind cannot solve consensus (Herlihy, Wait-Free Synchronization, 1991),
-//! which compare-and-set does.
+//! There is no compare-and-set: it would solve consensus, which read/write registers cannot (Herlihy, Wait-Free Synchronization,
+//! 1991).
 //!
 //! Replicas need not become equal: one that missed a write stays behind until an operation on that register reaches it.
 
@@ -73,7 +73,7 @@ pub struct MajorityRegister {
 }
 
 impl Default for MajorityRegister {
-    /// Asks again after 50 ms, gives up after 500 ms, and leaves nothing out.
+    /// Resends after 50 ms, gives up after 500 ms, and keeps all safeguards.
     fn default() -> Self {
         Self { resend_after: Span::from_millis(50), timeout: Span::from_millis(500), without: BTreeSet::new() }
     }
@@ -145,20 +145,20 @@ pub struct MajorityRegisterNode {
     settings: MajorityRegister,
     birth: Birth,
     replica: RegisterStorage,
-    /// What this node coordinates.
+    /// The operations that this node coordinates, by number.
     operations: BTreeMap<u64, RegisterOperation>,
     /// The number of the next operation.
     next_operation: u64,
-    /// The write that was the last to take a tag, for those who look on.
+    /// The number of the write that most recently got its tag, for the observer in `order.rs`.
     last_tagged: Option<u64>,
 }
 
 /// A timer of [`MajorityRegisterNode`], for an operation that it coordinates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum MajorityRegisterTimer {
-    /// To ask again.
+    /// Resends the requests of the operation with this number.
     Resend(u64),
-    /// To give up.
+    /// Ends the operation with this number, which has timed out.
     GiveUp(u64),
 }
 
@@ -167,9 +167,9 @@ impl Node for MajorityRegisterNode {
     type Timer = MajorityRegisterTimer;
 
     fn start(&mut self, cx: &mut Context<'_, Self>) {
-        // An earlier incarnation's numbers are in tags, and in messages that are still under way. Numbers from a random one
-        // on tell them apart, but for a chance of about one in 2^63 for each operation ever made here; a number on the
-        // disk would be certain, and a sync more at every start.
+        // Tags and messages in flight may still carry the operation numbers of earlier incarnations. With a random start, the
+        // chance of a collision is about 2^-63 for each operation of this node. A counter on disk would rule collisions out, but
+        // cost another sync at every start.
         self.next_operation = cx.random().next_u64();
         self.replica.start(cx);
     }

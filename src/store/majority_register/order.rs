@@ -1,9 +1,8 @@
 //! An observer of the order in which writes took effect: the order of their tags.
 //!
-//! So Lynch and Shvartsman prove their register: writes take effect in the order of their tags, and a read after the write whose
-//! tag it found.
+//! This is the order in the proof of Lynch and Shvartsman, in which a read follows the write whose tag it found.
 //!
-//! Coordinators show the tags, because replicas cannot: a write that arrives after a newer one is acknowledged and not stored.
+//! The tags are read from coordinators, because a replica acknowledges an outdated write without storing it.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -17,12 +16,12 @@ use super::message::RegisterTag;
 #[derive(Clone, Debug, Default)]
 pub(super) struct RegisterOrder {
     writes: BTreeMap<(Key, RegisterTag), Value>,
-    /// By the coordinator's number the last of its writes.
+    /// The last tagged write that was seen at each coordinator, by replica number.
     seen: Vec<Option<u64>>,
 }
 
 impl Watch<MajorityRegisterNode> for RegisterOrder {
-    /// No handler gives out two tags.
+    /// A handler tags at most one write, so `last_tagged` misses none.
     fn look(&mut self, _: NodeId, node: &MajorityRegisterNode) -> Vec<Breach> {
         let place = node.birth.replica as usize;
         if self.seen.len() <= place {

@@ -8,21 +8,20 @@ use partita_host::{Context, DiskId, DiskResult, Key, NodeId, View};
 use super::MajorityRegisterNode;
 use super::message::{MajorityRegisterMessage as Message, Tagged, Update};
 
-/// What a register takes in memory, about: a key, a tag and a value in a tree.
+/// The approximate memory of one register: a key, a tag and a value in a tree.
 pub(super) const REGISTER_BYTES: u64 = 96;
 
 /// Registers in memory, and the log that they are recovered from.
 ///
-/// A replica answers for what it holds durably and for nothing else: a majority that has stored a value must have it
-/// after any crash, or two majorities no longer meet in a replica that knows it. This is why the crash-recovery
-/// registers log a value before they acknowledge it (Cachin, Guerraoui and Rodrigues, Reliable and Secure Distributed
-/// Programming, 2011).
+/// A replica reports and acknowledges only durable values. Otherwise a crash could erase a value from the one replica that two
+/// majorities share. Crash-recovery registers log a value before they acknowledge it for this reason (Cachin, Guerraoui and
+/// Rodrigues, Reliable and Secure Distributed Programming, 2011).
 #[derive(Clone, Debug)]
 pub(super) struct RegisterStorage {
     log: Log<Update>,
     is_open: bool,
     registers: BTreeMap<Key, Tagged>,
-    /// The record that must be accepted first, the coordinator, and its operation that waits for it.
+    /// The acknowledgements that wait for the log: record number, coordinator and operation.
     waiting: Vec<(u64, NodeId, u64)>,
 }
 
@@ -38,20 +37,20 @@ impl RegisterStorage {
         self.log.open(cx);
     }
 
-    /// What this replica holds of a register, durably.
+    /// Returns this replica's durable value of a register.
     pub(super) fn held(&self, key: Key) -> &Tagged {
         self.registers.get(&key).unwrap_or(const { &Tagged::UNWRITTEN })
     }
 
-    /// Answers a query. A replica that has not read its log yet does not know the answer; it will be asked again.
+    /// Answers a query. During recovery the query is ignored, and the coordinator resends it.
     pub(super) fn query(&self, from: NodeId, operation: u64, key: Key, cx: &mut Cx<'_>) {
         if self.is_open {
             cx.send(from, Message::Found { operation, held: self.held(key).clone() });
         }
     }
 
-    /// Holds something newer, and says so once it is durable. What a full or failed disk does not take is not
-    /// acknowledged; the coordinator asks again.
+    /// Stores a value if it is newer, and acknowledges it once it is durable. If the disk is full or fails, there is no
+    /// acknowledgement, and the coordinator resends.
     pub(super) fn store(&mut self, from: NodeId, operation: u64, update: Update, cx: &mut Cx<'_>) {
         if !self.is_open {
             return;
@@ -73,13 +72,13 @@ impl RegisterStorage {
                 self.is_open = true;
                 cx.ready();
             }
-            // Of one register, each record is newer than those before it.
+            // The records of a register have ascending tags, so the last one wins.
             LogEvent::Recovered(updates) | LogEvent::Accepted(updates) => {
                 self.registers.extend(updates.into_iter().map(|(_, update)| (update.key, update.newer)));
                 self.acknowledge(cx);
             }
             LogEvent::Failed(LogFailure::NotWritten) => self.waiting.clear(),
-            // What it holds may not be what is on its disk, so it has to read that again.
+            // Memory and disk may now differ, so restart and recover from the disk.
             LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
         cx.holds(self.registers.len() as u64 * REGISTER_BYTES);

@@ -7,7 +7,7 @@ fn without(safeguards: impl IntoIterator<Item = MajorityRegisterSafeguard>) -> M
     MajorityRegister { without: safeguards.into_iter().collect(), ..MajorityRegister::default() }
 }
 
-/// The same, but a coordinator asks only once and does not give up while the script lasts.
+/// Like `without`, but a coordinator neither resends nor gives up during the test.
 fn patient(safeguards: impl IntoIterator<Item = MajorityRegisterSafeguard>) -> MajorityRegister {
     MajorityRegister { resend_after: Span::from_secs(60), timeout: Span::from_secs(60), ..without(safeguards) }
 }
@@ -60,7 +60,7 @@ fn without_a_majority_nothing_is_done_or_it_is_unknown() {
     assert_eq!(store.result(writing), Some(&unavailable));
     store.heal();
     assert_eq!(store.ask(0, read()), found(1));
-    // Its query is answered, and what it asks to store is cut.
+    // The write's query is answered, and a partition then drops its `Store` messages.
     let writing = store.call(0, write(3));
     store.run_for(Span::from_micros(3_500));
     store.part(&[0], &[1, 2]);
@@ -124,7 +124,8 @@ fn a_write_must_ask_for_the_newest_tag_lest_it_is_lost() {
     check(&[QuorumQuery], 2);
 }
 
-/// A write reaches one replica, its coordinator crashes and forgets it, and makes another write with the same counter.
+/// A write reaches one replica, and its coordinator crashes. After the restart, the coordinator makes another write with the same
+/// counter.
 #[test]
 fn a_coordinator_that_comes_back_makes_new_tags() {
     let mut store = Harness::new(patient([]), 3, &slow_disks());

@@ -16,10 +16,10 @@ use crate::topic::coordinator::GroupCoordinator;
 use crate::topic::state::TopicState;
 use crate::topic::step::TopicStep;
 
-/// The interval at which the primary looks at the sessions of its groups.
+/// The interval at which the primary checks the sessions of its consumer groups.
 const LOOK_EVERY: Span = Span::from_millis(50);
 
-/// Sets the keys of repeated writes apart from those that handlers derive for their calls.
+/// An offset that keeps the idempotency keys of repeated writes distinct from those that handlers derive for their calls.
 const REPEAT: u64 = 1 << 48;
 
 /// Returns the feed before the first entry, if any group follows it.
@@ -45,7 +45,7 @@ impl LoggedWrite {
 }
 
 impl PrimaryReplicaNode {
-    /// Takes the request of a group's member, as a primary that may answer.
+    /// Handles a request from a member of a consumer group. The caller has checked that this primary may answer.
     pub(super) fn serve_group(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let NodeRole::Primary(primacy) = &mut self.role else { return };
         let (Some(coordinator), Some(feed)) = (&mut primacy.coordinator, &self.tables.feed) else {
@@ -65,7 +65,7 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Does the work that is due for the groups. It begins when the primary has confirmed and applied the log that it inherited.
+    /// Runs the coordinator of the consumer groups, once the primary has confirmed and applied the log that it inherited.
     pub(super) fn coordinate(&mut self, cx: &mut Cx<'_>) {
         let (NodeRole::Primary(primacy), Some(feed)) = (&mut self.role, &self.tables.feed) else { return };
         if primacy.confirmed.is_none() || self.tables.applied < primacy.inherited {

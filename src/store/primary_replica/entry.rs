@@ -49,7 +49,7 @@ pub(super) enum WalContent {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct LoggedWrite {
     pub(super) change: ObjectChange,
-    /// For a compensation, whether a write that was applied stays.
+    /// For a compensation: whether to keep the write if it was already applied.
     pub(super) unless_applied: bool,
     pub(super) idempotency: Option<IdempotencyKey>,
     pub(super) token: LoggedToken,
@@ -58,7 +58,7 @@ pub(super) struct LoggedWrite {
 }
 
 impl Hash for LoggedWrite {
-    /// A store without a change feed has no trace of one in its digest.
+    /// Hashes `origin` only if it is present, so that it does not affect the digests of stores without a change feed.
     fn hash<H: Hasher>(&self, state: &mut H) {
         (&self.change, self.unless_applied, self.idempotency, &self.token).hash(state);
         self.origin.iter().for_each(|origin| origin.hash(state));
@@ -110,7 +110,7 @@ impl WalEntry {
     }
 }
 
-/// The change comes last, because it reads the rest of its record.
+/// The change is encoded last, because its decoder consumes the rest of the record.
 impl LogRecord for WalEntry {
     fn encode(&self, bytes: &mut Vec<u8>) {
         put_number(self.epoch, bytes);

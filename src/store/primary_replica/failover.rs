@@ -16,19 +16,21 @@ use super::message::ReplicationMessage as Message;
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::{Cx, FAILOVERS, NodeRole, PrimaryReplicaNode, ReplicationTimer};
 
-/// For how many polls a replica gives way to a more recent one, which may be unable to reach a majority.
+/// The number of polls in which a replica defers to a more recent one. It is limited because that one may be unable to reach a
+/// majority.
 const POLLS_GIVING_WAY: u32 = 5;
 
 /// A voter's view of the primary's silence. All times are on its monotonic clock.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Suspicion {
-    /// When it last heard a primary. A restart counts too, because it may have renewed a lease just before.
+    /// The last time that the voter heard from a primary. A restart resets it too, because the voter may have renewed a lease just
+    /// before its crash.
     heard_at: u64,
-    /// It begins no poll before this time, because an election is under way.
+    /// The earliest time for the next poll, so that an election in progress can finish.
     waits_until: u64,
     /// The answers to its polls: whether each node has lost the primary too, and the end of its log.
     opinions: BTreeMap<NodeId, (bool, WalPosition)>,
-    /// The number of polls in which it has given way.
+    /// The number of polls in which this node has deferred to a better candidate.
     gave_way: u32,
     /// Whether its vote, or its request for votes, waits for the disk.
     is_vote_unsent: bool,
@@ -117,7 +119,8 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Asks for votes if the poll allows it, and returns whether it did. `is_over`: the time for answers has passed.
+    /// Becomes a candidate if the answers to the poll allow it, and returns whether it did. `is_over` says that the poll has timed
+    /// out.
     fn conclude_poll(&mut self, is_over: bool, cx: &mut Cx<'_>) -> bool {
         let (me, own) = (cx.me(), self.wal.last());
         let compares = self.settings.has(Safeguard::PromoteMostRecent);
@@ -126,7 +129,7 @@ impl PrimaryReplicaNode {
         if opinions().filter(would_vote).count() < self.settings.others_needed() {
             return false;
         }
-        // Among equal logs the lowest number wins, which a witness never has.
+        // Among equal logs the lowest node number wins. Witnesses have the highest numbers, so they never do.
         let is_better = |(node, has_lost, last)| {
             compares && last > own && (has_lost || !self.is_voter(node)) || has_lost && last == own && node < me
         };
@@ -161,7 +164,7 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Votes for a replica, and leaves it time to win. The time is random, so that two candidates do not meet again.
+    /// Votes for a replica, and then waits before polling again. The wait is random, so that two candidates do not collide again.
     fn cast_vote(&mut self, epoch: u64, candidate: u32, cx: &mut Cx<'_>) {
         let after = self.settings.failover.map_or(0, |failover| failover.after.as_nanos());
         let wait = cx.random().in_range(after / 2..=after);

@@ -1,5 +1,5 @@
-//! Requests with fencing tokens. The primary refuses an old token at once, and logs every other, even that of a read. So a fence is as
-//! durable as a write, and a failover that discards writes also discards their fences.
+//! Requests with fencing tokens. The primary refuses an outdated token at once, and logs all others, even those of reads. So a
+//! fence is as durable as a write, and a failover that discards writes also discards their fences.
 
 use std::hash::{Hash, Hasher};
 
@@ -22,7 +22,7 @@ impl Hash for LoggedToken {
 }
 
 impl WalEntry {
-    /// Returns the fence that it raises.
+    /// Returns the key and the token of the fence that this entry raises.
     pub(super) fn fence(&self) -> Option<(Key, u64)> {
         match &self.content {
             WalContent::FencedRead(key, token) => Some((*key, *token)),

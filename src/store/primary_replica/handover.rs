@@ -16,7 +16,8 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Returns whether a message tells a primary of a newer epoch that it does not follow yet. The first one starts its demotion.
+    /// Returns whether the message announces a newer epoch that the primary ignores until `demote_after` has passed. The first such
+    /// message starts that timer.
     pub(super) fn postpones_demotion(&mut self, from: NodeId, message: &Message, cx: &mut Cx<'_>) -> bool {
         let (NodeRole::Primary(primacy), Some(delay)) = (&mut self.role, &self.settings.demote_after) else {
             return false;

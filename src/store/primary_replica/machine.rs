@@ -71,7 +71,7 @@ impl Tables {
         Reply::Ok(Value::Nil)
     }
 
-    /// Applies a write, and adds it to the change feed if it has had an effect. The feed has no form for a compensation.
+    /// Applies a write, and adds it to the change feed if it has had an effect. Compensations do not appear in the feed.
     fn apply_write(&mut self, write: &LoggedWrite) -> Reply {
         let reply = self.decide(write);
         if let Some(feed) = &mut self.feed

@@ -9,7 +9,8 @@ use super::entry::{SharedEntry, WalPosition};
 use super::settings::ReplicationStage;
 use super::wal::LogPrefix;
 
-/// A field of a message, with a detail that traces and digests leave out. A run in which the detail has no effect keeps its digest.
+/// A field of a message, paired with extra data that traces and digests omit. So a run in which the extra data has no effect keeps
+/// its digest.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
 pub struct Detailed<T, D>(pub(super) T, pub(super) D);
 
@@ -25,17 +26,18 @@ impl<T: Hash, D> Hash for Detailed<T, D> {
     }
 }
 
-/// The time in a shipment, and whether the replica has restarted its wait for a failover since. Only then does it renew a lease.
+/// The send time of a shipment as a replica echoes it, and whether the shipment has reset the replica's failover timeout. Only then
+/// does the answer renew the primary's lease.
 pub(super) type Echo = Detailed<u64, bool>;
 
-/// The standing of a primary, as it tells one voter. It is isolated if it may not answer, and no majority has answered its recent
-/// shipments.
+/// The primary's connectivity, as it reports it to one voter. A primary is isolated if it may not answer requests and no majority
+/// has answered its recent shipments.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Standing {
     Connected,
-    /// It is isolated, but gets the answers of this voter.
+    /// The primary is isolated, but gets the answers of this voter.
     InMinority,
-    /// It is isolated, and does not get the answers of this voter in time.
+    /// The primary is isolated, and does not get the answers of this voter in time.
     Deaf,
 }
 
@@ -43,7 +45,7 @@ pub enum Standing {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Shipment {
     pub(super) epoch: u64,
-    /// The position before the entries, and the primary's log up to there.
+    /// The position just before the entries, and the checksum of the primary's log up to there.
     pub(super) previous: Detailed<WalPosition, LogPrefix>,
     pub(super) entries: Vec<SharedEntry>,
     /// The primary's monotonic clock. Replicas only echo it.
@@ -52,7 +54,7 @@ pub struct Shipment {
     pub(super) is_probe: bool,
 }
 
-/// The indices up to which a replica has the log of its primary.
+/// The indices up to which a replica has received, synced and applied its primary's log.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct ReplicaProgress {
     pub(super) received: u64,
@@ -86,14 +88,14 @@ impl ReplicaProgress {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum ReplicationMessage {
     Ship(Shipment),
-    /// `sent_at` is that of the newest shipment that has arrived.
+    /// A replica's report of its progress. `sent_at` is the send time of the newest shipment that it has received.
     Progress {
         epoch: u64,
         sent_at: Echo,
-        /// With a prefix of the replica's log, which the primary must have too.
+        /// The progress, with a prefix of the replica's log that the primary compares with its own.
         progress: Detailed<ReplicaProgress, LogPrefix>,
     },
-    /// The answer to a probe that does not fit. The logs agree at most up to `last`.
+    /// The answer to a probe whose previous entry the replica lacks. The logs agree at most up to `last`.
     Missing {
         epoch: u64,
         sent_at: Echo,
@@ -117,7 +119,8 @@ pub enum ReplicationMessage {
     Vote {
         epoch: u64,
     },
-    /// The primary lacks `lost`. A replica that has it goes back to `kept`, or to an empty log if it differs there too.
+    /// The primary's log does not begin with the prefix `lost`. A replica with that prefix truncates its log to `kept`, or empties
+    /// it if that differs too.
     Resynchronise {
         epoch: u64,
         lost: LogPrefix,

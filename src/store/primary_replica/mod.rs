@@ -34,7 +34,7 @@ use replica::Upstream;
 pub use settings::{FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, ReplicationStage, ReplicationWait};
 use wal::{Wal, WalEvent};
 
-/// The counts of a service: promotions, entries that nodes removed from their logs, and fallbacks after `else_after`.
+/// The names of the counters: promotions, entries that nodes removed from their logs, and fallbacks after `else_after`.
 const FAILOVERS: &str = "failovers";
 const DISCARDED: &str = "discarded_entries";
 const FALLBACKS: &str = "fallbacks_to_async";
@@ -54,7 +54,7 @@ pub struct PrimaryReplicaNode {
     primary: Option<NodeId>,
     upstream: Upstream,
     suspicion: Suspicion,
-    /// The work for the next entry, while it is under way.
+    /// The computation that applies the next entry, if one is in progress.
     applying: Option<ComputationId>,
     /// The fences, if they are not in the log.
     volatile_fences: crate::fences::Fences,
@@ -62,11 +62,11 @@ pub struct PrimaryReplicaNode {
 
 #[derive(Clone, Debug)]
 enum NodeRole {
-    /// It reads its disk.
+    /// The node is reading its log from disk.
     Recovering,
-    /// It follows a primary, or waits for one. A witness never has another role.
+    /// The node follows a primary, or waits for one. A witness never has another role.
     Replica,
-    /// It has these votes.
+    /// The node asks for votes, and has received these.
     Candidate(NodeSet),
     Primary(Box<Primacy>),
 }
@@ -243,7 +243,7 @@ impl PrimaryReplicaNode {
         node.0 - (self.birth.id.0 - self.birth.replica)
     }
 
-    /// Takes up the role that the recovered log shows. A restarted primary answers nothing until a majority confirms its epoch.
+    /// Assumes the role that the recovered log implies. A restarted primary answers nothing until a majority confirms its epoch.
     fn rejoin(&mut self, applied: u64, cx: &mut Cx<'_>) {
         self.rebuild(applied);
         match self.wal.primary() {

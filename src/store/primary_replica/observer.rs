@@ -18,9 +18,9 @@ type Tenure = (u64, u64);
 pub(super) struct LatestLog {
     /// The latest tenure whose primary has begun to answer.
     latest: Tenure,
-    /// The durable log of that primary, each entry with the prefix that it ends.
+    /// The durable log of that primary, each entry with the prefix up to and including it.
     log: Vec<(LogPrefix, SharedEntry)>,
-    /// The index up to which it has answered.
+    /// The index up to which that primary has answered writes.
     answered: usize,
     /// The first replica of the service.
     first: u32,
@@ -31,13 +31,13 @@ pub(super) struct LatestLog {
 #[derive(Clone, Debug)]
 struct TenureAnswers {
     node: NodeId,
-    /// The end of its log at the beginning of the tenure.
+    /// The last index of the primary's log at the beginning of the tenure.
     inherited: u64,
-    /// They follow the inherited ones, each with the prefix that it ends.
+    /// The answered entries after the inherited ones, each with the prefix up to and including it.
     entries: Vec<(LogPrefix, SharedEntry)>,
 }
 
-/// Returns the entries after one index, up to and including another, each with the prefix that it ends.
+/// Returns the entries in the range `after + 1..=upto`, each with the prefix up to and including it.
 fn with_prefixes(wal: &Wal, after: u64, upto: u64) -> impl Iterator<Item = (LogPrefix, SharedEntry)> {
     (after + 1..).map(|index| wal.prefix(index)).zip(wal.between(after, upto).iter().cloned())
 }
@@ -55,7 +55,8 @@ impl LatestLog {
         })
     }
 
-    /// Returns the primary that went on without a missing entry, and its epoch. It is the same one if it restarted without the entry.
+    /// Returns the primary that continued without a missing entry, and its epoch. That is the entry's own primary if it lost the
+    /// entry in a restart.
     fn successor(&self, tenure @ (epoch, _): Tenure, index: u64) -> (NodeId, u64) {
         let mut restarts = self.primaries.range(tenure..(epoch + 1, 0)).skip(1);
         if let Some((_, restarted)) = restarts.find(|(_, later)| later.inherited < index) {
@@ -113,7 +114,8 @@ impl Watch<PrimaryReplicaNode> for LatestLog {
     }
 }
 
-/// An epoch has one primary. With durable settings, no epoch lacks an entry that an earlier one has acknowledged.
+/// Checks that each epoch has one primary and, with durable settings, that each primary has all entries that earlier epochs
+/// acknowledged.
 #[derive(Clone, Debug, Default)]
 pub(super) struct EpochInvariants {
     /// The numbers of the primaries of each epoch.

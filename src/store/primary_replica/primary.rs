@@ -3,8 +3,8 @@
 //! With a fence it answers only while it holds a lease. A voter that has heard a shipment votes for no other node for
 //! `failover.after`, so the lease runs from the sending of the newest shipment that a majority has answered.
 //!
-//! A primary that may not answer and hears no majority is isolated, and its shipments say so. After `failover.after` the voters stop
-//! counting them, so that a primary which can only send does not block a failover.
+//! A primary that may not answer and hears no majority is isolated, and its shipments say so. After `failover.after` the voters
+//! stop counting these shipments as signs of life, so that a primary which can only send does not block a failover.
 
 use std::collections::VecDeque;
 
@@ -23,7 +23,7 @@ use crate::topic::coordinator::GroupCoordinator;
 pub(super) struct Primacy {
     pub(super) shipper: Shipper,
     since: u64,
-    /// The end of its log when it became the primary. It answers nothing until that has satisfied `wait_for`.
+    /// The last index of the log when this node became the primary. It answers nothing until that entry has satisfied `wait_for`.
     pub(super) inherited: u64,
     /// The index up to which the entries have satisfied `wait_for`.
     pub(super) confirmed: Option<u64>,
@@ -33,11 +33,12 @@ pub(super) struct Primacy {
     pub(super) is_in_doubt: bool,
     /// Whether it waits for `promote_after`.
     pub(super) is_being_promoted: bool,
-    /// While it waits for `demote_after`: the newest epoch that it has heard of, and that epoch's primary if it is known.
+    /// During the wait for `demote_after`: the newest epoch that this node has heard of, and that epoch's primary if it is known.
     pub(super) successor: Option<(u64, Option<NodeId>)>,
     /// Whether it has declared the role `leader`.
     pub(super) is_leading: bool,
-    /// After a fallback: the index that the replicas have to reach, and when that was the end of the log.
+    /// After a fallback to asynchronous replication: the index that the replicas have to reach, and the time at which this target
+    /// was set.
     pub(super) catch_up: Option<(u64, u64)>,
     is_fallback_due: bool,
     writes: VecDeque<PendingWrite>,
@@ -60,7 +61,7 @@ struct PendingRead {
     id: RequestId,
     key: Key,
     headers: Headers,
-    /// The index that its session has seen, at a replica that applied it before the primary.
+    /// The index that must be applied before the read is answered, because its session has already seen it at a replica.
     needs: u64,
 }
 
@@ -143,7 +144,7 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Takes a request as the primary.
+    /// Handles a request at the primary.
     pub(super) fn serve(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let may_answer = self.declare_authority(cx);
         if !may_answer {
@@ -218,7 +219,7 @@ impl PrimaryReplicaNode {
                 upto = upto.min(replicated);
             }
         }
-        // Entries of earlier epochs can still be replaced until an entry of this epoch is confirmed behind them.
+        // Entries of earlier epochs can still be replaced until a later entry of this epoch is confirmed.
         if upto >= primacy.inherited {
             primacy.confirmed = primacy.confirmed.max(Some(upto));
         }
@@ -278,7 +279,7 @@ impl PrimaryReplicaNode {
         may_answer
     }
 
-    /// The lease would have ended now, unless it was renewed.
+    /// Handles the timer for the end of the lease: stops answering, or sets the timer again if the lease was renewed.
     pub(super) fn check_lease(&mut self, cx: &mut Cx<'_>) {
         if self.declare_authority(cx)
             && let NodeRole::Primary(primacy) = &self.role

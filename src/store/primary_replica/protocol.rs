@@ -120,8 +120,8 @@ impl Protocol for PrimaryReplica {
         false
     }
 
-    /// The nodes in reach need a primary, and the replicas for which it waits. A new primary waits for them before it reads, too.
-    /// A primary without a fence may serve in a minority, but that is not certain.
+    /// The reachable nodes must include a primary, and the replicas that it waits for. A new primary needs these for reads too. A
+    /// primary without a fence may still serve in a minority, but that is not guaranteed.
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
         let with_data =
             replicas.iter().take(self.replicas as usize).filter(|&&node| reachable.contains(node)).count();

@@ -24,7 +24,7 @@ pub(super) struct Upstream {
     epoch: u64,
     /// The index up to which this log is known to equal the primary's.
     matched: u64,
-    /// The time in the newest shipment.
+    /// The send time of the newest shipment.
     sent_at: Echo,
     isolation: Option<Isolation>,
     reported: ReplicaProgress,
@@ -32,7 +32,7 @@ pub(super) struct Upstream {
     early: BTreeMap<u64, Shipment>,
 }
 
-/// The shipments in a row which say that the primary is isolated. Times are on the monotonic clock.
+/// A series of consecutive shipments which say that the primary is isolated. Times are on the monotonic clock.
 #[derive(Clone, Debug)]
 struct Isolation {
     /// When the first and the last one arrived.
@@ -89,8 +89,9 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Returns whether a shipment postpones a failover. An isolated primary has all of `failover.after` to regain its lease, as it
-    /// does when a partition has just healed. A node in the primary's minority gives it up only if its vote could complete a majority.
+    /// Returns whether a shipment postpones a failover. An isolated primary gets all of `failover.after` to regain its lease, as it
+    /// needs to when a partition has just healed. A node in the primary's minority abandons it only if its own vote could complete
+    /// a majority.
     fn trusts_primary(&mut self, standing: Standing, cx: &mut Cx<'_>) -> bool {
         let earlier = self.upstream.isolation.take();
         let Some(failover) = self.settings.failover.filter(|_| standing != Standing::Connected) else { return true };
@@ -105,7 +106,8 @@ impl PrimaryReplicaNode {
         now - first <= after || standing == Standing::InMinority && !is_vote_wanted
     }
 
-    /// Returns the prefix of this log that has the same positions as the primary's but other entries, if a shipment shows one.
+    /// Detects from a shipment that this log has other entries than the primary's at the same positions, and returns the prefix
+    /// that differs.
     fn rival_prefix(&self, Shipment { previous, entries, .. }: &Shipment) -> Option<LogPrefix> {
         let Detailed(position, prefix) = *previous;
         if self.wal.position(position.index) != position {
@@ -117,7 +119,7 @@ impl PrimaryReplicaNode {
         Some(self.wal.prefix(theirs.index)).filter(|&own| own != theirs)
     }
 
-    /// Discards the entries that the primary has lost, and asks for its log from there. A repeated order finds nothing to discard.
+    /// Discards the entries that the primary has lost, and asks for its log from there. A duplicate of the message has no effect.
     pub(super) fn resynchronise(&mut self, primary: NodeId, (lost, kept): (LogPrefix, LogPrefix), cx: &mut Cx<'_>) {
         if !matches!(self.role, NodeRole::Replica) || !self.wal.begins_with(lost) {
             return;
@@ -160,7 +162,7 @@ impl PrimaryReplicaNode {
         self.tables.applied = self.tables.applied.min(last);
     }
 
-    /// Replaces the state by that after the entries up to an index.
+    /// Rebuilds the tables by replaying the log up to an index.
     pub(super) fn rebuild(&mut self, upto: u64) {
         let feed = self.tables.feed.as_ref().map(|feed| Box::new(feed.emptied()));
         self.tables = Tables::new(&self.settings);
@@ -170,7 +172,7 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Tells the primary about progress that it waits for, or about any progress if it has asked.
+    /// Reports progress to the primary if it has asked, if more is applied, or if the stage that `wait_for` names has advanced.
     pub(super) fn report(&mut self, is_asked: bool, cx: &mut Cx<'_>) {
         let (NodeRole::Replica, Some(primary)) = (&self.role, self.primary) else { return };
         let (Upstream { epoch, matched, reported, .. }, progress) = (&self.upstream, self.progress());
@@ -190,7 +192,7 @@ impl PrimaryReplicaNode {
         own.combine(ReplicaProgress::all(matched), u64::min)
     }
 
-    /// Reports the progress, as far as it lies within a prefix that the primary compares with its own log.
+    /// Sends the progress, capped at the end of `prefix`, which the primary compares with its own log.
     fn send_progress(&mut self, primary: NodeId, prefix: LogPrefix, cx: &mut Cx<'_>) {
         let Upstream { epoch, sent_at, .. } = self.upstream;
         let progress = self.progress().combine(ReplicaProgress::all(prefix.index), u64::min);
@@ -208,8 +210,8 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// Applies the entries that take no time, and starts on the next one that does. The primary's own writes take none, because
-    /// their work is that of the request. Nor do the offsets of the change feed.
+    /// Applies entries until one needs processor time, and starts the computation for that one. Offsets of the change feed need
+    /// none, and nor do the primary's own writes, whose cost belongs to the request.
     pub(super) fn apply(&mut self, cx: &mut Cx<'_>) {
         while self.applying.is_none() && self.tables.applied < self.applicable() {
             let is_own = matches!(&self.role, NodeRole::Primary(primacy) if self.tables.applied >= primacy.inherited);
@@ -224,7 +226,7 @@ impl PrimaryReplicaNode {
         }
     }
 
-    /// The work for the next entry is done.
+    /// Applies the next entry when its computation has ended.
     pub(super) fn finish_applying(&mut self, computation: ComputationId) {
         if self.applying.take_if(|own| *own == computation).is_some() && self.tables.applied < self.applicable() {
             self.apply_next();

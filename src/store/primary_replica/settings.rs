@@ -79,10 +79,10 @@ pub enum PrimaryReplicaSafeguard {
 }
 
 impl PrimaryReplicaSafeguard {
-    /// Those for requests with fencing tokens.
+    /// The safeguards for requests with fencing tokens.
     pub const OF_FENCES: [Self; 2] = [Self::FencedReads, Self::DurableFences];
 
-    /// Those of replication and failover.
+    /// The safeguards of replication and failover.
     pub const ALL: [Self; 7] = [
         Self::PromoteMostRecent,
         Self::PersistEpoch,
@@ -127,7 +127,7 @@ impl PrimaryReplica {
         (self.nodes() - self.first_voter()) as usize / 2 + 1
     }
 
-    /// Returns the number of other voters with which a replica has a majority.
+    /// Returns the number of other voters that a replica needs for a majority.
     pub(super) fn others_needed(&self) -> usize {
         self.majority() - usize::from(self.first_voter() == 0)
     }

@@ -1,7 +1,7 @@
 //! The primary's side of log shipping: the stream to each replica, the replicas' progress, and their lag.
 //!
 //! The primary ships an entry when it is on its own disk, as PostgreSQL does. So no replica has an entry that a restarted primary
-//! lacks, unless its disk has lost it. It sends without waiting for answers, and a heartbeat finds the place of a lost message.
+//! lacks, unless its disk has lost it. It sends without waiting for answers, and the next heartbeat detects a lost message.
 
 use std::collections::VecDeque;
 
@@ -35,13 +35,13 @@ struct ReplicaStream {
     /// The index of the last entry that was sent.
     sent: u64,
     progress: ReplicaProgress,
-    /// When the stream last went back. Earlier probes say nothing about it.
+    /// The time of the last rewind. Answers to earlier probes are outdated.
     rewound_at: u64,
     /// The latest time after which the node is known to have heard the primary.
     heard_at: Option<u64>,
-    /// The same, but only for answers that renew the lease.
+    /// Like `heard_at`, but only for answers that renew the lease.
     renewed_at: Option<u64>,
-    /// The standing that shipments tell the node.
+    /// The primary's connectivity, as shipments report it to this node.
     standing: Standing,
 }
 
@@ -49,14 +49,14 @@ struct ReplicaStream {
 #[derive(Clone, Debug)]
 pub(super) struct Shipper {
     streams: Vec<ReplicaStream>,
-    /// The number of voters among the streams with which the primary has a majority.
+    /// The number of other voters that the primary needs for a majority.
     others_needed: usize,
     /// The last index and the time of each sync, for the entries that some replica has not applied.
     syncs: VecDeque<(u64, u64)>,
 }
 
 impl Shipper {
-    /// Begins at the end of the durable log.
+    /// Returns streams that begin at the end of the durable log.
     pub(super) fn new(wal: &Wal, settings: &PrimaryReplica, cx: &mut Cx<'_>) -> Self {
         let (me, now, replicas) = (cx.me(), cx.monotonic_now(), settings.replicas);
         let stream = |(number, node)| ReplicaStream {
@@ -101,7 +101,7 @@ impl Shipper {
         stream.renewed_at = stream.renewed_at.max(renews.then_some(at));
     }
 
-    /// Updates the standing that shipments tell. A node counts as answering if it has heard the primary within `silence`.
+    /// Updates the connectivity that shipments report. A node counts as answering if it has heard the primary within `silence`.
     pub(super) fn judge_isolation(&mut self, may_answer: bool, silence: Span, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let answers =
@@ -128,7 +128,7 @@ impl Shipper {
         }
     }
 
-    /// Goes back to the last entry that a replica may have.
+    /// Rewinds a replica's stream to the last entry that it may have, and resends from there.
     pub(super) fn rewind(&mut self, from: NodeId, (probed_at, last): (u64, WalPosition), wal: &Wal, cx: &mut Cx<'_>) {
         let Some(stream) = self.stream(from).filter(|stream| stream.rewound_at <= probed_at) else { return };
         cx.reached("the primary went back in its log for a replica");
@@ -138,7 +138,7 @@ impl Shipper {
         stream.send(wal, (stream.sent + ENTRIES_PER_MESSAGE).min(wal.synced()), true, cx);
     }
 
-    /// Returns the index up to which enough replicas have got far enough.
+    /// Returns the highest index that `wait.replicas` replicas have brought to the stage `wait.until`.
     pub(super) fn confirmed(&self, wait: ReplicationWait) -> u64 {
         let indices = self.streams.iter().filter(|it| it.has_data).map(|it| it.progress.at(wait.until));
         kth_largest(indices, wait.replicas as usize).unwrap_or(0)

@@ -1,7 +1,7 @@
 //! The write-ahead log of a node: its entries, its epoch and its vote, in memory and on its disk.
 //!
-//! Records never change. An entry that replaces another is written behind it, and the later record counts in a recovery.
-//! The log is not compacted, as if every segment were archived, so a replica can catch up from any position.
+//! Records never change. An entry that replaces another is appended, and recovery uses the later record. The log is not compacted,
+//! as if every segment were archived, so a replica can catch up from any position.
 
 use std::collections::VecDeque;
 
@@ -87,11 +87,11 @@ pub(super) struct Wal {
     epoch: u64,
     vote: Option<u32>,
     persists_epoch: bool,
-    /// The number of the last record of an epoch.
+    /// The record number of the most recent `WalRecord::Epoch`.
     epoch_record: u64,
     /// The index up to which the entries are durable.
     synced: u64,
-    /// The entries behind that: the number of the record, and the index.
+    /// The record number and the index of each entry that is not durable yet.
     unsynced: VecDeque<(u64, u64)>,
     /// The last checkpoint that the recovery has found.
     checkpoint: u64,
