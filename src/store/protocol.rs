@@ -188,7 +188,7 @@ pub trait Protocol: Send + Sync + 'static {
         self.passes_on_to().into_iter().collect()
     }
 
-    /// Returns some of its calls for a request. By default they pass the request on unchanged.
+    /// Returns the selected calls for a request. By default they pass the request on unchanged.
     #[doc(hidden)]
     fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
         let names = |calls: Vec<Dependency>| calls.into_iter().map(|call| call.service).collect::<Vec<_>>();
@@ -217,7 +217,7 @@ pub trait Protocol: Send + Sync + 'static {
         false
     }
 
-    /// Whether the idempotency key of a read can matter to it. Built-in stores apply only changes once.
+    /// Whether the service also deduplicates reads by their idempotency key. Built-in stores deduplicate only writes.
     #[doc(hidden)]
     fn recognises_reads(&self) -> bool {
         self.applies_once()

@@ -197,7 +197,7 @@ impl Wal {
         self.entries.push(entry);
     }
 
-    /// Removes the entries after an index. The disk loses them with the next appended entry.
+    /// Removes the entries after an index. On disk they are superseded only when the next entry is appended.
     pub(super) fn truncate(&mut self, last: u64) {
         self.entries.truncate(usize::try_from(last).unwrap_or(usize::MAX));
         self.checksums.truncate(self.entries.len());

@@ -1,4 +1,4 @@
-//! The move of dead letters to another queue.
+//! Moves dead letters to another queue.
 //!
 //! A dead letter stays in its queue until the other one has acknowledged it, and is sent again until then. So a crash may put it there
 //! twice, and cannot lose it.
@@ -20,11 +20,11 @@ pub(crate) const RETRY_AFTER: Span = Span::from_secs(1);
 #[derive(Clone, Debug)]
 pub(crate) struct DeadLetterSender {
     queue: String,
-    /// The replica of that queue that is asked next; at first, its first one.
+    /// The replica of the target queue to call next; `None` means its first replica.
     replica: Option<NodeId>,
     /// The open calls, each with its message, its replica, and whether it follows a redirect.
     calls: BTreeMap<CallId, (u64, NodeId, bool)>,
-    /// The messages that were sent and have not left yet.
+    /// The dead letters that were sent and are still in this queue.
     sent: BTreeSet<u64>,
 }
 
@@ -32,7 +32,7 @@ pub(crate) struct DeadLetterSender {
 pub(crate) enum MoveResult {
     /// The other queue has the message.
     Arrived(u64),
-    /// It has to be [sent](DeadLetterSender::send) again after [`RETRY_AFTER`].
+    /// The message has to be [sent](DeadLetterSender::send) again after [`RETRY_AFTER`].
     Failed(u64),
 }
 
@@ -65,7 +65,7 @@ impl DeadLetterSender {
     fn call<N: Node>(&mut self, (number, is_redirected): (u64, bool), messages: &Messages, cx: &mut Context<'_, N>) {
         let Some(message) = messages.dead_letter(number) else { return };
         let Some(to) = self.replica.or_else(|| cx.service(&self.queue)?.next()) else { return };
-        // It keeps its idempotency key, so that a store recognises what the first workers have done already.
+        // The message keeps its idempotency key, so that a store can deduplicate the work of its earlier deliveries.
         let call = cx.call_in_version(to, (message.request.clone(), message.version), message.terms(), TIMEOUT);
         cx.leave_trail(call, Trail { reply_to: message.notify, hops: 0 });
         cx.attach_headers(call, message.headers);

@@ -6,14 +6,14 @@ use partita_host::Key;
 
 use super::QueueOrder;
 
-/// The messages that no worker has, and which of them can go. Messages in one line go one after the other: the next one when the one
-/// before is done.
+/// Tracks which messages can be delivered. Messages that must stay in order form a line, and only the first of a line can be
+/// delivered.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Lines {
     order: QueueOrder,
-    /// All messages in lines; none if there is no order.
+    /// The messages of each line; empty if the queue is unordered.
     lines: BTreeMap<Option<Key>, BTreeSet<u64>>,
-    /// Those that can be given out.
+    /// The messages that can be delivered now.
     ready: BTreeSet<u64>,
 }
 
@@ -22,7 +22,7 @@ impl Lines {
         Self { order, lines: BTreeMap::new(), ready: BTreeSet::new() }
     }
 
-    /// The line of a message about this object.
+    /// Returns the line for a message with this key. In a FIFO queue all messages share the line `None`.
     fn line(&self, key: Option<Key>) -> Option<Key> {
         key.filter(|_| self.order == QueueOrder::ByKey)
     }
@@ -41,27 +41,27 @@ impl Lines {
         }
     }
 
-    /// The oldest message that can go, which is away then.
+    /// Takes the oldest deliverable message.
     pub(super) fn take(&mut self) -> Option<u64> {
         self.ready.pop_first()
     }
 
-    /// How many messages can go.
+    /// Returns the number of deliverable messages.
     pub(super) fn ready(&self) -> usize {
         self.ready.len()
     }
 
-    /// This message is away.
+    /// Takes this message, so that it is no longer deliverable.
     pub(super) fn take_this(&mut self, number: u64) {
         self.ready.remove(&number);
     }
 
-    /// A message that was away is there again.
+    /// Makes a message that was taken deliverable again.
     pub(super) fn put_back(&mut self, number: u64) {
         self.ready.insert(number);
     }
 
-    /// A message is done: the next one in its line can go.
+    /// Removes a finished message, and makes the next one in its line deliverable.
     pub(super) fn remove(&mut self, number: u64, key: Option<Key>) {
         self.ready.remove(&number);
         let line = self.line(key);
@@ -83,14 +83,14 @@ mod tests {
     use super::*;
 
     proptest! {
-        /// The next message is the oldest that is there and has none before it in its line.
+        /// The next message is the oldest one that is not in flight and is the first of its line.
         #[test]
         fn the_next_message_is_that_of_the_definition(
             order in prop_oneof![Just(QueueOrder::None), Just(QueueOrder::ByKey), Just(QueueOrder::Fifo)],
             steps in prop::collection::vec((0u8..4, 0u64..3), 1..60),
         ) {
             let mut lines = Lines::new(order);
-            // Number, object, and whether it is away.
+            // Each message's number and key, and whether it is in flight.
             let mut all: Vec<(u64, Key, bool)> = Vec::new();
             for (step, (what, key)) in (1u64..).zip(steps) {
                 match (what, all.iter().position(|(.., is_away)| *is_away)) {

@@ -11,15 +11,15 @@ use partita_host::{Headers, IdempotencyKey, Key, NodeId, ReplyTo, Request, Terms
 pub struct QueueItem {
     pub(crate) request: Request,
     pub(crate) idempotency: Option<IdempotencyKey>,
-    /// The version in which it was asked.
+    /// The format version of the request.
     pub(crate) version: u32,
-    /// Who is to be told when it is done.
+    /// The client to notify when the message is done.
     pub(crate) notify: Option<ReplyTo>,
     pub(crate) headers: Headers,
 }
 
 impl fmt::Debug for QueueItem {
-    /// Stored traces have this text.
+    /// Keeps the name `Message` and omits the headers, to match stored traces.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { request, idempotency, version, notify, .. } = self;
         f.debug_struct("Message")
@@ -32,7 +32,7 @@ impl fmt::Debug for QueueItem {
 }
 
 impl Hash for QueueItem {
-    /// What is not there does not count: the digests of earlier releases stay.
+    /// Absent fields are not hashed, so that the digests of earlier releases stay valid.
     fn hash<H: Hasher>(&self, state: &mut H) {
         let Self { request, idempotency, version, notify, headers } = self;
         (request, idempotency, version).hash(state);
@@ -41,11 +41,11 @@ impl Hash for QueueItem {
     }
 }
 
-/// What the disk of a queue knows.
+/// A record of the queue's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum QueueRecord {
     Captured(u64, QueueItem),
-    /// The message of this number was given out so often.
+    /// The number of a message, and how many times it was delivered.
     Delivered(u64, u32),
     /// A message with this key was captured, and has left the queue.
     Known(IdempotencyKey),
@@ -56,7 +56,8 @@ pub(crate) enum QueueRecord {
 }
 
 impl QueueItem {
-    /// The request with its terms, if it can wait. `notify` is who is to be told when it is done.
+    /// Returns the item for a request, or `None` if queues do not accept the request. `notify` is the client to notify when it is
+    /// done.
     pub(crate) fn of(
         request: &Request,
         (terms, headers): (&Terms, Headers),
@@ -72,7 +73,7 @@ impl QueueItem {
     }
 }
 
-/// Whether a queue takes a request: if it changes one object, whatever that holds.
+/// Whether a queue accepts a request: it must be an unconditional write to one object.
 pub(crate) const fn can_wait(request: &Request) -> bool {
     matches!(request, Request::Write { .. } | Request::Append { .. } | Request::Insert { .. } | Request::Add { .. })
 }
@@ -86,13 +87,13 @@ const DELIVERED: u64 = 5;
 const KNOWN: u64 = 6;
 const DEAD: u64 = 7;
 
-/// What the kind of a message has in addition if its sender is to be told.
+/// The flag in a record's kind for a message whose sender is notified.
 const NOTIFIED: u64 = 8;
 
-/// What a version adds to the kind of a message.
+/// The factor by which a message's format version is multiplied in a record's kind.
 const VERSIONS: u64 = 16;
 
-/// What headers add to the kind of a message: more than any version.
+/// The flag in a record's kind for a message with headers. It lies above all bits of the version.
 const HEADERS: u64 = VERSIONS << u32::BITS;
 
 impl LogRecord for QueueRecord {
@@ -120,7 +121,7 @@ impl LogRecord for QueueRecord {
         };
         let key = request.key().unwrap_or(Key(0));
         let IdempotencyKey { session, number: operation } = idempotency.unwrap_or(NO_KEY);
-        // A version is there only where there is one.
+        // Version 0 adds nothing to the kind.
         let kind = kind + u64::from(*version) * VERSIONS + if notify.is_some() { NOTIFIED } else { 0 };
         let kind = kind + if headers.is_empty() { 0 } else { HEADERS };
         for field in [kind, *number, key.0, argument.cast_unsigned(), session, operation] {
@@ -170,7 +171,7 @@ impl LogRecord for QueueRecord {
     }
 }
 
-/// Operations are numbered from 1.
+/// Encodes a missing idempotency key. No real key equals it, because operations are numbered from 1.
 const NO_KEY: IdempotencyKey = IdempotencyKey { session: 0, number: 0 };
 
 #[cfg(test)]

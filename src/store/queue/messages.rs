@@ -1,5 +1,5 @@
-//! The messages of a queue, from their capture until they are done: the same steps lead to the same messages, whether one disk keeps
-//! them or the replicas of a log.
+//! The messages of a queue, from their capture until they are done. The state is deterministic, so the single-node queue and the
+//! replicated one share it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,7 @@ pub(crate) struct Messages {
     max_receives: Option<u32>,
     all: BTreeMap<u64, PendingMessage>,
     lines: Lines,
-    /// How many workers have one.
+    /// The number of messages that workers hold.
     away: usize,
     /// The dead letters on their way to another queue.
     dead_letters: BTreeSet<u64>,
@@ -31,18 +31,18 @@ pub(crate) const MOVING: u32 = u32::MAX;
 pub(crate) struct PendingMessage {
     pub(super) message: QueueItem,
     since: Time,
-    /// How often it was given out; the last time is its receipt.
+    /// The number of deliveries so far, which is part of the current receipt.
     pub(super) deliveries: u32,
-    /// Whether a worker has it.
+    /// Whether a worker holds the message.
     is_away: bool,
 }
 
-/// What comes next.
+/// The result of taking the next message.
 pub(crate) enum NextDelivery {
     /// A message for a worker.
     Given(QueuedRequest),
-    /// The message with this number and key was given out as often as it may be. It still has to be [forgotten](Messages::forget)
-    /// or [moved](Messages::begin_move).
+    /// The message with this number and key has reached `max_receives`. It still has to be [forgotten](Messages::forget) or
+    /// [moved](Messages::begin_move).
     Dead(u64, Option<IdempotencyKey>),
 }
 
@@ -62,7 +62,7 @@ impl Messages {
         self.all.len()
     }
 
-    /// Whether a worker may still do a message.
+    /// Whether a message is still pending: neither done nor a dead letter.
     pub(crate) fn has(&self, number: u64) -> bool {
         self.all.get(&number).is_some_and(|kept| kept.deliveries != MOVING)
     }
@@ -80,12 +80,12 @@ impl Messages {
         self.dead_letters.iter().copied()
     }
 
-    /// The message of this number, if it is one of them.
+    /// Returns the message with this number, if it is a dead letter on its way to another queue.
     pub(crate) fn dead_letter(&self, number: u64) -> Option<&QueueItem> {
         self.all.get(&number).filter(|kept| kept.deliveries == MOVING).map(|kept| &kept.message)
     }
 
-    /// How many could be given out one after the other: no more, in any case.
+    /// Returns the number of messages that can be delivered now.
     pub(crate) fn ready(&self) -> usize {
         self.lines.ready()
     }
@@ -96,7 +96,7 @@ impl Messages {
         self.all.insert(number, PendingMessage { message, since, deliveries: 0, is_away: false });
     }
 
-    /// The next message, which is away then.
+    /// Takes the next deliverable message, and marks it as held by a worker unless it is a dead letter.
     pub(crate) fn next(&mut self) -> Option<NextDelivery> {
         let number = self.lines.take()?;
         let kept = self.all.get_mut(&number)?;
@@ -118,19 +118,19 @@ impl Messages {
         self.all.get(&(delivery.receipt >> RECEIVES)).map(|kept| kept.message.headers).unwrap_or_default()
     }
 
-    /// Who is to be told that a message is done.
+    /// Returns the client to notify when a message is done.
     pub(crate) fn to_notify(&self, number: u64) -> Option<ReplyTo> {
         self.all.get(&number)?.message.notify
     }
 
-    /// The number of the message that a worker has with this receipt.
+    /// Returns the number of a receipt's message, if that delivery is still the current one.
     pub(crate) fn received(&self, receipt: u64) -> Option<u64> {
         let number = receipt >> RECEIVES;
         let is_current = |kept: &&PendingMessage| kept.is_away && self::receipt(number, kept.deliveries) == receipt;
         self.all.get(&number).filter(is_current).map(|_| number)
     }
 
-    /// A message is done, or is a dead letter.
+    /// Removes a message that is done or is a dead letter.
     pub(crate) fn forget(&mut self, number: u64) {
         if let Some(kept) = self.all.remove(&number) {
             self.away -= usize::from(kept.is_away);
@@ -139,7 +139,7 @@ impl Messages {
         }
     }
 
-    /// A message that was away is there again; answers `false` if it was not.
+    /// Makes a message that a worker holds deliverable again. Returns `false` if no worker holds it.
     pub(crate) fn put_back(&mut self, number: u64) -> bool {
         let Some(kept) = self.all.get_mut(&number).filter(|kept| kept.is_away) else { return false };
         kept.is_away = false;
@@ -148,7 +148,7 @@ impl Messages {
         true
     }
 
-    /// Notes how often a message was given out.
+    /// Sets the number of deliveries of a message.
     pub(super) fn delivered(&mut self, number: u64, times: u32) {
         self.all.get_mut(&number).into_iter().for_each(|kept| kept.deliveries = times);
         if times == MOVING {
@@ -188,7 +188,7 @@ impl Messages {
         }
     }
 
-    /// Takes over what another replica with the same settings has encoded.
+    /// Decodes the messages that a replica with the same settings has encoded.
     pub(crate) fn decode(settings: &Queue, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut messages = Self::new(settings);
         for _ in 0..fields.number()? {

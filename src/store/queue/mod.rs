@@ -1,8 +1,8 @@
 //! `queue`: captures requests at once, and keeps them until a worker has done them.
 //!
-//! Every request that changes something is a message. A worker takes one ([`Request::Take`]), and acknowledges it
-//! ([`Request::Acknowledge`]) when it is done. If it does not in time, the message is there again: so it may be done twice, and a worker
-//! that acknowledges before it works may lose it. A worker that needs longer asks for more time ([`Request::Extend`]).
+//! Each write becomes a message. A worker takes one ([`Request::Take`]), and acknowledges it when it is done
+//! ([`Request::Acknowledge`]). Without a timely acknowledgement the message is redelivered, so it may be processed twice; a worker
+//! that acknowledges before it works may lose it. A worker can ask for more time ([`Request::Extend`]).
 
 pub(super) mod dead_letters;
 mod lines;
@@ -60,14 +60,14 @@ pub enum QueueOrder {
     /// The oldest available message first.
     #[default]
     None,
-    /// The same, but a message waits while an older one with the same key is in flight.
+    /// The oldest message first, but a message waits while an older one with the same key is in flight.
     ByKey,
     /// A message waits while any older one is in flight.
     Fifo,
 }
 
 impl Default for Queue {
-    /// Durable, as SQS: 30 s until a message is there again, for ever; no order, no limit, nothing recognised.
+    /// Like SQS: durable, with a visibility timeout of 30 s and unlimited redeliveries; no order, capacity or deduplication.
     fn default() -> Self {
         Self {
             durable: true,

@@ -1,4 +1,4 @@
-//! The one node of a queue.
+//! The node of a queue without replication.
 
 use std::collections::BTreeMap;
 
@@ -16,16 +16,16 @@ use super::polls::Polls;
 use super::recognised::{Known, RecentKeys};
 use super::{Queue, QueueReplies};
 
-/// A message was not acknowledged in time, and is there again.
+/// The rare path on which a message was not acknowledged in time, and is redelivered.
 pub(crate) const BACK: &str = "queue.message_came_back";
-/// A message was given out as often as allowed, and is a dead letter.
+/// The rare path on which a message reaches `max_receives`, and becomes a dead letter.
 pub(crate) const DEAD: &str = "queue.dead_letter";
-/// A message was recognised that had been captured before.
+/// The rare path on which a duplicate message is recognised.
 pub(crate) const TWICE: &str = "queue.sent_twice";
 
-/// What senders are told that ask before their message is done.
+/// The reply to a sender that polls before its message is done.
 pub(crate) const NOT_YET: &str = "captured, and not done yet";
-/// What they are told of a dead letter.
+/// The reply to a sender whose message has become a dead letter.
 pub(crate) const GIVEN_UP: &str = "given up after too many attempts";
 
 /// The name of the figure that counts dead letters.
@@ -36,14 +36,14 @@ pub(crate) const DEAD_LETTERS: &str = "dead_letters";
 pub struct QueueNode {
     settings: Queue,
     log: Log<QueueRecord>,
-    /// The records in the log, about.
+    /// The approximate number of records in the log.
     records: usize,
-    /// The numbers of the last message that was captured, and of the last that was accepted.
+    /// The numbers of the last captured message, and of the last one that the log has accepted.
     captured: u64,
     accepted: u64,
     messages: Messages,
     polls: Polls,
-    /// Senders that wait for the disk, by the record, with the number of their message.
+    /// The senders that wait for each log record to become durable, with the numbers of their messages.
     waiting: BTreeMap<u64, Vec<(RequestId, u64)>>,
     /// Senders that wait until their message is done.
     senders: BTreeMap<u64, Vec<RequestId>>,
@@ -87,7 +87,7 @@ impl QueueNode {
             if is_dead {
                 return cx.reply(id, Reply::Unknown(GIVEN_UP.to_owned()));
             }
-            // It may be on its way to the disk.
+            // The original may not be durable yet.
             return self.answer_when_written((id, number), record, cx);
         }
         let on_the_way = || self.waiting.values().map(Vec::len).sum::<usize>();
@@ -113,7 +113,7 @@ impl QueueNode {
         }
     }
 
-    /// Tells the sender of a message that is captured what it is to know now.
+    /// Replies to the sender of a captured message as `replies` says, or keeps the sender waiting until the message is done.
     fn answer_sender(&mut self, id: RequestId, number: u64, cx: &mut Context<'_, Self>) {
         match self.settings.replies {
             QueueReplies::Done if self.messages.has(number) => self.senders.entry(number).or_default().push(id),
@@ -134,7 +134,7 @@ impl QueueNode {
         }
     }
 
-    /// Adds a record to the log. Once most records are about messages that are gone, those that matter take the place of all.
+    /// Adds a record to the log, and compacts the log once most of its records are obsolete.
     fn push(&mut self, entry: QueueRecord, cx: &mut Context<'_, Self>) -> Option<u64> {
         let record = self.log.push(entry, cx)?;
         self.records += 1;
@@ -147,7 +147,7 @@ impl QueueNode {
         Some(record)
     }
 
-    /// What the disk has to know: the keys that are recognised, and the messages with their deliveries.
+    /// Returns the records of a compacted log: the keys for deduplication, and the messages with their numbers of deliveries.
     fn entries(&self) -> Vec<QueueRecord> {
         let mut entries = Vec::new();
         for (key, is_dead) in self.recognised.keys() {
@@ -171,7 +171,7 @@ impl QueueNode {
         self.messages.add(number, message, since);
     }
 
-    /// Takes over what the disk has at the start.
+    /// Restores the state from recovered records.
     fn recover(&mut self, entries: Vec<(u64, QueueRecord)>, now: Time) {
         self.records += entries.len();
         for (record, entry) in entries {
@@ -205,7 +205,7 @@ impl QueueNode {
         cx.track_message(number, MessageEvent::Removed);
         cx.cancel_timer(QueueTimer::Back(number));
         if self.settings.durable {
-            // If the disk takes none now, the message is there again after the next start.
+            // If this record is not written, the message is redelivered after the next restart.
             self.push(QueueRecord::Removed(number), cx);
         }
     }
@@ -255,7 +255,7 @@ impl QueueNode {
     fn send_dead_letters(&mut self, cx: &mut Context<'_, Self>) {
         match &mut self.dead_letters {
             Some(sender) => sender.send_new(&self.messages, cx),
-            // An upgrade has removed their queue.
+            // An upgrade has removed the dead-letter queue, so drop the dead letters.
             None => self.messages.dead_letters().collect::<Vec<_>>().into_iter().for_each(|it| self.remove(it, cx)),
         }
     }
@@ -287,7 +287,7 @@ impl QueueNode {
     }
 }
 
-/// The size up to which a log is not worth shortening.
+/// The number of records up to which the log is not compacted.
 const FEW_RECORDS: usize = 1_000;
 
 impl Node for QueueNode {
@@ -298,7 +298,7 @@ impl Node for QueueNode {
         if self.settings.durable {
             self.log.open(cx);
         } else {
-            // The numbers of an earlier process must not come again: it may still get acknowledgements.
+            // Start above the message numbers of earlier incarnations, whose acknowledgements may still arrive.
             self.captured = cx.monotonic_now() / 1_000;
             cx.recover_messages([]);
             cx.ready();
@@ -341,7 +341,7 @@ impl Node for QueueNode {
             LogEvent::Recovered(entries) => self.recover(entries, now),
             LogEvent::Accepted(entries) => {
                 for (_, entry) in entries {
-                    // A replacement of the log has messages that are known.
+                    // A compacted log repeats messages that are already known; skip those.
                     if let QueueRecord::Captured(number, message) = entry
                         && number > self.accepted
                     {

@@ -16,14 +16,15 @@ impl Polls {
         self.0.push_back((id, cx.monotonic_now().saturating_add(left.as_nanos())));
     }
 
-    /// Drops the polls of workers that have given up, and ends those of draining workers without a message.
+    /// Drops the polls of workers that have given up, and gives draining workers an empty answer.
     pub(crate) fn prune<N: Node>(&mut self, cx: &mut Context<'_, N>) {
         let now = cx.monotonic_now();
         self.0.retain(|&(poll, until)| until > now && cx.is_awaited(poll));
         self.end_empty(cx, |cx, poll, _| cx.is_draining(poll.from()));
     }
 
-    /// Ends the polls without a message that would time out within `margin`, so that their workers know that this replica is alive.
+    /// Gives an empty answer to the polls that would time out within `margin`, so that their workers know that this replica is
+    /// alive.
     pub(crate) fn end_expiring<N: Node>(&mut self, margin: Span, cx: &mut Context<'_, N>) {
         let soon = cx.monotonic_now().saturating_add(margin.as_nanos());
         self.end_empty(cx, |_, _, until| until <= soon);

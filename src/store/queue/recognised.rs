@@ -1,11 +1,11 @@
-//! The messages that a queue recognises when they are sent twice.
+//! Deduplication of a queue's messages by their idempotency keys.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use partita_host::IdempotencyKey;
 use partita_kernel::{Span, Time};
 
-/// The keys of the messages that were captured within a time.
+/// The idempotency keys of the messages that were captured within `window`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RecentKeys {
     window: Span,
@@ -16,9 +16,9 @@ pub(crate) struct RecentKeys {
 /// A message that was captured.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Known {
-    /// Where the log has it.
+    /// The number of the message's log record.
     pub(crate) record: u64,
-    /// Its number; 0 if it has left the queue for certain.
+    /// The number of the message; 0 if it is known to have left the queue.
     pub(crate) number: u64,
     pub(crate) at: Time,
     /// Whether it has left the queue as a dead letter.
@@ -43,7 +43,7 @@ impl RecentKeys {
         }
     }
 
-    /// The message with this key.
+    /// Forgets expired keys, and returns the message with this key.
     pub(crate) fn find(&mut self, key: Option<IdempotencyKey>, now: Time) -> Option<Known> {
         while let Some(&(at, old)) = self.by_time.front()
             && now.since(at) >= self.window
@@ -56,7 +56,7 @@ impl RecentKeys {
         self.keys.get(&key?).copied()
     }
 
-    /// The same, however old it is.
+    /// Like [`Self::find`], but does not expire any key.
     pub(crate) fn known(&self, key: Option<IdempotencyKey>) -> Option<Known> {
         self.keys.get(&key?).copied()
     }

@@ -1,10 +1,9 @@
 //! Anti-entropy: replicas compare their data and exchange missing versions.
 //!
-//! `DeCandia` et al., Dynamo, SOSP 2007, section 4.7: hinted handoff is enough while nodes fail rarely and for a short time;
-//! where hints are lost before they are handed off, replicas compare [hash trees](super::merkle). The scheme is push-pull
-//! (Demers et al., Epidemic Algorithms for Replicated Database Maintenance, PODC 1987), but a node goes through
-//! its partners in tours of random order, so that it meets each of them once in a tour.
-//! With a random partner each time, no meeting would be certain.
+//! `DeCandia` et al., Dynamo, SOSP 2007, section 4.7: hinted handoff is enough while failures are rare and short. Because hints can
+//! be lost, replicas also compare [hash trees](super::merkle). The scheme is push-pull (Demers et al., Epidemic Algorithms for
+//! Replicated Database Maintenance, PODC 1987). A node visits all partners in a shuffled order, because independent random choices
+//! could miss one for any length of time.
 
 use partita_host::{Context, Key, NodeId};
 use partita_kernel::Draw;
@@ -34,7 +33,7 @@ impl QuorumNode {
         }
     }
 
-    /// A partner tells of nodes on one level of its tree: the exchange goes on below those that differ, and ends if none does.
+    /// Compares a partner's tree nodes of one level with the local ones, and continues the exchange below those that differ.
     pub(super) fn compare(&mut self, from: NodeId, level: u32, nodes: &[TreeNode], cx: &mut Cx<'_>) {
         if !self.replica.is_open() {
             return;
@@ -54,7 +53,7 @@ impl QuorumNode {
         }
     }
 
-    /// A partner shows all that it holds in these leaves. Takes what is new, and gives what the partner lacks.
+    /// Handles a partner's objects in these leaves: merges the new versions, and sends back those that the partner lacks.
     pub(super) fn offered(&mut self, from: NodeId, leaves: &[Leaf], objects: &[(Key, Versions)], cx: &mut Cx<'_>) {
         let known = |key: &Key| objects.binary_search_by_key(key, |(key, _)| *key).map(|place| &objects[place].1);
         let lacks = |(key, versions): &(Key, Versions)| known(key).map_or(true, |known| !known.covers_all(versions));
@@ -70,7 +69,7 @@ impl QuorumNode {
         }
     }
 
-    /// The tree of what this node holds of the objects that both are to hold.
+    /// Builds the Merkle tree of the local objects that both this node and the partner should store.
     fn tree(&self, partner: NodeId) -> MerkleTree {
         MerkleTree::of(self.shared(partner).map(|(key, object)| (key, object.hash)))
     }

@@ -1,12 +1,12 @@
 //! The part of a node that carries out a client's operation: `get()` and `put()` of section 4.5 of the Dynamo paper.
 //!
-//! The coordinator asks all N nodes of the key's preference list, and answers its client when R have told what they hold, or W
-//! have stored the new version. It asks again those that have not answered, because messages and answers get lost; asking
-//! twice changes nothing, because versions are merged. In a sloppy quorum (section 4.6) the first N nodes that are healthy serve:
-//! for each that is suspected, or lets the time to ask again pass, the next one on the ring stands in.
+//! The coordinator asks all N nodes of the key's preference list, and answers its client when R have reported their versions, or W
+//! have stored the new one. It resends to silent nodes; duplicates are harmless, because versions are merged. A sloppy quorum
+//! (section 4.6) uses the first N healthy nodes: if a node is suspected, or stays silent until the first resend, the next one on
+//! the ring stands in.
 //!
-//! An operation goes on for a while after its client was answered: a read to hear of replicas that lag behind, a write until
-//! each of the N has its copy, or another node keeps it for it.
+//! An operation continues after its client is answered. A read waits for more answers to find stale replicas, and a write until
+//! each of the N nodes has a copy or a hint is kept for it.
 
 use std::collections::VecDeque;
 
@@ -18,35 +18,35 @@ use super::points;
 use super::version::{Version, VersionClock, Versions};
 use super::{QuorumNode, QuorumSafeguard as Safeguard, QuorumTimer as Timer, TooFew, Versioning};
 
-/// An operation under way. A crash of the coordinator forgets it.
+/// An operation in progress. It is lost if the coordinator crashes.
 #[derive(Clone, Debug)]
 pub(super) struct QuorumOperation {
-    /// Whose answer is due; `None` once it was given.
+    /// The client's request; `None` once it is answered.
     client: Option<RequestId>,
     key: Key,
     goal: QuorumGoal,
-    /// How many have to answer.
+    /// The number of answers that the quorum needs.
     needed: usize,
     /// The key's preference list.
     preferred: Vec<NodeId>,
-    /// Who may stand in and does not yet, in the order of the ring.
+    /// The unused stand-ins, in the order of the ring.
     spare: VecDeque<NodeId>,
     /// The nodes that stand in, each with the one that it replaces.
     standing_in: Vec<(NodeId, NodeId)>,
-    /// Who has answered, of those that count.
+    /// The nodes whose answers count towards the quorum.
     answered: NodeSet,
 }
 
 #[derive(Clone, Debug)]
 enum QuorumGoal {
-    /// To learn the newest versions; these were found so far.
+    /// A read, with the versions that each node has reported so far.
     Read { found: Vec<(NodeId, Versions)> },
     Write {
-        /// The new version, alone.
+        /// A set that contains only the new version.
         written: Versions,
-        /// What the client will have seen.
+        /// The causal context for the reply to the client.
         seen: Option<Past>,
-        /// Those whose copies are safe, with themselves or with others.
+        /// The owners whose copy is durable, either on their own disk or as a hint at another node.
         provided: NodeSet,
     },
 }
@@ -54,8 +54,8 @@ enum QuorumGoal {
 type Cx<'a> = Context<'a, QuorumNode>;
 
 impl QuorumNode {
-    /// Takes a client's operation on. How many replicas must answer is the client's to say: applications tune N, R and W
-    /// (section 6).
+    /// Starts a client's operation. The request may override the size of the quorum, since applications tune N, R and W (section
+    /// 6).
     pub(super) fn begin(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let (key, usual) = match request {
             Request::Read { key } => (*key, self.settings.r),
@@ -75,7 +75,7 @@ impl QuorumNode {
         let number = self.next_operation();
         let alive = preferred.iter().chain(&spare).filter(|node| !self.suspects(**node, cx)).count();
         if self.settings.too_few == TooFew::Fail && alive < needed {
-            // Nothing else may be sent to them for long: so it is found out when they are back.
+            // Probe the owners anyway. Without other traffic, this node would not notice that they are back.
             preferred.iter().for_each(|&node| cx.send(node, Message::Query { operation: number, key }));
             cx.reached("an operation was refused, because too few replicas seemed alive");
             return cx.reply(id, Reply::NotDone(NotDone::Unavailable));
@@ -100,7 +100,7 @@ impl QuorumNode {
         self.ask(number, cx);
     }
 
-    /// Lets another node stand in for one of the preference list at once, at the point for that.
+    /// If the rare point is triggered, uses a stand-in at once for a node that is not suspected.
     fn stand_in_early(&self, operation: &mut QuorumOperation, cx: &mut Cx<'_>) {
         let may_be_kept =
             matches!(operation.goal, QuorumGoal::Write { .. }) && !self.settings.is_without(Safeguard::HintedHandoff);
@@ -112,7 +112,8 @@ impl QuorumNode {
         }
     }
 
-    /// The version that a client's write makes: of its own dot, and newer than what the client has seen (section 4.4).
+    /// Creates the version for a client's write. It has a new dot, and supersedes the versions that the client has seen (section
+    /// 4.4).
     fn write(&mut self, key: Key, value: Value, cx: &mut Cx<'_>) -> QuorumGoal {
         let counter = self.counters.entry(key).or_default();
         *counter += 1;
@@ -140,7 +141,7 @@ impl QuorumNode {
         self.failures.suspects(node, cx.monotonic_now(), self.settings.suspect_after)
     }
 
-    /// Asks those that have not answered, now and again.
+    /// Sends the request to the nodes that have not answered, and sets the resend timer.
     fn ask(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get(&number) else { return };
         let now = cx.monotonic_now();
@@ -151,7 +152,8 @@ impl QuorumNode {
         cx.set_timer(Timer::AskAgain(number), self.settings.ask_again_after);
     }
 
-    /// The time to ask again has come: for those that are still silent, others stand in.
+    /// Handles the resend timer: adds stand-ins for silent nodes and asks again, or ends an answered operation that needs nothing
+    /// more.
     pub(super) fn ask_again(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let is_answered = operation.client.is_none();
@@ -173,7 +175,7 @@ impl QuorumNode {
         self.ask(number, cx);
     }
 
-    /// A replica tells what it holds.
+    /// Handles a replica's answer to a query.
     pub(super) fn found(&mut self, from: NodeId, number: u64, versions: &Versions, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let QuorumGoal::Read { found } = &mut operation.goal else { return };
@@ -183,7 +185,7 @@ impl QuorumNode {
         self.answer_if_enough(number, cx);
     }
 
-    /// A replica says that it holds what the operation lets it hold, or keeps it for its owner.
+    /// Handles a replica's acknowledgement that it has stored a write, either for itself or as a hint for `owner`.
     pub(super) fn stored(&mut self, from: NodeId, number: u64, owner: NodeId, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get_mut(&number) else { return };
         let QuorumGoal::Write { provided, .. } = &mut operation.goal else { return };
@@ -191,7 +193,7 @@ impl QuorumNode {
         if from != owner {
             cx.reached("a hint was kept");
         }
-        // In a strict quorum the coordinator keeps hints, and counts only if the key is its own.
+        // In a strict quorum only owners count, not a hint that the coordinator keeps.
         if from == owner || self.settings.is_sloppy() {
             operation.answered.insert(from);
         }
@@ -224,8 +226,7 @@ impl QuorumNode {
         }
     }
 
-    /// Ends an operation: replicas that were found to lag behind get what they lack (read repair, section
-    /// 5).
+    /// Ends an operation. A read first sends the newest versions to the stale replicas that it found (read repair, section 5).
     fn repair(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(operation) = self.operations.get(&number) else { return };
         if let QuorumGoal::Read { found } = &operation.goal
@@ -235,7 +236,7 @@ impl QuorumNode {
             let lags =
                 |(node, held): &&(NodeId, Versions)| operation.preferred.contains(node) && !held.covers_all(&newest);
             let lagging: Vec<_> = found.iter().filter(lags).map(|(node, _)| *node).collect();
-            // What would never be repaired otherwise is not left.
+            // Skip the repair only if anti-entropy will do it later.
             let may_skip = !lagging.is_empty() && !self.settings.is_without(Safeguard::AntiEntropy);
             if !(may_skip && cx.maybe(points::SKIP_READ_REPAIR.name)) {
                 for owner in lagging {
@@ -251,8 +252,8 @@ impl QuorumNode {
         self.forget(number, cx);
     }
 
-    /// Ends an operation for which the time is over. A read has no effect; a write was sent to all N replicas and may be
-    /// seen from now on, later, or never.
+    /// Ends an operation that has timed out. A read has no effect. A write was sent to all N replicas, and may become visible at
+    /// any time, or never.
     pub(super) fn give_up(&mut self, number: u64, cx: &mut Cx<'_>) {
         let Some(QuorumOperation { client, goal, answered, needed, .. }) = self.operations.get(&number) else {
             return;
@@ -288,13 +289,13 @@ impl QuorumGoal {
 }
 
 impl QuorumOperation {
-    /// Who was asked and has not answered, each with the owner of the copy that it is asked about.
+    /// Returns the nodes that were asked and have not answered, each with the owner whose copy it was asked about.
     fn silent(&self) -> Vec<(NodeId, NodeId)> {
         let owners = self.preferred.iter().map(|owner| (*owner, *owner));
         let asked = owners.chain(self.standing_in.iter().copied());
         let is_silent = |(node, owner): &(NodeId, NodeId)| match &self.goal {
             QuorumGoal::Write { provided, .. } if provided.contains(*owner) => {
-                // It is kept for this node, which may yet be needed.
+                // The copy is durable somewhere, but the owner's own answer may still be needed for the quorum.
                 node == owner && self.client.is_some() && !self.answered.contains(*node)
             }
             QuorumGoal::Write { .. } => true,
@@ -303,20 +304,20 @@ impl QuorumOperation {
         asked.filter(is_silent).collect()
     }
 
-    /// Lets the next node on the ring stand in for this one; for a read, that is another one to ask.
+    /// Adds the next node on the ring as a stand-in for `owner`. A read simply asks that node too.
     fn find_stand_in(&mut self, owner: NodeId) {
         if let Some(node) = self.spare.pop_front() {
             self.standing_in.push((node, owner));
         }
     }
 
-    /// The owners of copies that are not safe yet.
+    /// Returns the owners whose copy is not durable anywhere yet.
     fn unprovided(&self) -> Vec<NodeId> {
         let QuorumGoal::Write { provided, .. } = &self.goal else { return Vec::new() };
         self.preferred.iter().copied().filter(|owner| !provided.contains(*owner)).collect()
     }
 
-    /// Lets another node keep this node's copy: the next on the ring, or if there is none the coordinator.
+    /// Chooses a node to keep a hint for `owner`: the next one on the ring, or the coordinator if none is left.
     fn find_keeper(&mut self, owner: NodeId, coordinator: NodeId) {
         let asked = self.standing_in.len();
         self.find_stand_in(owner);
@@ -328,7 +329,7 @@ impl QuorumOperation {
         }
     }
 
-    /// What was found, merged.
+    /// Merges the versions that a read has found.
     fn newest(&self) -> Versions {
         let mut newest = Versions::NONE;
         if let QuorumGoal::Read { found } = &self.goal {
@@ -337,7 +338,7 @@ impl QuorumOperation {
         newest
     }
 
-    /// What its client waits for: `1 of replicas 1, 2 to store it (write k3)`. Replicas are numbered from `first`.
+    /// Describes what the client waits for: `1 of replicas 1, 2 to store it (write k3)`. Replicas are numbered from `first`.
     pub(super) fn waits_for(&self, first: NodeId) -> Option<String> {
         self.client?;
         let mut silent: Vec<_> = self.silent().into_iter().map(|(node, _)| node.0 - first.0).collect();

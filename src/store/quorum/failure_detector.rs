@@ -1,36 +1,36 @@
 //! The failure detector: the replicas that a node suspects to be unreachable.
 //!
-//! `DeCandia` et al., Dynamo, SOSP 2007, section 4.8.3: a purely local notion is enough. A node considers another failed
-//! if that does not answer, even if it answers others, and finds out when it is back by asking it again. With requests
-//! under way all the time, nothing has to be sent for it.
+//! `DeCandia` et al., Dynamo, SOSP 2007, section 4.8.3: local failure detection is enough. A node suspects another that does not
+//! answer it, even if that one answers others, and notices its return by asking again. Under steady load this needs no extra
+//! messages.
 
 use std::collections::BTreeMap;
 
 use partita_host::NodeId;
 use partita_kernel::Span;
 
-/// This many messages have to remain without any answer: one or two may be lost.
+/// The number of unanswered messages that makes a node suspect. One or two may simply be lost.
 const SUSPICIOUS: u32 = 3;
 
-/// What a node has not heard of others. It starts out trusting all.
+/// One node's record of unanswered messages. Initially it suspects no node.
 #[derive(Clone, Debug, Default)]
 pub(super) struct FailureDetector {
-    /// Since when (on the monotonic clock) and how often it has been asked in vain.
+    /// For each silent node: the monotonic time of the first unanswered message, and the number of such messages.
     silent: BTreeMap<NodeId, (u64, u32)>,
 }
 
 impl FailureDetector {
-    /// Takes note that a node was asked for something.
+    /// Records that a request was sent to a node.
     pub(super) fn asked(&mut self, node: NodeId, now: u64) {
         self.silent.entry(node).or_insert((now, 0)).1 += 1;
     }
 
-    /// Takes note of a sign of life.
+    /// Records a message from a node, which clears any suspicion.
     pub(super) fn heard(&mut self, node: NodeId) {
         self.silent.remove(&node);
     }
 
-    /// Whether a node was asked in vain for more than `patience`.
+    /// Whether a node has left enough messages unanswered, and for longer than `patience`.
     pub(super) fn suspects(&self, node: NodeId, now: u64, patience: Span) -> bool {
         let is_late =
             |&(since, times): &(u64, u32)| times >= SUSPICIOUS && now.saturating_sub(since) > patience.as_nanos();

@@ -1,8 +1,8 @@
 //! Hinted handoff: writes that a node keeps for unreachable replicas until they are back.
 //!
-//! `DeCandia` et al., Dynamo, SOSP 2007, section 4.6: a version that its owner did not take is kept by another node with a
-//! hint whose it is, in a local database of its own that is looked through periodically; when the owner is back it is handed
-//! over, and only then forgotten.
+//! `DeCandia` et al., Dynamo, SOSP 2007, section 4.6: if a version's owner does not answer, another node stores it separately, with
+//! a hint that names the owner. That node periodically tries to hand it over, and forgets it only when the owner has acknowledged
+//! it.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ impl Hints {
         self.kept.entry((key, owner)).or_default().merge(versions);
     }
 
-    /// Forgets what the owner has taken; what came in the meantime stays.
+    /// Forgets the versions that the owner has acknowledged. Versions that arrived since the handoff stay.
     pub(super) fn release(&mut self, key: Key, owner: NodeId, taken: &Versions) {
         if let Some(kept) = self.kept.get_mut(&(key, owner)) {
             kept.remove_all(taken);
@@ -35,12 +35,12 @@ impl Hints {
         }
     }
 
-    /// What is kept of an object, for whomever.
+    /// Returns the hinted versions of an object, for all owners.
     pub(super) fn of(&self, key: Key) -> impl Iterator<Item = &Versions> {
         self.kept.range((key, NodeId(0))..=(key, NodeId(u32::MAX))).map(|(_, versions)| versions)
     }
 
-    /// Whether these need not be kept once more.
+    /// Whether the hints for this owner already include or supersede these versions.
     pub(super) fn covers_all(&self, key: Key, owner: NodeId, versions: &Versions) -> bool {
         self.kept.get(&(key, owner)).is_some_and(|kept| kept.covers_all(versions))
     }
@@ -49,7 +49,7 @@ impl Hints {
 type Cx<'a> = Context<'a, QuorumNode>;
 
 impl QuorumNode {
-    /// Offers what is kept to its owners: all of it to those that seem to be back, and one object to the others, to find out.
+    /// Sends the hints to their owners. A suspected owner gets only one object, as a probe.
     pub(super) fn hand_off(&mut self, cx: &mut Cx<'_>) {
         cx.set_timer(Timer::HandOff, self.settings.hand_off_every);
         let (now, patience) = (cx.monotonic_now(), self.settings.suspect_after);
@@ -69,7 +69,7 @@ impl QuorumNode {
         }
     }
 
-    /// An owner has taken what was kept for it.
+    /// Handles an owner's acknowledgement of a handoff.
     pub(super) fn handed_off(&mut self, number: u64, cx: &mut Cx<'_>) {
         if let Some((key, owner, versions)) = self.handing_off.remove(&number) {
             cx.reached("a hint was handed off");

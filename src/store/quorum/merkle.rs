@@ -1,9 +1,9 @@
 //! Merkle trees over a replica's data, to find where two replicas differ without exchanging everything.
 //!
 //! `DeCandia` et al., Dynamo, SOSP 2007, section 4.7, after Merkle, A Digital Signature Based on a Conventional Encryption
-//! Function, 1988: leaves are hashes of the objects in a range of keys, and a parent is the hash of its children. Two
-//! replicas compare roots, and go down where they differ. Where the paper has a tree for each range of the ring, here is
-//! one for each pair of replicas, over the objects that both are to hold.
+//! Function, 1988: leaves are hashes of the objects in a range of keys, and a parent is the hash of its children. Two replicas
+//! compare roots, and go down where they differ. The paper has one tree for each range of the ring. Here there is one for each pair
+//! of replicas, over the objects that they share.
 
 use partita_host::Key;
 use partita_kernel::stable_hash;
@@ -14,10 +14,10 @@ const FAN_OUT: usize = 16;
 /// The level of the leaves; the root has level 0.
 pub(super) const LEAVES: u32 = 2;
 
-/// A node of a tree on a level that goes without saying.
+/// A node of a Merkle tree. Its level is given separately.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct TreeNode {
-    /// Its place on the level.
+    /// The index of the node within its level.
     pub(super) place: u32,
     pub(super) hash: u64,
 }
@@ -27,22 +27,22 @@ pub struct TreeNode {
 pub struct Leaf(pub(super) u32);
 
 impl Leaf {
-    /// Where the key belongs.
+    /// Returns the leaf that covers a key.
     pub(super) fn of(key: Key) -> Self {
         const BITS: u32 = FAN_OUT.ilog2() * LEAVES;
         Self((stable_hash(&key) >> (u64::BITS - BITS)) as u32)
     }
 }
 
-/// See the module.
+/// A tree of hashes with a fixed depth and fan-out.
 #[derive(Clone, Debug)]
 pub(super) struct MerkleTree {
-    /// From the root to the leaves.
+    /// The hashes of each level, from the root to the leaves.
     levels: Vec<Vec<u64>>,
 }
 
 impl MerkleTree {
-    /// Of these objects, given with a hash of what is held of them, in the order of their keys.
+    /// Builds the tree from the keys and hashes of objects, in ascending order of keys.
     pub(super) fn of(objects: impl Iterator<Item = (Key, u64)>) -> Self {
         let mut leaves = vec![0; FAN_OUT.pow(LEAVES)];
         for (key, hash) in objects {
@@ -62,7 +62,7 @@ impl MerkleTree {
         TreeNode { place: 0, hash: self.levels[0][0] }
     }
 
-    /// Those of another tree's nodes of this level that are not the same here.
+    /// Returns the indices of those of another tree's nodes on this level whose hashes differ from the local ones.
     pub(super) fn differing<'a>(&'a self, level: u32, theirs: &'a [TreeNode]) -> impl Iterator<Item = u32> + 'a {
         let mine = self.levels.get(level as usize).map_or(&[][..], Vec::as_slice);
         theirs

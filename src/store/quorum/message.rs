@@ -8,62 +8,62 @@ use super::version::{VersionClock, Versions};
 /// A message of the protocol.
 #[derive(Clone, Hash, Debug)]
 pub enum QuorumMessage {
-    /// What do you hold?
+    /// Asks a replica for its versions of an object.
     Query {
-        /// For this operation of the coordinator.
+        /// The coordinator's number for the operation.
         operation: u64,
-        /// Of this object.
+        /// The object.
         key: Key,
     },
     /// The answer to a query.
     Found {
-        /// The operation that had asked.
+        /// The operation that asked.
         operation: u64,
-        /// What the replica holds durably.
+        /// The replica's durable versions, including its hints.
         versions: Versions,
     },
-    /// Hold these, unless you hold newer ones.
+    /// Tells a replica to merge these versions into its own.
     Store {
-        /// What for.
+        /// The reason for the message, which the acknowledgement repeats.
         errand: Errand,
-        /// Of this object.
+        /// The object.
         key: Key,
-        /// Who is to hold them in the end: if it is not the receiver, that keeps them with a hint.
+        /// The replica that should store the versions. Any other receiver keeps them as a hint.
         owner: NodeId,
-        /// What to hold.
+        /// The versions to store.
         versions: Versions,
     },
-    /// The answer to a store: the replica holds those or newer ones, durably.
+    /// Acknowledges that the replica durably holds the versions of a `Store`, or newer ones.
     Stored {
-        /// What for.
+        /// The reason that the `Store` gave.
         errand: Errand,
-        /// Who is to hold them in the end.
+        /// The owner that the `Store` named.
         owner: NodeId,
     },
-    /// My hash tree of what we both are to hold has these nodes.
+    /// Some nodes of the sender's Merkle tree over the objects that sender and receiver share.
     Compare {
-        /// On this level; the root is on level 0.
+        /// The level of the nodes; the root is on level 0.
         level: u32,
-        /// Those below the ones that differed one level higher.
+        /// The root, or the children of the nodes that differed one level higher.
         nodes: Vec<TreeNode>,
     },
-    /// I hold these.
+    /// Objects that the sender holds, for the receiver to merge.
     Offer {
-        /// And nothing else in these leaves of the tree.
+        /// The leaves of the tree for which `objects` is complete.
         leaves: Vec<Leaf>,
-        /// In the order of their keys.
+        /// The objects, in ascending order of keys.
         objects: Vec<(Key, Versions)>,
     },
 }
 
-/// What a version is sent for: ties the answer to what was asked.
+/// The reason for a `Store`. It matches the acknowledgement to the request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Errand {
-    /// This operation of the coordinator.
+    /// A client's write, with the coordinator's number for it.
     Operation(u64),
-    /// A replica was found to lag behind.
+    /// Read repair of a stale replica.
     Repair,
-    /// The hint of this number is handed off.
+    /// A hinted handoff, with its number.
     HandOff(u64),
 }
 
@@ -100,7 +100,7 @@ impl Message for QuorumMessage {
     }
 }
 
-/// A count, and of each version its dot, its value, when it may be forgotten, and a number or pairs of numbers.
+/// Returns the size of versions in a message: a count, and each version's dot, value, expiry, and timestamp or version vector.
 fn size_of_versions(versions: &Versions) -> u32 {
     versions.iter().fold(4, |sum: u32, version| {
         let clock = match &version.clock {

@@ -1,12 +1,11 @@
 //! `quorum`: an always writeable store on R and W of N replicas, without a leader.
 //!
-//! `DeCandia` et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007. Every replica
-//! [coordinates](coordinator) what it is asked, with the replicas that the key's place on a [ring] names; these
-//! [hold](replica) [versions](version) of it. What one of them misses, it gets by a read that finds it behind, from those who
-//! [kept it meanwhile](hints), or when replicas [compare what they hold](anti_entropy).
+//! `DeCandia` et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007. Every replica [coordinates](coordinator) the
+//! requests that it receives. The key's position on a [ring] selects the replicas that [store](replica) its [versions](version). A
+//! replica that misses a write gets it through read repair, [hinted handoff](hints) or [anti-entropy](anti_entropy).
 //!
-//! Quorums that overlap (R + W > N) let a read see every write that was acknowledged before it began, and no more than that:
-//! a write that fails or is under way may be seen by one read and not by the next, so that objects are not linearizable.
+//! With overlapping quorums (R + W > N), a read sees every write that was acknowledged before it began. Objects are still not
+//! linearizable: a write that has failed or is in progress may be seen by one read and not by the next.
 
 mod anti_entropy;
 mod coordinator;
@@ -134,9 +133,9 @@ impl Quorum {
 }
 
 impl Default for Quorum {
-    /// N = 3, R = W = 2 (the common configuration of section 6), sloppy, with version vectors and 16 places on the ring; asks
-    /// again after 50 ms, gives up after 500 ms, suspects after 200 ms, hands off and compares every 200 ms, keeps tombstones
-    /// for ever, and leaves nothing out.
+    /// N = 3, R = W = 2 (the common configuration of section 6), sloppy, with version vectors and 16 virtual nodes. It resends
+    /// after 50 ms, gives up after 500 ms, suspects after 200 ms, hands off and compares every 200 ms, and keeps tombstones for
+    /// ever and all safeguards.
     fn default() -> Self {
         Self {
             n: 3,
@@ -207,12 +206,12 @@ impl Protocol for Quorum {
         true
     }
 
-    /// An acknowledged write is on W disks, and goes only when a newer one replaces it; one that is not marked as newer stays as
-    /// a sibling. It may go with a deletion that was forgotten too early.
+    /// An acknowledged write is on W disks, and is removed only when a newer version supersedes it; concurrent versions stay as
+    /// siblings. Durability is not promised if tombstones expire, because a deletion can then be lost.
     ///
-    /// Where the quorums of a read and of a write always meet, a read sees every write that was acknowledged before it.
-    /// Sloppy quorums need not meet, whatever their numbers. Never is an object linearizable: a write that has reached one
-    /// replica may be seen by a read, and not by the next.
+    /// If read and write quorums always overlap, a read sees every write that was acknowledged before it. Sloppy quorums need not
+    /// overlap, whatever their sizes. Objects are never linearizable: a write that has reached one replica may be seen by one read,
+    /// and not by the next.
     fn promises(&self) -> Vec<Promise> {
         let keeps_deletions = self.tombstones_for.is_none();
         let overlap = self.r + self.w > self.n && !self.sloppy;
@@ -256,7 +255,7 @@ impl Protocol for Quorum {
         keys.iter().map(|&key| ring.walk(key).take(self.n as usize).collect()).collect()
     }
 
-    /// By the numbers of the service; a request that wants other numbers is not known here.
+    /// Uses the service's R and W, because a request's own quorum size is not known here.
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
         let Some(key) = request.key() else { return false };
         let needed = if request.is_read() { self.r } else { self.w };
@@ -287,22 +286,22 @@ pub struct QuorumNode {
     ring: Ring,
     replica: QuorumStorage,
     failures: FailureDetector,
-    /// What this node coordinates.
+    /// The operations that this node coordinates, by number.
     operations: BTreeMap<u64, QuorumOperation>,
     /// The number of the next operation.
     next_operation: u64,
-    /// Its name in the dots of the writes that it coordinates, of this incarnation alone.
+    /// The id of this incarnation in the dots of the writes that it coordinates.
     actor: u64,
     /// How many writes of each object this incarnation has coordinated.
     counters: BTreeMap<Key, u64>,
-    /// What it has offered to owners, by a number of its own.
+    /// The handoffs that await an acknowledgement, by number.
     handing_off: BTreeMap<u64, (Key, NodeId, Versions)>,
-    /// The replicas with which it still compares its objects before it begins anew; the next is the last.
+    /// The remaining partners in this round of anti-entropy; the next one is at the end.
     tour: Vec<NodeId>,
 }
 
 impl QuorumNode {
-    /// A number that this incarnation has not used.
+    /// Returns a number that this incarnation has not used.
     const fn next_operation(&mut self) -> u64 {
         let number = self.next_operation;
         self.next_operation = number.wrapping_add(1);
@@ -318,15 +317,15 @@ impl QuorumNode {
 /// A timer of [`QuorumNode`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum QuorumTimer {
-    /// To ask again for an operation that it coordinates.
+    /// Resends the requests of the operation with this number.
     AskAgain(u64),
-    /// To give one up.
+    /// Ends the operation with this number, which has timed out.
     GiveUp(u64),
-    /// To forget that an object was deleted.
+    /// Drops the expired tombstones of an object.
     Bury(Key),
-    /// To offer what is kept for others.
+    /// Sends hints to their owners.
     HandOff,
-    /// To compare what is held with another replica.
+    /// Starts anti-entropy with the next partner.
     AntiEntropy,
 }
 
@@ -335,11 +334,11 @@ impl Node for QuorumNode {
     type Timer = QuorumTimer;
 
     fn start(&mut self, cx: &mut Context<'_, Self>) {
-        // Random numbers tell incarnations apart, but for a chance of about one in 2^63 for each ever started; a number on
-        // the disk would be certain, and a sync more at every start.
+        // Random numbers distinguish incarnations, with a chance of a collision of about 2^-63 for each start. A counter on disk
+        // would rule collisions out, but cost another sync at every start.
         self.actor = cx.random().next_u64();
         self.next_operation = cx.random().next_u64();
-        // The next times are regular; the first ones are drawn, or all replicas would do it at once.
+        // The first interval is random, so that the periodic timers of the replicas do not fire together.
         let timers = [
             (QuorumTimer::HandOff, self.settings.hand_off_every, QuorumSafeguard::HintedHandoff),
             (QuorumTimer::AntiEntropy, self.settings.anti_entropy_every, QuorumSafeguard::AntiEntropy),

@@ -6,27 +6,25 @@ use std::hash::{Hash, Hasher};
 
 use partita_host::CausalContext;
 
-/// The name of a write: no two have the same.
+/// The unique id of a write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Dot {
-    /// The incarnation of a coordinator that took it: one that comes back from a crash does not know which counters it has
-    /// used, so it begins anew under another number.
-    /// The price: each restart adds an entry to the vectors, which are never truncated.
+    /// The incarnation of the write's coordinator. A restarted coordinator does not know which counters it has used, so it takes a
+    /// new id. As a result each restart adds an entry to the version vectors, which are never truncated.
     pub(super) actor: u64,
-    /// The write among all those of this object that the actor took, from 1.
+    /// The number of the write among this actor's writes of the object, from 1.
     pub(super) counter: u64,
 }
 
-/// A set of writes, exact: a version vector, with the writes apart that lie beyond a gap (as in Malkhi and Terry,
-/// Concise Version Vectors in `WinFS`, 2005). A vector alone would claim the writes in the gap too, which were not seen, and
-/// they would be lost.
+/// An exact set of writes: a version vector, plus the individual writes that lie beyond a gap (as in Malkhi and Terry, Concise
+/// Version Vectors in `WinFS`, 2005). A plain vector would also cover the unseen writes in the gap, and so lose them.
 ///
 /// Nearly every message copies one, so it is a flat list of actors and counters in ascending order. The first pair of an actor
 /// stands for all its writes up to that counter, each further pair for one write beyond a gap.
 #[derive(Clone, PartialEq, Eq, Default)]
 pub struct Past(Vec<(u64, u64)>);
 
-/// The pairs of each actor.
+/// Groups the pairs by actor.
 fn by_actor(pairs: &[(u64, u64)]) -> impl Iterator<Item = &[(u64, u64)]> {
     pairs.chunk_by(|one, next| one.0 == next.0)
 }
@@ -74,7 +72,7 @@ impl Past {
         own.drain(first + 1..gap);
     }
 
-    /// How many writes it has.
+    /// Returns the number of writes in the set.
     pub(super) fn len(&self) -> u64 {
         by_actor(&self.0).map(|pairs| pairs[0].1 + (pairs.len() - 1) as u64).sum()
     }
@@ -83,12 +81,12 @@ impl Past {
         &self.0
     }
 
-    /// As clients carry it.
+    /// Converts the set to a client's causal context.
     pub(super) fn to_context(&self) -> CausalContext {
         CausalContext(self.0.clone())
     }
 
-    /// What a client brings back.
+    /// Converts a client's causal context to a set of writes.
     pub(super) fn from_context(context: &CausalContext) -> Self {
         let mut past = Self(Vec::with_capacity(context.0.len()));
         for &(actor, counter) in &context.0 {
@@ -104,7 +102,7 @@ impl Past {
     }
 }
 
-/// As a map from each actor to its first counter and the set of its others. Digests depend on this form.
+/// Hashes the set like a map from each actor to its first counter and the set of its other counters. Digests depend on this form.
 impl Hash for Past {
     fn hash<H: Hasher>(&self, state: &mut H) {
         by_actor(&self.0).count().hash(state);
@@ -115,7 +113,7 @@ impl Hash for Past {
     }
 }
 
-/// As the same map, for the labels of a trace.
+/// Formats the set as a map from each actor to its counters, for the labels of a trace.
 impl fmt::Debug for Past {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Past(")?;

@@ -6,16 +6,16 @@ use partita_host::{CausalContext, Key, NodeId};
 use super::past::{Dot, Past};
 use super::version::{Version, VersionClock, Versions};
 
-/// One change of what a replica holds.
+/// A change of a replica's durable state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum ReplicaChange {
-    /// These versions are held as well, or instead of what they supersede.
+    /// Adds these versions, and removes those that they supersede.
     Merge { key: Key, versions: Versions },
-    /// The tombstones of this object are forgotten.
+    /// Drops an object that has only tombstones.
     Bury { key: Key },
-    /// These versions are kept for this node.
+    /// Keeps these versions as a hint for `owner`.
     Keep { key: Key, owner: NodeId, versions: Versions },
-    /// This node has taken these versions.
+    /// Drops the hinted versions that `owner` has acknowledged.
     Release { key: Key, owner: NodeId, versions: Versions },
 }
 
@@ -58,7 +58,7 @@ fn node(fields: &mut RecordReader<'_>) -> Option<NodeId> {
 
 const WALL: u64 = 0;
 const PAST: u64 = 1;
-/// For an instant that never comes: no clock shows it.
+/// Encodes the expiry of a version that never expires.
 const NEVER: u64 = u64::MAX;
 
 fn put_versions(versions: &Versions, bytes: &mut Vec<u8>) {

@@ -13,13 +13,13 @@ use super::record::ReplicaChange;
 use super::version::Versions;
 use super::{QuorumNode, QuorumTimer as Timer};
 
-/// What an object takes in memory, about: a key, and a version with its past.
+/// The approximate memory of one object: a key, and a version with its causal past.
 pub(super) const OBJECT_BYTES: u64 = 256;
 
 /// Versions in memory, and the log that they are recovered from.
 ///
-/// A replica answers for what it holds durably and for nothing else: section 6.1 of the Dynamo paper offers to write to memory
-/// first for its speed, and says that a crash then loses writes.
+/// A replica reports and acknowledges only durable versions. Section 6.1 of the Dynamo paper offers a faster write buffer in
+/// memory, but a crash then loses writes.
 #[derive(Clone, Debug)]
 pub(super) struct QuorumStorage {
     me: NodeId,
@@ -27,7 +27,7 @@ pub(super) struct QuorumStorage {
     is_open: bool,
     held: BTreeMap<Key, StoredObject>,
     pub(super) hints: Hints,
-    /// The change that must be accepted first, and the answer that waits for it.
+    /// The acknowledgements that wait for the log: record number, receiver and message.
     waiting: Vec<(u64, NodeId, Message)>,
 }
 
@@ -35,9 +35,9 @@ pub(super) struct QuorumStorage {
 #[derive(Clone, Debug, Default)]
 pub(super) struct StoredObject {
     pub(super) versions: Versions,
-    /// Of the versions.
+    /// The hash of `versions`.
     pub(super) hash: u64,
-    /// Its preference list, once anti-entropy has asked: each exchange goes through all objects.
+    /// The object's preference list. It is cached on first use, because each exchange of anti-entropy needs it for every object.
     pub(super) holders: OnceLock<NodeSet>,
 }
 
@@ -59,23 +59,23 @@ impl QuorumStorage {
         self.log.open(cx);
     }
 
-    /// Whether it knows what it holds.
+    /// Whether recovery is complete.
     pub(super) const fn is_open(&self) -> bool {
         self.is_open
     }
 
-    /// What this replica holds of an object, durably.
+    /// Returns this replica's durable versions of an object.
     pub(super) fn held(&self, key: Key) -> &Versions {
         self.held.get(&key).map_or(const { &Versions::NONE }, |object| &object.versions)
     }
 
-    /// All that it holds, in the order of the keys.
+    /// Returns all stored objects, in ascending order of keys.
     pub(super) fn objects(&self) -> impl Iterator<Item = (Key, &StoredObject)> {
         self.held.iter().map(|(key, object)| (*key, object))
     }
 
-    /// Answers a query, with what is kept for others too: a quorum of the nodes within reach meets another in those which
-    /// stand in. A replica that has not read its log yet does not know the answer; it will be asked again.
+    /// Answers a query. The answer includes hints, because two sloppy quorums may overlap only in their stand-ins. During recovery
+    /// the query is ignored, and the coordinator resends it.
     pub(super) fn query(&self, from: NodeId, operation: u64, key: Key, cx: &mut Cx<'_>) {
         if self.is_open {
             let mut versions = self.held(key).clone();
@@ -84,8 +84,8 @@ impl QuorumStorage {
         }
     }
 
-    /// Holds these versions, or keeps them for their owner, and says so once they are durable. What a full or failed disk does
-    /// not take is not acknowledged; the coordinator asks again.
+    /// Stores versions, as a hint if another node owns them, and acknowledges them once they are durable. If the disk is full or
+    /// fails, there is no acknowledgement, and the coordinator resends.
     pub(super) fn store(
         &mut self,
         from: NodeId,
@@ -110,15 +110,15 @@ impl QuorumStorage {
         }
     }
 
-    /// Writes a change to the log, unless it is on its way there. Answers the number of the record to wait for; `None` if the
-    /// log takes none now.
+    /// Writes a change to the log, unless it is already pending. Returns the number of its record, or `None` if the log rejects
+    /// records.
     pub(super) fn change(&mut self, change: ReplicaChange, cx: &mut Cx<'_>) -> Option<u64> {
         let pending = self.log.pending().find(|(_, pending)| **pending == change).map(|(number, _)| number);
         pending.or_else(|| self.log.push(change, cx))
     }
 
-    /// Forgets an object of which only tombstones are left whose time is over. From now on a replica that missed the deletion
-    /// all that time brings the old value back.
+    /// Drops an object that has only expired tombstones. From then on, a replica that missed the deletion can bring the old value
+    /// back.
     pub(super) fn bury(&mut self, key: Key, cx: &mut Cx<'_>) {
         let now = cx.wall_now().nanos;
         let Some(at) = self.held(key).forgotten_at() else { return };
@@ -141,7 +141,7 @@ impl QuorumStorage {
                 self.answer(cx);
             }
             LogEvent::Failed(LogFailure::NotWritten) => self.waiting.clear(),
-            // What it holds may not be what is on its disk, so it has to read that again.
+            // Memory and disk may now differ, so restart and recover from the disk.
             LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
         cx.holds(self.held.len() as u64 * OBJECT_BYTES);

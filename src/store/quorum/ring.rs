@@ -7,11 +7,11 @@
 use partita_host::{Key, NodeId, NodeSet};
 use partita_kernel::stable_hash;
 
-/// The places of all replicas of one service, the same at each of them.
+/// The positions of a service's replicas on the ring. Every replica computes the same ring.
 #[derive(Clone, Debug)]
 pub(super) struct Ring {
     replicas: usize,
-    /// Places and whose they are, in ascending order.
+    /// The positions in ascending order, each with its replica.
     places: Vec<(u64, NodeId)>,
 }
 
@@ -30,7 +30,8 @@ impl Ring {
         stable_hash(&(replica, virtual_node))
     }
 
-    /// [`Self::walk`] for a single key, which does not pay for the sorting of a ring: by the distance to each replica's next place.
+    /// Like [`Self::walk`], but faster for a single key: it sorts the replicas by the distance to their next position, and builds
+    /// no ring.
     pub(super) fn walk_once(
         replicas: &[NodeId],
         virtual_nodes: u32,
@@ -80,7 +81,7 @@ mod tests {
     fn keys_are_spread_over_the_replicas() {
         let mut owned = [0u32; 8];
         lists(8, 3).iter().flatten().for_each(|&replica| owned[replica as usize] += 1);
-        // 6,000 places for 8 replicas: 750 each. The share of one has a deviation of about 1 / sqrt(64).
+        // 6,000 copies on 8 replicas make 750 each, with a relative deviation of about 1 / sqrt(64).
         assert!(owned.iter().all(|count| (450..1_050).contains(count)), "{owned:?}");
     }
 

@@ -10,7 +10,7 @@ fn quorum(n: u32, r: u32, w: u32) -> Quorum {
     Quorum { n, r, w, sloppy: false, without: QuorumSafeguard::ALL.into(), ..Quorum::default() }
 }
 
-/// A coordinator asks only once and does not give up while the script lasts.
+/// Changes the settings so that a coordinator neither resends nor gives up during the test.
 fn patient(settings: Quorum) -> Quorum {
     Quorum { ask_again_after: Span::from_secs(60), timeout: Span::from_secs(60), ..settings }
 }
@@ -58,7 +58,7 @@ fn who_has_seen_a_value_replaces_it_and_who_has_not_adds_a_sibling() {
     let (ending, after_third) = store.ask_on_terms(4, write(3), having_seen(both.clone()));
     assert_eq!(ending, done());
     assert_eq!(store.ask(0, read()), found(3));
-    // A writer has seen its own write, and no other than before.
+    // A write adds only itself to the writer's causal context.
     assert_eq!(store.ask_on_terms(4, write(4), having_seen(both)).0, done());
     assert_eq!(store.ask_on_terms(4, write(5), having_seen(after_third)).0, done());
     assert_eq!(store.ask(0, read()), siblings(&[4, 5]));
@@ -171,7 +171,7 @@ fn what_is_acknowledged_is_durable() {
     }
 }
 
-/// A coordinator forgets with a crash which counters it has used; its new writes are other writes all the same.
+/// A coordinator forgets its counters in a crash, but its new writes must still get unique dots.
 #[test]
 fn an_incarnation_is_an_actor_of_its_own() {
     let mut store = start(quorum(3, 2, 2), 3);

@@ -4,22 +4,21 @@
 //! neither does they are siblings, both are kept, and the client that reads them reconciles them. A client that writes
 //! says which versions it has seen (the context).
 //!
-//! Dynamo's clocks count by coordinator, and so two writes that the same coordinator takes from clients who have seen the
-//! same look like one after the other: the first is lost without a trace. Here each write has a [`Dot`], a name of its own,
-//! beside the set of writes that it descends from: dotted version vectors (Preguiça et al., Dotted Version Vectors: Logical
-//! Clocks for Optimistic Replication, 2010).
+//! Dynamo's clocks count per coordinator. If one coordinator takes two writes with the same context, they appear ordered, and the
+//! first is silently lost. So here each write has a unique [`Dot`] beside the set of writes that it descends from: dotted version
+//! vectors (Preguiça et al., Dotted Version Vectors: Logical Clocks for Optimistic Replication, 2010).
 
 use partita_host::Value;
 
 use super::past::{Dot, Past};
 
-/// What puts a version before or behind others.
+/// The information that orders a version among others.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum VersionClock {
     /// The coordinator's wall clock: of two versions the one with the higher reading is the newer one, and the other is
     /// lost ("last write wins": section 6; Thomas, A Majority Consensus Approach, 1979).
     Wall(u64),
-    /// The writes that it descends from. What descends from neither is concurrent.
+    /// The writes that this version descends from. Two versions are concurrent if neither descends from the other.
     Past(Past),
 }
 
@@ -30,14 +29,14 @@ pub struct Version {
     pub(super) clock: VersionClock,
     /// [`Value::Nil`] is a tombstone: without it a replica that missed the deletion would bring the old value back.
     pub(super) value: Value,
-    /// When a tombstone may be forgotten, by any wall clock (nanoseconds); `None`: never.
-    /// The coordinator sets this instant, so that all replicas forget together. If each counted from its own receipt, the
-    /// tombstone would return from replicas that still have it, for ever.
+    /// The wall-clock time in nanoseconds at which a tombstone may be dropped; `None` for never. The coordinator sets it, so that
+    /// all replicas drop it together. If each counted from its own receipt, they would keep passing the tombstone back to each
+    /// other.
     pub(super) forgotten_at: Option<u64>,
 }
 
 impl Version {
-    /// Whether a node with this one need not keep that one.
+    /// Whether this version makes `other` obsolete.
     fn supersedes(&self, other: &Self) -> bool {
         match (&self.clock, &other.clock) {
             (VersionClock::Wall(mine), VersionClock::Wall(theirs)) => (mine, self.dot) > (theirs, other.dot),
@@ -47,29 +46,29 @@ impl Version {
     }
 }
 
-/// The newest versions of an object that are known in one place: none of them supersedes another. Two of these are merged to the same
-/// in either order, and merging again changes nothing, so that replicas can exchange them however often.
+/// The newest known versions of an object; none of them supersedes another. Merging is commutative and idempotent, so replicas can
+/// exchange versions in any order and any number of times.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Versions {
-    /// In the order of their dots.
+    /// The versions, sorted by dot.
     newest: Vec<Version>,
 }
 
 impl Versions {
-    /// What a key that was never written has.
+    /// The versions of an object that was never written.
     pub(super) const NONE: Self = Self { newest: Vec::new() };
 
     pub(super) fn iter(&self) -> std::slice::Iter<'_, Version> {
         self.newest.iter()
     }
 
-    /// Whether this one is known, or one that supersedes it.
+    /// Whether the set contains `version`, or a version that supersedes it.
     fn covers(&self, version: &Version) -> bool {
         self.newest.binary_search_by_key(&version.dot, |known| known.dot).is_ok()
             || self.newest.iter().any(|known| known.supersedes(version))
     }
 
-    /// Whether merging these changes nothing.
+    /// Whether merging `others` would change nothing.
     pub(super) fn covers_all(&self, others: &Self) -> bool {
         others.newest.iter().all(|version| self.covers(version))
     }
@@ -94,7 +93,7 @@ impl Versions {
         }
     }
 
-    /// What a read of these answers.
+    /// Returns the result of a read: one value, or siblings if the versions have different values.
     pub(super) fn value(&self) -> Value {
         let mut values: Vec<_> = self.newest.iter().map(|version| version.value.clone()).collect();
         values.sort_unstable();
@@ -105,7 +104,7 @@ impl Versions {
         }
     }
 
-    /// What a reader of these has seen; `None` if clocks of the wall order them, to which it is nothing.
+    /// Returns the causal context for a reader of these versions; `None` under last-writer-wins, which needs none.
     pub(super) fn seen(&self) -> Option<Past> {
         let mut seen = Past::default();
         for version in &self.newest {
@@ -116,7 +115,7 @@ impl Versions {
         Some(seen)
     }
 
-    /// A number that grows with every newer version, to show.
+    /// Returns a version number for reports, which grows with every newer version.
     pub(super) fn age(&self) -> u64 {
         let wall = |version: &Version| if let VersionClock::Wall(wall) = version.clock { Some(wall) } else { None };
         match self.newest.iter().find_map(wall) {
@@ -125,7 +124,7 @@ impl Versions {
         }
     }
 
-    /// Takes out what the others have.
+    /// Removes the versions that `others` contains.
     pub(super) fn remove_all(&mut self, others: &Self) {
         self.newest.retain(|version| others.newest.iter().all(|other| other.dot != version.dot));
     }
@@ -134,13 +133,13 @@ impl Versions {
         self.newest.is_empty()
     }
 
-    /// When the object may be forgotten, if nothing but tombstones that may be is left of it.
+    /// Returns when the object may be dropped, if all its versions are tombstones that expire.
     pub(super) fn forgotten_at(&self) -> Option<u64> {
         let each = self.newest.iter().map(|version| version.forgotten_at);
         each.reduce(|one, other| Some(one?.max(other?))).flatten()
     }
 
-    /// Whether nothing but tombstones is left of it.
+    /// Whether all versions are tombstones, and there is at least one.
     pub(super) fn is_deleted(&self) -> bool {
         !self.newest.is_empty() && self.newest.iter().all(|version| version.value == Value::Nil)
     }
@@ -164,9 +163,9 @@ mod tests {
         Dot { actor, counter }
     }
 
-    /// A service without replicas: clients at random write with what they have seen at random.
+    /// Simulates writes without replicas. Each client has read a random subset of the earlier versions.
     ///
-    /// Each step is (actor, which earlier versions were read). Answers each version with the dots of its true past.
+    /// Each step is (actor, which earlier versions were read). Returns each version with the dots of its true past.
     fn writes(steps: &[(u64, Vec<prop::sample::Index>)], wall: bool) -> Vec<(Version, BTreeSet<Dot>)> {
         let mut made: Vec<(Version, BTreeSet<Dot>)> = Vec::new();
         for (number, (actor, read)) in steps.iter().enumerate() {
@@ -215,7 +214,7 @@ mod tests {
             prop_assert_eq!(Past::from_context(&past.to_context()), past);
         }
 
-        /// Exactly the versions are left that no other descends from, whatever the order of arrival.
+        /// A merge keeps exactly the versions that no other descends from, in any order of arrival.
         #[test]
         fn what_descends_from_nothing_newer_is_kept(steps in steps(), order in any::<u64>()) {
             let made = writes(&steps, false);
@@ -250,7 +249,7 @@ mod tests {
         }
     }
 
-    /// What a vector of counters without dots gets wrong: two clients who have seen the same write through one coordinator.
+    /// Two clients with the same context write through one coordinator. A version vector without dots would lose the first write.
     #[test]
     fn two_writes_through_one_coordinator_are_siblings() {
         let write = |counter, value, past: &Past| Version {
@@ -264,7 +263,7 @@ mod tests {
         versions.add(write(2, 20, &seen));
         versions.add(write(3, 30, &seen));
         assert_eq!(versions.value(), Value::Siblings(vec![Value::Int(20), Value::Int(30)]));
-        // A reader that knows the last of them alone has not seen the one before.
+        // A reader that has seen only the last write does not supersede the one before it.
         let late: Versions = [write(3, 30, &seen)].into_iter().collect();
         versions.add(write(4, 40, &late.seen().unwrap()));
         assert_eq!(versions.value(), Value::Siblings(vec![Value::Int(20), Value::Int(40)]));

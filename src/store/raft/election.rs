@@ -11,22 +11,23 @@ use super::settings::{RaftReads, RaftSafeguard};
 use super::storage::Postponed;
 use super::{Cx, RaftNode, RaftTimer, Role};
 
-/// How long a replica has been without a leader, by its monotonic clock.
+/// The state of a replica's election timeout. Times are on its monotonic clock.
 ///
-/// A wait is drawn only when the shortest one is over: a replica that hears its leader touches no timer.
+/// The random part of the timeout is drawn only after the minimum has passed, so a heartbeat usually needs no timer operation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Patience {
-    /// When it last heard a leader, gave a vote or stood for election.
+    /// When the replica last heard a leader, granted a vote or became a candidate.
     waits_since: u64,
-    /// Whether the wait since then is drawn already.
+    /// Whether the random length of the current timeout has been drawn.
     is_drawn: bool,
-    /// When it last heard a leader.
+    /// When the replica last heard a leader.
     heard_at: Option<u64>,
 }
 
 impl RaftNode {
-    /// A replica that comes back waits for a leader. What it promised by answering one before it went away, it keeps: not to
-    /// vote for another before the shortest timeout is over (section 6.4.1; the dissertation does not speak of restarts).
+    /// Starts the election timeout after a restart. With leases, the replica may have promised before its crash not to vote for
+    /// another leader within the minimum timeout, so it acts as if it had just heard one (section 6.4.1, which does not cover
+    /// restarts).
     pub(super) fn come_back(&mut self, cx: &mut Cx<'_>) {
         self.wait_for_leader(cx);
         if let RaftReads::Lease { .. } = self.settings.reads {
@@ -34,14 +35,14 @@ impl RaftNode {
         }
     }
 
-    /// Begins to wait for a leader.
+    /// Starts the election timer with the minimum timeout.
     fn wait_for_leader(&mut self, cx: &mut Cx<'_>) {
         self.patience.waits_since = cx.monotonic_now();
         self.patience.is_drawn = false;
         cx.set_timer(RaftTimer::Election, self.settings.election_timeout_min);
     }
 
-    /// Waits anew.
+    /// Restarts the election timeout. The timer is touched only if its random length was already drawn.
     fn be_patient(&mut self, cx: &mut Cx<'_>) {
         if self.patience.is_drawn {
             self.wait_for_leader(cx);
@@ -50,13 +51,13 @@ impl RaftNode {
         }
     }
 
-    /// Heard the leader of this term.
+    /// Records a message from the leader of this term.
     pub(super) fn hear_leader(&mut self, cx: &mut Cx<'_>) {
         self.be_patient(cx);
         self.patience.heard_at = Some(self.patience.waits_since);
     }
 
-    /// A wait without a leader: "chosen randomly from a fixed interval" (section 3.4).
+    /// Draws an election timeout, "chosen randomly from a fixed interval" (section 3.4).
     fn draw_wait(&self, cx: &mut Cx<'_>) -> Span {
         let (min, max) = (self.settings.election_timeout_min, self.settings.election_timeout_max);
         Span::from_nanos(cx.random().in_range(min.as_nanos()..=max.as_nanos()))
@@ -78,15 +79,15 @@ impl RaftNode {
         }
     }
 
-    /// Whether to stand for election at once. That harms only the leader, unless leases go by what this replica has
-    /// promised the leader that it heard (section 6.4.1).
+    /// Whether the rare point starts an election early. That is safe unless the leader's lease still relies on this replica's
+    /// promise to wait (section 6.4.1).
     fn is_impatient(&self, silent: Span, cx: &mut Cx<'_>) -> bool {
         let has_promised =
             matches!(self.settings.reads, RaftReads::Lease { .. }) && silent < self.settings.election_timeout_min;
         !has_promised && cx.maybe(points::IMPATIENT.name)
     }
 
-    /// The leader wants this replica to take over.
+    /// Starts an election at once, because the leader is transferring leadership to this replica.
     pub(super) fn timeout_now(&mut self, cx: &mut Cx<'_>) {
         if self.members.may_need(cx.me(), self.commit) {
             cx.reached("a follower was told to take over");
@@ -94,7 +95,7 @@ impl RaftNode {
         }
     }
 
-    /// Stands for election in a new term, and again after another wait if no candidate wins; or asks first who would vote for it.
+    /// Starts an election in a new term, or a pre-vote, and sets the timer for another attempt.
     pub(super) fn campaign(&mut self, election: Election, cx: &mut Cx<'_>) {
         self.leave_election(cx);
         self.leader = None;
@@ -115,7 +116,7 @@ impl RaftNode {
         self.act(deed, cx);
     }
 
-    /// Its own vote is durable: a candidate asks for the others'.
+    /// Asks the other members for their votes. Except in a pre-vote, the candidate's own vote must be durable first.
     pub(super) fn ask_for_votes(&mut self, cx: &mut Cx<'_>) {
         let Role::Candidate { election, .. } = self.role else { return };
         let term = self.term + u64::from(election == Election::Trial);
@@ -140,7 +141,8 @@ impl RaftNode {
         if is_trial { self.campaign(Election::Usual, cx) } else { self.lead(cx) }
     }
 
-    /// Whether it heard a leader within the shortest election timeout, and therefore does not vote (section 4.2.3).
+    /// Whether this replica refuses to vote, because it leads or has heard a leader within the minimum election timeout (section
+    /// 4.2.3).
     pub(super) fn is_led(&self, cx: &mut Cx<'_>) -> bool {
         if !self.settings.protects_leaders() {
             return false;
@@ -150,7 +152,7 @@ impl RaftNode {
         matches!(self.role, Role::Leader(_)) || self.patience.heard_at.is_some_and(is_recent)
     }
 
-    /// Answers a candidate of this term or an earlier one; on trial, of any.
+    /// Answers a request for a vote in this term or an earlier one, or for a pre-vote in any term.
     pub(super) fn request_vote(
         &mut self,
         candidate: NodeId,
@@ -183,15 +185,15 @@ impl RaftNode {
         self.act(deed, cx);
     }
 
-    /// Goes on to another election or term: if it stood in the last one, it has heard of no winner. Of the candidates of a split
-    /// vote each notes that, whichever is the next to stand.
+    /// Records the rare path of an election without a winner, if this replica leaves a term as a candidate. Every candidate of a
+    /// split vote records it.
     fn leave_election(&self, cx: &mut Cx<'_>) {
         if matches!(self.role, Role::Candidate { election, .. } if election != Election::Trial) {
             cx.reached("an election had no winner");
         }
     }
 
-    /// Follows the leader of a term, which is not over.
+    /// Becomes a follower in the current term or a later one.
     pub(super) fn follow(&mut self, term: u64, leader: Option<NodeId>, cx: &mut Cx<'_>) {
         let is_new_term = term > self.term;
         if is_new_term {
@@ -218,8 +220,8 @@ impl RaftNode {
         Self::end_transfer(leadership.transfer, is_new_term, cx);
     }
 
-    /// Leads the term that it has won. Its first entry is of that term, lest entries of earlier terms stay uncommitted
-    /// until a client writes (section 6.4).
+    /// Becomes the leader, and appends a no-op. Without it, entries of earlier terms would stay uncommitted until a client writes
+    /// (section 6.4).
     fn lead(&mut self, cx: &mut Cx<'_>) {
         self.leader = Some(cx.me());
         self.role = Role::Leader(Box::new(Leadership::new(self.log.last_index() + 1)));

@@ -7,19 +7,19 @@ use super::entry::{Entry, Position, Shared};
 /// How many entries are shown to readers.
 const SHOWN: u64 = 4;
 
-/// Entries with their indices. Of those at the beginning, which a [snapshot](super::snapshot) stands for, some may be gone.
+/// The entries of the log. A prefix may have been discarded, because a [snapshot](super::snapshot) covers it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Entries {
-    /// What stands before the first entry that is left.
+    /// The position just before the first entry in memory.
     before: Position,
     entries: VecDeque<Shared>,
-    /// How often entries were removed from the end, and the index of the first that was, the last time.
+    /// The number of truncations, and the first index that the latest one removed.
     truncations: u64,
     truncated_at: u64,
 }
 
 impl Entries {
-    /// What stands before the first entry that is left.
+    /// Returns the position just before the first entry in memory.
     pub(super) const fn before(&self) -> Position {
         self.before
     }
@@ -49,12 +49,12 @@ impl Entries {
         if index == self.before.index { Some(self.before.term) } else { self.get(index).map(|entry| entry.term) }
     }
 
-    /// Whether the entry at a position is this log's.
+    /// Whether the log has an entry with this index and term.
     pub(super) fn has(&self, position: Position) -> bool {
         self.term_at(position.index) == Some(position.term)
     }
 
-    /// How many entries stand before an index.
+    /// Returns the number of entries in memory before an index.
     fn place(&self, index: u64) -> usize {
         index.saturating_sub(self.before.index + 1).min(self.entries.len() as u64) as usize
     }
@@ -80,13 +80,13 @@ impl Entries {
         self.from(first).map(entry).collect::<Vec<_>>().join("; ")
     }
 
-    /// Adds an entry and answers its index.
+    /// Appends an entry, and returns its index.
     pub(super) fn push(&mut self, entry: Shared) -> u64 {
         self.entries.push_back(entry);
         self.last_index()
     }
 
-    /// Removes the entry at an index and all behind it.
+    /// Removes the entry at an index and all later ones.
     pub(super) fn truncate(&mut self, from: u64) {
         if from <= self.last_index() {
             self.entries.truncate(self.place(from));
@@ -95,7 +95,7 @@ impl Entries {
         }
     }
 
-    /// Forgets the entries up to an index: a snapshot stands for them.
+    /// Discards the entries up to an index, which a snapshot covers.
     pub(super) fn forget(&mut self, upto: u64) {
         if let Some(term) = self.term_at(upto) {
             self.entries.drain(..self.place(upto + 1));
@@ -103,7 +103,7 @@ impl Entries {
         }
     }
 
-    /// Begins anew behind a position, without entries.
+    /// Empties the log, and continues it after the position `before`.
     pub(super) fn restart(&mut self, before: Position) {
         self.entries.clear();
         self.before = before;
@@ -111,13 +111,13 @@ impl Entries {
         self.truncated_at = 1;
     }
 
-    /// How often the log lost entries at its end, and from which index on the last time.
+    /// Returns the number of truncations, and the first index that the latest one removed.
     pub(super) const fn truncations(&self) -> (u64, u64) {
         (self.truncations, self.truncated_at)
     }
 
-    /// Where a log that has another entry at `index`, or none, may differ first: behind its end, or at the first entry of
-    /// the term that it has there (section 3.5, the end).
+    /// Returns the hint for a leader whose entry at `index` does not match: the index after the end of this log if it has no such
+    /// entry, or else the first entry of the conflicting term (end of section 3.5).
     pub(super) fn conflict_at(&self, index: u64) -> Position {
         let Some(term) = self.term_at(index) else {
             return Position { term: 0, index: self.last_index() + 1 };
@@ -126,13 +126,13 @@ impl Entries {
         Position { term, index: first }
     }
 
-    /// The last position with a term of at most `term`, if its term is just that.
+    /// Returns the position of the last entry of `term`, if there is one.
     pub(super) fn last_of(&self, term: u64) -> Option<Position> {
         let index = self.first_of(|entry| entry.term > term) - 1;
         (self.term_at(index) == Some(term)).then_some(Position { term, index })
     }
 
-    /// The index of the first entry for which it is so; terms never fall along a log.
+    /// Returns the first index that satisfies the predicate. Binary search works because terms never decrease.
     fn first_of(&self, is_so: impl Fn(&Entry) -> bool) -> u64 {
         self.before.index + 1 + self.entries.partition_point(|entry| !is_so(entry)) as u64
     }

@@ -14,14 +14,14 @@ use crate::topic::step::TopicStep;
 
 /// A place in a log, with the term of the entry there. Position 0 is before every entry.
 ///
-/// Positions are ordered as section 3.6.1 says whose log is more up to date: by the last term, then by length.
+/// A greater last position means a more up-to-date log: positions compare by term, then by index (section 3.6.1).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Position {
     pub(super) term: u64,
     pub(super) index: u64,
 }
 
-/// What a leader put into the log.
+/// An entry of the replicated log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Entry {
     /// The leader's term.
@@ -29,26 +29,26 @@ pub struct Entry {
     pub(super) command: RaftCommand,
 }
 
-/// What an entry lets happen.
+/// The command that an entry gives the state machine.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RaftCommand {
     /// Nothing: a new leader's first entry (section 6.4).
     NoOp,
-    /// A client's operation, and which one it is.
+    /// A client's operation, with its idempotency key.
     Apply(RaftOperation, Option<IdempotencyKey>),
-    /// The members are these (section 4.1).
+    /// A new set of members (section 4.1).
     Configure(Members),
-    /// A step of a message of a queue, and the time by the leader's clock.
+    /// A change of a queue, with the time on the leader's clock.
     Queue(u64, QueueStep),
-    /// A change of a lock, and which operation asked for it.
+    /// A change of a lock, with the idempotency key of its request.
     Lock(LockStep, Option<IdempotencyKey>),
-    /// As `Apply`, unless the fence of the object is above this token.
+    /// Like `Apply`, but refused if the object's fence is above this token.
     Fenced(u64, RaftOperation, Option<IdempotencyKey>),
     /// A change of a topic, and the time by the leader's clock.
     Topic(u64, Box<TopicStep>),
 }
 
-/// What clients can ask the state machine for.
+/// An operation of a client on the state machine.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum RaftOperation {
     /// See [`Request::Read`].
@@ -59,7 +59,7 @@ pub enum RaftOperation {
     CompareAndSet {
         /// The register.
         key: Key,
-        /// What it must hold.
+        /// The expected value.
         expected: Value,
         /// Its new value.
         new: Value,
@@ -76,7 +76,7 @@ pub enum RaftOperation {
         element: i64,
         /// The idempotency key of the write.
         of: IdempotencyKey,
-        /// Whether a write that was applied stays.
+        /// Whether to keep the write if it was already applied.
         unless_applied: bool,
     },
 }
@@ -97,7 +97,7 @@ impl RaftCommand {
         }
     }
 
-    /// What a client had asked for, if one had.
+    /// Returns the client's request, if the command is an operation on an object.
     pub(super) fn request(&self) -> Option<Request> {
         match self {
             Self::Apply(operation, _) | Self::Fenced(_, operation, _) => Some(operation.request()),
@@ -107,7 +107,7 @@ impl RaftCommand {
 }
 
 impl RaftOperation {
-    /// What is asked for, if the state machine can do it.
+    /// Converts a request, or returns `None` if the state machine does not support it.
     pub(super) fn of(request: &Request) -> Option<Self> {
         Some(match request {
             Request::Read { key } => Self::Read(*key),
@@ -139,7 +139,7 @@ impl RaftOperation {
         }
     }
 
-    /// What was asked for.
+    /// Converts the operation back to a request.
     fn request(&self) -> Request {
         match self {
             Self::Read(key) => Request::Read { key: *key },

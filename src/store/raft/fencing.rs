@@ -7,7 +7,8 @@ use super::{Cx, RaftNode, Role};
 use crate::fences::REFUSED_BY_FENCE;
 
 impl RaftNode {
-    /// Takes a request to which a fence applies. Returns `false` if it is to be served like any other.
+    /// Handles a request to which a fence applies. Returns `false` if there is no fence, and the caller should serve the request as
+    /// usual.
     pub(super) fn fence(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) -> bool {
         let Some((key, token)) = self.fence_rules.fence_of(request, cx.headers().fencing_token()) else {
             return false;

@@ -1,7 +1,7 @@
 //! The five properties of Raft (figure 3.2), checked after every event.
 //!
-//! Two logs are compared by fingerprints: that of an index covers all entries up to there. A look costs a few comparisons
-//! unless the log, the commitment or the leadership of the replica has changed, and then as much as has changed.
+//! Logs are compared by fingerprints: hashes of all entries up to an index. A check costs a few comparisons if the replica's log,
+//! commit index and leadership are unchanged, and is otherwise proportional to the change.
 
 #[cfg(test)]
 mod tests;
@@ -13,36 +13,36 @@ use partita_kernel::stable_hash;
 
 use super::{RaftNode, Role};
 
-/// What was seen of all replicas so far.
+/// The observed history of all replicas.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RaftInvariants {
-    /// By the replica's number.
+    /// The last observed state of each replica, by its number.
     seen: Vec<SeenReplica>,
     /// Which replica has led which term.
     leaders: BTreeMap<u64, u32>,
-    /// The fingerprint of every log that has had an entry of this index and term.
+    /// For each index and term, the fingerprint that every log with such an entry must have.
     prefixes: BTreeMap<(u64, u64), u64>,
-    /// What is committed, from index 1 on.
+    /// The committed entries, from index 1 on.
     committed: Vec<Committed>,
-    /// What was reported, with the replica.
+    /// The invariants that were already reported as broken, each with the replica.
     reported: BTreeSet<(&'static str, u32)>,
 }
 
 #[derive(Clone, Copy, Debug)]
 struct Committed {
-    /// Of the log up to there.
+    /// The fingerprint of the log up to this entry.
     fingerprint: u64,
     /// The term of the first replica that knew it to be committed.
     in_term: u64,
 }
 
-/// What was last seen of a replica.
+/// The last observed state of a replica.
 #[derive(Clone, Debug, Default)]
 struct SeenReplica {
     incarnation: u64,
     truncations: u64,
     commit: u64,
-    /// The term that it leads.
+    /// The term in which the replica is the leader, if it is.
     leads: Option<u64>,
     /// The index before the first fingerprint, and the fingerprints of its log.
     base: u64,
@@ -54,9 +54,9 @@ impl SeenReplica {
         self.base + self.fingerprints.len() as u64
     }
 
-    /// Whether its log is known to go on from another's.
+    /// Whether this replica's log has the given fingerprint at an index.
     fn has(&self, index: u64, fingerprint: u64) -> bool {
-        // What a snapshot stands for was compared when it was committed.
+        // Entries that a snapshot covers were compared when they were committed.
         index <= self.base || self.fingerprints.get((index - self.base - 1) as usize) == Some(&fingerprint)
     }
 
@@ -175,8 +175,8 @@ impl RaftInvariants {
         found
     }
 
-    /// State machine safety: no two replicas apply different entries at one index. Leader completeness, where a term is
-    /// committed in late.
+    /// Checks state machine safety: no two replicas apply different entries at one index. Also checks leader completeness for
+    /// entries that are committed after a later term has elected its leader.
     fn look_at_commitment(&mut self, replica: &RaftNode) -> Vec<Breach> {
         let mut found = Vec::new();
         let number = replica.birth.replica;
@@ -203,7 +203,7 @@ impl RaftInvariants {
         found
     }
 
-    /// A leader of a later term that lacks an entry that is committed now.
+    /// Returns a breach if a leader of a later term lacks a newly committed entry.
     fn lacking(&self, index: u64, fingerprint: u64, in_term: u64) -> Option<Breach> {
         let leads = |(number, seen): (u32, &SeenReplica)| Some((number, seen.leads.filter(|&term| term > in_term)?));
         let mut later = (0..).zip(&self.seen).filter_map(leads);

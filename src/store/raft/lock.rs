@@ -46,10 +46,10 @@ pub enum LockSafeguard {
     GrowingTokens,
 }
 
-/// A change of one lock, as an entry of the log has it.
+/// A change of one lock, as a command in the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LockStep {
-    /// The node of this name asks for it.
+    /// The node with this name asks for the lock.
     Acquire(Key, Arc<str>),
     Release(Key, i64),
     /// The lease with this token is over.
@@ -101,7 +101,7 @@ fn read_name(fields: &mut RecordReader<'_>) -> Option<Arc<str>> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct LockTable {
     settings: LockService,
-    /// The token and the holder of each.
+    /// The token and the holder of each lock that is held.
     held: BTreeMap<Key, (i64, Arc<str>)>,
     /// The term of the last grant, and the number of grants in it.
     grants: (u64, u64),
@@ -170,7 +170,7 @@ impl LockTable {
 }
 
 impl RaftNode {
-    /// Takes a request for a lock, as the leader.
+    /// Handles a request for a lock at the leader.
     pub(super) fn lock(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let step = match *request {
             Request::Acquire { key } => LockStep::Acquire(key, cx.name_of(id.from()).into()),
@@ -188,10 +188,10 @@ impl RaftNode {
         self.append(RaftCommand::Lock(step, cx.terms().idempotency), cx);
     }
 
-    /// The entry at a position was applied with this reply. A leader starts or stops the timer of the lease.
+    /// Starts or stops the leader's lease timer, after the entry at a position was applied with this reply.
     pub(super) fn lock_changed(&self, at: Position, step: &LockStep, reply: &Reply, cx: &mut Cx<'_>) {
         let (Role::Leader(_), Some(locks)) = (&self.role, &self.machine.locks) else { return };
-        // An entry of an earlier term may have been counted by its own leader.
+        // Count only entries of this term, because an earlier leader may already have counted the others.
         let is_own = at.term == self.term;
         match (step, reply) {
             // A repeated request gets its first answer, even if that lease has ended.
@@ -216,7 +216,7 @@ impl RaftNode {
         }
     }
 
-    /// A new leader gives every holder a whole lease.
+    /// Restarts every lease at its full length, when this replica becomes the leader.
     pub(super) fn restart_leases(&self, cx: &mut Cx<'_>) {
         for &key in self.machine.locks.iter().flat_map(|locks| locks.held.keys()) {
             cx.reached(INHERITED);
@@ -224,7 +224,7 @@ impl RaftNode {
         }
     }
 
-    /// The time of a lease is over.
+    /// Proposes the expiry of a lease whose timer has fired.
     pub(super) fn expire(&mut self, key: Key, cx: &mut Cx<'_>) {
         let token = self.machine.locks.as_ref().and_then(|locks| locks.token(key));
         if let (Role::Leader(_), Some(token)) = (&self.role, token) {

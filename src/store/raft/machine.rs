@@ -1,5 +1,4 @@
-//! The state machine: registers, sets and append logs, and what clients have done so far. Every replica applies the same
-//! entries in the same order.
+//! The state machine: registers, sets, append logs and client sessions. Every replica applies the same entries in the same order.
 
 use std::collections::BTreeMap;
 
@@ -15,14 +14,14 @@ use super::lock::LockTable;
 use super::queue::QueueState;
 use super::sessions::{SessionLookup, Sessions};
 
-/// What all entries up to an index have led to.
+/// The state after applying all entries up to an index.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct StateMachine {
     /// The index of the last entry that was applied.
     applied: u64,
-    /// What objects hold, with the index of the entry that made it so.
+    /// The value of each object, with the index of its last change.
     objects: BTreeMap<Key, (u64, Value)>,
-    /// `None`: operations are not recognised.
+    /// The sessions for deduplication; `None` if it is off.
     sessions: Option<Sessions>,
     /// The messages, if this is a queue.
     queue: Option<QueueState>,
@@ -34,7 +33,8 @@ pub(super) struct StateMachine {
 }
 
 impl StateMachine {
-    /// The state before the first entry. It recognises repeated operations of up to `sessions` sessions; `None`: of none.
+    /// Returns the state before the first entry. It deduplicates the operations of up to `sessions` sessions; `None` turns that
+    /// off.
     pub(super) fn new(sessions: Option<u32>) -> Self {
         Self {
             applied: 0,
@@ -48,7 +48,7 @@ impl StateMachine {
         }
     }
 
-    /// The same as a queue.
+    /// Turns the state machine into a queue.
     pub(super) fn with_queue(self, queue: QueueState) -> Self {
         Self { queue: Some(queue), ..self }
     }
@@ -74,12 +74,13 @@ impl StateMachine {
         self.applied
     }
 
-    /// What an object holds.
+    /// Returns the value of an object.
     pub(super) fn read(&self, key: Key) -> Value {
         self.objects.get(&key).map_or(Value::Nil, |(_, value)| value.clone())
     }
 
-    /// Applies the next entry, and answers the request for it. Without one, a read need not be carried out.
+    /// Applies the next entry, and returns the reply to its request. A read is skipped unless a request waits for it here
+    /// (`is_asked`).
     pub(super) fn apply(&mut self, entry: &Entry, (is_asked, leads): (bool, bool), cx: &mut Cx<'_>) -> Reply {
         self.applied += 1;
         match &entry.command {
@@ -145,7 +146,7 @@ impl StateMachine {
             SessionLookup::New => {}
         }
         let reply = change(self);
-        // The operation may come again with a newer token.
+        // Do not remember a fenced operation, because it may be retried with a newer token.
         if let Some(sessions) = &mut self.sessions
             && reply != Reply::NotDone(NotDone::Fenced)
             && sessions.remember(key, self.applied, reply.clone())
@@ -233,7 +234,7 @@ impl StateMachine {
         self.fences.encode(bytes);
     }
 
-    /// As another replica with the same settings has encoded it.
+    /// Decodes the state that a replica with the same settings has encoded.
     pub(super) fn decode(&self, sessions: Option<u32>, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut machine = Self::new(sessions);
         machine.applied = fields.number()?;

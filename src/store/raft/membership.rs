@@ -1,9 +1,8 @@
 //! Membership, and changes of it (chapter 4).
 //!
-//! Members change one at a time, so that a majority of the old ones and one of the new ones always share a replica (section
-//! 4.1). A leader begins a change only when the last one is committed, and an entry of its own term: without the latter two
-//! leaders can begin changes from the same members that share no majority (Ongaro, bug in single-server membership changes,
-//! raft-dev mailing list, 2015).
+//! Members change one at a time, so that any old and new majority overlap (section 4.1). A leader begins a change only after it has
+//! committed both the previous change and an entry of its own term. Without the second rule, two leaders can begin changes whose
+//! majorities do not overlap (Ongaro, bug in single-server membership changes, raft-dev mailing list, 2015).
 
 use std::sync::Arc;
 
@@ -17,10 +16,10 @@ use super::{Cx, RaftNode, Role};
 /// Members in ascending order.
 pub(super) type Members = Arc<[NodeId]>;
 
-/// The members as the log has them: a replica goes by the last that it has heard of, committed or not (section 4.1).
+/// The configurations in the log. A replica uses the latest one, whether or not it is committed (section 4.1).
 #[derive(Clone, Debug)]
 pub(super) struct Membership {
-    /// As the snapshot has them, or as they were at first.
+    /// The members in the snapshot, or the initial members.
     base: Members,
     /// Each change in the log, with the index of its entry.
     changes: Vec<(u64, Members)>,
@@ -35,18 +34,18 @@ impl Membership {
         self.changes.last().map_or(&self.base, |(_, members)| members)
     }
 
-    /// Which index has made them so; 0 if none that is still known.
+    /// Returns the index of the latest change; 0 if the log has none.
     pub(super) fn changed_at(&self) -> u64 {
         self.changes.last().map_or(0, |(index, _)| *index)
     }
 
-    /// Who they were when the entry at an index was applied.
+    /// Returns the members as of the entry at an index.
     pub(super) fn at(&self, index: u64) -> &Members {
         let change = self.changes.iter().rev().find(|(at, _)| *at <= index);
         change.map_or(&self.base, |(_, members)| members)
     }
 
-    /// How many of them are more than half.
+    /// Returns the size of a majority of the current members.
     pub(super) fn majority(&self) -> usize {
         self.current().len() / 2 + 1
     }
@@ -55,38 +54,38 @@ impl Membership {
         self.current().contains(&node)
     }
 
-    /// Whether a node has to stand for election where no leader is heard: it is a member, or was one, and the log that has it no
-    /// more is not known to be committed up to there. Until then the others may need it: of two members the one that is removed
-    /// may be the only one that can win (section 4.2.2, figure 4.6).
+    /// Whether a node should stand for election when it hears no leader: it is a member, or its removal is not known to be
+    /// committed. Until then the others may need it, since a removed member of two may be the only one that can win (section 4.2.2,
+    /// figure 4.6).
     pub(super) fn may_need(&self, node: NodeId, commit: u64) -> bool {
         let later = self.changes.iter().filter(|(index, _)| *index > commit).map(|(_, members)| members);
         later.chain([self.at(commit)]).any(|members| members.contains(&node))
     }
 
-    /// An entry at an index changes them.
+    /// Records the change of members that the entry at an index makes.
     pub(super) fn change(&mut self, index: u64, members: Members) {
         self.changes.push((index, members));
     }
 
-    /// The entry at an index and those behind it are gone.
+    /// Drops the changes from an index on, after the log was truncated there.
     pub(super) fn truncate(&mut self, from: u64) {
         self.changes.retain(|(index, _)| *index < from);
     }
 
-    /// A snapshot stands for the entries up to an index.
+    /// Folds the changes up to an index into `base`, because a snapshot covers them.
     pub(super) fn forget(&mut self, upto: u64) {
         self.base = Arc::clone(self.at(upto));
         self.changes.retain(|(index, _)| *index > upto);
     }
 }
 
-/// A server that is to join, and is brought up to date before (section 4.2.1): in rounds, each of which replicates what the
-/// log had at its beginning, until one is shorter than an election timeout.
+/// A server that catches up before it joins (section 4.2.1). Each round replicates the log as it was at the round's start. The
+/// server joins when a round takes no longer than the minimum election timeout.
 #[derive(Clone, Debug)]
 pub(super) struct Joining {
     pub(super) server: NodeId,
     id: RequestId,
-    /// What the round replicates, and when it began.
+    /// The last index that the current round replicates, and the time at which the round began.
     end: u64,
     began: u64,
     rounds_left: u32,
@@ -96,7 +95,7 @@ pub(super) struct Joining {
 const ROUNDS: u32 = 10;
 
 impl RaftNode {
-    /// A replica by its number in the service, if there is one.
+    /// Parses the number of a replica in this service, and returns its id if it exists.
     pub(super) fn replica_of(&self, text: &str) -> Option<NodeId> {
         let number: u32 = text.trim().parse().ok()?;
         (number < self.birth.replicas).then(|| NodeId(self.birth.id.0 - self.birth.replica + number))
@@ -111,8 +110,8 @@ impl RaftNode {
         self.knows_commits() && self.members.changed_at() <= self.commit && leadership.joining.is_empty()
     }
 
-    /// Whether to begin a change that a client asks for; answers the client if not. Where the members are already as it wants
-    /// them, that is done once it is committed: before, it may be taken back.
+    /// Returns whether to begin the change that a client asks for, and replies to the client if not. If the members are already as
+    /// requested, the reply is a success only if that configuration is committed, since it could otherwise be rolled back.
     fn may_begin(&self, id: RequestId, is_so_already: bool, cx: &mut Cx<'_>) -> bool {
         let is_committed = self.members.changed_at() <= self.commit;
         if is_so_already && is_committed {
@@ -126,7 +125,7 @@ impl RaftNode {
         false
     }
 
-    /// Lets a server join, once it is up to date.
+    /// Starts to bring a server up to date, and adds it to the members afterwards.
     pub(super) fn add_server(&mut self, id: RequestId, server: NodeId, cx: &mut Cx<'_>) {
         if !self.may_begin(id, self.members.contains(server), cx) {
             return;
@@ -139,7 +138,7 @@ impl RaftNode {
         self.spread(cx);
     }
 
-    /// Lets a member go.
+    /// Removes a member.
     pub(super) fn remove_server(&mut self, id: RequestId, server: NodeId, cx: &mut Cx<'_>) {
         if self.members.contains(server) && self.members.current().len() == 1 {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
@@ -156,7 +155,7 @@ impl RaftNode {
         self.append(RaftCommand::Configure(members), cx);
     }
 
-    /// Begins to replicate to the nodes that are to have the log, and stops with others.
+    /// Sets the leader's replication targets to the other members and the joining servers.
     pub(super) fn update_peers(&mut self, cx: &mut Cx<'_>) {
         let (me, now) = (cx.me(), cx.monotonic_now());
         let next = self.log.last_index() + 1;
@@ -168,7 +167,7 @@ impl RaftNode {
         leadership.set_peers(&wanted, next, now);
     }
 
-    /// A follower has more than before: if it is to join, its round may be over.
+    /// Handles the progress of a follower. If it is a joining server, that may end its round.
     pub(super) fn advance_joining(&mut self, server: NodeId, matched: u64, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let last_index = self.log.last_index();
@@ -195,7 +194,7 @@ impl RaftNode {
         }
     }
 
-    /// Gives up servers that do not get up to date (section 4.2.1): whose round takes many election timeouts.
+    /// Gives up on a joining server whose round has taken many election timeouts (section 4.2.1).
     pub(super) fn check_joining(&mut self, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let longest = self.settings.election_timeout_max.as_nanos().saturating_mul(ROUNDS.into());
@@ -214,7 +213,7 @@ impl RaftNode {
         self.update_peers(cx);
     }
 
-    /// Those who wait for servers to join, of a leader that leads no more.
+    /// Redirects the pending requests to add servers, when the leader steps down.
     pub(super) fn refuse_joining(&self, joining: Vec<Joining>, cx: &mut Cx<'_>) {
         for Joining { id, .. } in joining {
             cx.reply(id, Reply::NotDone(NotDone::Redirect(self.leader)));

@@ -1,4 +1,4 @@
-//! How long operations take, against the order statistics of the legs that they are made of.
+//! Compares the latency of operations with the order statistics of their round trips.
 //!
 //! A coordinator asks all N replicas, itself included, and answers after k answers. Every other answer takes a round
 //! trip of two independent legs. With F(t) as the distribution of their sum:
@@ -13,15 +13,15 @@ use super::*;
 use partita_host::Link;
 use partita_kernel::Sampler;
 
-/// The longest time that a message between replicas takes; it is uniform from zero on.
+/// The longest latency of a message between replicas. Latencies are uniform from zero up to this.
 const LEG: Span = Span::from_millis(10);
-/// To the coordinator and back, on links that take a millisecond.
+/// The round trip between client and coordinator, on links that take 1 ms.
 const CLIENT: Span = Span::from_millis(2);
-/// Into the cache and onto the disk, with every replica alike.
+/// The time to write and sync a record, which is the same at every replica.
 const DISK: Span = Span::from_micros(1_020);
 const OPERATIONS: usize = 1_500;
 
-/// How long operations take without what is the same for all, as a share of [`LEG`], in ascending order.
+/// Returns the latencies of operations minus `constant`, as multiples of [`LEG`], in ascending order.
 fn measured(settings: &Quorum, request: &Request, constant: Span) -> Vec<f64> {
     let link = Link { latency: Sampler::uniform(Span::ZERO, LEG).expect("an interval"), ..Link::default() };
     let mut store =
@@ -30,7 +30,7 @@ fn measured(settings: &Quorum, request: &Request, constant: Span) -> Vec<f64> {
         let asked = store.simulation.now();
         store.ask(0, request.clone()).expect("an answer");
         let took = store.simulation.now().since(asked) - constant;
-        // Late answers do not meet the next operation.
+        // Let late answers arrive before the next operation starts.
         store.run_for(Span::from_millis(30));
         took.as_nanos() as f64 / LEG.as_nanos() as f64
     };
@@ -86,7 +86,7 @@ fn an_operation_takes_as_long_as_the_slowest_of_the_fastest() {
             let measured = measured(&settings, &request, constant);
             let right = distance(&measured, model(needed - 1));
             assert!(right < TOLERANCE, "{needed} of {n}, {request}: {right}");
-            // The test can tell: it is not the time of one answer more or less.
+            // The test is sensitive: a model with one answer more or fewer does not fit.
             let more = if needed < n { distance(&measured, model(needed)) } else { 1.0 };
             let less = if needed > 2 { distance(&measured, model(needed - 2)) } else { 1.0 };
             assert!(more.min(less) > 2.0 * TOLERANCE, "{needed} of {n}, {request}: {more} {less}");

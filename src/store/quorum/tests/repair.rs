@@ -1,10 +1,10 @@
-//! What brings a version to the replicas that missed it.
+//! Tests of read repair, hinted handoff and anti-entropy.
 
 use super::*;
 use crate::harness::X;
 use QuorumSafeguard::{AntiEntropy, HintedHandoff, ReadRepair};
 
-/// A strict quorum with nothing but these to repair it.
+/// A strict quorum with only these mechanisms of repair.
 fn with(safeguards: &[QuorumSafeguard]) -> Quorum {
     let left_out = QuorumSafeguard::ALL.into_iter().filter(|safeguard| !safeguards.contains(safeguard));
     Quorum { without: left_out.collect(), ..quorum(3, 2, 2) }
@@ -16,7 +16,7 @@ fn holds(store: &Harness, replica: u32, expected: &[i64]) {
     assert_eq!(values, expected, "replica {replica}");
 }
 
-/// A replica misses a write, and is back.
+/// Returns a store in which one replica has missed a write and is reachable again.
 fn after_a_missed_write(settings: Quorum) -> Harness {
     let mut store = start(settings, 3);
     store.part(&[0, 1], &[2]);
@@ -70,7 +70,7 @@ fn a_hint_is_handed_off_when_its_owner_is_back() {
     check(&[], &[]);
 }
 
-/// A hint that was handed off is forgotten, also by its keeper's disk: it does not bring back what is deleted and buried.
+/// A hint that was handed off is also removed from disk, so it cannot bring back a value whose tombstone has expired.
 #[test]
 fn a_hint_is_handed_off_once() {
     let settings = Quorum { tombstones_for: Some(Span::from_secs(5)), ..with(&[HintedHandoff]) };
@@ -121,7 +121,7 @@ fn an_exchange_finds_every_object_that_differs() {
     assert!(missing(&store) > 300, "{}", missing(&store));
     store.heal();
     store.run_for(Span::from_secs(2));
-    // Who reaches none of a key's replicas cannot have written it.
+    // A write fails if its coordinator reaches none of the key's replicas.
     let written: BTreeSet<_> = (0..5).flat_map(|replica| store.view(replica).entries).map(|(key, ..)| key).collect();
     assert_eq!(missing(&store), 3 * (300 - written.len()));
     assert!(written.len() > 200, "{}", written.len());
@@ -167,7 +167,7 @@ fn a_suspected_owner_is_not_waited_for() {
     assert!(latency(10) < Span::from_millis(20));
 }
 
-/// Quorums overlap in numbers and not in replicas: the price of always being writeable.
+/// Sloppy quorums need not share a replica even if R + W > N. That is the price of staying writeable.
 #[test]
 fn a_sloppy_quorum_goes_on_at_both_sides_and_conflicts() {
     let order = walk(5);

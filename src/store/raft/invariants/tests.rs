@@ -28,7 +28,7 @@ fn push(replica: &mut RaftNode, entries: &[(u64, i64)]) {
     }
 }
 
-/// The names of what is wrong with a replica now.
+/// Returns the names of the invariants that a replica newly breaks.
 fn look(watch: &mut RaftInvariants, replica: &RaftNode) -> Vec<&'static str> {
     watch.look(replica.birth.id, replica).into_iter().map(|breach| breach.invariant).collect()
 }
@@ -46,14 +46,14 @@ fn a_usual_life_breaks_nothing() {
     for replica in [&a, &b, &a] {
         assert_eq!(look(&mut watch, replica), NOTHING);
     }
-    // Another leads, and overwrites what is not committed.
+    // A new leader overwrites the uncommitted entry.
     a.role = Role::Follower;
     lead(&mut b, 2);
     push(&mut b, &[(2, 3)]);
     a.log.truncate(2);
     push(&mut a, &[(2, 3)]);
     (a.commit, b.commit) = (2, 2);
-    // It restarts from a snapshot and the entry behind it.
+    // The replica restarts from a snapshot and the entry after it.
     let mut restarted = replica(0);
     restarted.birth.incarnation = 1;
     restarted.log.restart(Position { term: 1, index: 1 });
