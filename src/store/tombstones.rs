@@ -1,4 +1,4 @@
-//! What the stores with logs, sets and counters share for compensations.
+//! The support for compensations that the stores of logs, sets and counters share.
 
 use std::collections::BTreeSet;
 
@@ -36,7 +36,7 @@ impl Tombstones {
         self.keys.iter().for_each(|key| put_key(*key, bytes));
     }
 
-    /// Reads the rest of a record, or up to a pair of zeros, with the setting of these tombstones.
+    /// Decodes keys up to the end of the record or a pair of zeros. The result inherits whether tombstones are switched off.
     pub(crate) fn decode(&self, fields: &mut RecordReader<'_>) -> Self {
         let mut tombstones = Self { is_off: self.is_off, ..Self::default() };
         std::iter::from_fn(|| read_key(fields).filter(|key| key.number > 0)).for_each(|key| tombstones.add(key));
@@ -58,7 +58,7 @@ pub(crate) fn has_element(held: &Value, element: i64) -> bool {
     matches!(held, Value::List(elements) if elements.contains(&element))
 }
 
-/// Removes every copy of an element from a log or a set. Without elements it is nil again.
+/// Removes every copy of an element from a log or a set. An empty one becomes nil.
 pub(crate) fn remove_element(held: &mut Value, element: i64) {
     if let Value::List(elements) = held {
         elements.retain(|&other| other != element);

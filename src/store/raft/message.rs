@@ -6,36 +6,36 @@ use partita_host::Message;
 
 use super::entry::{Position, Shared};
 
-/// A message of the protocol. Leaders number their rounds of heartbeats, and each answer says to which it belongs.
+/// A message of the protocol. Leaders number their rounds of heartbeats, and each answer repeats that number.
 #[derive(Clone, Hash, Debug)]
 pub enum RaftMessage {
-    /// Vote for me (figure 3.1, RequestVote).
+    /// Asks for a vote (figure 3.1, RequestVote).
     RequestVote {
         /// The term of the election.
         term: u64,
         /// The end of the candidate's log.
         last: Position,
-        /// What kind of election it is.
+        /// The kind of election.
         election: Election,
     },
     /// The answer to a request for a vote.
     Vote {
-        /// The term of the election; where the vote is denied, the voter's own.
+        /// The term of the election if the vote is granted, and otherwise the voter's own term.
         term: u64,
-        /// The candidate has the vote.
+        /// Whether the vote is granted.
         is_granted: bool,
-        /// It was only asked whether it could have it.
+        /// Whether this answers a pre-vote.
         is_trial: bool,
     },
-    /// Continue your log so; without entries a heartbeat (figure 3.1, AppendEntries).
+    /// Entries for a follower's log; without entries, a heartbeat (figure 3.1, AppendEntries).
     Append {
         /// The leader's term.
         term: u64,
-        /// What the entries follow.
+        /// The position just before the entries.
         previous: Position,
         /// The entries.
         entries: Vec<Shared>,
-        /// Up to where the leader knows the log to be committed.
+        /// The leader's commit index.
         commit: u64,
         /// The leader's round.
         round: u64,
@@ -44,18 +44,18 @@ pub enum RaftMessage {
     Appended {
         /// The follower's term.
         term: u64,
-        /// Up to where it agrees, durably.
+        /// The index up to which the follower's durable log matches the leader's.
         matched: u64,
         /// The leader's round.
         round: u64,
     },
-    /// The answer to an append that does not fit, or to whatever a leader of the past says.
+    /// Rejects an append that does not match the follower's log, or any message from the leader of an old term.
     Rejected {
         /// The follower's term.
         term: u64,
-        /// What the append was to follow.
+        /// The index that preceded the rejected entries.
         previous: u64,
-        /// Where the follower's log first differs, as far as it can tell.
+        /// The follower's estimate of the first position at which the logs differ.
         conflict: Position,
         /// The leader's round.
         round: u64,
@@ -64,29 +64,29 @@ pub enum RaftMessage {
     InstallSnapshot {
         /// The leader's term.
         term: u64,
-        /// The last entry that the snapshot stands for.
+        /// The last entry that the snapshot covers.
         last: Position,
-        /// How much of it comes before this piece, in bytes.
+        /// The offset of this piece in the snapshot, in bytes.
         offset: u64,
-        /// The piece; empty to ask how much is there.
+        /// The bytes of the piece; empty to ask how much the follower has received.
         data: Arc<[u8]>,
-        /// Whether this is the end of it.
+        /// Whether this is the last piece.
         is_end: bool,
         /// The leader's round.
         round: u64,
     },
-    /// The answer to a piece that is not the last.
+    /// The answer to a piece that does not complete the snapshot.
     PieceTaken {
         /// The follower's term.
         term: u64,
-        /// Which snapshot.
+        /// The last entry that the snapshot covers, which identifies it.
         last: Position,
-        /// How much of it is there, in bytes.
+        /// The number of bytes that the follower has received.
         received: u64,
         /// The leader's round.
         round: u64,
     },
-    /// Stand for election at once (section 3.10).
+    /// Tells a follower to start an election at once (section 3.10).
     TimeoutNow {
         /// The leader's term.
         term: u64,
@@ -96,16 +96,16 @@ pub enum RaftMessage {
 /// Why there is an election.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Election {
-    /// There is none yet: would you vote for me (section 9.6)?
+    /// A pre-vote, which only asks whether the others would vote for the sender (section 9.6).
     Trial,
-    /// No leader was heard.
+    /// The election timeout has passed without a message from a leader.
     Usual,
-    /// The leader wants it (section 3.10): voters need not wait until they miss it.
+    /// The leader is transferring leadership (section 3.10), so replicas vote even if they have just heard from it.
     Wanted,
 }
 
 impl RaftMessage {
-    /// The term in which the sender is; `None` where the message speaks of a term that no replica is in yet.
+    /// Returns the sender's current term; `None` for a pre-vote or its grant, whose term has not begun.
     pub(super) const fn term(&self) -> Option<u64> {
         match self {
             Self::RequestVote { election: Election::Trial, .. }
@@ -121,12 +121,12 @@ impl RaftMessage {
         }
     }
 
-    /// Whether only a leader says it, to those who follow it.
+    /// Whether only a leader sends this message.
     pub(super) const fn is_of_leader(&self) -> bool {
         matches!(self, Self::Append { .. } | Self::InstallSnapshot { .. } | Self::TimeoutNow { .. })
     }
 
-    /// Which round of the leader it answers.
+    /// Returns the leader's round that this message answers.
     pub(super) const fn round(&self) -> Option<u64> {
         match self {
             Self::Appended { round, .. } | Self::Rejected { round, .. } | Self::PieceTaken { round, .. } => {

@@ -1,10 +1,10 @@
 //! `raft`: a replicated state machine with a leader.
 //!
-//! Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014; sections and figures are cited where a rule stands.
-//! A replica that the clock calls [stands for election](election); the one that wins lets its log become
-//! [all others](replication); what a majority holds durably is committed, and [applied](machine) by each replica, an
-//! operation of a [session](sessions) only once. What must survive a crash is in [storage], and a [snapshot] instead of
-//! an overlong log. Some [reads] need no log. [Members](membership) come and go, and leaders [hand over](transfer).
+//! Ongaro, Consensus: Bridging Theory and Practice, Stanford 2014; the comments cite its sections and figures. A replica that times
+//! out starts an [election]. The winner [replicates](replication) its log. An entry is committed once a majority holds it durably,
+//! and every replica then [applies](machine) it; [sessions] filter out duplicates. [storage] keeps the persistent state, and a
+//! [snapshot] replaces a long log. Some [reads] bypass the log. The [membership] can change, and a leader can [transfer] its
+//! leadership.
 
 mod election;
 mod entries;
@@ -108,7 +108,7 @@ impl Protocol for Raft {
     }
 
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
-        // The log has between half as many entries as lead to a snapshot, and as many.
+        // The length of the log varies between half of `snapshot_after` and all of it.
         let entries = u64::from(self.snapshot_after.unwrap_or(1_000)) * 3 / 4;
         Some(objects.saturating_add(entries).saturating_mul(ITEM_BYTES))
     }
@@ -167,8 +167,8 @@ impl Protocol for Raft {
         RaftOperation::of(request).is_some() || matches!(request, Request::Custom { .. })
     }
 
-    /// Leases depend on clocks, nothing else does.
-    /// Leases go by the monotonic clock, and by its bound; and they are shorter than *every* replica's election timeout.
+    /// Only leases depend on clocks. They need bounded drift of the monotonic clock, and must be shorter than *every* replica's
+    /// election timeout.
     fn tolerates(&self) -> Tolerance {
         let drift_ppb = match self.reads {
             RaftReads::Lease { clock_drift_bound_ppb } => clock_drift_bound_ppb,
@@ -189,7 +189,7 @@ impl Protocol for Raft {
         Some(Box::new(LogOrder::default()))
     }
 
-    /// Members and leaders are no objects.
+    /// Custom requests change the members or the leader, and touch no object.
     fn is_about_objects(&self, request: &Request) -> bool {
         !matches!(request, Request::Custom { .. })
     }
@@ -199,8 +199,6 @@ impl Protocol for Raft {
         Some(format!("{members} of them are set to be initial members"))
     }
 
-    /// A replica that reaches a majority can be elected. Where members come and go, they are not known here: then a
-    /// majority of the first members, or one of all replicas, may do.
     fn recognises_reads(&self) -> bool {
         false
     }
@@ -209,6 +207,8 @@ impl Protocol for Raft {
         !(self.reads == RaftReads::Local && request.is_read())
     }
 
+    /// A replica that reaches a majority can be elected. The current members are not known here, so a majority of either the initial
+    /// members or all replicas counts.
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool {
         let is_local = !self.needs_leader(request);
         let first = &replicas[..self.members.map_or(replicas.len(), |count| replicas.len().min(count as usize))];
@@ -216,7 +216,7 @@ impl Protocol for Raft {
     }
 }
 
-/// What an entry of the log takes in memory, or an object, about.
+/// The approximate memory of one log entry or object.
 const ITEM_BYTES: u64 = 64;
 
 /// A replica of [`Raft`].
@@ -226,38 +226,38 @@ pub struct RaftNode {
     birth: Birth,
     storage: Storage,
     term: u64,
-    /// Its vote in this term.
+    /// This replica's vote in the current term.
     vote: Option<NodeId>,
-    /// Who leads this term, if it knows.
+    /// The leader of the current term, if it is known.
     leader: Option<NodeId>,
     role: Role,
     patience: Patience,
     log: Entries,
-    /// Up to where it knows the log to be committed.
+    /// The commit index.
     commit: u64,
     machine: StateMachine,
     members: Membership,
-    /// What stands for the beginning of the log.
+    /// The latest snapshot, which covers a prefix of the log.
     snapshot: Option<Snapshot>,
-    /// What there is of a snapshot that the leader sends.
+    /// The part of the leader's snapshot that has arrived so far.
     arriving: Option<Arriving>,
-    /// Whether it has rejected the last entries, at the point for that.
+    /// Whether the rare point `raft.reject_append` rejected the previous append.
     has_rejected: bool,
-    /// Who waits for an entry to be applied: index and term of the entry.
+    /// The requests that wait for their entry to be applied, by the entry's index and term.
     asked: BTreeMap<(u64, u64), RequestId>,
     /// The workers that wait for a message, if this is a queue.
     takers: Takers,
     fence_rules: FenceRules,
     /// The fences, if they are not in the log.
     volatile_fences: Fences,
-    /// The sessions of consumer groups, while it leads a topic.
+    /// The sessions of consumer groups, while this replica leads a topic.
     topic: Option<Box<topic::TopicLeadership>>,
 }
 
-/// What a replica is to the others.
+/// The role of a replica.
 #[derive(Clone, Debug)]
 enum Role {
-    /// It reads its disk.
+    /// The replica is reading its log from disk.
     Recovering,
     Follower,
     Candidate {
@@ -270,17 +270,17 @@ enum Role {
 /// A timer of [`RaftNode`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum RaftTimer {
-    /// To stand for election.
+    /// The election timeout.
     Election,
-    /// To speak up as the leader.
+    /// Sends the leader's next heartbeat.
     Heartbeat,
-    /// To give up handing over.
+    /// Gives up a transfer of leadership.
     Transfer,
-    /// To take the message with this receipt back from its worker.
+    /// The visibility timeout of the delivery with this receipt.
     Back(u64),
-    /// To send the dead letter with this number to its queue again.
+    /// Resends the dead letter with this number to its queue.
     DeadLetter(u64),
-    /// To end the lease of this lock.
+    /// Ends the lease of this lock.
     Lease(Key),
 }
 
@@ -327,7 +327,7 @@ impl Node for RaftNode {
         {
             return cx.reached("a vote was asked for while a leader is heard");
         }
-        // The leader of a term is followed in it; a higher term ends whatever went on before (section 3.3).
+        // Follow the leader of the current term, and become a follower in any higher term (section 3.3).
         if let Some(term) = message.term() {
             let leader = message.is_of_leader().then_some(from);
             if term > self.term || term == self.term && leader.is_some() && leader != self.leader {
@@ -422,7 +422,7 @@ impl Node for RaftNode {
 }
 
 impl RaftNode {
-    /// Takes note of what was on the disk.
+    /// Replays a recovered record.
     fn recover(&mut self, record: RaftRecord) {
         match record {
             RaftRecord::Ballot { term, vote } => {
@@ -430,7 +430,7 @@ impl RaftNode {
                 self.vote = vote;
             }
             RaftRecord::Entry { index, entry } => {
-                // With a ballot that was not kept, the log is all that tells of a term.
+                // If votes are not persisted, only the entries reveal the term.
                 if entry.term > self.term {
                     self.term = entry.term;
                     self.vote = None;
@@ -448,7 +448,7 @@ impl RaftNode {
         }
     }
 
-    /// The disk is read: this replica is one of them again.
+    /// Becomes a follower and accepts requests, at the end of recovery.
     fn take_part(&mut self, cx: &mut Cx<'_>) {
         self.storage.recovered(self.log.last_index());
         self.role = Role::Follower;
@@ -461,7 +461,7 @@ impl RaftNode {
         cx.ready();
     }
 
-    /// Does what need not wait any longer.
+    /// Performs an action, if there is one, whose records are durable.
     fn act(&mut self, deed: Option<Postponed>, cx: &mut Cx<'_>) {
         match deed {
             Some(Postponed::Send(to, message)) => cx.send(to, message),
@@ -476,13 +476,13 @@ impl RaftNode {
         self.act(deed, cx);
     }
 
-    /// Answers the leader once all that it has sent is durable.
+    /// Answers the leader once all records written so far are durable.
     fn answer_leader_durably(&mut self, leader: NodeId, message: Message, cx: &mut Cx<'_>) {
         let deed = self.storage.after_all(self.term, Postponed::Send(leader, message));
         self.act(deed, cx);
     }
 
-    /// Tells a leader whose term is over so.
+    /// Tells the leader of an old term about the current term.
     fn refuse_old_leader(&mut self, leader: NodeId, cx: &mut Cx<'_>) {
         let rejected = Message::Rejected { term: self.term, previous: 0, conflict: self.log.last(), round: 0 };
         self.answer_leader(leader, rejected, cx);
@@ -497,7 +497,7 @@ impl RaftNode {
         self.append(RaftCommand::Apply(operation, cx.terms().idempotency), cx);
     }
 
-    /// Does what an operator asks for, about a replica.
+    /// Handles an operator's request to add or remove a replica, or to make it the leader.
     fn administer(&mut self, id: RequestId, name: &str, replica: &str, cx: &mut Cx<'_>) {
         match (name, self.replica_of(replica)) {
             ("add_server", Some(server)) => self.add_server(id, server, cx),
@@ -507,8 +507,8 @@ impl RaftNode {
         }
     }
 
-    /// Answers the request that waits for the entry that is now applied. If its place was taken by another entry, it will never
-    /// be committed. A leader that was deposed keeps those who wait: their entries may be committed by another.
+    /// Answers the request that waits for the entry just applied, and redirects those whose entries were overwritten. A deposed
+    /// leader keeps its waiting requests, because its successor may still commit their entries.
     fn answer_applied(&mut self, applied: Position, reply: Reply, cx: &mut Cx<'_>) {
         let mut reply = Some(reply);
         while let Some(first) = self.asked.first_entry()
@@ -528,7 +528,7 @@ impl RaftNode {
         }
     }
 
-    /// This replica will not learn the outcome of the entries up to `upto` that requests wait for.
+    /// Replies "unknown" to the requests for entries up to `upto`, whose outcome this replica will not learn.
     fn unanswerable(&mut self, upto: u64, why: &str, cx: &mut Cx<'_>) {
         while let Some(first) = self.asked.first_entry()
             && first.key().0 <= upto

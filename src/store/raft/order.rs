@@ -6,7 +6,7 @@ use partita_host::{Breach, NodeId, Request, Watch};
 
 use super::RaftNode;
 
-/// What was committed so far. An operation that arrived again is in the log again, and so it is here.
+/// The committed requests in log order. A retried operation appears once for each of its entries.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogOrder {
     /// The index of the last entry that is known to be committed.
@@ -15,7 +15,7 @@ pub(super) struct LogOrder {
 }
 
 impl Watch<RaftNode> for LogOrder {
-    /// The first replica that knows an entry to be committed has it in its log.
+    /// The first replica to learn that an entry is committed still has it in its log.
     fn look(&mut self, _: NodeId, replica: &RaftNode) -> Vec<Breach> {
         while self.committed < replica.commit
             && let Some(entry) = replica.log.get(self.committed + 1)

@@ -32,16 +32,16 @@ pub struct ReplicatedQueue {
     pub raft: Raft,
 }
 
-/// A step of a message, as an entry of the log has it.
+/// A change of a queue, as a command in the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum QueueStep {
-    /// It is captured.
+    /// Adds a message.
     Capture(QueueItem),
-    /// The next one goes to the worker that has asked.
+    /// Delivers the next message to the worker that has asked.
     Take,
     /// The message with this receipt is done.
     Acknowledge(u64),
-    /// The message with this receipt was not acknowledged in time, and is there again.
+    /// The delivery with this receipt was not acknowledged in time, so its message can be delivered again.
     Back(u64),
     /// The dead letter with this number has arrived in another queue.
     Moved(u64),
@@ -55,7 +55,7 @@ pub(super) struct QueueState {
     moves_dead_letters: bool,
     messages: Messages,
     recognised: RecentKeys,
-    /// The latest time that an entry has told. Leaders go by clocks of their own.
+    /// The latest time in any entry so far. It is a maximum, because each leader has its own clock.
     now: Time,
 }
 
@@ -185,7 +185,7 @@ impl QueueState {
         }
     }
 
-    /// What another replica with the same settings has encoded.
+    /// Decodes the state that a replica with the same settings has encoded.
     pub(super) fn decode(&self, fields: &mut RecordReader<'_>) -> Option<Self> {
         let mut state = self.emptied();
         state.now = Time::from_nanos(fields.number()?);
@@ -200,7 +200,7 @@ impl QueueState {
     }
 }
 
-/// Tells the host what has happened to a message, if this replica `leads`. Returns whether that was news to the host.
+/// Reports a message's event to the host, if this replica `leads`. Returns whether the event was new to the host.
 fn track(leads: bool, number: u64, event: MessageEvent, cx: &mut Cx<'_>) -> bool {
     leads && cx.track_message(number, event)
 }
@@ -264,7 +264,7 @@ impl QueueStep {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Takers {
     polls: Polls,
-    /// How many entries are on their way that give a message to one.
+    /// The number of `Take` entries that were appended and are not applied yet.
     proposed: usize,
     /// Senders that wait until their message is done, by its number.
     senders: BTreeMap<u64, Vec<RequestId>>,
@@ -272,7 +272,7 @@ pub(super) struct Takers {
 }
 
 impl RaftNode {
-    /// Takes a request to the queue, as the leader.
+    /// Handles a request to the queue at the leader.
     pub(super) fn queue(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let step = match request {
             Request::Take => {
@@ -305,8 +305,8 @@ impl RaftNode {
         cx.reply(id, Reply::Ok(Value::Nil));
     }
 
-    /// As the leader, sends the dead letters that it has not sent yet. Call it after a commit: before its first one, a new leader does
-    /// not know which have left.
+    /// At the leader, sends the dead letters that were not sent yet. Call it after a commit: before its first one, a new leader
+    /// does not know which were already moved.
     pub(super) fn send_dead_letters(&mut self, cx: &mut Cx<'_>) {
         if let (Role::Leader(_), Some(state), Some(sender)) =
             (&self.role, self.machine.queue(), &mut self.takers.dead_letters)
@@ -324,7 +324,7 @@ impl RaftNode {
         }
     }
 
-    /// Takes the answer of the queue for dead letters.
+    /// Handles an answer from the dead-letter queue.
     pub(super) fn take_move_result(&mut self, call: CallId, result: Result<&Reply, CallError>, cx: &mut Cx<'_>) {
         let (Some(state), Some(sender)) = (self.machine.queue(), &mut self.takers.dead_letters) else { return };
         match sender.answered((call, result), &state.messages, cx) {
@@ -341,7 +341,7 @@ impl RaftNode {
         self.append(RaftCommand::Queue(at, step), cx);
     }
 
-    /// Gives messages to the workers that wait, as far as there are some.
+    /// Proposes a delivery for each waiting worker, as long as there are deliverable messages.
     pub(super) fn hand_out(&mut self, cx: &mut Cx<'_>) {
         self.takers.polls.prune(cx);
         while let Some(state) = self.machine.queue()
@@ -354,7 +354,7 @@ impl RaftNode {
         }
     }
 
-    /// The entry at a position was applied, and had this step.
+    /// Updates timers and waiting senders after the step at a position was applied.
     pub(super) fn stepped(&mut self, at: Position, step: &QueueStep, reply: &Reply, cx: &mut Cx<'_>) {
         let Some(state) = self.machine.queue() else { return };
         let settings = &state.settings;
@@ -385,7 +385,7 @@ impl RaftNode {
         }
     }
 
-    /// A new leader gives workers the whole time again for the messages that they have.
+    /// Restarts the visibility timeout of every message that a worker holds, when this replica becomes the leader.
     pub(super) fn watch_workers(&mut self, cx: &mut Cx<'_>) {
         self.takers.proposed = 0;
         let Some(state) = self.machine.queue() else { return };
@@ -394,14 +394,14 @@ impl RaftNode {
         }
     }
 
-    /// Ends empty polls before they time out: a worker takes a timeout for a leader that is gone.
+    /// Answers empty polls before they time out, because a worker treats a timeout as a lost leader.
     pub(super) fn end_expiring_polls(&mut self, cx: &mut Cx<'_>) {
         if !self.takers.polls.is_empty() {
             self.takers.polls.end_expiring(POLL_MARGIN, cx);
         }
     }
 
-    /// A worker has not acknowledged in time.
+    /// Proposes to redeliver a message that its worker has returned, or has not acknowledged in time.
     pub(super) fn take_back(&mut self, receipt: u64, cx: &mut Cx<'_>) {
         let is_away = self.machine.queue().is_some_and(|state| state.messages.received(receipt).is_some());
         if is_away && matches!(self.role, Role::Leader(_)) {
@@ -409,7 +409,7 @@ impl RaftNode {
         }
     }
 
-    /// Sends the workers that wait to the new leader.
+    /// Redirects the waiting workers to the new leader, and tells waiting senders that their outcome is unknown.
     pub(super) fn refuse_takers(&mut self, cx: &mut Cx<'_>) {
         let Takers { mut polls, senders, mut dead_letters, .. } = std::mem::take(&mut self.takers);
         dead_letters.iter_mut().for_each(|sender| sender.reset());

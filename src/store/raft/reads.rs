@@ -1,9 +1,8 @@
 //! Reads that need no entry in the log (section 6.4).
 //!
-//! A leader cannot know by itself that it still leads: another may have been elected behind its back, and have
-//! written. So before it answers from what it has applied, it hears from a majority in a round of heartbeats that began after
-//! the read came (section 6.4), or goes by the promise that lies in such a round: no replica that answered it votes for another
-//! before the shortest election timeout is over (section 6.4.1).
+//! A leader may have been replaced without knowing it, and its state may be stale. So before it answers a read, a majority must
+//! answer a round of heartbeats that began after the read arrived (section 6.4). With leases an earlier round is enough: a replica
+//! that answered it votes for no other until the minimum election timeout has passed (section 6.4.1).
 
 use std::collections::VecDeque;
 
@@ -13,7 +12,7 @@ use partita_kernel::Span;
 use super::settings::{Raft, RaftReads, RaftSafeguard};
 use super::{Cx, RaftNode, Role};
 
-/// A read that waits.
+/// A read that waits until the leadership is confirmed.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct WaitingRead {
     pub(super) id: RequestId,
@@ -27,22 +26,22 @@ pub(super) struct Rounds {
     pub(super) last: u64,
     /// Rounds that no majority has answered yet, and when each began.
     open: VecDeque<(u64, u64)>,
-    /// When the last round began that a majority has answered.
+    /// The start time of the latest round that a majority has answered.
     confirmed_at: Option<u64>,
     /// Reads for which no round has begun.
     fresh: Vec<WaitingRead>,
-    /// Reads that wait for a round, and which.
+    /// The round in progress for reads, and the reads that wait for it.
     waiting: Option<(u64, Vec<WaitingRead>)>,
 }
 
 impl Rounds {
-    /// Begins a round, in which the leader speaks to all.
+    /// Begins a round of heartbeats.
     pub(super) fn begin(&mut self, now: u64) {
         self.last += 1;
         self.open.push_back((self.last, now));
     }
 
-    /// A majority has answered a round, and with it all before. Answers the reads that have waited for it.
+    /// Records that a majority has answered a round, which also confirms earlier ones. Returns the reads that waited for them.
     fn confirm(&mut self, round: u64) -> Vec<WaitingRead> {
         let confirmed = self.open.iter().take_while(|(number, _)| *number <= round).count();
         if let Some((_, began)) = self.open.drain(..confirmed).next_back() {
@@ -51,15 +50,15 @@ impl Rounds {
         self.waiting.take_if(|(number, _)| *number <= round).map(|(_, reads)| reads).unwrap_or_default()
     }
 
-    /// All reads that wait, for the leader leads no more.
+    /// Returns all waiting reads, when the leader steps down.
     pub(super) fn give_up(self) -> impl Iterator<Item = WaitingRead> {
         self.fresh.into_iter().chain(self.waiting.into_iter().flat_map(|(_, reads)| reads))
     }
 }
 
 impl Raft {
-    /// How long a leader may go by a round, by its own clock, from the round's beginning: less than the shortest election
-    /// timeout by as much as its clock may be slow, and another's fast (section 6.4.1).
+    /// Returns the length of a lease on the leader's clock, from the start of a round. It is the minimum election timeout,
+    /// shortened because that clock may be slow and a follower's fast (section 6.4.1).
     pub(super) fn lease(&self) -> Span {
         let RaftReads::Lease { clock_drift_bound_ppb } = self.reads else { return Span::ZERO };
         if !self.has(RaftSafeguard::LeaseClockBound) {
@@ -73,7 +72,7 @@ impl Raft {
 }
 
 impl RaftNode {
-    /// Reads as the leader.
+    /// Handles a read at the leader, without the log.
     pub(super) fn read(&mut self, read: WaitingRead, cx: &mut Cx<'_>) {
         let holds_lease = self.holds_lease(cx);
         let knows_commits = self.knows_commits();
@@ -87,24 +86,25 @@ impl RaftNode {
         }
     }
 
-    /// Whether it has committed an entry of its own term: only then does it know all that is committed (section 6.4).
+    /// Whether this replica is a leader that has committed an entry of its own term. Only then does it know all committed entries
+    /// (section 6.4).
     pub(super) fn knows_commits(&self) -> bool {
         let Role::Leader(leadership) = &self.role else { return false };
         self.commit >= leadership.first
     }
 
-    /// Whether no other replica can have been elected in its place yet, if clocks keep to their bound.
+    /// Whether the lease is valid: no other leader can have been elected yet, if clocks stay within their bound on drift.
     fn holds_lease(&self, cx: &mut Cx<'_>) -> bool {
         let (Role::Leader(leadership), RaftReads::Lease { .. }) = (&self.role, self.settings.reads) else {
             return false;
         };
-        // A replica that was told to stand for election at once does not wait.
+        // The target of a transfer does not wait for the timeout, so a transfer voids the lease.
         let began = leadership.rounds.confirmed_at.filter(|_| !leadership.has_abdicated);
         began.is_some_and(|began| cx.monotonic_now() < began.saturating_add(self.settings.lease().as_nanos()))
     }
 
-    /// Begins a round for the reads that wait for one, unless one is under way for others: those that come meanwhile share
-    /// the next.
+    /// Begins a round for the new reads, unless one is in progress for earlier reads. Reads that arrive meanwhile share the next
+    /// round.
     pub(super) fn confirm_reads(&mut self, cx: &mut Cx<'_>) {
         if !self.knows_commits() {
             return;
@@ -138,7 +138,7 @@ impl RaftNode {
         self.confirm_reads(cx);
     }
 
-    /// Reads as a leader that leads no more.
+    /// Redirects the waiting reads, when the leader steps down.
     pub(super) fn refuse_reads(&self, rounds: Rounds, cx: &mut Cx<'_>) {
         for read in rounds.give_up() {
             cx.reply(read.id, Reply::NotDone(NotDone::Redirect(self.leader)));

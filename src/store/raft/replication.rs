@@ -15,17 +15,17 @@ use super::snapshot::Snapshot;
 use super::transfer::Transfer;
 use super::{Cx, RaftNode, RaftTimer, Role};
 
-/// What a leader knows beyond what every replica knows.
+/// The state that only a leader has.
 #[derive(Clone, Debug)]
 pub(super) struct Leadership {
-    /// The index of its first entry.
+    /// The index of this leader's first entry.
     pub(super) first: u64,
-    /// Those who are to have its log.
+    /// The replicas to which the leader replicates.
     pub(super) peers: Vec<Peer>,
     pub(super) rounds: Rounds,
     pub(super) joining: Vec<Joining>,
     pub(super) transfer: Option<Transfer>,
-    /// Whether it told another to stand for election, ever.
+    /// Whether this leader has ever sent `TimeoutNow`.
     pub(super) has_abdicated: bool,
 }
 
@@ -33,28 +33,29 @@ pub(super) struct Leadership {
 #[derive(Clone, Debug)]
 pub(super) struct Peer {
     pub(super) id: NodeId,
-    /// Up to where its log is known to agree, durably.
+    /// The index up to which the follower's durable log is known to match.
     pub(super) matched: u64,
-    /// The last round that it answered.
+    /// The last round that the follower has answered.
     pub(super) round: u64,
-    /// When it was last heard, by the leader's monotonic clock.
+    /// The time of the follower's last answer, on the leader's monotonic clock.
     heard_at: u64,
-    /// The next entry that is sent to it.
+    /// The index of the next entry to send.
     next: u64,
     stage: PeerStage,
 }
 
 #[derive(Clone, Debug)]
 enum PeerStage {
-    /// Where the logs agree is still to be found out; whether an answer is awaited.
+    /// The leader searches for the last matching entry. `is_asked` says whether a probe awaits its answer.
     Probing { is_asked: bool },
-    /// What is sent is expected to fit.
+    /// The logs match, so the leader sends without waiting for answers.
     Streaming,
-    /// It gets a snapshot: how much of it is there, and whether that has grown since the last heartbeat.
+    /// The follower gets a snapshot. It has `received` bytes, and `has_grown` says whether that number rose since the last
+    /// heartbeat.
     Installing { snapshot: Snapshot, received: u64, has_grown: bool },
 }
 
-/// How many full messages may be under way to one follower.
+/// The largest number of full messages in flight to one follower.
 const WINDOW: u64 = 16;
 
 impl Leadership {
@@ -69,7 +70,7 @@ impl Leadership {
         }
     }
 
-    /// Has just these peers; new ones are sent `next` first.
+    /// Sets the peers to exactly `wanted`. Replication to a new one starts at the index `next`.
     pub(super) fn set_peers(&mut self, wanted: &[NodeId], next: u64, now: u64) {
         self.peers.retain(|peer| wanted.contains(&peer.id));
         for &id in wanted {
@@ -90,8 +91,8 @@ impl RaftNode {
         self.append(RaftCommand::NoOp, cx);
     }
 
-    /// Puts an entry of its own at the end of the log and begins to spread it.
-    /// It travels while the disk writes it. The leader's own copy counts once it is durable (section 10.2.1).
+    /// Appends a new entry at the leader, and replicates it while the disk writes it. The leader's own copy counts once it is
+    /// durable (section 10.2.1).
     pub(super) fn append(&mut self, command: RaftCommand, cx: &mut Cx<'_>) {
         let is_change = matches!(command, RaftCommand::Configure(_));
         self.extend_log(Shared::new(Entry { term: self.term, command }), cx);
@@ -102,7 +103,7 @@ impl RaftNode {
         self.advance_commit(cx);
     }
 
-    /// Puts an entry at the end of the log; what it says of members counts at once (section 4.1).
+    /// Appends an entry to the log. A change of members takes effect at once (section 4.1).
     fn extend_log(&mut self, entry: Shared, cx: &mut Cx<'_>) {
         let index = self.log.push(Shared::clone(&entry));
         if let RaftCommand::Configure(members) = &entry.command {
@@ -111,7 +112,7 @@ impl RaftNode {
         self.storage.keep_entry(index, entry, cx);
     }
 
-    /// Sends the others what they lack.
+    /// Sends each follower the entries that it lacks.
     pub(super) fn spread(&mut self, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &self.role else { return };
         for place in 0..leadership.peers.len() {
@@ -119,7 +120,7 @@ impl RaftNode {
         }
     }
 
-    /// Sends a follower what it lacks, as far as it may be sent now.
+    /// Sends a follower the entries that it lacks, as far as its stage and the window allow.
     fn replicate(&mut self, place: usize, cx: &mut Cx<'_>) {
         let last = self.log.last_index();
         let window = WINDOW * u64::from(self.settings.entries_per_append);
@@ -138,7 +139,7 @@ impl RaftNode {
         }
     }
 
-    /// Sends a follower the next entries, if it is to have some now and there are some; or else a heartbeat.
+    /// Sends a follower its next entries if `with_entries` is set and there are any, and otherwise a heartbeat.
     fn send_append(&mut self, place: usize, with_entries: bool, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         let round = leadership.rounds.last;
@@ -158,7 +159,7 @@ impl RaftNode {
         cx.send(peer.id, Message::Append { term: self.term, previous, entries, commit: self.commit, round });
     }
 
-    /// Begins to send a follower the snapshot: what it lacks is no longer in the log (section 5.1).
+    /// Begins to send a follower the snapshot, because the entries that it lacks were compacted (section 5.1).
     fn begin_to_install(&mut self, place: usize, cx: &mut Cx<'_>) {
         let (Role::Leader(leadership), Some(snapshot)) = (&mut self.role, &self.snapshot) else { return };
         leadership.peers[place].stage =
@@ -166,7 +167,7 @@ impl RaftNode {
         self.send_piece(place, true, cx);
     }
 
-    /// Sends the next piece of a snapshot, or only asks how much is there.
+    /// Sends the next piece of a snapshot, or only asks how many bytes the follower has.
     fn send_piece(&mut self, place: usize, with_data: bool, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &self.role else { return };
         let peer = &leadership.peers[place];
@@ -186,14 +187,14 @@ impl RaftNode {
         cx.send(peer.id, piece);
     }
 
-    /// A follower has that much of a snapshot.
+    /// Handles a follower's report of how many bytes of a snapshot it has.
     pub(super) fn piece_taken(&mut self, from: NodeId, last: Position, now_there: u64, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         let Some(place) = leadership.place(from) else { return };
         if let PeerStage::Installing { snapshot, received, has_grown } = &mut leadership.peers[place].stage
             && snapshot.last == last
         {
-            // An answer to a question, or one that came late, sends no piece twice.
+            // Send a piece only after progress, or after a heartbeat without any, so that late answers cause no duplicates.
             let is_lost = now_there == *received && !*has_grown;
             let is_news = now_there != *received && (now_there > *received || !*has_grown);
             if is_lost || is_news {
@@ -204,7 +205,7 @@ impl RaftNode {
         }
     }
 
-    /// The leader's timer: it speaks up, unless it has reason to believe that it has no followers any more (section 6.2).
+    /// Handles the heartbeat timer: sends heartbeats, or steps down if no majority has answered recently (section 6.2).
     pub(super) fn heartbeat(&mut self, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let patience = self.settings.election_timeout_max.as_nanos();
@@ -230,7 +231,7 @@ impl RaftNode {
         self.speak_up(cx);
     }
 
-    /// Begins a round: tells all that it leads. What was lost on the way comes to light by that.
+    /// Begins a round by sending a heartbeat to every follower. The answers also reveal lost messages.
     pub(super) fn speak_up(&mut self, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let Role::Leader(leadership) = &mut self.role else { return };
@@ -247,7 +248,7 @@ impl RaftNode {
         self.close_rounds(cx);
     }
 
-    /// Takes what the leader of this term sends.
+    /// Handles an append from the leader of this term.
     pub(super) fn take_append(
         &mut self,
         leader: NodeId,
@@ -257,14 +258,14 @@ impl RaftNode {
         cx: &mut Cx<'_>,
     ) {
         self.hear_leader(cx);
-        // What a snapshot stands for is committed, so it agrees with what any leader has.
+        // Entries that a snapshot covers are committed, so they match those of any leader.
         let is_covered = previous.index < self.log.before().index;
         if !is_covered && !self.log.has(previous) {
             let conflict = self.log.conflict_at(previous.index);
             let rejected = Message::Rejected { term: self.term, previous: previous.index, conflict, round };
             return self.answer_leader(leader, rejected, cx);
         }
-        // As if it had come before what it follows. Only the leader's guess of where the logs agree goes back by that.
+        // The rare point rejects the append as if it had overtaken an earlier one. That only makes the leader probe again.
         let may_reject = !entries.is_empty() && previous.index > 0 && !self.has_rejected;
         self.has_rejected = may_reject && cx.maybe(points::REJECT_APPEND.name);
         if self.has_rejected {
@@ -289,7 +290,7 @@ impl RaftNode {
         }
     }
 
-    /// Has the leader's entry at an index, and nothing that contradicts it.
+    /// Appends the leader's entry unless the log already has it, and first removes any conflicting entries.
     fn take_entry(&mut self, index: u64, entry: &Shared, cx: &mut Cx<'_>) {
         match self.log.term_at(index) {
             Some(term) if term == entry.term => return,
@@ -304,7 +305,7 @@ impl RaftNode {
         self.extend_log(Shared::clone(entry), cx);
     }
 
-    /// A follower answered: it follows, and did when the round began.
+    /// Records a follower's answer, which shows that it still followed this leader after the round began.
     pub(super) fn hear_follower(&mut self, from: NodeId, round: u64, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let Role::Leader(leadership) = &mut self.role else { return };
@@ -317,7 +318,7 @@ impl RaftNode {
         }
     }
 
-    /// A follower's log agrees up to there.
+    /// Handles a follower's confirmation that its log matches up to `matched`.
     pub(super) fn appended(&mut self, from: NodeId, matched: u64, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         let Some(place) = leadership.place(from) else { return };
@@ -334,7 +335,7 @@ impl RaftNode {
             self.advance_joining(from, matched, cx);
             self.advance_transfer(cx);
         }
-        // A commitment may have ended the leadership.
+        // The commit may have removed this leader from the members.
         if let Role::Leader(leadership) = &self.role
             && let Some(place) = leadership.place(from)
         {
@@ -342,7 +343,7 @@ impl RaftNode {
         }
     }
 
-    /// A follower could not use what followed `previous`. Goes back a whole term at once, where it can (section 3.5).
+    /// Handles the rejection of the entries after `previous`. It skips back a whole term at once where it can (section 3.5).
     pub(super) fn rejected(&mut self, from: NodeId, previous: u64, conflict: Position, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         let Some(place) = leadership.place(from) else { return };
@@ -366,8 +367,8 @@ impl RaftNode {
         self.replicate(place, cx);
     }
 
-    /// Commits what a majority has durably, if the last of it is of this term: an older entry on a majority may still be
-    /// overwritten (section 3.6.2, figure 3.7).
+    /// Commits the entries that a majority holds durably, if the last of them is of this term. An older entry on a majority may
+    /// still be overwritten (section 3.6.2, figure 3.7).
     pub(super) fn advance_commit(&mut self, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &self.role else { return };
         if self.commit == self.log.last_index() {
@@ -376,7 +377,7 @@ impl RaftNode {
         let members = self.members.current();
         // A leader that is no longer a member does not count itself (section 4.2.2).
         let own = if members.contains(&cx.me()) { self.storage.durable() } else { 0 };
-        // If a majority holds the entry after an index: up to where all of them hold the log.
+        // If a majority holds entries beyond `index`, this returns the highest index that all those holders have.
         let held_after = |&index: &u64| {
             let peers = leadership.peers.iter().filter(|peer| peer.matched > index && members.contains(&peer.id));
             let ends = peers.map(|peer| peer.matched).chain((own > index).then_some(own));
@@ -392,8 +393,8 @@ impl RaftNode {
         }
     }
 
-    /// The leader has committed more: reads may have waited for its first entry, and if it is no longer a member, its work is
-    /// done (section 4.2.2): no replica will tell it of what it has begun since.
+    /// Continues after the leader has committed more. It serves the reads that waited for its first entry, or steps down if its own
+    /// removal is committed (section 4.2.2). In that case it will not learn the outcome of its later entries.
     fn after_commit(&mut self, cx: &mut Cx<'_>) {
         if !self.members.contains(cx.me()) && self.members.changed_at() <= self.commit {
             cx.reached("a leader left that was removed");
@@ -404,7 +405,7 @@ impl RaftNode {
         }
     }
 
-    /// Applies what is committed, and answers the requests for it.
+    /// Raises the commit index, applies the new entries, and answers their requests.
     pub(super) fn commit_to(&mut self, index: u64, cx: &mut Cx<'_>) {
         if index <= self.commit {
             return;

@@ -1,10 +1,9 @@
 //! The last operation of each client session, so that a duplicate is not applied again (section 6.3).
 //!
-//! Sessions are part of the replicated state: every replica knows the same, and forgets the same. One is opened by its first
-//! operation, not by a request of its own as in the dissertation, and forgotten when as many others have been used since
-//! as the limit says. An operation that arrives again after that is applied again: the limit has to be above the number of
-//! sessions that are used within the time in which clients ask again.
-//! The dissertation's server would refuse such an operation.
+//! Sessions are part of the replicated state, so all replicas evict the same ones. Unlike in the dissertation, the first operation
+//! opens a session, and the least recently used one is evicted when the limit is exceeded. A retry after that is applied again,
+//! where the dissertation would refuse it. So the limit has to exceed the number of sessions that are active within a client's
+//! retry period.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,11 +13,11 @@ use partita_host::{IdempotencyKey, NotDone, Reply, Value};
 /// The sessions that are known.
 #[derive(Clone, Debug)]
 pub(crate) struct Sessions {
-    /// How many are kept.
+    /// The largest number of sessions to keep.
     limit: u32,
     by_id: BTreeMap<u64, Last>,
-    /// The indices of their operations, each with its session, in their order. Those that are not the last of their session go when
-    /// they are found.
+    /// The log index and session of recent operations, oldest first. Those that are no longer the last of their session are removed
+    /// lazily.
     uses: VecDeque<(u64, u64)>,
 }
 
@@ -37,19 +36,19 @@ const SPARE: usize = 16;
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Last {
     number: u64,
-    /// Where it stands in the log.
+    /// The index of the operation in the log.
     index: u64,
     reply: Reply,
 }
 
-/// What is known of an operation that is to be applied.
+/// The result of looking up an operation before it is applied.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum SessionLookup {
-    /// Nothing: it is new.
+    /// The operation is new.
     New,
-    /// It was applied, and this was the answer.
+    /// The operation was already applied, with this reply.
     Applied(Reply),
-    /// The session went on to later ones: nothing waits for it any more.
+    /// The session has moved on to later operations, so no client waits for this one.
     Over,
 }
 
@@ -66,7 +65,7 @@ impl Sessions {
         }
     }
 
-    /// Remembers what the operation at an index was answered. Answers whether a session had to be forgotten for it.
+    /// Stores the reply to the operation at an index. Returns whether another session was evicted.
     pub(crate) fn remember(&mut self, key: IdempotencyKey, index: u64, reply: Reply) -> bool {
         let Self { limit, by_id, uses } = self;
         by_id.insert(key.session, Last { number: key.number, index, reply });

@@ -108,9 +108,9 @@ pub struct Raft {
 }
 
 impl Default for Raft {
-    /// Elections after 150 to 300 ms (section 9.4), a heartbeat each 50 ms, at most 64 entries a message, reads through the
-    /// log, 10,000 sessions, a snapshot each 1,000 entries in pieces of 64 KiB; all replicas are members, pre-vote and
-    /// check-quorum are on, and nothing is left out.
+    /// Elections after 150 to 300 ms (section 9.4), a heartbeat each 50 ms, at most 64 entries a message, reads through the log,
+    /// 10,000 sessions, a snapshot each 1,000 entries in pieces of 64 KiB; all replicas are members, pre-vote and check-quorum are
+    /// on, and so are all safeguards.
     fn default() -> Self {
         Self {
             election_timeout_min: Span::from_millis(150),
@@ -134,12 +134,13 @@ impl Raft {
         !self.without.contains(&safeguard)
     }
 
-    /// How many sessions are remembered, if operations are to be recognised at all.
+    /// Returns the limit on sessions, or `None` if deduplication is off.
     pub(super) fn sessions(&self) -> Option<u32> {
         self.has(RaftSafeguard::SessionDeduplication).then_some(self.session_limit)
     }
 
-    /// Whether no replica votes against a leader that was heard recently (section 4.2.3). Leases stand on it (section 6.4.1).
+    /// Whether replicas refuse to vote while they have recently heard a leader (section 4.2.3). Leases rely on that (section
+    /// 6.4.1).
     pub(super) const fn protects_leaders(&self) -> bool {
         self.check_quorum || matches!(self.reads, RaftReads::Lease { .. })
     }

@@ -15,7 +15,7 @@ use super::{Cx, RaftNode};
 /// The state after an entry, in bytes: the members and the state machine.
 #[derive(Clone, Debug)]
 pub(super) struct Snapshot {
-    /// The entry.
+    /// The last entry that the snapshot covers.
     pub(super) last: Position,
     pub(super) image: Arc<[u8]>,
 }
@@ -63,8 +63,8 @@ pub(super) struct Arriving {
 }
 
 impl RaftNode {
-    /// Takes a snapshot if enough was applied since the last (section 5.1). Half as many entries stay in memory, for
-    /// followers that are not far behind.
+    /// Takes a snapshot if `snapshot_after` entries were applied since the last one (section 5.1). Half as many entries stay in
+    /// memory, for followers that are not far behind.
     pub(super) fn compact(&mut self, cx: &mut Cx<'_>) {
         let Some(every) = self.settings.snapshot_after else { return };
         let applied = self.machine.applied();
@@ -91,14 +91,14 @@ impl RaftNode {
         self.snapshot = Some(snapshot);
     }
 
-    /// Goes on from a snapshot that was on the disk, or came from the leader; `false` if it makes no sense.
+    /// Restores the state from a snapshot that was recovered or received. Returns `false` if it cannot be decoded.
     pub(super) fn restore(&mut self, snapshot: Snapshot) -> bool {
         let Some((members, machine)) = snapshot.open(self.settings.sessions(), &self.machine) else { return false };
         let last = snapshot.last;
         self.machine = machine;
         self.commit = self.commit.max(last.index);
         if self.log.has(last) {
-            // What follows may still count (section 5.1).
+            // The entries after the snapshot may still be valid, so keep them (section 5.1).
             self.log.forget(last.index);
             self.members.forget(last.index);
         } else {
@@ -110,8 +110,8 @@ impl RaftNode {
         true
     }
 
-    /// Takes a piece of a snapshot from the leader of this term (figure 5.3). Pieces come in order; whatever does not fit is
-    /// asked for again by saying how much is there.
+    /// Handles a piece of a snapshot from the leader of this term (figure 5.3). A piece that is out of order is ignored, and the
+    /// answer tells the leader where to continue.
     pub(super) fn take_piece(
         &mut self,
         leader: NodeId,
@@ -129,7 +129,7 @@ impl RaftNode {
             Some(arriving) if arriving.last == last => arriving,
             other => other.insert(Arriving { last, image: Vec::new() }),
         };
-        // While the disk writes a snapshot of its own, the end of another has to come again.
+        // While this replica writes a snapshot of its own, it refuses the last piece, and the leader resends it.
         let fits = offset == arriving.image.len() as u64 && !(is_end && self.storage.is_compacting());
         if fits {
             arriving.image.extend_from_slice(data);

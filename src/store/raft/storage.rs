@@ -1,8 +1,7 @@
 //! A replica's persistent state, and the actions that wait until it is durable (section 3.8).
 //!
-//! One [log](crate::log) of checksummed records holds everything. A record never changes: an entry that takes the
-//! place of another is written behind it, and what stands later counts when the disk is read. So a torn tail loses the
-//! newest records and nothing else.
+//! One [log](crate::log) of checksummed records holds everything. Records never change: an entry that replaces another is appended,
+//! and recovery uses the later record. So a torn tail loses only the newest records.
 
 use std::collections::VecDeque;
 
@@ -16,14 +15,14 @@ use super::settings::{Raft, RaftSafeguard};
 use super::snapshot::Snapshot;
 use super::{Cx, RaftNode};
 
-/// What is written at once.
+/// A record of the log on disk.
 #[derive(Clone, Debug)]
 pub(super) enum RaftRecord {
     /// The term, and the vote of this replica in it.
     Ballot { term: u64, vote: Option<NodeId> },
-    /// The log continues with this entry at this index; whatever stood there and behind is gone.
+    /// An entry, which replaces all entries from its index on.
     Entry { index: u64, entry: Shared },
-    /// The log begins behind this.
+    /// A snapshot, after which the log continues.
     Snapshot(Snapshot),
 }
 
@@ -65,39 +64,39 @@ impl LogRecord for RaftRecord {
     }
 }
 
-/// What a replica does once something is durable, if its term is still the same.
+/// An action that waits for a record to become durable. It is dropped if the term changes meanwhile.
 #[derive(Clone, Debug)]
 pub(super) enum Postponed {
     Send(NodeId, RaftMessage),
-    /// To ask for votes.
+    /// Asks for votes.
     Campaign,
 }
 
-/// What has become of the disk.
+/// The meaning of a completed disk operation.
 #[derive(Clone, Debug)]
 pub(super) enum StorageEvent {
     Nothing,
     /// These records were found, in this order.
     Recovered(Vec<RaftRecord>),
     Opened,
-    /// Something more is durable.
+    /// More records are durable.
     Durable,
     /// The disk failed: its content is unknown.
     Failed,
 }
 
-/// See the module.
+/// The log on disk, and the actions that wait for it.
 #[derive(Clone, Debug)]
 pub(super) struct Storage {
     wal: Log<RaftRecord>,
     keeps_ballots: bool,
     keeps_entries: bool,
-    /// The last record, and the last one of a ballot.
+    /// The numbers of the last record, and of the last `Ballot` record.
     pushed: u64,
     ballot: u64,
-    /// Up to which index the log is durable.
+    /// The index up to which the entries are durable.
     durable: u64,
-    /// What waits for which record, in which term.
+    /// The postponed actions, each with the number of the record that it waits for, and its term.
     waiting: VecDeque<(u64, u64, Postponed)>,
 }
 
@@ -118,12 +117,12 @@ impl Storage {
         self.wal.open(cx);
     }
 
-    /// Up to which index the log is durable.
+    /// Returns the index up to which the entries are durable.
     pub(super) const fn durable(&self) -> u64 {
         self.durable
     }
 
-    /// Notes that the log, as it was read, is durable up to its end.
+    /// Marks the recovered log as durable up to its end.
     pub(super) const fn recovered(&mut self, last_index: u64) {
         self.durable = last_index;
         self.pushed = self.wal.accepted();
@@ -137,7 +136,7 @@ impl Storage {
         }
     }
 
-    /// Begins to make an entry durable, the last of the log by now.
+    /// Begins to make the newest entry of the log durable.
     pub(super) fn keep_entry(&mut self, index: u64, entry: Shared, cx: &mut Cx<'_>) {
         if self.keeps_entries {
             self.push(RaftRecord::Entry { index, entry }, cx);
@@ -152,7 +151,7 @@ impl Storage {
         }
     }
 
-    /// Begins to replace all that was written by a snapshot, the ballot and the entries behind the snapshot.
+    /// Begins to replace all records with a snapshot, the ballot and the entries after the snapshot.
     pub(super) fn compact(
         &mut self,
         (term, vote): (u64, Option<NodeId>),
@@ -173,22 +172,22 @@ impl Storage {
         }
     }
 
-    /// Whether that is still under way.
+    /// Whether a compaction is in progress.
     pub(super) const fn is_compacting(&self) -> bool {
         self.wal.is_being_replaced()
     }
 
-    /// Notes that the log ends before an index.
+    /// Notes that the entries from this index on were removed.
     pub(super) fn truncated(&mut self, from: u64) {
         self.durable = self.durable.min(from.saturating_sub(1));
     }
 
-    /// Lets a deed wait until term and vote are durable; answers it if they are.
+    /// Postpones an action until term and vote are durable, or returns it if they already are.
     pub(super) fn after_ballot(&mut self, term: u64, deed: Postponed) -> Option<Postponed> {
         self.after(self.ballot, term, deed)
     }
 
-    /// Lets a deed wait until all that was written is durable; answers it if it is.
+    /// Postpones an action until all records so far are durable, or returns it if they already are.
     pub(super) fn after_all(&mut self, term: u64, deed: Postponed) -> Option<Postponed> {
         self.after(self.pushed, term, deed)
     }
@@ -201,7 +200,7 @@ impl Storage {
         None
     }
 
-    /// The next deed that has waited long enough; those of other terms are dropped.
+    /// Returns the next action whose record is durable. Actions of other terms are dropped.
     pub(super) fn next_due(&mut self, term: u64) -> Option<Postponed> {
         let accepted = self.wal.accepted();
         while let Some(place) = self.waiting.iter().position(|&(number, ..)| number <= accepted) {
@@ -234,7 +233,7 @@ impl Storage {
                         RaftRecord::Entry { index, entry } => Position { term: entry.term, index },
                         RaftRecord::Snapshot(snapshot) => snapshot.last,
                     };
-                    // What was overwritten meanwhile says nothing of what took its place.
+                    // If the entry was overwritten meanwhile, its replacement is not durable yet.
                     if position.index <= log.before().index || log.has(position) {
                         self.durable = self.durable.max(position.index);
                     }
@@ -245,7 +244,7 @@ impl Storage {
         }
     }
 
-    /// Why the disk does not serve, if it does not.
+    /// Returns the reason if the log currently rejects records.
     pub(super) const fn waits_for(&self) -> Option<&'static str> {
         self.wal.waits_for()
     }

@@ -36,7 +36,7 @@ fn all_but(replicas: u32, one: u32) -> Vec<u32> {
     (0..replicas).filter(|&other| other != one).collect()
 }
 
-/// Cuts the leader off from all others and lets these elect another; answers both.
+/// Isolates the leader, lets the others elect a new one, and returns both.
 fn depose(store: &mut Harness, replicas: u32) -> (u32, u32) {
     let old = leader(store);
     store.part(&[old], &all_but(replicas, old));
@@ -141,8 +141,7 @@ fn what_a_deposed_leader_alone_has_is_overwritten() {
     assert_eq!(store.view(old).entries, store.view(new).entries);
 }
 
-/// A replica that has forty entries of its own and lacks three hundred of the others' is brought up to date in a few steps
-/// back and a few full messages.
+/// A replica has forty conflicting entries and lacks three hundred. It catches up with a few probes and a few full messages.
 #[test]
 fn a_follower_far_behind_catches_up() {
     let mut store = start(Raft { entries_per_append: 8, snapshot_after: None, ..quick() }, 3);

@@ -33,7 +33,7 @@ impl RaftNode {
         }
     }
 
-    /// Takes a request to the topic, as the leader.
+    /// Handles a request to the topic at the leader.
     pub(super) fn serve_topic(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) {
         let step = match (request, &mut self.topic, &self.machine.topic) {
             (Request::Group { .. }, Some(leadership), Some(state)) => {
@@ -68,7 +68,7 @@ impl RaftNode {
         steps.into_iter().for_each(|step| self.append_step(step, cx));
     }
 
-    /// Deletes the messages that are too old, unless an entry for that is on its way.
+    /// Proposes to delete the expired messages, unless such an entry is already pending.
     pub(super) fn enforce_retention(&mut self, cx: &mut Cx<'_>) {
         if let (Some(state), Some(leadership)) = (&self.machine.topic, &mut self.topic)
             && leadership.expiry <= self.machine.applied()
@@ -79,7 +79,7 @@ impl RaftNode {
         }
     }
 
-    /// Sends the members that wait to the new leader.
+    /// Redirects the waiting members of groups to the new leader.
     pub(super) fn stop_coordinating(&mut self, cx: &mut Cx<'_>) {
         if let Some(leadership) = self.topic.take() {
             leadership.coordinator.resign(&Reply::NotDone(NotDone::Redirect(self.leader)), cx);

@@ -6,18 +6,18 @@ use partita_kernel::Draw;
 use super::message::RaftMessage as Message;
 use super::{Cx, RaftNode, RaftTimer, Role};
 
-/// A leader's attempt to let another lead. Meanwhile it takes no requests.
+/// A transfer of leadership in progress. Meanwhile the leader accepts no requests.
 #[derive(Clone, Debug)]
 pub(super) struct Transfer {
     target: NodeId,
-    /// The request for it, if there was one.
+    /// The operator's request, if there was one.
     id: Option<RequestId>,
     /// Whether the target was told to stand for election.
     is_told: bool,
 }
 
 impl Transfer {
-    /// Answers that nothing has come of it, as far as is known.
+    /// Replies that the transfer has failed, or that its outcome is unknown if the target was already told to campaign.
     fn fail(self, cx: &mut Cx<'_>) {
         cx.reached("a transfer of leadership was given up");
         let reply = if self.is_told {
@@ -30,7 +30,7 @@ impl Transfer {
 }
 
 impl RaftNode {
-    /// Lets another member lead, once it has the whole log.
+    /// Starts to transfer leadership to another member, which takes over once it has the whole log.
     pub(super) fn transfer_leadership(&mut self, id: RequestId, target: NodeId, cx: &mut Cx<'_>) {
         let is_member = self.members.contains(target);
         if is_member && target == cx.me() {
@@ -49,7 +49,7 @@ impl RaftNode {
         self.advance_transfer(cx);
     }
 
-    /// Lets some other member lead, of its own accord.
+    /// Starts an unrequested transfer to a random member.
     pub(super) fn hand_over(&mut self, cx: &mut Cx<'_>) {
         let me = cx.me();
         let others: Vec<_> = self.members.current().iter().copied().filter(|&member| member != me).collect();
@@ -75,7 +75,7 @@ impl RaftNode {
         }
     }
 
-    /// Leads on: the target did not win within an election timeout. It may still.
+    /// Gives up a transfer whose target has not won within an election timeout. The target may still win later.
     pub(super) fn give_up_transfer(&mut self, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &mut self.role else { return };
         if let Some(transfer) = leadership.transfer.take() {
@@ -83,8 +83,8 @@ impl RaftNode {
         }
     }
 
-    /// A leader leads no more. In a new term it is the target that has begun it, if it was told to; without one the leader has
-    /// stepped down by itself.
+    /// Ends a pending transfer when the leader steps down. It succeeded if the target was told to campaign and a new term has
+    /// begun.
     pub(super) fn end_transfer(transfer: Option<Transfer>, is_new_term: bool, cx: &mut Cx<'_>) {
         cx.cancel_timer(RaftTimer::Transfer);
         match transfer {

@@ -15,7 +15,8 @@ impl SingleNode {
         Some((record, Reply::NotDone(NotDone::Compensated)))
     }
 
-    /// Fills in the sum that a compensation takes back. If its write was applied and is to stay, returns that reply instead.
+    /// Fills in the sum that a compensation subtracts. Returns a refusal, with the number of the record that it depends on, if
+    /// `unless_applied` is set and the write was applied.
     pub(super) fn prepare_compensation(
         &self,
         change: &mut ObjectChange,

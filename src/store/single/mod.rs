@@ -1,8 +1,8 @@
 //! `single`: registers, append logs, sets and counters on one node, kept in a write-ahead log on its disk.
 //!
-//! A request takes effect when its record is accepted by the [log](super::log): what is written is in the log before
-//! it is in memory (the write-ahead rule: Gray and Reuter, Transaction Processing, 1993). Reads see only
-//! what is accepted, so with [`SyncPolicy::Always`] no client ever saw what a crash takes.
+//! A request takes effect when the [log](super::log) accepts its record, and only then changes the memory (the write-ahead rule:
+//! Gray and Reuter, Transaction Processing, 1993). Reads see only accepted records, so with [`SyncPolicy::Always`] no client sees a
+//! write that a crash can lose.
 //!
 //! The store has no replication. A second replica would be another store, which is why there is [one](Single::REPLICAS).
 
@@ -151,7 +151,7 @@ impl Protocol for Single {
     fn tolerates(&self) -> Tolerance {
         Tolerance::asynchronous(match self.sync {
             SyncPolicy::Always => Crashes::All,
-            // A register that goes back in time is not linearizable either.
+            // A crash that loses acknowledged writes also breaks linearizability.
             SyncPolicy::Interval(_) | SyncPolicy::Never => Crashes::None,
         })
     }
@@ -173,21 +173,21 @@ pub struct SingleNode {
     log: Log<ObjectChange>,
     /// How long acknowledged records may stay unsynced, if the node has to sync them on its own.
     interval: Option<Span>,
-    /// Whether the timer for that is set.
+    /// Whether the sync timer is set.
     sync_is_due: bool,
     /// The accepted value of each object, with the number of its last record.
     objects: BTreeMap<Key, (u64, Value)>,
     ledger: KeyLedger,
-    /// Answers that hold once the record of this number is accepted.
+    /// The pending replies, each with the number of the record that must be accepted first.
     waiting: Vec<(u64, RequestId, Reply)>,
 }
 
 /// The timer of [`SingleNode`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum SingleTimer {
-    /// To make durable what was acknowledged.
+    /// Syncs the acknowledged records.
     Sync,
-    /// To give the answers that were held back.
+    /// Sends the replies that were held back.
     Answer,
 }
 
@@ -236,11 +236,11 @@ impl Node for SingleNode {
                 self.plan_sync(cx);
             }
             LogEvent::Failed(LogFailure::NotWritten) => {
-                // What was held back is accepted.
+                // Replies that were only held back belong to accepted records, so send them first.
                 self.answer_accepted(cx);
                 self.give_up_waiting(cx);
             }
-            // What it holds may not be what is on its disk, so it has to read that again.
+            // Memory and disk may now differ, so restart and recover from the disk.
             LogEvent::Failed(LogFailure::Unknown) => cx.exit("its disk has failed"),
         }
         cx.holds(self.objects.len() as u64 * OBJECT_BYTES);
@@ -269,7 +269,8 @@ impl Node for SingleNode {
 }
 
 impl SingleNode {
-    /// The reply to a change that cannot take effect after the pending ones, and the number of the record on which that depends.
+    /// Returns the refusal of a change that cannot be applied after the pending ones, with the number of the record that the
+    /// refusal depends on.
     fn objection(&self, ObjectChange { key, action }: &ObjectChange) -> Option<(u64, Reply)> {
         match action {
             ObjectAction::Set { expected, .. } => {

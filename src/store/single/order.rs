@@ -6,11 +6,11 @@ use partita_host::{Breach, NodeId, Request, Watch};
 
 use super::SingleNode;
 
-/// What the log holds. What a crash or a failed disk took out of it had never taken effect, or is lost: then what clients were
-/// told has no order, and this one explains nothing.
+/// The requests in the log. Records that a crash or a disk failure removed are dropped. If they had been acknowledged, the order
+/// cannot explain the clients' history.
 #[derive(Clone, Debug, Default)]
 pub(super) struct WriteOrder {
-    /// What the records have asked for; the first has the number 1.
+    /// The request of each record, starting with record 1.
     requests: Vec<Request>,
     /// How many of them are accepted.
     accepted: usize,
@@ -19,7 +19,7 @@ pub(super) struct WriteOrder {
 impl Watch<SingleNode> for WriteOrder {
     fn look(&mut self, _: NodeId, replica: &SingleNode) -> Vec<Breach> {
         let log = &replica.log;
-        // Before it has read its disk it is unknown what is left.
+        // Until recovery ends, it is unknown which records have survived.
         if log.waits_for().is_none() {
             let length = |number: u64| usize::try_from(number).unwrap_or(usize::MAX);
             self.accepted = length(log.accepted());

@@ -123,7 +123,7 @@ fn a_full_disk_refuses_writes_and_loses_none() {
         last += 1;
     }
     assert!(last > 0);
-    // The second one builds on the first, and fails with it.
+    // The second request depends on the first, and fails with it.
     let calls = [write(100), compare_and_set(100, 101)].map(|request| store.call(0, request));
     store.run_for(Span::from_millis(50));
     assert_eq!(calls.map(|call| store.result(call)), [Some(&Ok(unavailable())); 2]);
@@ -132,8 +132,7 @@ fn a_full_disk_refuses_writes_and_loses_none() {
     assert_eq!(store.ask(0, read()), found(last));
 }
 
-/// Writes of several sectors each, torn by one crash after the other: a prefix of them is left each time, and the log
-/// goes on behind it.
+/// Repeated crashes tear writes that span several sectors. Each time a prefix survives, and the log continues after it.
 #[test]
 fn a_torn_tail_is_cut() {
     let mut store = Harness::new(single(SyncPolicy::Never, []), 1, &HostSettings::default());

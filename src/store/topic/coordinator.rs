@@ -20,7 +20,7 @@ pub(crate) const PATHS: [&str; 2] = [SESSION_EXPIRED, TOO_SLOW_TO_JOIN];
 /// How long an empty group waits for further members, so that replicas that start together need one rebalance.
 const FIRST_JOIN_DELAY: Span = Span::from_millis(250);
 
-/// The memory of the replica that coordinates.
+/// The volatile state of the replica that coordinates the groups.
 #[derive(Clone, Debug)]
 pub(crate) struct GroupCoordinator {
     groups: Vec<LiveGroup>,
@@ -39,7 +39,7 @@ enum GroupStage {
     Stable,
     /// Members have been joining since this time.
     Joining(Time),
-    /// The next generation is on its way through the log.
+    /// The next generation is in the log, but not applied yet.
     Storing,
 }
 
@@ -47,7 +47,7 @@ enum GroupStage {
 struct MemberSession {
     member: GroupMember,
     heard_at: Time,
-    /// Whether it has asked for the next generation.
+    /// Whether the member has asked to join the next generation.
     has_joined: bool,
     held: Option<HeldRequest>,
 }
@@ -104,7 +104,7 @@ impl LiveGroup {
         self.sessions.len() < before
     }
 
-    /// Notes that a new generation is stored. Members that have come or gone meanwhile need another one.
+    /// Switches to a newly stored generation. If members have joined or left meanwhile, another rebalance begins.
     fn adopt(&mut self, stored: &StoredGroup, now: Time) {
         (self.generation, self.stage) = (stored.generation, GroupStage::Stable);
         for member in &stored.members {
@@ -166,7 +166,8 @@ impl GroupCoordinator {
         Self { groups: state.groups().iter().map(live).collect() }
     }
 
-    /// Takes the request of a member; call [`Self::advance`] afterwards. Returns the step whose result is the answer, if there is one.
+    /// Handles the request of a member; call [`Self::advance`] afterwards. If the request needs an entry in the log, returns that
+    /// step, whose result is the reply.
     pub(crate) fn request<N: Node>(
         &mut self,
         (id, request): (RequestId, &Request),
@@ -215,7 +216,7 @@ impl GroupCoordinator {
         None
     }
 
-    /// Does what the time and the stored state call for. Returns the steps to append to the log.
+    /// Expires sessions, ends rebalances and answers held requests. Returns the steps to append to the log.
     pub(crate) fn advance<N: Node>(&mut self, state: &TopicState, cx: &mut Context<'_, N>) -> Vec<TopicStep> {
         let (now, mut steps) = (Time::from_nanos(cx.monotonic_now()), Vec::new());
         for ((place, group), stored) in (0..).zip(&mut self.groups).zip(state.groups()) {

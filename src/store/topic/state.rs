@@ -27,10 +27,10 @@ pub(super) const PATHS: [&str; 3] = [SENT_TWICE, OLD_COMMIT, EXPIRED];
 const REBALANCES: &str = "rebalances";
 const EXPIRED_MESSAGES: &str = "expired_messages";
 
-/// Something that a step has done, for the host of a topic.
+/// An effect of a step, which the replica reports to its host.
 pub(crate) enum TopicEvent {
     Reached(&'static str),
-    /// It has happened to the message of this index.
+    /// An event of the message with this index.
     Message(u64, MessageEvent),
 }
 
@@ -159,8 +159,8 @@ impl TopicState {
         Reply::Ok(Value::Nil)
     }
 
-    /// Ends the generation of every group, and goes on above all generations of earlier epochs. A new epoch may lack messages that
-    /// members have read, so they must not keep their positions.
+    /// Ends the generation of every group, and continues with a number above those of all earlier epochs. A new epoch may lack
+    /// messages that members have read, so they must not keep their positions.
     pub(crate) fn begin_epoch(&mut self, epoch: u64) {
         for group in &mut self.groups {
             group.generation = epoch << u32::BITS;
@@ -240,7 +240,7 @@ impl TopicState {
         }
     }
 
-    /// Returns the oldest messages from these offsets on. An offset that is deleted stands for the first one that is not.
+    /// Returns the oldest messages from these offsets on. A deleted offset is read as the first one that still exists.
     pub(crate) fn fetch(&self, from: &[(u32, u64, u32)], at_most: u32) -> Vec<(u32, QueuedRequest, Headers)> {
         let next = |(partition, offset, left): (u32, u64, u32)| {
             let (offset, message) = self.partitions.get(partition as usize)?.since(offset).next()?;

@@ -21,7 +21,7 @@ pub struct GroupMember {
     pub(crate) max_poll: Span,
 }
 
-/// A change of a topic. A group is known by its place among the declared groups.
+/// A change of a topic. A group is identified by its index among the declared groups.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum TopicStep {
     Publish(QueueItem),

@@ -1,8 +1,8 @@
 //! The part of a node that coordinates the transactions that it receives.
 //!
-//! A transaction asks the oracle for its snapshot, reads one object after the other, keeps what it writes to itself, and is
-//! then committed: every shard prepares its share, the oracle gives a commit timestamp, and the coordinator writes down
-//! that it is so. Of what no record says that it is committed, it is not, and that is the answer to questions (presumed abort).
+//! A transaction gets its snapshot from the oracle, reads objects one at a time, and buffers its writes. To commit, every shard
+//! prepares its share, the oracle gives a commit timestamp, and the coordinator logs the decision. A transaction without such a
+//! record counts as aborted (presumed abort).
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,28 +17,28 @@ use super::{
     AfterSync, Cx, Isolation, TransactionalNode, TransactionalSafeguard as Safeguard, TransactionalTimer as Timer,
 };
 
-/// See the module. A crash forgets everything but what is decided.
+/// The transactions that a node coordinates. Only the decided ones survive a crash.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Coordinator {
-    /// The number of the next question to the oracle.
+    /// The number of the next request to the oracle for a snapshot.
     pub(super) next: u64,
-    /// What waits for its snapshot, by the number of the question.
+    /// The requests that wait for their snapshot, by the number of the request to the oracle.
     beginning: BTreeMap<u64, ClientRequest>,
     open: BTreeMap<Timestamp, OpenTransaction>,
-    /// What is committed, and the shards that have not said yet that they have it.
+    /// The committed transactions, each with its commit timestamp and the shards that have not acknowledged it.
     decided: BTreeMap<Timestamp, (Timestamp, BTreeSet<NodeId>)>,
 }
 
-/// What a client asked for.
+/// A client's request.
 #[derive(Clone, Debug)]
 struct ClientRequest {
     by: RequestId,
     request: Request,
-    /// When it is given up, on the monotonic clock.
+    /// The time at which the request is given up, on the monotonic clock.
     deadline: u64,
 }
 
-/// A transaction that is not decided, or whose decision is not known yet.
+/// A transaction that is not decided, or whose decision is not announced yet.
 #[derive(Clone, Debug)]
 struct OpenTransaction {
     asked: ClientRequest,
@@ -46,30 +46,31 @@ struct OpenTransaction {
     phase: CommitPhase,
 }
 
-/// What a transaction has come to know, and wants to do.
+/// The reads and buffered writes of a transaction so far.
 #[derive(Clone, Debug, Default)]
 struct TransactionProgress {
-    /// What its reads found, in their order.
+    /// The results of the reads, in order.
     answers: Vec<Value>,
-    /// What it has seen of an object and goes on to see, without its own writes, and since when that was so.
-    /// Under the weaker levels only objects that it had written before: the list that it read has to exist at its commit.
+    /// The value that was read of each object, without the transaction's own writes, and the timestamp of that version. Below
+    /// snapshot isolation it has only objects that the transaction wrote before reading them: the list that it read must exist at
+    /// its commit.
     seen: BTreeMap<Key, (Value, Timestamp)>,
     writes: BTreeMap<Key, Vec<Put>>,
 }
 
 #[derive(Clone, Debug)]
 enum CommitPhase {
-    /// It asks for what the operation at this place reads.
+    /// Waits for the result of the read at this index of the transaction.
     Reading { place: u32, key: Key },
-    /// It asks shards to prepare: those that have not said yes, and all of them.
+    /// Waits for the votes of the `missing` shards. `shards` lists all participants.
     Preparing { missing: BTreeMap<NodeId, Share>, shards: Vec<NodeId> },
-    /// It asks for a commit timestamp.
+    /// Waits for a commit timestamp.
     Stamping { shards: Vec<NodeId> },
-    /// It waits until its commit at this time is durable.
+    /// Waits until the decision to commit at this timestamp is durable.
     Deciding { at: Timestamp, shards: Vec<NodeId> },
 }
 
-/// What a request asks for, one after the other.
+/// Returns the operations of a transaction, or a single request as a list of one.
 pub(super) fn parts(request: &Request) -> &[Request] {
     match request {
         Request::Transaction(parts) => parts,
@@ -77,14 +78,14 @@ pub(super) fn parts(request: &Request) -> &[Request] {
     }
 }
 
-/// What comes next in a transaction.
+/// The next step of a transaction that needs another node.
 enum NextStep {
     Read { place: u32, key: Key },
     Commit,
 }
 
 impl TransactionProgress {
-    /// Carries out what needs no other node, from the operation at `place` on.
+    /// Runs the operations from the index `place` on, until one needs another node.
     fn go_on(&mut self, request: &Request, place: u32, isolation: Isolation) -> NextStep {
         let Self { answers, seen, writes } = self;
         for (place, part) in (0u32..).zip(parts(request)).skip(place as usize) {
@@ -96,7 +97,7 @@ impl TransactionProgress {
                     let own = writes.get(&key).map_or(&[][..], Vec::as_slice);
                     let base = match seen.get(&key) {
                         Some((value, _)) if isolation >= Isolation::Snapshot || !own.is_empty() => value.clone(),
-                        // What it wrote replaces whatever was there.
+                        // The transaction has overwritten the object, so its earlier value does not matter.
                         _ if own.iter().any(|put| matches!(put, Put::Value(_))) => Value::Nil,
                         _ => return NextStep::Read { place, key },
                     };
@@ -111,12 +112,12 @@ impl TransactionProgress {
         NextStep::Commit
     }
 
-    /// What each shard has to do with its commit.
+    /// Splits the writes, and the reads that need validation, by shard.
     fn shares(&self, id: Timestamp, settings: &super::Transactional, nodes: &[NodeId]) -> BTreeMap<NodeId, Share> {
         let mut shares: BTreeMap<NodeId, Share> = BTreeMap::new();
         let shard = |key: Key| nodes[shard_of(key, nodes.len())];
         let is_snapshot = settings.isolation >= Isolation::Snapshot;
-        // One that has seen nothing takes place in the snapshot of its commit.
+        // A transaction that has read nothing has no snapshot to validate.
         let snapshot = (is_snapshot && !self.seen.is_empty()).then_some(id);
         for (&key, puts) in &self.writes {
             let seen = self.seen.get(&key).map(|&(_, since)| since);
@@ -149,7 +150,7 @@ impl OpenTransaction {
 }
 
 impl Coordinator {
-    /// Takes note of what the disk holds.
+    /// Replays a recovered record.
     pub(super) fn recover(&mut self, record: &TransactionalRecord) {
         match record {
             TransactionalRecord::Decided { id, at, shards } => {
@@ -162,17 +163,17 @@ impl Coordinator {
         }
     }
 
-    /// What is committed, and some shard may not know it.
+    /// Returns the committed transactions that some shard has not acknowledged.
     pub(super) fn undelivered(&self) -> Vec<Timestamp> {
         self.decided.keys().copied().collect()
     }
 
-    /// What a client asked of a transaction that is open.
+    /// Returns the client's request for an open transaction.
     pub(super) fn asked(&self, id: Timestamp) -> Option<&Request> {
         self.open.get(&id).map(|transaction| &transaction.asked.request)
     }
 
-    /// Whether a transaction is committed, and some shard may not know it.
+    /// Whether a transaction is committed, and some shard has not acknowledged that yet.
     pub(super) fn has_decided(&self, id: Timestamp) -> bool {
         self.decided.contains_key(&id)
     }
@@ -229,12 +230,12 @@ impl TransactionalNode {
                 cx.set_timer(Timer::GiveUp(at), Span::from_nanos(left));
                 self.go_on(at, asked, TransactionProgress::default(), 0, cx);
             }
-            // A transaction is named by the timestamp that it began with, and asks under that.
+            // The request for a commit timestamp is numbered with the transaction's id, which is its start timestamp.
             TimestampUse::Commit => self.decide(Timestamp(number), at, cx),
         }
     }
 
-    /// Carries a transaction on from the operation at `place`.
+    /// Continues a transaction from the operation at the index `place`.
     fn go_on(
         &mut self,
         id: Timestamp,
@@ -245,7 +246,7 @@ impl TransactionalNode {
     ) {
         let phase = match progress.go_on(&asked.request, place, self.settings.isolation) {
             NextStep::Read { place, key } => CommitPhase::Reading { place, key },
-            // What only reads has seen what it may see, and needs no more.
+            // A read-only transaction needs no commit.
             NextStep::Commit if progress.writes.is_empty() => {
                 cx.cancel_timer(Timer::GiveUp(id));
                 return answer(asked, progress, cx);
@@ -261,14 +262,14 @@ impl TransactionalNode {
         self.press(id, cx);
     }
 
-    /// Asks for what a transaction waits for, now and again.
+    /// Sends the requests of a transaction's current phase, and sets the resend timer.
     pub(super) fn press(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get(&id) else { return };
         match &transaction.phase {
             CommitPhase::Reading { place, key } => {
                 let version = match self.settings.isolation {
                     Isolation::Serializable | Isolation::Snapshot => ReadVersion::At(id),
-                    // What it is going to write is put behind what is committed.
+                    // If the transaction writes this object, it reads the committed value, on which its write will build.
                     Isolation::ReadUncommitted if !transaction.progress.writes.contains_key(key) => ReadVersion::Any,
                     Isolation::ReadCommitted | Isolation::ReadUncommitted => ReadVersion::Committed,
                 };
@@ -289,7 +290,7 @@ impl TransactionalNode {
         cx.set_timer(Timer::Press(id), self.settings.resend_after);
     }
 
-    /// A shard tells what an object held.
+    /// Handles a shard's answer to a read.
     pub(super) fn found(&mut self, id: Timestamp, place: u32, value: &Value, since: Timestamp, cx: &mut Cx<'_>) {
         let Some(OpenTransaction { phase: CommitPhase::Reading { place: awaited, key }, .. }) =
             self.coordinator.open.get(&id)
@@ -310,7 +311,7 @@ impl TransactionalNode {
         self.go_on(id, asked, progress, place + 1, cx);
     }
 
-    /// A shard says whether it can commit.
+    /// Handles a shard's vote.
     pub(super) fn voted(&mut self, from: NodeId, id: Timestamp, can_commit: bool, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get_mut(&id) else { return };
         let CommitPhase::Preparing { missing, shards } = &mut transaction.phase else { return };
@@ -324,7 +325,7 @@ impl TransactionalNode {
         }
     }
 
-    /// Commits what every shard has prepared.
+    /// Logs the decision to commit a transaction that every shard has prepared.
     fn decide(&mut self, id: Timestamp, at: Timestamp, cx: &mut Cx<'_>) {
         let Some(transaction) = self.coordinator.open.get_mut(&id) else { return };
         let CommitPhase::Stamping { shards } = &mut transaction.phase else { return };
@@ -356,7 +357,7 @@ impl TransactionalNode {
         }
     }
 
-    /// Tells the shards that have not confirmed it that a transaction is committed, now and again.
+    /// Sends the commit to the shards that have not acknowledged it, and sets the resend timer.
     pub(super) fn deliver(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
         if let Some((at, missing)) = self.coordinator.decided.get(&id) {
             missing.iter().for_each(|&shard| cx.send(shard, Message::Commit { id, at: *at }));
@@ -364,7 +365,7 @@ impl TransactionalNode {
         }
     }
 
-    /// A shard has committed.
+    /// Handles a shard's acknowledgement of a commit.
     pub(super) fn delivered(&mut self, from: NodeId, id: Timestamp, cx: &mut Cx<'_>) {
         let Some((_, missing)) = self.coordinator.decided.get_mut(&id) else { return };
         missing.remove(&from);
@@ -375,17 +376,17 @@ impl TransactionalNode {
         }
     }
 
-    /// A shard asks what has become of a transaction. Nothing yet, if it is open: the shard will be told.
+    /// Handles a shard's inquiry about a transaction's outcome. If the transaction is still open, the shard is told later.
     pub(super) fn inquired(&mut self, from: NodeId, id: Timestamp, cx: &mut Cx<'_>) {
         match self.coordinator.decided.get(&id) {
             Some(&(at, ref missing)) if missing.contains(&from) => cx.send(from, Message::Commit { id, at }),
             _ if self.coordinator.open.contains_key(&id) => {}
-            // Not committed, or the shard has committed it already and this is an echo.
+            // Either the transaction was not committed, or this is a late inquiry from a shard that has already committed it.
             _ => cx.send(from, Message::Abort { id }),
         }
     }
 
-    /// Gives up what is not decided in time.
+    /// Aborts a transaction that has timed out, unless its decision is already logged.
     pub(super) fn give_up(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
         match self.coordinator.open.get(&id) {
             Some(OpenTransaction { phase: CommitPhase::Deciding { .. }, .. }) => {}
@@ -410,7 +411,7 @@ impl TransactionalNode {
     }
 }
 
-/// Answers that a transaction is committed, and what it read.
+/// Replies to the client of a committed transaction with the results of its reads.
 fn answer(ClientRequest { by, request, .. }: ClientRequest, mut progress: TransactionProgress, cx: &mut Cx<'_>) {
     let found = match request {
         Request::Transaction(_) => Value::Answers(progress.answers),

@@ -5,106 +5,106 @@ use partita_host::{Key, Message, NodeId, Value};
 
 use super::versions::{Put, Timestamp};
 
-/// What a timestamp is asked for.
+/// The purpose of a timestamp.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TimestampUse {
-    /// To begin a transaction: its snapshot, and its name from then on.
+    /// The start of a transaction. The timestamp is both its snapshot and its id.
     Begin,
-    /// To commit one.
+    /// The commit of a transaction.
     Commit,
 }
 
-/// Which version of an object a read is to find.
+/// The version of an object that a read asks for.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ReadVersion {
-    /// That of this time.
+    /// The version as of this timestamp.
     At(Timestamp),
-    /// The last that is committed.
+    /// The latest committed version.
     Committed,
-    /// The last there is, committed or not.
+    /// The latest version, committed or not.
     Any,
 }
 
-/// What a transaction does to one object.
+/// The writes of a transaction to one object.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Write {
     pub(super) key: Key,
-    /// One after the other.
+    /// The changes, in order.
     pub(super) puts: Vec<Put>,
-    /// The version that it was told of, if it may not be another any more.
+    /// The version that the transaction has read, if that must still be the latest at the commit.
     pub(super) unchanged_since: Option<Timestamp>,
 }
 
-/// What one shard has to do with a transaction that is to be committed.
+/// The part of a transaction that one shard prepares and commits.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Share {
-    /// What it read there and did not write, if that is to be as it was.
+    /// The objects that were read but not written, and that must be unchanged at the commit.
     pub(super) reads: Vec<Key>,
     pub(super) writes: Vec<Write>,
-    /// A newer version of any of these objects is a conflict.
+    /// The transaction's snapshot. A newer version of any object in this share is a conflict.
     pub(super) snapshot: Option<Timestamp>,
 }
 
-/// A message of the protocol. A transaction is named by the timestamp that it began with.
+/// A message of the protocol. The id of a transaction is its start timestamp.
 #[derive(Clone, Hash, Debug)]
 pub enum TransactionalMessage {
     /// Asks the oracle for a timestamp, under a number that the answer repeats.
     Ask {
-        /// The asker's number.
+        /// The sender's number for this request.
         number: u64,
-        /// What for.
+        /// The purpose of the timestamp.
         purpose: TimestampUse,
     },
     /// The oracle's answer.
     Stamp {
-        /// The asker's number.
+        /// The number of the request.
         number: u64,
-        /// What for.
+        /// The purpose of the timestamp.
         purpose: TimestampUse,
-        /// Greater than all that were handed out before.
+        /// The timestamp, which is greater than all earlier ones.
         at: Timestamp,
     },
-    /// Asks a shard what an object holds.
+    /// Asks a shard for the value of an object.
     Read {
         /// The transaction.
         id: Timestamp,
-        /// Which of its operations this is.
+        /// The index of the read within the transaction.
         place: u32,
         /// The object.
         key: Key,
-        /// Which version.
+        /// The version to read.
         version: ReadVersion,
     },
     /// The answer to a read.
     Found {
         /// The transaction.
         id: Timestamp,
-        /// Which of its operations.
+        /// The index of the read within the transaction.
         place: u32,
-        /// What the object held.
+        /// The value of the object.
         value: Value,
-        /// Since when.
+        /// The commit timestamp of that version.
         since: Timestamp,
     },
-    /// Asks a shard to make sure that it can commit its share.
+    /// Asks a shard to prepare its share, and to vote.
     Prepare {
         /// The transaction.
         id: Timestamp,
-        /// What is to be committed there.
+        /// The shard's part of the transaction.
         share: Share,
     },
-    /// Whether a shard can, and will if it is told so.
+    /// A shard's vote. A yes promises to commit if the coordinator decides so.
     Vote {
         /// The transaction.
         id: Timestamp,
-        /// Whether.
+        /// Whether the shard can commit.
         can_commit: bool,
     },
     /// Tells a shard that the transaction is committed.
     Commit {
         /// The transaction.
         id: Timestamp,
-        /// From when on others see it.
+        /// The commit timestamp.
         at: Timestamp,
     },
     /// Tells a shard that the transaction is not committed and never will be.
@@ -117,7 +117,7 @@ pub enum TransactionalMessage {
         /// The transaction.
         id: Timestamp,
     },
-    /// Asks a coordinator what has become of a transaction.
+    /// Asks a coordinator for the outcome of a transaction.
     Inquire {
         /// The transaction.
         id: Timestamp,
@@ -163,12 +163,12 @@ impl Share {
     }
 }
 
-/// What is written at once.
+/// A record of a node's log.
 #[derive(Clone, Debug)]
 pub(super) enum TransactionalRecord {
     /// The oracle may hand out all timestamps below this one.
     Reserved(Timestamp),
-    /// The shard will commit this if its coordinator says so.
+    /// The shard has prepared this share, and will commit it if the coordinator decides so.
     Prepared { id: Timestamp, coordinator: NodeId, share: Share },
     /// The shard has committed what it had prepared.
     Committed { id: Timestamp, at: Timestamp },
@@ -176,7 +176,7 @@ pub(super) enum TransactionalRecord {
     Aborted(Timestamp),
     /// The coordinator has committed a transaction of these shards.
     Decided { id: Timestamp, at: Timestamp, shards: Vec<NodeId> },
-    /// All shards have it.
+    /// All shards have acknowledged the commit.
     Delivered(Timestamp),
 }
 
@@ -242,7 +242,7 @@ fn node(fields: &mut RecordReader<'_>) -> Option<NodeId> {
     u32::try_from(fields.number()?).ok().map(NodeId)
 }
 
-/// What was prepared has been checked, so that what it was checked against is not kept.
+/// Decodes a prepared write. It was validated before it was logged, so `unchanged_since` is not stored.
 fn write(fields: &mut RecordReader<'_>) -> Option<Write> {
     let key = Key(fields.number()?);
     let count = fields.number()?;

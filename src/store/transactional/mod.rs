@@ -1,19 +1,18 @@
 //! `transactional`: objects spread over shards, and transactions across them.
 //!
-//! Every node holds the objects of one shard, as versions in the order of time, and coordinates the transactions that it
-//! is asked for; the first also [hands out timestamps](oracle). Reads take place in a snapshot (Berenson and others,
-//! "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995, section 4.2; the snapshot's timestamp as in Percolator, OSDI
-//! 2010), writes wait at the [coordinator] until the end, and are then committed by two phases with presumed abort
-//! (Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM TODS 11(4),
-//! 1986): every [shard] that is concerned prepares, which is the only time that anything is locked, and the coordinator's
-//! record of the decision is the commit.
+//! Every node stores the versioned objects of one [shard], and coordinates the transactions that it receives. The first node is
+//! also the timestamp [oracle]. Reads use a snapshot (Berenson and others, "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995,
+//! section 4.2), with a timestamp as in Percolator (OSDI 2010). The [coordinator] buffers the writes, and then runs two-phase
+//! commit with presumed abort (Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management
+//! System", ACM TODS 11(4), 1986). Objects are locked only while they are prepared, and the coordinator's record of the decision is
+//! the commit point.
 //!
-//! Nothing is replicated: a shard that is down, or an oracle, is missed, and a coordinator that goes down in the middle leaves
-//! what is prepared locked until it is back. That is what two-phase commit costs.
+//! Nothing is replicated, so a transaction fails if the oracle or one of its shards is down. If a coordinator crashes during a
+//! commit, the prepared objects stay locked until it returns.
 //!
 //! The decision lies with the coordinator, and not in a primary lock as in Percolator, so that runs show the cost of a missing
-//! coordinator. A serializable transaction holds all its locks at the prepare, shared ones on objects that it only read, and
-//! none of these has changed: at that instant, the whole transaction could have run.
+//! coordinator. Once a serializable transaction is prepared, it holds all its locks, including shared ones on the objects that it
+//! only read, and none of these objects has changed. So it can be serialized at that instant.
 
 mod coordinator;
 mod message;
@@ -109,7 +108,7 @@ pub struct Transactional {
 }
 
 impl Default for Transactional {
-    /// Serializable; asks again after 50 ms, gives up after 500 ms, and leaves nothing out.
+    /// Serializable; resends after 50 ms, gives up after 500 ms, and keeps all safeguards.
     fn default() -> Self {
         Self {
             isolation: Isolation::Serializable,
@@ -131,7 +130,7 @@ fn shard_of(key: Key, count: usize) -> usize {
     usize::try_from(key.0 % count as u64).unwrap_or(0)
 }
 
-/// How many versions of an object a run leaves, about; none is ever forgotten.
+/// The approximate number of versions of an object at the end of a run. Old versions are never removed.
 const VERSIONS: u64 = 16;
 
 impl Protocol for Transactional {
@@ -219,37 +218,37 @@ pub struct TransactionalNode {
     birth: Birth,
     log: Log<TransactionalRecord>,
     is_open: bool,
-    /// What is done once a record of this number is durable.
+    /// The postponed actions, each with the number of the record that must be durable first.
     deeds: Vec<(u64, AfterSync)>,
     oracle: Oracle,
     shard: ShardState,
     coordinator: Coordinator,
 }
 
-/// What waits for the disk.
+/// An action that waits for a record to become durable.
 #[derive(Clone, Debug)]
 enum AfterSync {
     Send(NodeId, Message),
-    /// The oracle hands out timestamps up to this one.
+    /// Lets the oracle hand out timestamps below this one.
     Reserved(Timestamp),
-    /// The coordinator tells that it has committed a transaction.
+    /// Announces the commit of a transaction to its client and shards.
     Announce(Timestamp),
 }
 
 /// A timer of [`TransactionalNode`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum TransactionalTimer {
-    /// To ask the oracle again for the begin of what was asked for under this number.
+    /// Resends the request for a snapshot with this number.
     Begin(u64),
-    /// To give that up.
+    /// Gives up the request for a snapshot with this number.
     GiveUpBegin(u64),
-    /// To ask again what a transaction waits for.
+    /// Resends the requests of a transaction's current phase.
     Press(Timestamp),
-    /// To give it up.
+    /// Aborts a transaction that has timed out.
     GiveUp(Timestamp),
-    /// To tell shards again that it is committed.
+    /// Resends a commit to the shards that have not acknowledged it.
     Deliver(Timestamp),
-    /// To ask its coordinator again what has become of it.
+    /// Asks the coordinator of a prepared transaction for its outcome.
     Inquire(Timestamp),
 }
 
@@ -260,7 +259,7 @@ impl Node for TransactionalNode {
     type Timer = TransactionalTimer;
 
     fn start(&mut self, cx: &mut Cx<'_>) {
-        // As in the majority register: messages to an earlier incarnation are still under way, and have other numbers.
+        // Start at a random number, so that answers to an earlier incarnation are not mistaken for current ones.
         self.coordinator.next = cx.random().next_u64();
         self.log.open(cx);
     }
@@ -275,7 +274,7 @@ impl Node for TransactionalNode {
         }
     }
 
-    /// A node that has not read its log yet knows nothing; it will be asked again.
+    /// Messages during recovery are ignored; their senders resend them.
     fn receive(&mut self, from: NodeId, message: &Message, cx: &mut Cx<'_>) {
         if !self.is_open {
             return;
@@ -316,7 +315,7 @@ impl Node for TransactionalNode {
                 cx.ready();
             }
             LogEvent::Accepted(_) => self.do_what_waited(cx),
-            // What it holds may not be what is on its disk, so it has to read that again.
+            // Memory and disk may now differ, so restart and recover from the disk.
             LogEvent::Failed(_) => cx.exit("its disk has failed"),
         }
     }
@@ -341,7 +340,7 @@ impl Node for TransactionalNode {
 }
 
 impl TransactionalNode {
-    /// Does something once the record of this number is durable.
+    /// Performs an action as soon as the record with this number is durable.
     fn after(&mut self, record: u64, deed: AfterSync, cx: &mut Cx<'_>) {
         if record > self.log.accepted() {
             self.deeds.push((record, deed));

@@ -1,6 +1,6 @@
-//! The first node hands out timestamps, as the timestamp oracle of Percolator does (Peng and Dabek, "Large-scale
-//! Incremental Processing Using Distributed Transactions and Notifications", OSDI 2010): it reserves many at a
-//! time on its disk, so that after a crash it goes on above all that it ever handed out.
+//! The first node hands out timestamps, as the timestamp oracle of Percolator does (Peng and Dabek, "Large-scale Incremental
+//! Processing Using Distributed Transactions and Notifications", OSDI 2010): it reserves a batch at a time on its disk, so that it
+//! never repeats a timestamp after a crash.
 
 use partita_host::NodeId;
 
@@ -12,14 +12,14 @@ use super::{AfterSync, Cx, TransactionalNode};
 /// How many timestamps are reserved at a time.
 const BATCH: u64 = 1_000;
 
-/// Who asked, under which number, and what for.
+/// A request for a timestamp: its sender, number and purpose.
 type Question = (NodeId, u64, TimestampUse);
 
-/// See the module.
+/// The state of the timestamp oracle.
 #[derive(Clone, Debug)]
 pub(super) struct Oracle {
     next: Timestamp,
-    /// Those below it may be handed out.
+    /// The end of the durably reserved range, exclusive.
     reserved: Timestamp,
     is_reserving: bool,
     waiting: Vec<Question>,
@@ -32,7 +32,7 @@ impl Default for Oracle {
 }
 
 impl Oracle {
-    /// Takes note of what the disk holds: an earlier incarnation may have handed out all that it had reserved.
+    /// Replays a recovered reservation. It skips the whole range, which an earlier incarnation may have used up.
     pub(super) fn recover(&mut self, limit: Timestamp) {
         (self.next, self.reserved) = (limit, limit);
     }
@@ -40,7 +40,7 @@ impl Oracle {
 
 impl TransactionalNode {
     pub(super) fn ask(&mut self, question: Question, cx: &mut Cx<'_>) {
-        // What is lost with a message is asked for again, so no request waits twice.
+        // Requests are resent, so ignore a duplicate of one that is waiting.
         if !self.oracle.waiting.contains(&question) {
             self.oracle.waiting.push(question);
         }
@@ -56,7 +56,7 @@ impl TransactionalNode {
         self.stamp(cx);
     }
 
-    /// Answers the requests that it can, and reserves more in good time.
+    /// Answers waiting requests from the reserved range, and reserves more when less than half a batch is left.
     fn stamp(&mut self, cx: &mut Cx<'_>) {
         let Oracle { next, reserved, waiting, .. } = &mut self.oracle;
         let left = usize::try_from(reserved.0 - next.0).unwrap_or(usize::MAX);

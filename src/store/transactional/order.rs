@@ -10,19 +10,19 @@ use super::TransactionalNode;
 use super::message::TransactionalRecord;
 use super::versions::Timestamp;
 
-/// What was committed so far, and what is about to be.
+/// The committed transactions, and the decisions that are not durable yet.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommitOrder {
     committed: BTreeMap<Timestamp, Request>,
-    /// By the node's number.
+    /// The observed state of each coordinator, by node number.
     seen: Vec<Coordinated>,
 }
 
-/// What was seen of a coordinator.
+/// The observed state of a coordinator.
 #[derive(Clone, Debug, Default)]
 struct Coordinated {
     records: SeenRecords,
-    /// What it has decided, while its disk may not hold the decision yet.
+    /// The decisions that may not be durable yet.
     decided: Vec<Decided>,
 }
 
@@ -62,7 +62,7 @@ impl Watch<TransactionalNode> for CommitOrder {
         };
         let durable = decided.extract_if(.., |decided| is_durable(decided));
         self.committed.extend(durable.map(|decided| (decided.at, decided.request)));
-        // A coordinator that comes back has found on its disk what it had decided, or it has not.
+        // A decision of an earlier incarnation that recovery did not find is lost.
         decided.retain(|decided| decided.incarnation == incarnation);
         Vec::new()
     }

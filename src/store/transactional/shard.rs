@@ -1,8 +1,8 @@
 //! The part of a node that holds objects, and the transactions that are prepared on them.
 //!
-//! What is prepared holds the locks: until its coordinator says what has become of it, no other transaction prepares a write of
-//! what it writes, or of what it read and has to find unchanged. A prepare never waits for a lock but is refused, so there
-//! are no deadlocks. Reads lock nothing.
+//! A prepared transaction holds locks until its coordinator reports the outcome: no other transaction can prepare a write to an
+//! object that it writes, or that it read and needs unchanged. A conflicting prepare is refused and never waits, so there are no
+//! deadlocks. Reads take no locks.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,18 +13,18 @@ use super::points;
 use super::versions::{Put, Timestamp, VersionedObject};
 use super::{AfterSync, Cx, TransactionalNode, TransactionalSafeguard as Safeguard, TransactionalTimer as Timer};
 
-/// What a version takes in memory, about.
+/// The approximate memory of one version.
 pub(super) const VERSION_BYTES: u64 = 48;
 
-/// See the module.
+/// The objects and the prepared transactions of one shard.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ShardState {
     objects: BTreeMap<Key, VersionedObject>,
     prepared: BTreeMap<Timestamp, Prepared>,
-    /// Transactions whose fate is known here: what comes late of them is not looked at again.
-    /// None is ever forgotten (8 bytes each), since a message may be repeated at any later time.
+    /// The transactions whose outcome this shard knows, so that it can ignore their late messages. They are kept for ever (8 bytes
+    /// each), since a duplicate may arrive at any time.
     finished: BTreeSet<Timestamp>,
-    /// Reads that wait for the fate of what is prepared, with those who asked.
+    /// The reads that wait for the outcome of a prepared transaction, with their senders.
     waiting: Vec<(NodeId, ShardRead)>,
     versions: u64,
 }
@@ -38,7 +38,7 @@ struct Prepared {
     record: u64,
 }
 
-/// A question for what an object holds.
+/// A coordinator's request to read an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct ShardRead {
     pub(super) id: Timestamp,
@@ -54,7 +54,7 @@ impl Prepared {
 }
 
 impl ShardState {
-    /// Takes note of what the disk holds.
+    /// Replays a recovered record.
     pub(super) fn recover(&mut self, record: u64, what: TransactionalRecord) {
         match what {
             TransactionalRecord::Prepared { id, coordinator, share } => {
@@ -68,7 +68,7 @@ impl ShardState {
         }
     }
 
-    /// Commits what is prepared at a time, or drops it.
+    /// Commits a prepared transaction at a timestamp, or aborts it if `commit` is `None`.
     fn finish(&mut self, id: Timestamp, commit: Option<Timestamp>) {
         self.finished.insert(id);
         let Some(Prepared { share, .. }) = self.prepared.remove(&id) else { return };
@@ -98,13 +98,13 @@ impl ShardState {
         self.prepared.iter().find_map(|(&id, prepared)| Some((id, prepared.write_of(key)?)))
     }
 
-    /// What a read finds; `None` if it has to wait.
+    /// Returns the value and the version for a read, or `None` if it has to wait.
     fn find(&self, read: &ShardRead, waits: bool) -> Option<(Value, Timestamp)> {
         let committed = |at| self.objects.get(&read.key).map_or_else(Default::default, |object| object.at(at));
         let last = Timestamp(u64::MAX);
         match read.version {
-            // What began later commits later. What began earlier may have been given a commit timestamp that is
-            // earlier than this snapshot, while this shard has not heard of it.
+            // A transaction that began after the snapshot also commits after it. One that began earlier may already have a commit
+            // timestamp within the snapshot that this shard has not heard of.
             ReadVersion::At(at) => {
                 let is_open = waits && self.writer(read.key).is_some_and(|(id, _)| id < at);
                 (!is_open).then(|| committed(at))
@@ -118,8 +118,7 @@ impl ShardState {
         }
     }
 
-    /// Why a share cannot be committed, if it cannot: another is prepared on the same objects, or they are not what
-    /// the transaction saw.
+    /// Whether a share conflicts: another transaction has locked its objects, or they have changed since the transaction saw them.
     fn conflict(&self, share: &Share, settings: &super::Transactional) -> bool {
         let is_newer = |key: Key| share.snapshot.is_some_and(|snapshot| self.since(key) > snapshot);
         let is_read = |key: Key| self.prepared.values().any(|prepared| prepared.share.reads.contains(&key));
@@ -157,7 +156,7 @@ impl TransactionalNode {
         }
     }
 
-    /// Makes sure that a share can be committed, whatever happens to this node; refuses it if it cannot be.
+    /// Prepares a share durably and votes yes, or votes no if it conflicts.
     pub(super) fn prepare(&mut self, coordinator: NodeId, id: Timestamp, share: &Share, cx: &mut Cx<'_>) {
         if self.shard.finished.contains(&id) {
             return;
@@ -184,13 +183,13 @@ impl TransactionalNode {
         }
     }
 
-    /// A coordinator tells what has become of a transaction. What is not prepared here was finished before.
+    /// Handles the outcome of a transaction. One that is not prepared here was either finished before, or never prepared.
     pub(super) fn finish(&mut self, from: NodeId, id: Timestamp, commit: Option<Timestamp>, cx: &mut Cx<'_>) {
         let done = commit.map(|_| AfterSync::Send(from, Message::Done { id }));
         if !self.shard.prepared.contains_key(&id) {
             self.shard.finished.insert(id);
             if let Some(done) = done {
-                // Its record may still be on the way to the disk.
+                // The record of the commit may not be durable yet.
                 let last = self.log.pending().next_back().map_or(0, |(number, _)| number);
                 self.after(last, done, cx);
             }
@@ -212,7 +211,7 @@ impl TransactionalNode {
         cx.holds(self.shard.memory_bytes());
     }
 
-    /// Asks what has become of what is prepared, now and again.
+    /// Asks the coordinator for the outcome of a prepared transaction, and sets the timer to ask again.
     pub(super) fn inquire(&mut self, id: Timestamp, cx: &mut Cx<'_>) {
         if let Some(&Prepared { coordinator, .. }) = self.shard.prepared.get(&id) {
             cx.reached("a shard asked what became of a transaction");

@@ -52,7 +52,7 @@ fn a_transaction_sees_what_is_committed_and_what_it_does_itself() {
     }
 }
 
-/// Two transactions are at the same place at the same time: each reads A and B, and writes what the other does not.
+/// Two transactions run concurrently. Each reads A and B, and then writes one of them.
 #[test]
 fn what_two_may_do_at_a_time_depends_on_the_isolation() {
     let check = |isolation, one: [Key; 3], other: [Key; 3], aborted: usize| {
@@ -119,7 +119,7 @@ fn what_nobody_decided_is_aborted_when_its_coordinator_is_back() {
     assert_eq!(store.ask(2, transaction([append(A, 2), get(Key(2))])), found(&[&[]]));
 }
 
-/// The lights go out everywhere as soon as the client has its answer.
+/// All nodes lose power as soon as the client has its answer.
 #[test]
 fn what_is_committed_survives_everywhere() {
     let check = |without: &[TransactionalSafeguard], expected: &[&[i64]]| {

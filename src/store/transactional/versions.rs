@@ -3,17 +3,16 @@
 use crate::log::{RecordReader, put_number, put_value};
 use partita_host::Value;
 
-/// A point in the order of all transactions, as the oracle hands them out: no two are equal, and one that is handed out
-/// later is greater. The first is 1; 0 is before all.
+/// A timestamp from the oracle. Timestamps are unique and increase from 1; 0 precedes all of them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Timestamp(pub(super) u64);
 
-/// What a transaction does to an object.
+/// One change of an object.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Put {
-    /// Its new value.
+    /// Sets a new value.
     Value(Value),
-    /// One more element at its end. A number counts as the list of it alone.
+    /// Appends an element. A number is first turned into a list of one element.
     Element(i64),
 }
 
@@ -59,20 +58,20 @@ impl Put {
     }
 }
 
-/// One object, as what was done to it, in the order of time. Elements are versions of their own, so that a list takes as
-/// much memory as it has elements, whatever the number of its versions.
+/// One object, as the list of its changes in order of time. An append stores only its element, so the memory of a list is linear in
+/// its length.
 #[derive(Clone, Debug, Default)]
 pub(super) struct VersionedObject {
     puts: Vec<(Timestamp, Put)>,
 }
 
 impl VersionedObject {
-    /// What it held at a time, and since when.
+    /// Returns the value as of a timestamp, and the timestamp of that version.
     pub(super) fn at(&self, at: Timestamp) -> (Value, Timestamp) {
         let known = self.puts.partition_point(|&(since, _)| since <= at);
         let known = &self.puts[..known];
         let first = known.iter().rposition(|(_, put)| matches!(put, Put::Value(_))).unwrap_or(0);
-        // After two puts it is a list, and only elements follow.
+        // After the first two puts the value is a list, and only appends follow.
         let (start, rest) = known[first..].split_at(2.min(known.len() - first));
         let mut value = start.iter().fold(Value::Nil, |held, (_, put)| put.apply(held));
         if let Value::List(elements) = &mut value {
@@ -84,12 +83,12 @@ impl VersionedObject {
         (value, known.last().map_or_else(Timestamp::default, |&(since, _)| since))
     }
 
-    /// Since when it holds what it holds.
+    /// Returns the timestamp of the latest version.
     pub(super) fn since(&self) -> Timestamp {
         self.puts.last().map_or_else(Timestamp::default, |&(since, _)| since)
     }
 
-    /// Does this to it from that time on, which is not before any other.
+    /// Adds changes at a timestamp, which must not precede any earlier one.
     pub(super) fn put(&mut self, at: Timestamp, puts: Vec<Put>) {
         self.puts.extend(puts.into_iter().map(|put| (at, put)));
     }

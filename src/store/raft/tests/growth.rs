@@ -1,4 +1,4 @@
-//! Sessions that recognise operations, and snapshots that keep the log short.
+//! Tests of deduplication by sessions, and of snapshots.
 
 use super::*;
 use RaftSafeguard::SessionDeduplication;
@@ -34,7 +34,8 @@ fn an_operation_that_comes_again_is_applied_once() {
     }
 }
 
-/// The leader applies an operation and dies; its successor is asked again, after a power failure, and goes by a snapshot.
+/// The leader applies an operation and dies. After a power failure its successor gets the retry, and recognises it from the log or
+/// a snapshot.
 #[test]
 fn every_leader_recognises_it() {
     for snapshot_after in [None, Some(1)] {

@@ -1,4 +1,4 @@
-//! Who leads and who is a member, at an operator's wish or against a disturber.
+//! Tests of membership changes, transfers of leadership, and disruptive replicas.
 
 use super::*;
 use RaftSafeguard::SingleServerChange;
@@ -52,7 +52,7 @@ fn a_transfer_to_one_who_is_away_is_given_up() {
     assert_eq!(store.ask(leading, write(3)), done());
 }
 
-/// One that was cut off comes back: with pre-vote it has not begun new terms meanwhile.
+/// A replica returns from a partition. With pre-vote it has not started new terms meanwhile.
 #[test]
 fn whoever_was_cut_off_does_not_depose_the_leader() {
     let disturbs = |pre_vote, check_quorum| {
@@ -147,7 +147,7 @@ fn a_server_that_does_not_answer_does_not_join() {
     assert_eq!(store.ask(leading, ask("add_server", 3)), done());
 }
 
-/// Ongaro's figure 4.6: the leader of two has the entry that removes it, and the other has not, so that it can win no election.
+/// Ongaro's figure 4.6: of two members, only the leader has the entry that removes it, so the other cannot win an election.
 #[test]
 fn a_removed_leader_leads_again_if_it_is_needed() {
     for (pre_vote, check_quorum, crashes) in [(true, true, false), (false, true, true), (false, false, true)] {

@@ -1,4 +1,4 @@
-//! Reads without the log, and what each way to read depends on.
+//! Tests of reads that bypass the log, and of the assumptions of each kind.
 
 use super::*;
 use RaftSafeguard::{LeaseClockBound, ReadIndexConfirmation};
@@ -111,7 +111,7 @@ fn a_lease_is_shorter_than_the_shortest_election_timeout() {
     assert_eq!(reading(READ_INDEX, None).lease(), Span::ZERO);
 }
 
-/// Who answered a heartbeat and lost its memory must not vote as if it had not.
+/// A follower that restarts after answering a heartbeat must still respect the lease.
 #[test]
 fn a_lease_survives_the_restart_of_a_follower() {
     let mut store = start(Raft { election_timeout_max: MS(45), ..reading(LEASE, None) }, 3);

@@ -1,9 +1,9 @@
-//! What must never happen, whatever fails.
+//! Tests of safety under random faults.
 
 use super::*;
 
-/// Random requests to random replicas, mostly to the leader, while replicas crash and links are cut; then all is well
-/// again, and the leader is asked what is left.
+/// Sends random requests, mostly to the leader, while replicas crash and links are cut. Then heals everything, and reads the final
+/// state.
 fn chaos(protocol: Raft, replicas: u32, seed: u64) -> (Vec<Call>, bool) {
     let mut store = Harness::new(protocol, replicas as usize, &slow_disks());
     store.simulation.reset(seed);

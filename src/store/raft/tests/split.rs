@@ -26,8 +26,8 @@ fn at_least(least: u32, n: u32, p: f64) -> f64 {
     (least..=n).map(|k| ways(k) * power(p, k) * power(1.0 - p, n - k)).sum()
 }
 
-/// Of `standing` replicas that wait, `majority` votes are needed, and a request for a vote takes a part `delta` of the range
-/// of waits to arrive: the chance that no candidate wins.
+/// Returns the probability that no candidate wins, if `standing` replicas wait, `majority` votes are needed, and a request for a
+/// vote takes the fraction `delta` of the range of timeouts to arrive.
 fn split(standing: u32, majority: u32, delta: f64) -> f64 {
     at_least(standing - majority + 1, standing, delta)
 }
@@ -51,8 +51,8 @@ fn service(replicas: usize, delta: f64) -> Harness {
     Harness::new(raft, replicas, &HostSettings::default())
 }
 
-/// Counts in how many of `runs` runs the first term with a candidate has no leader; with `after_a_crash`, the first after
-/// that of a leader that dies. In these runs, and in no others, a candidate says so.
+/// Counts the runs in which the first term with a candidate has no leader; with `after_a_crash`, the first such term after a
+/// leader's crash. A candidate must report the rare path in exactly these runs.
 fn count(store: &mut Harness, runs: u64, after_a_crash: bool) -> u64 {
     let lead = |store: &mut Harness| loop {
         store.run_for(MS(50));
