@@ -15,7 +15,7 @@ use super::{Cx, RaftNode, RaftTimer, Role};
 ///
 /// The random part of the timeout is drawn only after the minimum has passed, so a heartbeat usually needs no timer operation.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Patience {
+pub(super) struct ElectionDeadline {
     /// When the replica last heard a leader, granted a vote or became a candidate.
     waits_since: u64,
     /// Whether the random length of the current timeout has been drawn.
@@ -28,33 +28,33 @@ impl RaftNode {
     /// Starts the election timeout after a restart. With leases, the replica may have promised before its crash not to vote for
     /// another leader within the minimum timeout, so it acts as if it had just heard one (section 6.4.1, which does not cover
     /// restarts).
-    pub(super) fn come_back(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn wait_after_restart(&mut self, cx: &mut Cx<'_>) {
         self.wait_for_leader(cx);
         if let RaftReads::Lease { .. } = self.settings.reads {
-            self.patience.heard_at = Some(self.patience.waits_since);
+            self.election_deadline.heard_at = Some(self.election_deadline.waits_since);
         }
     }
 
     /// Starts the election timer with the minimum timeout.
     fn wait_for_leader(&mut self, cx: &mut Cx<'_>) {
-        self.patience.waits_since = cx.monotonic_now();
-        self.patience.is_drawn = false;
+        self.election_deadline.waits_since = cx.monotonic_now();
+        self.election_deadline.is_drawn = false;
         cx.set_timer(RaftTimer::Election, self.settings.election_timeout_min);
     }
 
     /// Restarts the election timeout. The timer is touched only if its random length was already drawn.
-    fn be_patient(&mut self, cx: &mut Cx<'_>) {
-        if self.patience.is_drawn {
+    fn reset_election_deadline(&mut self, cx: &mut Cx<'_>) {
+        if self.election_deadline.is_drawn {
             self.wait_for_leader(cx);
         } else {
-            self.patience.waits_since = cx.monotonic_now();
+            self.election_deadline.waits_since = cx.monotonic_now();
         }
     }
 
     /// Records a message from the leader of this term.
     pub(super) fn hear_leader(&mut self, cx: &mut Cx<'_>) {
-        self.be_patient(cx);
-        self.patience.heard_at = Some(self.patience.waits_since);
+        self.reset_election_deadline(cx);
+        self.election_deadline.heard_at = Some(self.election_deadline.waits_since);
     }
 
     /// Draws an election timeout, "chosen randomly from a fixed interval" (section 3.4).
@@ -64,16 +64,16 @@ impl RaftNode {
     }
 
     pub(super) fn election_timer(&mut self, cx: &mut Cx<'_>) {
-        let silent = Span::from_nanos(cx.monotonic_now().saturating_sub(self.patience.waits_since));
+        let silent = Span::from_nanos(cx.monotonic_now().saturating_sub(self.election_deadline.waits_since));
         if !self.members.may_need(cx.me(), self.commit) {
             self.wait_for_leader(cx);
-        } else if self.patience.is_drawn || self.is_impatient(silent, cx) {
+        } else if self.election_deadline.is_drawn || self.is_impatient(silent, cx) {
             let election = if self.settings.pre_vote { Election::Trial } else { Election::Usual };
             self.campaign(election, cx);
         } else if silent < self.settings.election_timeout_min {
             cx.set_timer(RaftTimer::Election, self.settings.election_timeout_min - silent);
         } else {
-            self.patience.is_drawn = true;
+            self.election_deadline.is_drawn = true;
             let wait = self.draw_wait(cx);
             cx.set_timer(RaftTimer::Election, wait - silent);
         }
@@ -100,8 +100,8 @@ impl RaftNode {
         self.leave_election(cx);
         self.leader = None;
         self.role = Role::Candidate { election, votes: NodeSet::default() };
-        self.patience.waits_since = cx.monotonic_now();
-        self.patience.is_drawn = true;
+        self.election_deadline.waits_since = cx.monotonic_now();
+        self.election_deadline.is_drawn = true;
         let wait = self.draw_wait(cx);
         cx.set_timer(RaftTimer::Election, wait);
         if election == Election::Trial {
@@ -112,8 +112,8 @@ impl RaftNode {
         self.vote = Some(cx.me());
         cx.role("candidate", self.term);
         self.storage.keep_ballot(self.term, self.vote, cx);
-        let deed = self.storage.after_ballot(self.term, Postponed::Campaign);
-        self.act(deed, cx);
+        let action = self.storage.after_ballot(self.term, Postponed::Campaign);
+        self.act(action, cx);
     }
 
     /// Asks the other members for their votes. Except in a pre-vote, the candidate's own vote must be durable first.
@@ -149,7 +149,7 @@ impl RaftNode {
         }
         let is_recent =
             |at: u64| cx.monotonic_now() < at.saturating_add(self.settings.election_timeout_min.as_nanos());
-        matches!(self.role, Role::Leader(_)) || self.patience.heard_at.is_some_and(is_recent)
+        matches!(self.role, Role::Leader(_)) || self.election_deadline.heard_at.is_some_and(is_recent)
     }
 
     /// Answers a request for a vote in this term or an earlier one, or for a pre-vote in any term.
@@ -177,12 +177,12 @@ impl RaftNode {
                 self.vote = Some(candidate);
                 self.storage.keep_ballot(self.term, self.vote, cx);
             }
-            self.be_patient(cx);
+            self.reset_election_deadline(cx);
         }
         let term = if is_granted { term } else { self.term };
         let vote = Message::Vote { term, is_granted, is_trial };
-        let deed = self.storage.after_ballot(self.term, Postponed::Send(candidate, vote));
-        self.act(deed, cx);
+        let action = self.storage.after_ballot(self.term, Postponed::Send(candidate, vote));
+        self.act(action, cx);
     }
 
     /// Records the rare path of an election without a winner, if this replica leaves a term as a candidate. Every candidate of a

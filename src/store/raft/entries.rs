@@ -133,7 +133,7 @@ impl Entries {
     }
 
     /// Returns the first index that satisfies the predicate. Binary search works because terms never decrease.
-    fn first_of(&self, is_so: impl Fn(&Entry) -> bool) -> u64 {
-        self.before.index + 1 + self.entries.partition_point(|entry| !is_so(entry)) as u64
+    fn first_of(&self, predicate: impl Fn(&Entry) -> bool) -> u64 {
+        self.before.index + 1 + self.entries.partition_point(|entry| !predicate(entry)) as u64
     }
 }

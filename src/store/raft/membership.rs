@@ -112,11 +112,11 @@ impl RaftNode {
 
     /// Returns whether to begin the change that a client asks for, and replies to the client if not. If the members are already as
     /// requested, the reply is a success only if that configuration is committed, since it could otherwise be rolled back.
-    fn may_begin(&self, id: RequestId, is_so_already: bool, cx: &mut Cx<'_>) -> bool {
+    fn may_begin(&self, id: RequestId, is_in_effect: bool, cx: &mut Cx<'_>) -> bool {
         let is_committed = self.members.changed_at() <= self.commit;
-        if is_so_already && is_committed {
+        if is_in_effect && is_committed {
             cx.reply(id, Reply::Ok(Value::Nil));
-        } else if is_so_already || !self.may_change() {
+        } else if is_in_effect || !self.may_change() {
             cx.reached("a change of members had to wait for another");
             cx.reply(id, Reply::NotDone(NotDone::Unavailable));
         } else {

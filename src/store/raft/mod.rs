@@ -39,7 +39,7 @@ use partita_host::{
 use super::fences::{FenceRules, Fences, REFUSED_BY_FENCE};
 use super::log::TORN_TAIL;
 use super::{Crashes, Declaration, Promise, Protocol, RarePoint, Tolerance};
-use election::Patience;
+use election::ElectionDeadline;
 use entries::Entries;
 use entry::{Position, RaftCommand, RaftOperation};
 use invariants::RaftInvariants;
@@ -84,7 +84,7 @@ impl Protocol for Raft {
             vote: None,
             leader: None,
             role: Role::Recovering,
-            patience: Patience::default(),
+            election_deadline: ElectionDeadline::default(),
             log: Entries::default(),
             commit: 0,
             machine: StateMachine::new(self.sessions()),
@@ -231,7 +231,7 @@ pub struct RaftNode {
     /// The leader of the current term, if it is known.
     leader: Option<NodeId>,
     role: Role,
-    patience: Patience,
+    election_deadline: ElectionDeadline,
     log: Entries,
     /// The commit index.
     commit: u64,
@@ -370,11 +370,11 @@ impl Node for RaftNode {
         match self.storage.disk(operation, result, &self.log, cx) {
             StorageEvent::Nothing => {}
             StorageEvent::Recovered(records) => records.into_iter().for_each(|record| self.recover(record)),
-            StorageEvent::Opened => self.take_part(cx),
+            StorageEvent::Opened => self.finish_recovery(cx),
             StorageEvent::Durable => {
                 let term = self.term;
-                while let Some(deed) = self.storage.next_due(term) {
-                    self.act(Some(deed), cx);
+                while let Some(action) = self.storage.next_due(term) {
+                    self.act(Some(action), cx);
                 }
                 self.advance_commit(cx);
             }
@@ -449,11 +449,11 @@ impl RaftNode {
     }
 
     /// Becomes a follower and accepts requests, at the end of recovery.
-    fn take_part(&mut self, cx: &mut Cx<'_>) {
+    fn finish_recovery(&mut self, cx: &mut Cx<'_>) {
         self.storage.recovered(self.log.last_index());
         self.role = Role::Follower;
         cx.role("follower", self.term);
-        self.come_back(cx);
+        self.wait_after_restart(cx);
         if self.birth.replicas == 1 && self.machine.topic.is_some() {
             // There is no other leader to wait for.
             self.campaign(Election::Usual, cx);
@@ -462,8 +462,8 @@ impl RaftNode {
     }
 
     /// Performs an action, if there is one, whose records are durable.
-    fn act(&mut self, deed: Option<Postponed>, cx: &mut Cx<'_>) {
-        match deed {
+    fn act(&mut self, action: Option<Postponed>, cx: &mut Cx<'_>) {
+        match action {
             Some(Postponed::Send(to, message)) => cx.send(to, message),
             Some(Postponed::Campaign) if matches!(self.role, Role::Candidate { .. }) => self.ask_for_votes(cx),
             Some(Postponed::Campaign) | None => {}
@@ -472,14 +472,14 @@ impl RaftNode {
 
     /// Answers the leader once the term is durable.
     fn answer_leader(&mut self, leader: NodeId, message: Message, cx: &mut Cx<'_>) {
-        let deed = self.storage.after_ballot(self.term, Postponed::Send(leader, message));
-        self.act(deed, cx);
+        let action = self.storage.after_ballot(self.term, Postponed::Send(leader, message));
+        self.act(action, cx);
     }
 
     /// Answers the leader once all records written so far are durable.
     fn answer_leader_durably(&mut self, leader: NodeId, message: Message, cx: &mut Cx<'_>) {
-        let deed = self.storage.after_all(self.term, Postponed::Send(leader, message));
-        self.act(deed, cx);
+        let action = self.storage.after_all(self.term, Postponed::Send(leader, message));
+        self.act(action, cx);
     }
 
     /// Tells the leader of an old term about the current term.

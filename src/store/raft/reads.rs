@@ -99,7 +99,7 @@ impl RaftNode {
             return false;
         };
         // The target of a transfer does not wait for the timeout, so a transfer voids the lease.
-        let began = leadership.rounds.confirmed_at.filter(|_| !leadership.has_abdicated);
+        let began = leadership.rounds.confirmed_at.filter(|_| !leadership.has_sent_timeout_now);
         began.is_some_and(|began| cx.monotonic_now() < began.saturating_add(self.settings.lease().as_nanos()))
     }
 
@@ -116,7 +116,7 @@ impl RaftNode {
         }
         let reads = std::mem::take(&mut rounds.fresh);
         rounds.waiting = Some((rounds.last + 1, reads));
-        self.speak_up(cx);
+        self.broadcast_heartbeat(cx);
     }
 
     /// Closes the rounds that a majority has answered by now.

@@ -26,7 +26,7 @@ pub(super) struct Leadership {
     pub(super) joining: Vec<Joining>,
     pub(super) transfer: Option<Transfer>,
     /// Whether this leader has ever sent `TimeoutNow`.
-    pub(super) has_abdicated: bool,
+    pub(super) has_sent_timeout_now: bool,
 }
 
 /// A follower, as its leader sees it.
@@ -66,7 +66,7 @@ impl Leadership {
             rounds: Rounds::default(),
             joining: Vec::new(),
             transfer: None,
-            has_abdicated: false,
+            has_sent_timeout_now: false,
         }
     }
 
@@ -228,11 +228,11 @@ impl RaftNode {
         if cx.maybe(points::HAND_OVER.name) {
             self.hand_over(cx);
         }
-        self.speak_up(cx);
+        self.broadcast_heartbeat(cx);
     }
 
     /// Begins a round by sending a heartbeat to every follower. The answers also reveal lost messages.
-    pub(super) fn speak_up(&mut self, cx: &mut Cx<'_>) {
+    pub(super) fn broadcast_heartbeat(&mut self, cx: &mut Cx<'_>) {
         let now = cx.monotonic_now();
         let Role::Leader(leadership) = &mut self.role else { return };
         leadership.rounds.begin(now);

@@ -183,20 +183,20 @@ impl Storage {
     }
 
     /// Postpones an action until term and vote are durable, or returns it if they already are.
-    pub(super) fn after_ballot(&mut self, term: u64, deed: Postponed) -> Option<Postponed> {
-        self.after(self.ballot, term, deed)
+    pub(super) fn after_ballot(&mut self, term: u64, action: Postponed) -> Option<Postponed> {
+        self.after(self.ballot, term, action)
     }
 
     /// Postpones an action until all records so far are durable, or returns it if they already are.
-    pub(super) fn after_all(&mut self, term: u64, deed: Postponed) -> Option<Postponed> {
-        self.after(self.pushed, term, deed)
+    pub(super) fn after_all(&mut self, term: u64, action: Postponed) -> Option<Postponed> {
+        self.after(self.pushed, term, action)
     }
 
-    fn after(&mut self, number: u64, term: u64, deed: Postponed) -> Option<Postponed> {
+    fn after(&mut self, number: u64, term: u64, action: Postponed) -> Option<Postponed> {
         if number <= self.wal.accepted() {
-            return Some(deed);
+            return Some(action);
         }
-        self.waiting.push_back((number, term, deed));
+        self.waiting.push_back((number, term, action));
         None
     }
 
@@ -204,10 +204,10 @@ impl Storage {
     pub(super) fn next_due(&mut self, term: u64) -> Option<Postponed> {
         let accepted = self.wal.accepted();
         while let Some(place) = self.waiting.iter().position(|&(number, ..)| number <= accepted) {
-            if let Some((_, then, deed)) = self.waiting.remove(place)
+            if let Some((_, then, action)) = self.waiting.remove(place)
                 && then == term
             {
-                return Some(deed);
+                return Some(action);
             }
         }
         None

@@ -70,7 +70,7 @@ impl RaftNode {
         if has_all && !transfer.is_told {
             transfer.is_told = true;
             // From now on another may be elected before any election timeout is over, however late the message arrives.
-            leadership.has_abdicated = true;
+            leadership.has_sent_timeout_now = true;
             cx.send(transfer.target, Message::TimeoutNow { term: self.term });
         }
     }

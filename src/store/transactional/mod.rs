@@ -142,7 +142,7 @@ impl Protocol for Transactional {
             birth,
             log: Log::new("transactions", Acceptance::Durable),
             is_open: false,
-            deeds: Vec::new(),
+            postponed: Vec::new(),
             oracle: Oracle::default(),
             shard: ShardState::default(),
             coordinator: Coordinator::default(),
@@ -219,7 +219,7 @@ pub struct TransactionalNode {
     log: Log<TransactionalRecord>,
     is_open: bool,
     /// The postponed actions, each with the number of the record that must be durable first.
-    deeds: Vec<(u64, AfterSync)>,
+    postponed: Vec<(u64, AfterSync)>,
     oracle: Oracle,
     shard: ShardState,
     coordinator: Coordinator,
@@ -314,7 +314,7 @@ impl Node for TransactionalNode {
                 cx.holds(self.shard.memory_bytes());
                 cx.ready();
             }
-            LogEvent::Accepted(_) => self.do_what_waited(cx),
+            LogEvent::Accepted(_) => self.perform_due_actions(cx),
             // Memory and disk may now differ, so restart and recover from the disk.
             LogEvent::Failed(_) => cx.exit("its disk has failed"),
         }
@@ -341,22 +341,22 @@ impl Node for TransactionalNode {
 
 impl TransactionalNode {
     /// Performs an action as soon as the record with this number is durable.
-    fn after(&mut self, record: u64, deed: AfterSync, cx: &mut Cx<'_>) {
+    fn after(&mut self, record: u64, action: AfterSync, cx: &mut Cx<'_>) {
         if record > self.log.accepted() {
-            self.deeds.push((record, deed));
+            self.postponed.push((record, action));
         } else {
-            self.perform(deed, cx);
+            self.perform(action, cx);
         }
     }
 
-    fn do_what_waited(&mut self, cx: &mut Cx<'_>) {
+    fn perform_due_actions(&mut self, cx: &mut Cx<'_>) {
         let accepted = self.log.accepted();
-        let due: Vec<_> = self.deeds.extract_if(.., |(number, _)| *number <= accepted).collect();
-        due.into_iter().for_each(|(_, deed)| self.perform(deed, cx));
+        let due: Vec<_> = self.postponed.extract_if(.., |(number, _)| *number <= accepted).collect();
+        due.into_iter().for_each(|(_, action)| self.perform(action, cx));
     }
 
-    fn perform(&mut self, deed: AfterSync, cx: &mut Cx<'_>) {
-        match deed {
+    fn perform(&mut self, action: AfterSync, cx: &mut Cx<'_>) {
+        match action {
             AfterSync::Send(to, message) => cx.send(to, message),
             AfterSync::Reserved(limit) => self.reserved(limit, cx),
             AfterSync::Announce(id) => self.announce(id, cx),
