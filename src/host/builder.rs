@@ -109,7 +109,7 @@ impl fmt::Display for BuildError {
 
 impl std::error::Error for BuildError {}
 
-/// More nodes than this could not even all have one pending event.
+/// The largest number of nodes. The agenda could not hold one pending event for each of more.
 const MOST_NODES: usize = 1 << 24;
 
 /// The maximum number of zones. Link settings are stored for every pair of zones.

@@ -9,7 +9,7 @@ use crate::{Context, IdempotencyKey, Node, NodeId, Simulation};
 const NO_KEY: IdempotencyKey = IdempotencyKey { session: 0, number: 0 };
 
 impl Core {
-    /// A field of what the service of a node remembers of an operation.
+    /// Returns a field of the data that a node's service keeps about an operation.
     pub(crate) fn remembered(&mut self, node: NodeId, key: IdempotencyKey, field: u32) -> &mut u32 {
         self.keys.entry(stable_hash(&(self.nodes[node.0 as usize].service, key)), field)
     }

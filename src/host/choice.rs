@@ -1,8 +1,7 @@
 //! Choice points of a run: the next event, and deliveries that another event could overtake.
 //!
-//! Nothing here is used by a run that goes on as it does. An exploration stops a simulation before an event, clones it,
-//! and lets the clone take another way ([`Simulation::hold_back`]), which is the way that the run would have taken with a
-//! fault of a single message from the start.
+//! An ordinary run uses nothing here. An exploration stops a simulation before an event, clones it, and delays that delivery in the
+//! clone ([`Simulation::hold_back`]). The clone then runs as if the scenario had had a fault for that one message from the start.
 
 use partita_kernel::{EventClass, Span, Time};
 
@@ -78,7 +77,7 @@ impl Simulation {
                 events.push(*event);
             }
         });
-        // The delivery is one of them.
+        // The delivery itself is one of these events.
         events.iter().filter(|event| self.node_of(event) == Some(next.to)).count() > 1
     }
 

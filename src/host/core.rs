@@ -31,7 +31,7 @@ use crate::{
     RoleTaken, Stamp, Terms, Violation,
 };
 
-/// "No record": what has no cause inside the run has this one.
+/// The cause of an event that has none inside the run.
 pub(crate) const NO_RECORD: u64 = u64::MAX;
 
 /// The service of a node that is a client.
@@ -41,11 +41,11 @@ pub(crate) const CLIENT: u32 = u32::MAX;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct CurrentEvent {
     pub(crate) node: NodeId,
-    /// Its record, the cause of what follows from it.
+    /// The event's trace record, which is the cause of its effects.
     pub(crate) record: u64,
-    /// What the handler has asked to be charged for.
+    /// The processor time that the handler has charged.
     pub(crate) work: Span,
-    /// What it is.
+    /// The kind of event.
     pub(crate) tag: Tag,
 }
 
@@ -125,7 +125,7 @@ pub(crate) struct Core {
     pub(crate) roles: Vec<RoleTaken>,
     pub(crate) stamps: Vec<Stamp>,
     pub(crate) outbox: Vec<Outgoing>,
-    /// Parts of calls on their way.
+    /// The packets of calls in flight.
     pub(crate) posts: Pool<CallPacket>,
     /// Disk operations that wait in an outbox.
     pub(crate) disk_operations: Pool<DiskOperation>,
@@ -141,16 +141,16 @@ pub(crate) struct Core {
     pub(crate) notes: Option<Vec<(Time, NodeId, String)>>,
     pub(crate) outages: crate::telemetry::world::LinkOutages,
     pub(crate) directory: Directory,
-    /// By service that has a list: see [`crate::Simulation::listed`].
+    /// The result of [`crate::Simulation::listed`] for each service that has a list.
     pub(crate) listed: BTreeMap<String, u32>,
     pub(crate) streams: Streams,
     pub(crate) shuffle_ties: bool,
     /// The points of [`crate::Context::maybe`] that are switched on.
     pub(crate) maybes: BTreeMap<String, Point>,
     pub(crate) draws: CoreDraws,
-    /// The attempts of each operation, and how often it was left to [`crate::Context::chance`].
+    /// For each operation, the number of its attempts and of its draws from [`crate::Context::chance`].
     pub(crate) keys: KeyTable,
-    /// The work of the guards of processes that have crashed.
+    /// The statistics of the guards of processes that have crashed.
     pub(crate) accounts: Vec<(NodeId, GuardAccount)>,
     pub(crate) measures: Accumulators,
     pub(crate) readings: Readings,
@@ -159,7 +159,7 @@ pub(crate) struct Core {
     /// Whether some queue takes back the messages of a worker that has ended.
     pub(crate) has_returns: bool,
     pub(crate) lookouts: TriggerWatches,
-    /// Clients that have crashed or started again, until they are asked for.
+    /// The crashes and restarts of clients that the driver has not fetched yet.
     pub(crate) client_turns: Vec<(NodeId, bool)>,
 }
 
@@ -202,7 +202,7 @@ impl Core {
         &mut self.parts[node.0 as usize]
     }
 
-    /// Notes that a node is in its role no longer, if it has one.
+    /// Ends a node's current role, if it has one.
     pub(crate) fn end_role(&mut self, node: NodeId) {
         let now = self.now();
         let part = self.part(node);
@@ -225,7 +225,7 @@ impl Core {
         self.schedule_inline(at, class, node, event)
     }
 
-    /// The same for the frequent kinds of event, which are built in their slots.
+    /// Like [`Self::schedule`], but inlined for frequent kinds of event, so that they are built in their slots.
     #[inline(always)]
     pub(crate) fn schedule_inline(
         &mut self,
@@ -250,8 +250,8 @@ impl Core {
         self.draws.ties.link(part.name_hash, u64::from(class.number())).draw(part.scheduled)
     }
 
-    /// Schedules a token. Shuffled ties draw for it by what it is, not by how many there were before it, so that
-    /// a token more or less shifts no other event.
+    /// Schedules a token. With shuffled ties, its draw depends on its value and not on the number of earlier tokens, so adding or
+    /// removing one shifts no other event.
     pub(crate) fn schedule_token(&mut self, at: Time, class: EventClass, token: u64) {
         let event = Event::Token(token);
         let scheduled = if self.shuffle_ties {
@@ -313,7 +313,7 @@ impl Core {
         self.trace.keep(fact, Some(cause), &label);
     }
 
-    /// Ends a handler: what it asked for happens now, or when its work ends.
+    /// Ends a handler. Its output is sent now, or when its work ends.
     #[inline]
     pub(crate) fn finish(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
         if self.moment.work.is_zero() && self.nodes[node.0 as usize].is_plain {
@@ -366,7 +366,7 @@ impl Core {
         self.measure_cores(node);
     }
 
-    /// Lets everything in the outbox happen.
+    /// Executes everything in the outbox.
     #[inline(never)]
     pub(crate) fn flush(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
         let mut next = 0;
@@ -381,7 +381,7 @@ impl Core {
         self.outbox.clear();
     }
 
-    /// Frees what effects carry that will not happen.
+    /// Frees the payloads of effects that will not be executed.
     pub(crate) fn discard(&mut self, effects: &[Outgoing], bodies: &mut dyn Bodies) {
         for effect in effects {
             match *effect {
@@ -413,11 +413,11 @@ impl Core {
         }
     }
 
-    /// A message dies: counts it, records it, and frees what it carried. Answers the record.
+    /// Drops a packet: counts it, records it, and frees its payload. Returns the trace record.
     pub(crate) fn drop_packet(&mut self, packet: Packet, cause: DropCause, bodies: &mut dyn Bodies) -> u64 {
         *self.census.dropped.entry(cause.name()).or_default() += 1;
         let fault = match cause {
-            // The fault that holds the node longest, as with cuts; none if the node is only not ready yet.
+            // Blame the earliest active crash, as with cuts; none if the node is only not ready yet.
             DropCause::ReceiverDown | DropCause::Refused(None) => {
                 self.part(packet.to).crashes.first().map(|holder| holder.fault)
             }
@@ -447,13 +447,13 @@ impl Core {
         record
     }
 
-    /// Notes what is wrong with a node after the event at hand.
+    /// Records the invariants that a node breaks after the current event.
     pub(crate) fn note_breaches(&mut self, node: NodeId, breaches: Vec<Breach>) {
         let (at, record) = (self.now(), self.moment.record);
         self.violations.extend(breaches.into_iter().map(|breach| Violation { at, record, node, breach }));
     }
 
-    /// Opens a call from a node or a client and answers its id and the packet that asks.
+    /// Opens a call from a node or a client, and returns its id and its request packet.
     pub(crate) fn open_call(
         &mut self,
         caller: NodeId,
@@ -489,7 +489,7 @@ impl Core {
         (call, Body::Call(self.posts.put(packet)))
     }
 
-    /// Translates the time that a request has left, which has arrived, to its host's clock: waiting there counts.
+    /// Converts the time left of an arriving request to a deadline on the callee's clock, so that waiting there counts.
     pub(crate) fn stamp(&mut self, callee: NodeId, body: Body) {
         let now = self.now();
         if let Body::Call(slot) = body
@@ -508,7 +508,7 @@ impl Core {
         }
     }
 
-    /// Moves the deadlines of a caller's calls to where its changed clock puts them; answers how many moved.
+    /// Reschedules the timeouts of a caller's calls after its clock has changed, and returns how many moved.
     pub(crate) fn reschedule_calls(&mut self, caller: NodeId) -> u64 {
         let moved = self.calls.moved(caller, &self.parts[caller.0 as usize].clock, self.agenda.now());
         for &(call, event, at) in &moved {
@@ -518,7 +518,7 @@ impl Core {
         moved.len() as u64
     }
 
-    /// Hands an answer to the network: a reply, or the host's word that there is no process.
+    /// Sends the answer to a call: a reply, or an error from the host.
     pub(crate) fn answer_call(
         &mut self,
         from: NodeId,
@@ -531,16 +531,16 @@ impl Core {
         self.send(from, to, body, bodies);
     }
 
-    /// Drops what the drive was doing in a crash.
+    /// Cancels the pending operations of a node's drive in a crash.
     pub(crate) fn stop_drive(&mut self, node: NodeId) {
         for event in self.parts[node.0 as usize].drive.stop() {
             self.agenda.cancel(event);
         }
     }
 
-    /// Lets a task wait for its node, unless a message finds the queue full.
+    /// Adds a task to a node's run queue, or drops a message if the queue is full.
     pub(crate) fn wait(&mut self, node: NodeId, task: Task, bodies: &mut dyn Bodies) {
-        // A queue that is full behind a pause is full for its sake.
+        // If the node is paused, blame the pause for a full queue.
         let paused_by = self.part(node).run.pauses.first().copied();
         match task {
             Task::Packet(packet) if self.part(node).run.is_full() => {
@@ -579,7 +579,7 @@ impl Core {
     }
 }
 
-/// What a node's own code draws from.
+/// The purpose of the random stream that a node's own code uses.
 const NODE_STREAM: Purpose = Purpose::new("node");
 
 /// Opens the stream of a node's incarnation.
@@ -594,7 +594,7 @@ pub(crate) fn open_stream(streams: &mut Streams, purpose: Purpose, name: &str, i
     }
 }
 
-/// `span` times `ppb` billionths, rounded up: work never gets free.
+/// Returns `span` times `ppb` billionths, rounded up so that work never takes zero time.
 pub(crate) fn scale(span: Span, ppb: u64) -> Span {
     if ppb == 1_000_000_000 {
         return span;
@@ -603,7 +603,7 @@ pub(crate) fn scale(span: Span, ppb: u64) -> Span {
     Span::from_nanos(u64::try_from(nanoseconds).unwrap_or(u64::MAX))
 }
 
-/// What a packet carries, as the trace names it.
+/// Returns the kind of a packet, as the trace names it.
 pub(crate) fn kind(body: Body, bodies: &dyn Bodies, posts: &Pool<CallPacket>) -> &'static str {
     match body {
         Body::Message(slot) => bodies.kind(slot),

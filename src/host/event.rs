@@ -45,28 +45,28 @@ pub(crate) enum Event {
         node: NodeId,
         job: u32,
     },
-    /// A core has done a computation.
+    /// A computation has ended.
     Computed {
         node: NodeId,
         id: ComputationId,
     },
-    /// A process starts, if it is still this incarnation's turn.
+    /// A process starts, unless this incarnation is outdated.
     Start {
         node: NodeId,
         incarnation: u64,
     },
-    /// A node goes on after its last pause, if no new one has begun.
+    /// A node resumes after its last pause, unless a new one has begun.
     GoOn {
         node: NodeId,
     },
     CallTimeout {
         call: CallId,
     },
-    /// A host asks a server what time it is.
+    /// A host polls its time server.
     ClockPoll {
         node: NodeId,
     },
-    /// A host has made up for what was wrong with its clocks.
+    /// A host has finished slewing its clocks.
     SlewEnd {
         node: NodeId,
     },
@@ -82,14 +82,14 @@ pub(crate) enum Event {
     Token(u64),
 }
 
-/// A message on its way. What it carries lies in a pool, so that a packet is small and moves cheaply.
+/// A message in flight. Its payload is in a pool, so that a packet is small and cheap to move.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Packet {
     pub(crate) from: NodeId,
     pub(crate) to: NodeId,
     /// The record of the event that sent it; its time is the time of sending.
     pub(crate) cause: u64,
-    /// Its ordinal on the link, times two, plus one for a copy; with a mark if it was meant for another node.
+    /// Twice the ordinal on the link, plus one for a duplicate, plus a multiple of `ASTRAY` if the packet is misrouted.
     pub(crate) number: u64,
     pub(crate) body: Body,
 }
@@ -100,14 +100,13 @@ impl Packet {
         number >= ASTRAY
     }
 
-    /// The same, on its way to another node than it was meant for. With the mark its number is unique on the way that
-    /// it takes now.
+    /// Returns the packet misrouted to another node. Its number changes, so that it is unique on the new link.
     pub(crate) fn led_astray(self, to: NodeId) -> Self {
         Self { number: self.number + (u64::from(self.to.0) + 1) * ASTRAY, to, ..self }
     }
 }
 
-/// More than any ordinal times two: a run has fewer messages.
+/// An offset above twice any ordinal that a run can reach.
 const ASTRAY: u64 = 1 << 35;
 
 /// What a packet carries.
@@ -119,7 +118,7 @@ pub(crate) enum Body {
     Call(u32),
 }
 
-/// What waits for a node that is busy or paused, and what it runs.
+/// An event that a node handles, or that waits while the node is busy or paused.
 #[derive(Clone, Debug)]
 pub(crate) enum Task {
     Packet(Packet),
@@ -146,11 +145,11 @@ pub(crate) enum Task {
     Probe {
         id: CallId,
     },
-    /// A client gives a call up.
+    /// A client's call times out.
     GiveUp {
         call: CallId,
     },
-    /// A client's request leaves.
+    /// A client sends a request.
     Leave {
         to: NodeId,
         body: Body,
@@ -158,7 +157,7 @@ pub(crate) enum Task {
 }
 
 impl Task {
-    /// The class in whose order it waits.
+    /// Returns the class that orders the task in the run queue.
     pub(crate) const fn class(&self) -> EventClass {
         match self {
             Self::Start => class::START,
@@ -171,22 +170,22 @@ impl Task {
     }
 }
 
-/// One setting of one timer: the slot in its node's table, and the setting's number there, so that an older
-/// setting which still waits in a run queue is known to be stale.
+/// Identifies one setting of a timer: its slot in the node's table, and a serial number that reveals a stale setting in a run
+/// queue.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct TimerHandle {
     pub(crate) slot: u32,
     pub(crate) number: u32,
 }
 
-/// What a handler asked for; it takes effect when the handler's work ends.
+/// An output of a handler. It takes effect when the handler's work ends.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Outgoing {
     Send {
         to: NodeId,
         body: Body,
     },
-    /// The operation lies in this slot of the host's pool.
+    /// A disk operation, stored in this slot of the host's pool.
     Disk {
         operation: DiskId,
         slot: u32,

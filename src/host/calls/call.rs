@@ -29,7 +29,7 @@ impl CallId {
         self.0
     }
 
-    /// The call that a message was part of which died, by its label in the trace.
+    /// Returns the call to which a dropped message belonged, from the message's label in the trace.
     #[doc(hidden)]
     pub fn of_dropped(label: &str) -> Option<Self> {
         let (_, said) = label.split_once('\t')?;
@@ -126,11 +126,11 @@ pub(crate) struct OpenCall {
     pub(crate) callee: NodeId,
     /// The record of the event at which it was made.
     pub(crate) cause: u64,
-    /// What the caller knows the call by, handed back with the answer.
+    /// The caller's own number for the call, which is returned with the answer.
     pub(crate) tag: u64,
     /// When the caller gives up, on its monotonic clock.
     pub(crate) gives_up: u64,
-    /// The instant of that if the clock does not change, and its event.
+    /// The true time of the timeout if the clock does not change, and its event.
     pub(crate) deadline: Option<(Time, EventId)>,
     /// Whether the callee's process has the request: a crash then resets the connection.
     pub(crate) received: bool,
@@ -174,7 +174,7 @@ pub struct Notice {
 pub(crate) struct OpenCalls {
     open: Table<CallId, OpenCall>,
     made: u64,
-    /// The version of the callers' code that matters to those who handle a request, where it has one.
+    /// The format version of each call that has one above 0.
     versions: Table<CallId, u32>,
     /// The trails of the calls of processes that have ended. Their requests may still arrive.
     orphaned_trails: Table<CallId, Trail>,
@@ -209,7 +209,7 @@ impl OpenCalls {
         self.exchanges = Some(Vec::new());
     }
 
-    /// Notes what the call that was made last asks.
+    /// Records the request of the latest call, if calls are kept.
     pub(crate) fn note_asked(
         &mut self,
         (caller, callee): (NodeId, NodeId),
@@ -239,14 +239,14 @@ impl OpenCalls {
         }
     }
 
-    /// Notes what came of a call.
+    /// Records the result of a call, if calls are kept.
     pub(crate) fn note_ended(&mut self, id: CallId, at: Time, result: &Result<Reply, CallError>) {
         if let Some(exchange) = self.exchange(id) {
             exchange.ended = Some((at, result.clone()));
         }
     }
 
-    /// Notes that a node has done what a call asked for.
+    /// Records the time of the callee's reply, unless the reply is a refusal.
     pub(crate) fn note_answered(&mut self, id: CallId, at: Time, reply: &Reply) {
         if let Some(exchange) = self.exchange(id)
             && !matches!(reply, Reply::NotDone(_))
@@ -276,12 +276,12 @@ impl OpenCalls {
         self.exchanges.as_deref().unwrap_or_default()
     }
 
-    /// Says in which version a call speaks.
+    /// Sets the format version of a call.
     pub(crate) fn speak(&mut self, id: CallId, version: u32) {
         self.versions.insert(id, version);
     }
 
-    /// Says what the request of a call has passed.
+    /// Sets the trail of a call.
     pub(crate) fn leave_trail(&mut self, id: CallId, trail: Trail) {
         match self.open.get_mut(id) {
             Some(call) => call.trail = Some(trail),
@@ -341,7 +341,7 @@ impl OpenCalls {
         ids.into_iter().filter_map(close).collect()
     }
 
-    /// The calls of a caller that it gives up at another instant by this clock: call, old event, new instant.
+    /// Returns the caller's calls whose timeout moves under this clock: call, old event, new time.
     pub(crate) fn moved(&self, caller: NodeId, clock: &Clock, now: Time) -> Vec<(CallId, EventId, Time)> {
         let moved = |(id, call): (CallId, &OpenCall)| {
             let (before, event) = call.deadline?;

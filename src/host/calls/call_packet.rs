@@ -21,19 +21,19 @@ pub(crate) enum CallPacket {
         result: Result<Reply, CallError>,
         seen: Option<CausalContext>,
     },
-    /// What was asked for with this key is done; the answer came earlier.
+    /// A notice that the request with this key is done, after an earlier reply.
     Notice {
         key: IdempotencyKey,
     },
 }
 
-/// When the caller of a request stops waiting for the answer. It travels as the time that was left at departure, since
-/// clocks differ. The digest does not depend on it: what follows from it has events of its own.
+/// The time at which the caller of a request stops waiting. It travels as the time left at sending, since clocks differ. It is not
+/// part of the digest, because its consequences are events of their own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Expiry {
-    /// After so long; the request is on its way.
+    /// The time left, while the request is in flight.
     In(Span),
-    /// When the callee's monotonic clock shows this; the request has arrived.
+    /// A time on the callee's monotonic clock, once the request has arrived.
     At(u64),
 }
 
@@ -41,13 +41,13 @@ impl Hash for Expiry {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-/// What everything weighs, with one number in it: headers and names, roughly.
+/// The approximate size of the smallest packet: its headers and one number.
 const LEAST_BYTES: u32 = 64;
 
-/// How much of that are the headers.
+/// The part of [`LEAST_BYTES`] that headers take.
 const HEADER_BYTES: u32 = 55;
 
-/// What a message in a batch takes besides its content.
+/// The overhead of each message in a batch.
 const BATCHED_BYTES: u32 = 32;
 
 impl CallPacket {
@@ -60,7 +60,7 @@ impl CallPacket {
         }
     }
 
-    /// What the trace calls it if it dies: then only this says of which call it was.
+    /// Returns the label of a dropped packet in the trace. Only this label identifies its call.
     pub(crate) fn label(&self) -> String {
         let (call, said) = match self {
             Self::Request { call, request, .. } => (call, request.0.to_string()),
@@ -84,10 +84,9 @@ impl CallPacket {
         HEADER_BYTES.saturating_add(content).max(LEAST_BYTES)
     }
 
-    /// Changes what it says, as an attacker on the way does who knows the protocol. Answers whether it says anything that is
-    /// worth it: a value, or an element.
+    /// Replaces a value or an element in the packet, as an attacker who knows the protocol would. Returns whether it had one.
     pub(crate) fn forge(&mut self, draw: u64) -> bool {
-        // Never a number that a client writes.
+        // A negative number, which no client generates.
         let number = -1 - i64::try_from(draw >> 1).unwrap_or(i64::MAX - 1);
         match self {
             Self::Request { request, .. } => match &mut Arc::make_mut(request).0 {
@@ -108,7 +107,7 @@ impl CallPacket {
     }
 }
 
-/// Whether there is anything in a value that another number can stand for; it does then.
+/// Puts `number` into a value, and returns whether that was possible.
 fn forge_value(value: &mut Value, number: i64) -> bool {
     match value {
         Value::Nil => return false,
@@ -119,7 +118,7 @@ fn forge_value(value: &mut Value, number: i64) -> bool {
     true
 }
 
-/// What an answer says, in the trace.
+/// Formats an answer for the trace.
 pub(crate) fn said(result: &Result<Reply, CallError>) -> String {
     match result {
         Ok(reply) => format!("{reply:?}"),
@@ -127,7 +126,7 @@ pub(crate) fn said(result: &Result<Reply, CallError>) -> String {
     }
 }
 
-/// What the content of a request weighs.
+/// Returns the size of a request's content in bytes.
 fn weight(request: &Request) -> u32 {
     let bytes = |text: &str| u32::try_from(text.len()).unwrap_or(u32::MAX);
     match request {

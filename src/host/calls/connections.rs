@@ -1,4 +1,4 @@
-//! The connections of replicas that have a limit of them.
+//! The connections to replicas that have a connection limit.
 //!
 //! A request holds a connection from its arrival until it is answered or its caller gives up. A host that keeps abandoned connections
 //! does not notice the latter, except for the polls of workers. A pool keeps its connections while they are idle, until its process or
@@ -68,15 +68,15 @@ pub struct ConnectionUse {
 /// The connections of all replicas that count them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct OpenConnections {
-    /// By replica.
+    /// The number of open connections at each replica.
     open: BTreeMap<NodeId, u32>,
     pools: BTreeMap<PoolId, BTreeMap<NodeId, PoolShare>>,
     calls: BTreeMap<CallId, HeldConnection>,
-    /// The refused calls whose pools have busy connections to the callee, each with its caller, until that has asked.
+    /// The refused calls whose pools have only busy connections to the callee, each with its caller. `was_pool_short` removes them.
     short: BTreeMap<CallId, NodeId>,
     /// The caller whose requests need no connection.
     exempt: Option<NodeId>,
-    /// By replica and time; kept only with the record of requests.
+    /// The use of connections at each refusal, by replica and time; kept only with the record of requests.
     refusals: BTreeMap<(NodeId, Time), ConnectionUse>,
 }
 

@@ -197,7 +197,7 @@ impl<N: Node> Context<'_, N> {
         &self.core.directory
     }
 
-    /// As [`Simulation::listed`]. [`Self::directory`] is exact.
+    /// Like [`Simulation::listed`]. To find out whether one replica is listed, use [`Self::directory`].
     #[must_use]
     pub fn listed(&self, service: &str) -> Option<usize> {
         self.core.listed.get(service).map(|&count| count as usize)

@@ -34,14 +34,15 @@ pub struct Headers {
     /// The path of the call that generated this request; 0 for the request of a client.
     source: u64,
     fencing_token: Option<NonZeroU64>,
-    /// These two end at a queue: a worker does not act in the session of the sender.
+    /// The read preference and the session. Neither passes through a queue, because a worker does not act in the sender's session.
     reads: ReadPreference,
     session: Option<NonZeroU64>,
-    /// It is not on disks, because no compensation passes through a queue.
+    /// Whether the write may be compensated. It is not serialised, because no compensation passes through a queue.
     is_undoable: bool,
 }
 
-/// On a disk, this follows a fencing token where other headers have their operation, whose id is 0 or odd.
+/// The marker that follows a fencing token in serialised headers. Without a token that position has the operation's id, which is 0
+/// or odd.
 const AFTER_TOKEN: u64 = 2;
 
 impl Hash for Headers {
@@ -132,7 +133,7 @@ impl Headers {
         self.source
     }
 
-    /// Returns the headers of the call at a place.
+    /// Returns the headers for a downstream call. `place` distinguishes the calls for one request.
     #[must_use]
     pub fn for_call(self, place: u64) -> Self {
         Self { path: self.path().map_or(0, |path| stable_hash(&(path, place))), ..self }
@@ -192,7 +193,7 @@ impl Headers {
 }
 
 impl Core {
-    /// Puts headers into a request that has not left yet, if it is that of this call. Returns whether it is.
+    /// Sets the headers of an unsent packet if it is the request of this call, and returns whether it was.
     pub(crate) fn put_headers(&mut self, body: Body, id: CallId, new: Headers) -> bool {
         let Body::Call(slot) = body else { return false };
         match self.posts.get_mut(slot) {
@@ -260,7 +261,7 @@ impl Simulation {
         self.exchanges().iter().zip(headers)
     }
 
-    /// Returns those that were made to the replicas of a service, each with its number.
+    /// Returns the calls that were made to the replicas of a service, each with its number.
     #[doc(hidden)]
     pub fn exchanges_to(&self, service: &str) -> impl Iterator<Item = (u64, (&Exchange, Headers))> + Clone + use<'_> {
         let calls = &self.core.calls;

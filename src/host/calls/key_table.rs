@@ -1,4 +1,5 @@
-//! What the host remembers of each operation at each service until the end of a run, since it may always be repeated.
+//! The host's data about each operation at each service. It is kept until the end of the run, since an operation can be retried at
+//! any time.
 
 /// A map from a hash and a field to 32 bits, without removal. A hash takes about 22 bytes, and each of its fields 12.
 ///

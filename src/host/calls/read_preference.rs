@@ -26,7 +26,7 @@ impl<N: Node> Context<'_, N> {
         known.copied().unwrap_or_default()
     }
 
-    /// Raises that position. Call it with each reply to a request of the session.
+    /// Raises the [session's position](Self::session_position). Call it with each reply to a request of the session.
     pub fn raise_session_position(&mut self, headers: Headers, position: (u64, u64)) {
         if let Some(session) = headers.session() {
             let known = self.core.calls.positions.entry((session, self.first)).or_default();

@@ -377,7 +377,7 @@ impl Request {
     }
 }
 
-/// How many elements of a list a person reads.
+/// The largest number of elements of a list that are displayed.
 const LIST_SHOWN: usize = 8;
 
 impl Value {

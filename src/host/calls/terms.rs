@@ -33,7 +33,7 @@ impl Terms {
     #[must_use]
     pub fn for_call(&self, place: u64) -> Self {
         let derived = |IdempotencyKey { session, number }| IdempotencyKey {
-            // Sessions of clients are below.
+            // The top bit keeps these sessions apart from those of clients.
             session: stable_hash(&(session, number, place)) | 1 << 63,
             number: 1,
         };

@@ -1,12 +1,11 @@
 //! A node's two clocks as functions of true time: piecewise linear, exact, in integers.
 //!
-//! Both clocks of a node stand on one oscillator. A rate change (drift, or the slew with which NTP corrects) acts
-//! on both from now on, as it does on Linux; a step moves only the wall clock. The monotonic clock never steps and
-//! never runs backwards. Readings lose no fraction at a rate change: they are kept in billionths of a nanosecond
-//! and rounded down only when read.
+//! Both clocks of a node share one oscillator. A rate change (drift, or the slew with which NTP corrects) acts on both from now on,
+//! as it does on Linux; a step moves only the wall clock. The monotonic clock never steps and never runs backwards. Readings lose
+//! no fraction at a rate change: they are kept in billionths of a nanosecond and rounded down only when read.
 //!
-//! Absent here: the timers that run on these clocks. Their owner asks [`Clock::when_monotonic`] again after a
-//! rate change and [`Clock::when_wall`] also after a step.
+//! Timers are not part of this module. Their owner asks [`Clock::when_monotonic`] again after a rate change and
+//! [`Clock::when_wall`] also after a step.
 
 use partita_kernel::{Span, Time};
 
@@ -37,16 +36,16 @@ pub struct WallTime {
 /// leaves exactly the others. Instants given to one clock must not go back.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Clock {
-    /// The sum of all drifts at work, in parts per billion.
+    /// The sum of all active drifts, in parts per billion.
     drift: i64,
     /// When the present rate began.
     since: Time,
-    /// How far the monotonic clock was ahead of true time then, in billionths of a nanosecond.
+    /// How far the monotonic clock was ahead of true time at `since`, in billionths of a nanosecond.
     ahead: i128,
     /// The sum of all steps of the wall clock, in nanoseconds.
     stepped: i128,
     error_bound: Span,
-    /// When that bound was right, and by how much it has to grow since, in parts per billion.
+    /// The time at which the error bound was set, and the rate at which it grows, in parts per billion.
     bound_since: Time,
     bound_growth_ppb: u64,
 }
@@ -227,7 +226,7 @@ mod tests {
     enum Act {
         Wait(u64),
         Add(i64),
-        /// Heal one of the drifts at work, if there is one.
+        /// Removes one of the active drifts, if there is one.
         Remove(usize),
         Step(i64),
     }
@@ -243,7 +242,7 @@ mod tests {
         prop::collection::vec(act, 0..20)
     }
 
-    /// The clock as its definition has it: the sum of all pieces, and of all steps.
+    /// A reference clock that sums all intervals and all steps.
     #[derive(Default)]
     struct Oracle {
         pieces: Vec<(u64, i128)>,

@@ -5,32 +5,32 @@ use crate::NodeId;
 use crate::core::Core;
 use crate::telemetry::tally::Touch;
 
-/// How much of a node's time depends on a fault; each includes what stands before it.
+/// The aspect of a node's time that a fault affects. Each variant includes the earlier ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum ClockInfluence {
-    /// What the wall clock shows.
+    /// The readings of the wall clock.
     Wall,
-    /// What either clock shows.
+    /// The readings of both clocks.
     Both,
-    /// How fast they run, and with that when timers fire.
+    /// The rate of both clocks, and so the times at which timers fire.
     Rate,
 }
 
-/// The faults that have bent a node's clocks, in the order in which they began.
+/// The faults that have affected a node's clocks, in the order in which they began.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ClockFaults(Vec<Bend>);
 
 #[derive(Clone, Copy, Debug)]
 struct Bend {
     fault: FaultId,
-    /// What it does now.
+    /// The fault's effect while it is active.
     at_work: Option<ClockInfluence>,
     /// Its permanent effect.
     lasting: Option<ClockInfluence>,
 }
 
 impl ClockFaults {
-    /// A fault begins to bend them.
+    /// Records that a fault begins to affect the clocks.
     pub(crate) fn begin(&mut self, fault: FaultId, reach: ClockInfluence) {
         match self.0.iter_mut().find(|bend| bend.fault == fault) {
             Some(bend) => bend.at_work = Some(reach),
@@ -38,7 +38,7 @@ impl ClockFaults {
         }
     }
 
-    /// A fault is over, but for what it leaves behind.
+    /// Records the end of a fault, and the permanent effect that it `leaves`.
     pub(crate) fn end(&mut self, fault: FaultId, leaves: Option<ClockInfluence>) {
         for bend in self.0.iter_mut().filter(|bend| bend.fault == fault) {
             bend.at_work = None;
@@ -47,7 +47,8 @@ impl ClockFaults {
         self.0.retain(|bend| bend.at_work.max(bend.lasting).is_some());
     }
 
-    /// A daemon corrects the clocks by what they show: from now on they depend on every fault that has bent them.
+    /// Records a correction by the time daemon. It depends on the clocks' readings, so the rate now depends on every fault that has
+    /// affected them.
     pub(crate) fn corrected(&mut self) {
         self.0.iter_mut().for_each(|bend| bend.lasting = Some(ClockInfluence::Rate));
     }
@@ -62,7 +63,7 @@ impl ClockFaults {
 }
 
 impl Core {
-    /// Counts that a node depends on its clocks, this many times, for each fault by which that is another time.
+    /// Counts `times` uses of a node's clocks for each fault that has changed the aspect `reach`.
     #[inline]
     pub(crate) fn touch_clocks(&mut self, node: NodeId, reach: ClockInfluence, what: Touch, times: u64) {
         if times > 0 && !self.part(node).clock_faults.0.is_empty() {

@@ -1,15 +1,14 @@
 //! Natural clock drift, and NTP-like synchronisation by hosts.
 //!
-//! Every so often a host polls a server that knows the true time, and learns by how much its wall clock is wrong, but for
-//! an error of the measurement. It steps the wall clock if that is much, and otherwise slews it: both clocks run a little
-//! faster or slower until the difference is made up (the step threshold and the slew limit of Mills, Martin, Burbank and
-//! Kasch, RFC 5905, 2010, section 11.3; `ntpd` has 128 ms and 500 ppm). It does not discipline the frequency: a drift is
-//! made up for at every poll anew. So `wall_now` can give a bound that is true: what was measured, the error of the
-//! measurement, and what the clock may have drifted since.
+//! A host periodically polls a server that knows the true time, and measures the offset of its wall clock with some error. It steps
+//! the wall clock if the offset is large. Otherwise it slews: both clocks run a little faster or slower until the offset is gone
+//! (the step threshold and the slew limit of Mills, Martin, Burbank and Kasch, RFC 5905, 2010, section 11.3; `ntpd` has 128 ms and
+//! 500 ppm). It does not discipline the frequency, so drift is corrected again at every poll. The bound that `wall_now` reports is
+//! the measured offset, plus the error of the measurement, plus the possible drift since.
 //!
-//! Daemons differ in when they believe that the clock has to be stepped. By default the first measurement is enough, as for
-//! `systemd-timesyncd`; `ntpd` takes it for a spike until nothing else has been measured for 300 s, its stepout threshold.
-//! Meanwhile the clock stays as wrong as it is, and knows nothing of it.
+//! Daemons differ in how soon they step the clock. By default one measurement is enough, as for `systemd-timesyncd`. `ntpd` treats
+//! a large offset as a spike until it has lasted 300 s, its stepout threshold. Meanwhile the clock stays wrong, and its bound does
+//! not show it.
 
 use partita_kernel::{Draw, EventId, Span, Time};
 
@@ -33,7 +32,7 @@ pub struct ClockSync {
     pub step_threshold: Span,
 }
 
-/// A host's daemon.
+/// The state of a host's time daemon.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Daemon {
     polls: u64,
@@ -41,19 +40,19 @@ pub(crate) struct Daemon {
     updated_at: Option<u64>,
     /// The slew under way, and the event of its end.
     slew: Option<(Drift, Option<EventId>)>,
-    /// The faults that keep it from its server.
+    /// The faults that disconnect the daemon from its server.
     losses: Vec<FaultId>,
-    /// The bounds that faults let its wall clock claim.
+    /// The false error bounds that faults make the wall clock report.
     lies: Vec<(FaultId, Span)>,
 }
 
-/// A drift by which no clock comes to a stop or runs twice as fast, from that many parts per billion.
+/// Converts parts per billion to a drift, or to no drift if they are out of range.
 fn drift(ppb: i64) -> Drift {
     Drift::from_ppb(ppb).unwrap_or_default()
 }
 
 impl Core {
-    /// Gives each clock the drift of its oscillator, and lets the daemons begin.
+    /// Gives each clock the drift of its oscillator, and starts the time daemons.
     pub(crate) fn start_clocks(&mut self) {
         for index in 0..self.parts.len() {
             let node = NodeId(u32::try_from(index).unwrap_or(u32::MAX));
@@ -72,20 +71,20 @@ impl Core {
         }
     }
 
-    /// What a node's wall clock shows, with the bound that it claims.
+    /// Returns the reading of a node's wall clock, with the error bound that it reports.
     pub(crate) fn wall_at(&self, node: NodeId) -> WallTime {
         let part = &self.parts[node.0 as usize];
         let shown = part.clock.wall_at(self.now());
         part.daemon.lies.last().map_or(shown, |&(_, error)| WallTime { error, ..shown })
     }
 
-    /// The faults that let a node's wall clock claim a bound.
+    /// Counts a clock reading for each fault that falsifies the node's error bound.
     pub(crate) fn touch_bound(&mut self, node: NodeId) {
         let now = self.now();
         let Self { parts, touched, .. } = self;
         let part = &parts[node.0 as usize];
         let true_bound = part.clock.wall_at(now).error;
-        // Who claims what is true anyway claims nothing.
+        // A fault that reports the true bound has no effect.
         for &(fault, _) in part.daemon.lies.iter().filter(|&&(_, claimed)| claimed != true_bound) {
             touched.entry(fault).or_default().add(Touch::ClockReadings, 1);
         }
@@ -93,7 +92,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// A node's host asks what time it is, and asks again later.
+    /// Polls the time server for a node, and schedules the next poll.
     pub(crate) fn poll_clock(&mut self, node: NodeId) {
         let now = self.now();
         let Some(sync) = self.core.part(node).clock_sync else { return };
@@ -105,7 +104,7 @@ impl Simulation {
         losses.into_iter().for_each(|fault| self.core.touch(fault, Touch::ClockReadings, 1));
         let clock = &self.core.part(node).clock;
         let next = clock.when_monotonic(now, clock.monotonic_at(now).saturating_add(sync.poll.as_nanos()));
-        // A fast clock may be there at once.
+        // On a fast clock the interval may round to zero.
         let next = next.max(now + Span::from_nanos(1));
         self.core.schedule(next, class::CLOCK, node, Event::ClockPoll { node });
     }
@@ -160,7 +159,7 @@ impl Simulation {
         self.correct(node, -slew.ppb(), 0);
     }
 
-    /// The daemon has changed the clock. Timers that this moves are moved by the faults that it makes up for.
+    /// Reschedules timers after the daemon has changed the clock. Moved timers count as effects of the faults that it corrects.
     fn correct(&mut self, node: NodeId, by: i64, kind: u64) {
         let moved = self.clock_changed(node, by, kind);
         self.core.touch_clocks(node, ClockInfluence::Rate, Touch::Timers, moved);

@@ -1,4 +1,4 @@
-//! Time as nodes see it: their clocks, the faults and the synchronisation of these, and timers.
+//! Time as nodes see it: clocks, clock faults, synchronisation and timers.
 
 pub(crate) mod clock;
 pub(crate) mod clock_faults;

@@ -57,7 +57,7 @@ impl<T> Default for Timers<T> {
 }
 
 impl<T: Copy + Ord> Timers<T> {
-    /// Sets a timer whose key has no pending setting. `cause` is the record that its event will name as its cause.
+    /// Sets a timer whose key is not pending. `cause` is the record that its event will name as its cause.
     #[inline]
     pub(crate) fn set(&mut self, core: &mut Core, node: NodeId, key: T, deadline: Deadline, cause: u64) {
         let now = core.now();
@@ -67,7 +67,7 @@ impl<T: Copy + Ord> Timers<T> {
         self.attach(handle, at, event);
     }
 
-    /// Adds a setting for a key that has none; [`Self::attach`] gives it its event.
+    /// Adds a timer whose key is not pending; [`Self::attach`] gives it its event.
     fn add(&mut self, key: T, deadline: Deadline, cause: u64) -> TimerHandle {
         self.settings = self.settings.wrapping_add(1);
         let entry = TimerEntry { key, number: self.settings, cause, deadline, at: Time::MAX, event: None };
@@ -82,7 +82,7 @@ impl<T: Copy + Ord> Timers<T> {
         TimerHandle { slot, number: self.settings }
     }
 
-    /// Notes the pending event of a setting, and when it happens.
+    /// Records the pending event of a timer, and its time.
     pub(crate) fn attach(&mut self, handle: TimerHandle, at: Time, event: Option<EventId>) {
         if let Some(entry) = self.entries.get_mut(handle.slot as usize).and_then(Option::as_mut) {
             entry.at = at;
@@ -90,38 +90,38 @@ impl<T: Copy + Ord> Timers<T> {
         }
     }
 
-    /// Takes a key's setting away; answers its pending event, to be cancelled.
+    /// Removes the timer with this key, and returns its pending event for the caller to cancel.
     pub(crate) fn remove(&mut self, key: T) -> Option<EventId> {
         let slot = self.by_key.remove(&key)?;
         self.free.push(slot);
         self.entries[slot as usize].take()?.event
     }
 
-    /// Returns the key of a setting and the record of the handler that set it; `None` if it was set again or cancelled meanwhile.
+    /// Returns the key of a timer and the record of the handler that set it; `None` if it was set again or cancelled meanwhile.
     #[inline]
     pub(crate) fn get(&self, handle: TimerHandle) -> Option<(T, u64)> {
         let entry = self.entries.get(handle.slot as usize)?.as_ref()?;
         (entry.number == handle.number).then_some((entry.key, entry.cause))
     }
 
-    /// Removes a fired setting, and returns the same as [`Self::get`].
+    /// Removes a fired timer, and returns the same as [`Self::get`].
     pub(crate) fn fire(&mut self, handle: TimerHandle) -> Option<(T, u64)> {
         let fired = self.get(handle)?;
         self.remove(fired.0);
         Some(fired)
     }
 
-    /// Notes that a setting's event has fired, and that it waits for the node.
+    /// Notes that a timer has fired, and waits in the node's run queue.
     pub(crate) fn waits(&mut self, handle: TimerHandle) {
         self.attach(handle, Time::MAX, None);
     }
 
-    /// The events of all pending settings, in the order of their keys.
+    /// Returns the events of all pending timers, in the order of their keys.
     pub(crate) fn pending(&self) -> impl Iterator<Item = EventId> + '_ {
         self.by_key.values().filter_map(|&slot| self.entries[slot as usize].as_ref()?.event)
     }
 
-    /// The pending settings that fire at another instant by this clock: setting, old event, new instant.
+    /// Returns the pending timers that move under this clock: handle, old event, new time.
     pub(crate) fn moved(&self, clock: &Clock, now: Time) -> Vec<(TimerHandle, EventId, Time)> {
         let moved = |&slot: &u32| {
             let entry = self.entries[slot as usize].as_ref()?;
@@ -131,7 +131,7 @@ impl<T: Copy + Ord> Timers<T> {
         self.by_key.values().filter_map(moved).collect()
     }
 
-    /// Forgets everything and keeps the memory. Numbers go on, so that nothing old is taken for new.
+    /// Removes all timers, and keeps the allocations. The numbering continues, so that old handles stay invalid.
     pub(crate) fn clear(&mut self) {
         self.entries.clear();
         self.by_key.clear();

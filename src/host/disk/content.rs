@@ -10,10 +10,10 @@ use std::sync::Arc;
 /// A multiple of the size of a sector, and a power of two.
 const BLOCK: usize = 4_096;
 
-/// See the module.
+/// The content of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct FileContent {
-    /// Of [`BLOCK`] bytes each.
+    /// The full blocks, of [`BLOCK`] bytes each.
     blocks: Vec<Arc<Vec<u8>>>,
     /// The rest, shorter than a block. It is not shared, because most writes are appends.
     tail: Vec<u8>,
@@ -43,7 +43,7 @@ impl FileContent {
         bytes
     }
 
-    /// Writes anywhere. A gap behind the end fills with zeros.
+    /// Writes at any offset. A gap after the end is filled with zeros.
     pub(super) fn write(&mut self, mut offset: usize, mut data: &[u8]) {
         if offset > self.len() {
             self.resize(offset);
@@ -85,7 +85,7 @@ impl FileContent {
         self.tail.resize(length % BLOCK, 0);
     }
 
-    /// Takes the blocks of `other` in place of equal ones of its own, within a range of bytes.
+    /// Within a range of bytes, shares the blocks of `other` that equal this file's own.
     pub(super) fn share(&mut self, other: &Self, range: Range<usize>) {
         let pairs = self.blocks.iter_mut().zip(&other.blocks);
         for (own, theirs) in pairs.take(range.end.div_ceil(BLOCK)).skip(range.start / BLOCK) {
@@ -96,7 +96,7 @@ impl FileContent {
     }
 }
 
-/// As one `Vec` of its bytes, so that the hash of a final state does not depend on [`BLOCK`].
+/// Hashes like one `Vec` of the bytes, so that the hash of a final state does not depend on [`BLOCK`].
 impl Hash for FileContent {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.read(0..self.len()).hash(state);

@@ -124,7 +124,7 @@ fn up_to(most: usize, draws: &mut dyn FnMut() -> u64) -> usize {
 impl CrashLoss {
     fn between(seen: &Image, left: &Image, changes: &[DiskChange], survives: &[Vec<bool>]) -> Self {
         let mut loss = Self::default();
-        // Sectors that a later write, seen first here, carried to the disk together with what was in them.
+        // The sectors that a later write has brought to the disk, together with the earlier writes to them.
         let mut carried = BTreeSet::new();
         for (change, parts) in changes.iter().zip(survives).rev() {
             let file = change.file();

@@ -1,7 +1,7 @@
 //! Disk damage other than power loss: bit rot, misdirection, failed syncs, replacement.
 //!
-//! What the disk does unnoticed is left out of the pristine copy, so that [`Disk::lies`] tells it, and is
-//! remembered, so that [`Disk::damaged`] does.
+//! Silent damage is not applied to the pristine copy, so that [`Disk::lies`] can detect it. It is also recorded for
+//! [`Disk::damaged`].
 
 use std::collections::BTreeSet;
 
@@ -94,7 +94,7 @@ impl Disk {
         dropped
     }
 
-    /// Makes the cache what it always is: what is durable, with all unsynced changes.
+    /// Rebuilds the cache from the durable content and all unsynced changes.
     fn fill_cache(&mut self) {
         self.cached = self.durable.clone();
         let mut changes: Vec<_> = self.unsynced_contents.values().flatten().chain(&self.unsynced_names).collect();
@@ -109,7 +109,7 @@ impl Disk {
         self.backups.insert(at, self.durable.clone());
     }
 
-    /// Puts another disk in the place of this one; answers how many files that takes or sets back.
+    /// Replaces the disk's content with an image, and returns the number of files that are lost or reverted.
     pub(super) fn replace(&mut self, by: Image) -> u64 {
         let lost = |name: &&String| by.named(name) != self.durable.named(name);
         let lost: Vec<_> = self.durable.names.keys().filter(lost).cloned().collect();
@@ -137,7 +137,7 @@ impl Disk {
         self.damaged.iter().map(String::as_str)
     }
 
-    /// Notes that a file is not what it was synced to be.
+    /// Records that a file's synced content was damaged.
     fn damages(&mut self, file: FileId) {
         let name = self.durable.names.iter().find(|&(_, &named)| named == file);
         self.damaged.extend(name.map(|(name, _)| name.clone()));

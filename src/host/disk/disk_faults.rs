@@ -1,7 +1,7 @@
 //! Faults of a running disk.
 //!
-//! Each fault draws by a key of its own, for each operation anew, so that faults are independent of each other and of how
-//! long operations take.
+//! Each fault has its own random key, and draws for each operation. So faults are independent of each other and of how long
+//! operations take.
 
 use partita_kernel::Draw;
 
@@ -54,7 +54,7 @@ pub enum DiskFault {
     Stall,
 }
 
-/// The factor of a disk that is as fast as it was.
+/// The factor of a disk at its normal speed.
 const NO_LONGER_PPB: u64 = 1_000_000_000;
 
 /// A class of disk operations other than syncs.
@@ -119,7 +119,7 @@ impl Simulation {
         }
     }
 
-    /// The operation at the head of a node's drive is done.
+    /// Completes the first operation in the queue of a node's drive.
     pub(crate) fn complete_disk(&mut self, node: NodeId) {
         let drive = &mut self.core.part(node).drive;
         let Some(DriveOperation { operation, what, cause, .. }) = drive.queue.pop_front() else { return };
@@ -157,7 +157,7 @@ impl Core {
         let ends = (!is_stalled).then(|| part.drive.ends_at(now, takes));
         for place in 0..part.drive.faults.len() {
             let (fault, does) = self.part(node).drive.faults[place];
-            // What takes no time takes none on a slow disk, either.
+            // A slow disk does not delay an operation that takes no time.
             let delays = match does {
                 DiskFault::Slow { factor_ppb } => factor_ppb != NO_LONGER_PPB && !takes.is_zero(),
                 does => does == DiskFault::Stall,
@@ -168,7 +168,7 @@ impl Core {
         self.part(node).drive.queue.push_back(DriveOperation { operation, what, cause, takes, ends });
     }
 
-    /// Lets a drive go on after a stall.
+    /// Resumes a drive after a stall.
     fn run_drive(&mut self, node: NodeId) {
         let now = self.now();
         for place in 0..self.part(node).drive.queue.len() {
@@ -179,7 +179,7 @@ impl Core {
         }
     }
 
-    /// Executes a disk operation on a disk that faults are acting on.
+    /// Executes a disk operation under the active faults.
     #[cold]
     pub(crate) fn apply_faultily(&mut self, node: NodeId, operation: DiskId, what: DiskOperation) -> DiskResult {
         let mut result = None;
@@ -190,7 +190,7 @@ impl Core {
             let mut draws = key.link(part.name_hash, fault.0).draws(operation.0);
             let touched = match result {
                 None => does.act_on(part, &what, &mut draws, &mut result),
-                // Another fault has already let it fail.
+                // An earlier fault has already decided the result.
                 Some(_) => 0,
             };
             self.touch(fault, Touch::DiskOperations, touched);
@@ -200,8 +200,8 @@ impl Core {
 }
 
 impl DiskFault {
-    /// Acts on an operation that is about to be executed; sets its result if it is executed here, or not at all. Answers how
-    /// much it touched.
+    /// Applies this fault to an operation that is about to run. Sets `result` if the fault fails or executes the operation itself.
+    /// Returns the number of touches to count.
     fn act_on(
         self,
         part: &mut NodeParts,

@@ -8,28 +8,28 @@ use crate::core::scale;
 use crate::disk::disk_faults::DiskFault;
 use crate::{Disk, DiskId, DiskOperation, FaultId};
 
-/// A disk and what it is doing: one operation after the other.
+/// A disk with its queue of operations, which run one at a time.
 #[derive(Clone, Debug)]
 pub(crate) struct Drive {
     pub(crate) disk: Disk,
     pub(crate) timing: DiskTiming,
     pub(crate) queue: VecDeque<DriveOperation>,
-    /// What faults do to it now, in the order in which they began.
+    /// The active faults, in the order in which they began.
     pub(crate) faults: Vec<(FaultId, DiskFault)>,
     busy_until: Time,
     operations: u64,
 }
 
-/// An operation that a drive was given.
+/// An operation in the queue of a drive.
 #[derive(Clone, Debug)]
 pub(crate) struct DriveOperation {
     pub(crate) operation: DiskId,
     pub(crate) what: DiskOperation,
     /// The record of the handler that asked for it.
     pub(crate) cause: u64,
-    /// How long it has still to work, once those before it are done.
+    /// The time that the operation still needs once the earlier ones are done.
     pub(crate) takes: Span,
-    /// When it is done, and the event of that; `None` while the drive is stalled.
+    /// The time and the event of its completion; `None` while the drive is stalled.
     pub(crate) ends: Option<(Time, Option<EventId>)>,
 }
 
@@ -89,12 +89,12 @@ impl Drive {
         self.busy_until
     }
 
-    /// Whether a fault lets nothing happen.
+    /// Whether a fault stalls the drive.
     pub(crate) fn is_stalled(&self) -> bool {
         self.faults.iter().any(|(_, fault)| *fault == DiskFault::Stall)
     }
 
-    /// Stops where it is; answers the events that do not happen then. What is under way keeps what is left of it to do.
+    /// Stalls the drive, and returns the events to cancel. Each operation keeps the time that it still needs.
     pub(crate) fn halt(&mut self, now: Time) -> Vec<EventId> {
         self.busy_until = Time::ZERO;
         let mut events = Vec::new();
@@ -106,22 +106,22 @@ impl Drive {
         events
     }
 
-    /// Stops in a crash. Writes under way reach the cache, to share its fate; syncs under way do not happen.
-    /// Answers the events of what was under way.
+    /// Stops the drive in a crash, and returns the events to cancel. Pending writes reach the cache and share its fate; pending
+    /// syncs do not happen.
     pub(crate) fn stop(&mut self) -> Vec<EventId> {
         self.busy_until = Time::ZERO;
         let mut events = Vec::new();
         for DriveOperation { what, ends, .. } in self.queue.drain(..) {
             events.extend(ends.and_then(|(_, event)| event));
             if !matches!(what, DiskOperation::Sync { .. }) {
-                // The process that would hear of an error is dead.
+                // The process is dead, so an error is ignored.
                 let _ = self.disk.execute(what);
             }
         }
         events
     }
 
-    /// Back to the start.
+    /// Resets the drive to its initial state.
     pub(crate) fn reset(&mut self) {
         self.disk.clear();
         self.queue.clear();

@@ -8,11 +8,11 @@ use super::content::FileContent;
 
 const SECTOR: usize = SECTOR_BYTES as usize;
 
-/// A file whatever its name: a rename keeps it, a file made later under an old name is another.
+/// The identity of a file. A rename keeps it; a new file under an old name gets another.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub(super) struct FileId(pub(super) u64);
 
-/// A change of a disk. Those of names are atomic; a write goes to the disk sector by sector.
+/// A change of a disk. Changes of names are atomic; a write reaches the disk sector by sector.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum DiskChange {
     Create { name: String, file: FileId },
@@ -47,7 +47,7 @@ impl DiskChange {
         }
     }
 
-    /// How many parts of it can survive a crash each without the others.
+    /// Returns the number of parts of the change that can survive a crash independently.
     pub(super) fn parts(&self) -> usize {
         self.sectors().len().max(1)
     }
@@ -130,11 +130,11 @@ impl Image {
         self.write(file, sector * SECTOR, &filled);
     }
 
-    /// Makes a change. What names a file that the image does not hold changes nothing: the file's creation was lost.
+    /// Applies a change. A change of a file that the image lacks is ignored, since the file's creation was lost.
     pub(super) fn apply(&mut self, change: &DiskChange) {
         match change {
             DiskChange::Create { name, file } => {
-                // Only where the disk lied about a file of that name.
+                // The name can exist already only if the disk was damaged.
                 let replaced = self.names.insert(name.clone(), *file);
                 self.forget(replaced);
                 self.contents.insert(*file, FileContent::EMPTY);
@@ -154,8 +154,8 @@ impl Image {
         }
     }
 
-    /// Makes those parts of `changes` that `survives` marks, in order, and no others. A sector is written as a page
-    /// cache writes it back: with all that was in it once the write was made, older writes that were lost included.
+    /// Applies the parts of `changes` that `survives` marks, in order. A sector is written back as it was in the page cache after
+    /// the write, so it includes older writes that would otherwise be lost.
     pub(super) fn apply_surviving(&mut self, changes: &[DiskChange], survives: &[Vec<bool>]) {
         let mut cache = self.clone();
         for (change, parts) in changes.iter().zip(survives) {
@@ -172,7 +172,7 @@ impl Image {
         }
     }
 
-    /// Writes a sector whose file ends after `data`: what the image still holds behind it in that sector becomes 0.
+    /// Writes the last sector of a file, and zeroes the rest of the sector after `data`.
     fn write_sector(&mut self, file: FileId, sector: usize, data: &[u8]) {
         self.write(file, sector * SECTOR, data);
         let behind = self.sector(file, sector).len().saturating_sub(data.len());

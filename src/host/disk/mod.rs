@@ -9,11 +9,11 @@
 //! 2. A rename is atomic: after a crash either the old names stand or the new ones.
 //! 3. A sector of [`SECTOR_BYTES`] is written whole or not at all; a longer write may be torn.
 //!
-//! Beside what the disk holds stands what an ideal disk would hold, so that a check can tell a node that never
-//! synced from a disk that lost what was synced ([`Disk::lies`]).
-//! The copy is made at the first lie, so an honest disk costs nothing. A failed operation is no lie.
+//! The disk also tracks the content of an ideal disk, so that a check can distinguish a node that never synced from a disk that
+//! lost synced data ([`Disk::lies`]). That copy is made at the first silent damage, so an undamaged disk pays nothing for it. A
+//! failed operation does not count as damage.
 //!
-//! Absent here: latency, queues and failing operations. The host calls [`Disk::apply`] when an operation is done.
+//! `Disk` models no latency, queue or injected error. The host calls [`Disk::apply`] when an operation is done.
 
 mod content;
 mod crash;
@@ -139,15 +139,15 @@ pub struct Disk {
     cached: Image,
     /// What the disk holds.
     durable: Image,
-    /// What the disk would hold had it never lied; `None` while it has not, and equals `durable`.
+    /// The content that an undamaged disk would have; `None` until the first damage.
     pristine: Option<Image>,
-    /// The files that it has ever damaged, lost or set back behind the process's back.
+    /// The files that were ever silently damaged, lost or reverted.
     damaged: BTreeSet<String>,
-    /// What it held when it was backed up.
+    /// The backups, by their times.
     backups: BTreeMap<Time, Image>,
     /// Unsynced changes of names, each with its number in the order of all changes.
     unsynced_names: Vec<(u64, DiskChange)>,
-    /// Unsynced changes of contents, likewise.
+    /// The unsynced changes of each file's content, numbered in the same order.
     unsynced_contents: BTreeMap<FileId, Vec<(u64, DiskChange)>>,
     /// The number of the next change, and the id of the file that it makes.
     next: u64,
@@ -263,7 +263,8 @@ impl Disk {
         Ok(new as usize)
     }
 
-    /// Writes to a file, which is made if there is none, where `offset` says, given the file's length. Answers where.
+    /// Writes to a file, and creates it if necessary. `offset` maps the file's length to the position of the write, which is
+    /// returned.
     fn write(&mut self, name: &str, offset: impl FnOnce(u64) -> u64, data: Vec<u8>) -> Result<u64, DiskError> {
         let found = self.find(name).ok();
         let length = found.map_or(0, |file| self.cached.content(file).len());
@@ -298,7 +299,7 @@ impl Disk {
 
     fn sync(&mut self, file: FileId) {
         let of_names = std::mem::take(&mut self.unsynced_names);
-        // The next writes of the file take the room of these.
+        // Keep the allocation for the file's next writes.
         let of_content = self.unsynced_contents.entry(file).or_default();
         // In this order a file's creation comes before its content. The file has a name now, so none of the changes
         // of names removes it.

@@ -58,7 +58,7 @@ fn files(disk: &Disk) -> Files {
     names.iter().map(|name| (name.clone(), content(name))).collect()
 }
 
-/// Makes everything durable; a file of its own sees to the names where no other file is left.
+/// Makes everything durable. A marker file syncs the changes of names even if no other file is left.
 fn sync_all(disk: &mut Disk) {
     disk.apply(&append("marker", b"")).expect("an empty file fits");
     for name in files(disk).keys() {

@@ -30,7 +30,7 @@ fn misdirected_sectors_lie_until_both_are_written_again() {
     assert!(disk.lies().is_empty());
 }
 
-/// Damage of any kind: a word of chance decides which.
+/// Applies a kind of damage that `draw` selects.
 fn damage(disk: &mut Disk, draw: u64) {
     let mut draws = draws(draw);
     let file = ["a", "b", "c"][(draw % 3) as usize];
@@ -47,7 +47,7 @@ fn damage(disk: &mut Disk, draw: u64) {
 proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// Whatever is done to a disk, its parts agree: what it says it holds it can read, and its bytes are counted right.
+    /// After any damage the disk is consistent: listed files can be read, and the count of bytes is right.
     #[test]
     fn a_damaged_disk_is_still_a_disk(steps in several(prop_oneof![
         3 => operation().prop_map(Ok), 1 => any::<u64>().prop_map(Err),
@@ -67,7 +67,7 @@ proptest! {
         }
     }
 
-    /// A disk that nothing is done to but dropping what failed to sync never lies.
+    /// Dropping unsynced changes alone never counts as silent damage.
     #[test]
     fn an_honest_disk_does_not_lie(steps in several(prop_oneof![
         6 => operation().prop_map(Some), 1 => Just(None),
