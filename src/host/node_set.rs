@@ -9,7 +9,7 @@ use crate::NodeId;
 pub struct NodeSet {
     /// Bit `n % 64` of word `n / 64` is node `n`. Word 0 stands apart, so that sets of a usual scenario allocate nothing.
     first: u64,
-    /// The last one is never zero, so that equal sets are equal words.
+    /// The further words. The last is never zero, so that equal sets have equal representations.
     others: Vec<u64>,
 }
 
@@ -94,7 +94,7 @@ impl NodeSet {
     }
 }
 
-/// Word by word: the standard library hashes a slice of words as bytes, in an order that depends on the machine.
+/// Hashes word by word, because the standard library hashes a slice of words as bytes, whose order depends on the machine.
 impl Hash for NodeSet {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.words().for_each(|word| word.hash(state));

@@ -58,7 +58,7 @@ impl SeenPanic {
     #[inline]
     pub(crate) fn catch<T>(act: impl FnOnce() -> T) -> Result<T, Self> {
         Self::install_hook();
-        // A panic from before this call is no node's.
+        // Discard any panic from before this call, which no node has caused.
         Self::take();
         catch_unwind(AssertUnwindSafe(act)).map_err(|panic| {
             // A program may have replaced the hook.

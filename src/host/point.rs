@@ -1,9 +1,9 @@
-//! Points in the code of nodes where a rare thing may happen, as `FoundationDB`'s BUGGIFY.
+//! Points in the code of nodes where rare behaviour can be triggered, like `FoundationDB`'s BUGGIFY.
 //!
-//! What happens there is legal: it breaks nothing that the node promises, and leads to where runs seldom come. The draw is a
-//! function of the node, the point and how often the node has passed it, so switching a point on shifts no other draw.
+//! The behaviour is legal: it breaks no promise of the node, but leads to states that runs seldom reach. The draw depends only on
+//! the node, the point and how often the node has passed it, so enabling a point shifts no other draw.
 //!
-//! A point has a name, and is not known by its place in the code, so a resolved scenario means the same in another version.
+//! A point is identified by its name and not by its place in the code, so a resolved scenario keeps its meaning across versions.
 
 use partita_kernel::{Draw, Time, stable_hash_str};
 
@@ -34,14 +34,14 @@ impl Point {
         Self { ppb, start: Time::ZERO, stop: Time::MAX, passed: 0, taken: 0 }
     }
 
-    /// As it was before any node passed it.
+    /// Resets the counts to zero.
     pub(super) const fn reset(&mut self) {
         (self.passed, self.taken) = (0, 0);
     }
 }
 
 impl Core {
-    /// Whether a point does its rare thing this time. Where none is switched on that costs a look at an empty map.
+    /// Whether a node takes the rare path of a point now. If no point is enabled, this only checks that a map is empty.
     #[inline]
     pub(crate) fn maybe(&mut self, node: NodeId, name: &str) -> bool {
         !self.maybes.is_empty() && self.pass(node, name)

@@ -13,7 +13,7 @@ pub(crate) struct Pool<T> {
 #[derive(Clone, Debug)]
 enum PoolSlot<T> {
     Used(T),
-    /// A whole word: beside half a word, values are copied in pieces that stall the processor.
+    /// A free slot. `next` is a whole word, because next to a half word, values are copied in pieces that stall the processor.
     Free {
         next: usize,
     },
@@ -26,7 +26,7 @@ impl<T> Default for Pool<T> {
 }
 
 impl<T> Pool<T> {
-    /// Stores a value and answers its slot.
+    /// Stores a value, and returns its slot.
     #[inline(always)]
     pub(crate) fn put(&mut self, value: T) -> u32 {
         let slot = self.free;

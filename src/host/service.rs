@@ -1,5 +1,5 @@
-//! Type erasure for messages: a service keeps its replicas and the messages between them by their own types, and
-//! the simulation sees only this.
+//! Type erasure for services. Each keeps its replicas and their messages with their concrete types, behind a trait object that the
+//! simulation uses.
 //!
 //! Because messages stay inside one service, all of them can live in one typed pool: a packet carries a slot
 //! number, sending allocates nothing, and handlers get a reference without a downcast.
@@ -24,7 +24,7 @@ use crate::{
     NodeId, NotDone, Reply, Request, SeenPanic, Terms, View, World,
 };
 
-/// The terms of everything that is no request.
+/// The terms that handlers other than `Node::request` see by default.
 static NO_TERMS: Terms = Terms::NONE;
 
 /// The parameters with which a factory builds a replica, at each start.
@@ -43,17 +43,17 @@ pub struct Birth {
     pub settings: u32,
 }
 
-/// Builds a replica at every start; what it knew before is on its disk or lost.
+/// Builds a replica at every start. Only its disk survives from earlier incarnations.
 pub(crate) type Factory<N> = Arc<dyn Fn(Birth) -> N + Send + Sync>;
 
 /// One service, its types erased.
 pub(crate) trait ErasedService {
     fn start(&mut self, core: &mut Core, node: NodeId);
     fn receive(&mut self, core: &mut Core, packet: &Packet, slot: u32);
-    /// Reads a replica and a message for it, and does nothing with them.
+    /// Loads a replica and a message for it into the processor's cache.
     fn read_ahead(&self, node: NodeId, slot: u32);
     fn request(&mut self, core: &mut Core, node: NodeId, accepted: &AcceptedRequest);
-    /// `seen` is what the reply says that the caller has seen of the object.
+    /// Delivers the result of a call. `seen` is the causal context of the reply.
     fn answer(
         &mut self,
         core: &mut Core,
@@ -70,13 +70,13 @@ pub(crate) trait ErasedService {
     fn timer_waits(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle) -> bool;
     /// Drops a replica's value and timers.
     fn crash(&mut self, core: &mut Core, node: NodeId);
-    /// Lets the outbox happen, after work.
+    /// Executes the outbox after the handler's work has ended.
     fn flush(&mut self, core: &mut Core, node: NodeId);
-    /// Moves the pending timers of a node to where its changed clock puts them; answers how many moved.
+    /// Reschedules a node's timers after its clock has changed, and returns how many moved.
     fn reschedule(&mut self, core: &mut Core, node: NodeId) -> u64;
     fn observe(&self, node: NodeId, view: &mut View);
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount>;
-    /// What took effect, in order, as far as a watch knows.
+    /// Returns the applied requests in order, as far as a watch knows them.
     fn applied(&self) -> Cow<'_, [Request]>;
     fn discarded(&self) -> Vec<crate::DiscardedWrite>;
     fn shard(&self) -> Option<&HostedShard>;
@@ -137,7 +137,7 @@ impl<N: Node> ReplicaGroup<N> {
         true
     }
 
-    /// Runs a handler of a replica that is up, and lets its effects follow.
+    /// Runs a handler of a replica that is up, and then processes its output.
     #[inline]
     fn run(&mut self, core: &mut Core, node: NodeId, handler: impl FnOnce(&mut N, &mut Context<'_, N>)) {
         self.run_on_terms(core, node, (&NO_TERMS, None), handler);

@@ -111,7 +111,7 @@ pub struct Simulation {
     pub(crate) next_check: u64,
     /// The number of pending events from which it is asked sooner.
     pub(crate) pending_at_next_check: usize,
-    /// What the last event has to tell.
+    /// The step that the last event has to report to the driver.
     pub(crate) told: Option<Step>,
     /// Ends the run when it is set.
     pub(crate) cancelled: Option<&'static AtomicBool>,
@@ -199,7 +199,7 @@ impl Simulation {
         }
     }
 
-    /// Lets a node's process start at this instant, after all that ends or begins to fail at it.
+    /// Schedules the start of a node's process at this instant, after the faults that end or begin at it.
     pub(crate) fn schedule_start(&mut self, node: NodeId) {
         let incarnation = self.core.part(node).incarnation;
         self.core.schedule(self.core.now(), class::START, node, Event::Start { node, incarnation });
@@ -212,13 +212,14 @@ impl Simulation {
         self.take_told().unwrap_or(Step::Ran)
     }
 
-    /// Most events have nothing to tell, and a [`Step`] is too large to be moved for each.
+    /// Takes the step to report, if there is one. It checks first, because most events have none and a [`Step`] is expensive to
+    /// move.
     #[inline(always)]
     fn take_told(&mut self) -> Option<Step> {
         if self.told.is_some() { self.told.take() } else { None }
     }
 
-    /// Lets one event happen; what there is to tell of it is in `told` then.
+    /// Processes one event. A step for the driver, if there is one, is left in `told`.
     #[inline(always)]
     fn advance(&mut self) {
         if self.core.ended.is_some() {
@@ -257,7 +258,7 @@ impl Simulation {
         true
     }
 
-    /// Loads the next events, their receivers and their messages into the cache, and answers the number of these events.
+    /// Loads the next events, their receivers and their messages into the cache, and returns the number of these events.
     ///
     /// A prefetch instruction needs `unsafe`, and a plain load soon stalls the processor. So the loads come in short loops, in which
     /// none depends on another and their misses overlap.
@@ -327,14 +328,13 @@ impl Simulation {
         }
     }
 
-    /// For what no record of the run led to.
+    /// Marks the next action as having no cause in the trace.
     const fn by_itself(&mut self) -> &mut Self {
         self.core.moment.record = NO_RECORD;
         self
     }
 
-    /// The run is over: the event that was to be next does not happen. It stays pending, so that a message in it
-    /// is in flight.
+    /// Ends the run before the next event. That event stays pending, so a message in it counts as in flight.
     #[cold]
     fn give_up_run(&mut self, class: EventClass, event: &Event) {
         let end = if !self.limits.are_passed(self.events, self.at_this_instant) {
@@ -404,7 +404,7 @@ impl Simulation {
         }
     }
 
-    /// A part of a call arrives at a host.
+    /// Handles the arrival of a call's packet at a host.
     pub(crate) fn arrive_call(&mut self, packet: Packet, slot: u32) {
         let is_held_client = self.is_held_client(packet.to);
         match *self.core.posts.get(slot) {
@@ -438,7 +438,7 @@ impl Simulation {
         }
     }
 
-    /// A request arrives: the process gets it, or the host refuses it, or no process is there.
+    /// Handles the arrival of a request: passes it to the process, refuses it, or drops it.
     fn arrive_request(&mut self, packet: Packet, call: CallId, is_overflow: bool) {
         let Packet { from, to, .. } = packet;
         let NodeState { is_up, is_ready, is_silent, service, .. } = *self.core.state(to);
@@ -468,7 +468,7 @@ impl Simulation {
         }
     }
 
-    /// A host refuses the connection of a request, because of this fault if there is one.
+    /// Refuses the connection of a request, because of this fault if there is one.
     fn refuse(&mut self, packet: Packet, call: CallId, fault: Option<FaultId>) {
         self.with_bodies(packet.to, |core, bodies| {
             core.moment.record = core.drop_packet(packet, DropCause::Refused(fault), bodies);

@@ -10,7 +10,7 @@ use crate::{Context, FaultId, InjectedErrors, Node, NodeId, Simulation};
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SwitchId(Switch);
 
-/// The effects of faults are frozen, so the fault `errors` is a switch too: one in the code of the host.
+/// The set of fault effects is frozen API, so the fault `errors` is implemented as a switch that the host itself reads.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 enum Switch {
     Named(u64),
@@ -39,7 +39,7 @@ impl SwitchId {
     }
 }
 
-/// What faults have changed of a node, in the order in which they began.
+/// The surges and switches that faults have set at a node, in the order in which they began.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NodeOverrides {
     surges: Vec<(FaultId, u64)>,

@@ -74,7 +74,7 @@ impl StalledLinks {
         self.stalls.entry(link).or_insert(Stall { fault, since: now, reconnect_after, until: Time::MAX });
     }
 
-    /// Follows a change of the cuts.
+    /// Updates the stalled links after a cut has begun or ended.
     pub(crate) fn follow_cuts(&mut self, now: Time, is_cut: impl Fn((NodeId, NodeId)) -> bool) {
         self.stalls.retain(|&link, stall| {
             let is_stalled = now < stall.until;

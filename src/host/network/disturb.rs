@@ -36,8 +36,7 @@ impl Simulation {
         }
     }
 
-    /// Both ends of a call that is open learn that its connection was reset, or the caller does: the callee may be about to
-    /// do what it was asked for.
+    /// Resets the open calls that a new fault hits. The callee may still execute their requests.
     fn reset_open_calls(&mut self, fault: FaultId) {
         let Core { calls, network, nodes, .. } = &self.core;
         let is_hit = |&(call, caller, callee): &(CallId, NodeId, NodeId)| {
@@ -117,7 +116,7 @@ impl Simulation {
         self.nodes().filter(|&node| !cut_off.contains(node) && !self.is_taken_out(node)).collect()
     }
 
-    /// Whether a packet that would arrive does not: its link is cut, or clogged.
+    /// Drops or holds an arriving packet if its link is cut or clogged, and returns whether it did.
     #[cold]
     pub(crate) fn is_stopped(&mut self, packet: Packet) -> bool {
         let Packet { from, to, number, cause, .. } = packet;
@@ -135,8 +134,7 @@ impl Simulation {
         true
     }
 
-    /// Lets a faulty connection break a call whose reply arrives: the reply is lost, or turned into a reset. Answers
-    /// whether it is lost.
+    /// Applies connection faults to an arriving reply, which is then lost or turned into a reset. Returns whether it is lost.
     #[cold]
     pub(crate) fn is_reply_lost(&mut self, packet: &Packet, slot: u32) -> bool {
         let CallPacket::Answer { result: Ok(_), .. } = self.core.posts.get(slot) else { return false };
@@ -168,7 +166,7 @@ impl Core {
         }
     }
 
-    /// The fault that refuses a request which arrives at a node that would serve it.
+    /// Returns the fault, if any, that refuses a request which its node would otherwise serve.
     pub(crate) fn refusing(&self, packet: &Packet) -> Option<FaultId> {
         if !self.network.faults.affect_arrivals() {
             return None;
@@ -186,7 +184,7 @@ impl Core {
         self.network.faults.breaks(link, names(&self.nodes, packet.from, packet.to), packet, wanted)
     }
 
-    /// Sends a packet to which more may happen than a delay.
+    /// Sends a packet that may be lost, duplicated or otherwise disturbed, and not only delayed.
     #[inline(never)]
     pub(crate) fn send_by_fate(
         &mut self,
@@ -264,7 +262,8 @@ impl Core {
         }
     }
 
-    /// Lets forgers change a packet; answers why it dies, if that is found out or nothing sensible is left.
+    /// Applies tampering faults to a packet. Returns a cause for dropping it if authentication detects the forgery, or the message
+    /// cannot be changed.
     fn forge(&mut self, packet: &Packet, forgeries: &[(FaultId, u64)], bodies: &mut dyn Bodies) -> Option<DropCause> {
         let &(first, _) = forgeries.first()?;
         if self.network.is_authenticated(&self.nodes, packet.from, packet.to) {
@@ -281,22 +280,21 @@ impl Core {
         None
     }
 
-    /// Whether a node can do anything with a packet that was meant for another one.
+    /// Whether a node can handle a packet that was meant for another one.
     fn takes(&self, taker: NodeId, packet: &Packet) -> bool {
         let service = |node: NodeId| self.nodes[node.0 as usize].service;
         let understands = matches!(packet.body, Body::Call(_)) || service(taker) == service(packet.to);
         taker != packet.from && understands
     }
 
-    /// The packet on its way to where a fault leads it.
+    /// Returns the packet, misrouted to another node if a fault says so.
     fn lead(&mut self, packet: Packet, astray: Option<(FaultId, NodeId)>) -> Packet {
         let Some((fault, taker)) = astray else { return packet };
         self.touch(fault, Touch::of(packet.body), 1);
         packet.led_astray(taker)
     }
 
-    /// Sends a copy of a message. A call is a connection, which knows its own segments again: no copy of it reaches
-    /// the process.
+    /// Sends a duplicate of a message. Calls are not duplicated, because their connection filters out repeated segments.
     fn send_copy(&mut self, packet: Packet, at: Time, bodies: &mut dyn Bodies) {
         if let Body::Message(slot) = packet.body {
             self.census.duplicated += 1;
@@ -306,8 +304,8 @@ impl Core {
         }
     }
 
-    /// Sends a packet that arrives damaged by these faults or by its link, and dies if it is no message any more. A
-    /// damaged call never parses; a damaged message is the protocol's own to misread.
+    /// Sends a packet that these faults or its link have corrupted. A corrupted call is always dropped; a corrupted message is
+    /// delivered if its type supports corruption.
     fn send_damaged(
         &mut self,
         packet: Packet,

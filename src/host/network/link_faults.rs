@@ -1,8 +1,8 @@
 //! The active faults of links and their effects on a message; also priorities, which hold messages back.
 //!
-//! Each fault draws by a key of its own, and for each message anew, as a function of the link and the message's
-//! ordinal on it. So faults are independent of each other and of what links do by themselves, and a fault shifts
-//! nothing for messages that it does not meet.
+//! Each fault has its own random key, and its draw for a message depends only on the link and the message's ordinal there. So
+//! faults are independent of each other and of the links' own behaviour, and a fault changes nothing for messages that it does not
+//! affect.
 
 use std::collections::BTreeMap;
 
@@ -19,28 +19,28 @@ use crate::network::priorities::Priorities;
 use crate::network::{DropCause, Journey, Stretch, pair, transmission};
 use crate::{CallId, FaultId, NodeId};
 
-/// Everything that faults do to links now.
+/// The active faults of all links.
 #[derive(Clone, Debug)]
 pub(crate) struct LinkFaults {
-    /// Whether a message that sets out may meet anything here: all that an undisturbed run asks then.
+    /// Whether a message needs a closer look when it is sent. An undisturbed run checks only this flag.
     watches_sending: bool,
-    /// Whether it meets something on every link.
+    /// Whether messages on every link are affected.
     meets_all: bool,
-    /// Whether one that arrives may: all that an undisturbed run asks then.
+    /// Whether a message needs a closer look when it arrives. An undisturbed run checks only this flag.
     meets_arrivals: bool,
     key: FateKey,
     cuts: Vec<(FaultId, Cut, CutAt)>,
     stalled: StalledLinks,
     rules: Vec<Rule>,
-    /// Faults that wait for a single message, by its link. A table, since every message that is sent meanwhile looks in.
+    /// The faults that wait for a single message, by link. It is a hash table, because every message looks it up.
     awaited: Table<u64, Vec<ArmedFault>>,
-    /// Each of them once, with its link.
+    /// The id and the link of each waiting fault.
     waiting: Vec<(FaultId, u64)>,
-    /// What clogs hold, in the order in which it would have arrived.
+    /// The packets that clogs hold, in the order in which they would have arrived.
     held: Vec<(FaultId, Packet)>,
-    /// When faults of single messages met theirs.
+    /// The time at which each single-message fault was triggered.
     met: BTreeMap<FaultId, Time>,
-    /// What was sent, if it is needed.
+    /// The log of sent messages, if it is kept.
     log: Option<MessageLog>,
     /// How long links hold messages back, if they are scheduled by priorities.
     priorities: Option<Priorities>,
@@ -73,7 +73,7 @@ impl LinkFault {
     }
 }
 
-/// What a rule remembers of a link.
+/// The state of a rule for one link.
 #[derive(Clone, Copy, Debug, Default)]
 struct LinkLine {
     in_burst: bool,
@@ -85,31 +85,31 @@ struct LinkLine {
 struct ArmedFault {
     fault: FaultId,
     what: MessageFault,
-    /// How many of its kind are still to come, itself included; none once it has come.
+    /// The number of matching messages until the fault's target, including the target; 0 once that is sent.
     to_come: u64,
 }
 
-/// A message that is sent, as far as faults look at it.
+/// The properties of an outgoing message that faults depend on.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Letter {
     pub(crate) journey: Journey,
     pub(crate) kind: &'static str,
     pub(crate) size_bytes: u32,
     pub(crate) is_call: bool,
-    /// Whether it goes back over a connection, so that no name has to be looked up.
+    /// Whether the message returns over a connection, and so needs no name lookup.
     pub(crate) is_answer: bool,
 }
 
-/// What faults do to one message.
+/// The combined effects of faults on one message.
 #[derive(Debug, Default)]
 pub(crate) struct Toll {
     pub(crate) dropped: Option<DropCause>,
     pub(crate) stretch: Stretch,
-    /// Faults that damage it, and the draws that say where.
+    /// The faults that corrupt the message, each with the draw that selects where.
     pub(crate) damages: Vec<(FaultId, u64)>,
-    /// Faults that forge it, and the draws that say what it says then.
+    /// The faults that forge the message, each with the draw that selects the new content.
     pub(crate) forgeries: Vec<(FaultId, u64)>,
-    /// The fault that leads it to another node than it was meant for, and that node.
+    /// The fault that misroutes the message, and the node that gets it.
     pub(crate) astray: Option<(FaultId, NodeId)>,
     /// How long after the original each of its copies arrives.
     pub(crate) copies: Vec<Span>,
@@ -120,7 +120,7 @@ pub(crate) struct Toll {
 const WHOLE_PPB: u64 = 1_000_000_000;
 const LINK_FAULTS: Purpose = Purpose::new("link fault");
 
-/// What sets the draws for calls that are open apart from those for messages.
+/// The key that separates the draws for open calls from those for messages.
 const OPEN_CALLS: u64 = 1;
 
 impl LinkFaults {
@@ -142,7 +142,7 @@ impl LinkFaults {
         }
     }
 
-    /// Back to the start, under another seed.
+    /// Resets the faults for a run with another seed.
     pub(crate) fn reset(&mut self, seed: u64) {
         let log = self.log.as_ref().map(|_| MessageLog::default());
         let priorities = self.priorities.as_ref().map(|priorities| priorities.reset(seed));
@@ -178,8 +178,8 @@ impl LinkFaults {
         self.meets_arrivals
     }
 
-    /// Whether this message, which sets out now, meets anything here. Each is asked about once: faults that wait for a
-    /// single message count it.
+    /// Counts an outgoing message for the single-message faults, and returns whether any fault may affect it. Call it once for each
+    /// message.
     pub(crate) fn count_message(&mut self, from: NodeId, to: NodeId, kind: impl FnOnce() -> &'static str) -> bool {
         let mut is_met = self.meets_all
             || self.severed(from, to).is_some()
@@ -230,23 +230,22 @@ impl LinkFaults {
         self.look();
     }
 
-    /// A fault of a single message has met it, as is said only now; whether that is news.
+    /// Records after the fact that a single-message fault was triggered. Returns whether that is new.
     pub(crate) fn count_late_hit(&mut self, fault: FaultId, sent: Time) -> bool {
         self.met.insert(fault, sent).is_none()
     }
 
-    /// When the faults of single messages met them.
+    /// Returns the times at which single-message faults were triggered.
     pub(crate) fn times_met(&self) -> impl ExactSizeIterator<Item = Time> {
         self.met.values().copied()
     }
 
-    /// When a fault of a single message met it.
+    /// Returns the time at which a single-message fault was triggered.
     pub(crate) fn met(&self, fault: FaultId) -> Option<Time> {
         self.met.get(&fault).copied()
     }
 
-    /// Ends everything of this fault and nothing of another. Answers what it held, link by link, on each link in the
-    /// order of sending.
+    /// Ends a fault on all links. Returns the packets that it held, by link and in the order of sending.
     pub(crate) fn end(&mut self, fault: FaultId) -> Vec<Packet> {
         self.cuts.retain(|&(id, ..)| id != fault);
         self.rules.retain(|rule| rule.fault != fault);
@@ -259,7 +258,7 @@ impl LinkFaults {
         self.let_go(|holder, _| holder == fault)
     }
 
-    /// Ends what this fault does to just these links; answers what it held on them, as [`Self::end`] does.
+    /// Ends a fault on these links only. Returns the packets that it held on them, as [`Self::end`] does.
     pub(crate) fn end_on(&mut self, fault: FaultId, links: &Links) -> Vec<Packet> {
         self.rules.retain(|rule| rule.fault != fault || rule.links != *links);
         self.look();
@@ -291,7 +290,7 @@ impl LinkFaults {
         self.cuts.iter().find(severs).map(|&(fault, ..)| fault)
     }
 
-    /// Holds what would arrive now if a clog is on its link; answers by which fault.
+    /// Holds an arriving packet if its link is clogged, and returns the fault.
     pub(crate) fn hold(&mut self, packet: Packet) -> Option<FaultId> {
         let is_clogged =
             |rule: &&Rule| matches!(rule.what, LinkFault::Clog) && rule.links.contain(packet.from, packet.to);
@@ -305,8 +304,8 @@ impl LinkFaults {
         self.held.len()
     }
 
-    /// Returns the other nodes to which nothing gets from `node` now, or from which nothing gets to it. If it `is_caller`, only its
-    /// calls count on the way out.
+    /// Returns the nodes that are cut off from `node` in either direction. If it `is_caller`, only its calls count on the outgoing
+    /// links.
     pub(crate) fn cut_off_from(&self, node: NodeId, is_caller: bool, now: Time) -> NodeSet {
         let mut others: NodeSet = self.stalled.partners(node, now).collect();
         for Rule { what, links, .. } in &self.rules {
@@ -346,8 +345,8 @@ impl LinkFaults {
         })
     }
 
-    /// What the faults at work do to a message that is sent now. A drop by a single message's fault goes before a
-    /// cut, a cut before all others, and those go by their starts.
+    /// Returns the effects of the active faults on a message that is sent now. A drop is blamed on a single-message fault first,
+    /// then on a cut, and then on other faults in the order of their starts.
     pub(crate) fn toll(&mut self, letter: &Letter) -> Toll {
         let Journey { from, to, .. } = letter.journey;
         let mut toll = Toll::default();
@@ -370,7 +369,7 @@ impl LinkFaults {
         toll
     }
 
-    /// Lets the faults that waited for this message, and have found it just now, do their deeds.
+    /// Applies the single-message faults whose target is this message.
     fn take_awaited(&mut self, letter: &Letter, toll: &mut Toll) {
         let link = pair(letter.journey.from, letter.journey.to);
         let Some(on_link) = self.awaited.get_mut(link) else { return };
@@ -461,7 +460,7 @@ impl Rule {
 }
 
 impl BurstLoss {
-    /// Takes a step, and says whether the message is lost. Always draws twice.
+    /// Advances the Markov chain, and returns whether the message is lost. Always draws twice.
     fn hits(&self, in_burst: &mut bool, draws: &mut impl Draw) -> bool {
         let changes = draws.chance(if *in_burst { self.ends } else { self.starts });
         *in_burst ^= changes;
@@ -477,7 +476,7 @@ impl Toll {
         }
     }
 
-    /// A call is a connection, which knows its own segments again: no copy of it reaches the process.
+    /// Adds a duplicate. Calls are not duplicated, because their connection filters out repeated segments.
     fn copy(&mut self, fault: FaultId, after: Span, letter: &Letter) {
         if !letter.is_call {
             self.copies.push(after);

@@ -44,7 +44,7 @@ pub enum Passage {
     },
 }
 
-/// See the module.
+/// The log of sent messages.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct MessageLog {
     sent: Vec<SentMessage>,
@@ -54,7 +54,7 @@ pub(crate) struct MessageLog {
 }
 
 impl MessageLog {
-    /// Enters a message; its number is given here.
+    /// Adds a message, and assigns its ordinal.
     pub(crate) fn enter(&mut self, message: SentMessage) {
         let count = self.counts.entry((message.from, message.to, message.kind)).or_default();
         *count += 1;

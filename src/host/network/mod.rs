@@ -116,7 +116,7 @@ pub(crate) struct Endpoint {
 #[derive(Clone, Debug)]
 struct LinkKind {
     link: Link,
-    /// Whether all that ever happens to a message is its latency.
+    /// Whether the link only delays messages, without loss, duplication, corruption, ordering or a limit on bandwidth.
     only_delays: bool,
 }
 
@@ -127,7 +127,7 @@ impl LinkKind {
     }
 }
 
-/// What a link with an order or a bandwidth remembers.
+/// The state of a link that is ordered or has a limited bandwidth.
 #[derive(Clone, Copy, Debug, Default)]
 struct LinkState {
     last_arrival: Time,
@@ -147,7 +147,7 @@ pub(crate) struct Network {
     draws: Draws,
 }
 
-/// One function of fates per purpose.
+/// The random keys of the network, one for each purpose.
 #[derive(Clone, Debug)]
 struct Draws {
     latency: FateKey,
@@ -172,7 +172,7 @@ impl Draws {
     }
 }
 
-/// A message that sets out.
+/// The time, link and ordinal of a message that is being sent.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Journey {
     pub(crate) now: Time,
@@ -218,7 +218,7 @@ pub(crate) fn names(nodes: &[NodeState], from: NodeId, to: NodeId) -> (u64, u64)
     (nodes[from.0 as usize].end.name, nodes[to.0 as usize].end.name)
 }
 
-/// Counts a message on its link, and answers its number there.
+/// Counts a message on its link, and returns its ordinal there.
 #[inline]
 pub(crate) fn next_ordinal(nodes: &mut [NodeState], from: NodeId, to: NodeId) -> u64 {
     let count = nodes.len();
@@ -237,7 +237,7 @@ impl Endpoint {
         Self { name, zone, overridden: false, sent: Ordinals::default() }
     }
 
-    /// Back to the start.
+    /// Resets the counters of sent messages.
     pub(crate) fn reset(&mut self) {
         self.sent.clear();
     }
@@ -257,7 +257,7 @@ impl Network {
         }
     }
 
-    /// Back to the start, under another seed.
+    /// Resets the network for a run with another seed.
     pub(crate) fn reset(&mut self, seed: u64) {
         self.lines.clear();
         self.faults.reset(seed);
@@ -308,7 +308,7 @@ impl Network {
         self.overrides.get(pair(from, to)).copied()
     }
 
-    /// Whether forged messages are found out on this link.
+    /// Whether this link detects forged messages.
     pub(crate) fn is_authenticated(&self, nodes: &[NodeState], from: NodeId, to: NodeId) -> bool {
         self.kinds[self.kind_of(nodes, from, to) as usize].link.authenticated
     }
@@ -318,7 +318,7 @@ impl Network {
         self.kinds[self.kind_of(nodes, from, to) as usize].link.fifo
     }
 
-    /// When a copy that a fault makes arrives: in its order, if the link keeps one.
+    /// Returns the arrival time of a duplicate that a fault makes. On an ordered link it cannot overtake earlier messages.
     pub(crate) fn copy_arrives(&mut self, nodes: &[NodeState], from: NodeId, to: NodeId, at: Time) -> Time {
         if !self.keeps_order(nodes, from, to) {
             return at;

@@ -5,10 +5,9 @@ use std::hint::black_box;
 
 use crate::NodeId;
 
-/// The counters of one sender. Sparse while it talks to few nodes; dense, one counter for each node, from the
-/// point on at which that takes no more memory. So memory follows the links in use, never the square of the nodes.
-/// Counters have 8 bits until the first one needs more: what does not fit into the cache costs more than counting.
-/// A thousand nodes that all talk to each other need a megabyte.
+/// The counters of one sender. They are sparse while it talks to few nodes, and become a dense array once that takes no more
+/// memory. So memory grows with the links in use, not with the square of the nodes. Counters have 8 bits until one overflows,
+/// because cache misses cost more than the counting. A thousand nodes that all talk to each other need a megabyte.
 #[derive(Clone, Debug)]
 pub(crate) enum Ordinals {
     Sparse8(Sparse<u32, 8>),
@@ -25,7 +24,7 @@ pub(crate) struct Sparse<S, const COUNT_BITS: u32> {
     used: u32,
 }
 
-/// An integer as wide as what it stores.
+/// An unsigned integer type that stores a slot or a counter.
 pub(crate) trait Word: Copy + Default + Into<u64> {
     /// The low bits of a word.
     fn low_of(word: u64) -> Self;
@@ -127,7 +126,7 @@ impl Ordinals {
     }
 }
 
-/// Counts one up, unless the count would not fit.
+/// Increments a counter and returns its old value, or `None` if it would overflow.
 #[inline]
 fn count(count: &mut u8) -> Option<u64> {
     let ordinal = *count;

@@ -53,7 +53,7 @@ impl Priorities {
     pub(crate) fn new(settings: PrioritySettings, seed: u64) -> Self {
         let points = FateKey::new(seed, Purpose::new("priority change")).link(0, 0);
         let count = u64::from(settings.depth.saturating_sub(1));
-        // Each is held for another time, so that they differ among themselves, too.
+        // Each change point has a different hold, so that held messages are also ordered among themselves.
         let hold = |point: u64| settings.spread + Span::from_nanos(share(settings.spread, point, count));
         let change = |point: u64| (points.draws(point).below(settings.messages), hold(point + 1));
         let mut changes: Vec<_> = (0..count).map(change).collect();
@@ -61,12 +61,12 @@ impl Priorities {
         Self { settings, chains: FateKey::new(seed, Purpose::new("message priority")), changes, sent: 0 }
     }
 
-    /// The same under another seed, at the start.
+    /// Returns fresh priorities with the same settings and another seed.
     pub(crate) fn reset(&self, seed: u64) -> Self {
         Self::new(self.settings, seed)
     }
 
-    /// How long the message that is sent now is held, being of this kind; each message is asked for once.
+    /// Returns the hold of a message of this kind that is sent now. Call it once for each message.
     pub(crate) fn hold(&mut self, journey: &Journey, kind: &str) -> Span {
         let number = self.sent;
         self.sent += 1;
@@ -112,7 +112,7 @@ mod tests {
             let holds: Vec<_> = chains.iter().map(|(link, kind)| priorities.hold(link, kind)).collect();
             let again: Vec<_> = chains.iter().rev().map(|(link, kind)| priorities.hold(link, kind)).rev().collect();
             assert_eq!(holds, again);
-            // Those below a nanosecond are none.
+            // Holds below a nanosecond round to zero, and so coincide.
             assert!(holds.iter().collect::<BTreeSet<_>>().len() >= chains.len() - 4);
             assert!(holds.iter().all(|hold| *hold < SETTINGS.spread));
         }
@@ -154,7 +154,7 @@ mod tests {
             let mut priorities = Priorities::new(settings, seed);
             let holds: Vec<_> = (0..200).map(|_| priorities.hold(&journey("a", "b"), "ask")).collect();
             let held: Vec<_> = (0..200).filter(|&at| holds[at] > settings.spread).collect();
-            // Two that fall on one message are one.
+            // Two change points can fall on the same message.
             assert!((1..=3).contains(&held.len()) && held.iter().all(|at| *at < 100), "{held:?}");
             assert!(holds.iter().all(|hold| *hold <= settings.spread + settings.spread));
             seen.extend(held);

@@ -54,10 +54,10 @@ pub struct MemoryLimit {
     pub after: Span,
 }
 
-/// The holder of a process that has ended itself, or has failed its liveness probe. It is no fault of the plan.
+/// The pseudo-fault that keeps a process down after it has exited or failed its liveness probe. It is not part of the fault plan.
 pub(super) const ITSELF: FaultId = FaultId(u64::MAX);
 
-/// What faults do to a process now. All lists are in the order in which the faults began.
+/// The active faults of a process. All lists are in the order in which the faults began.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Ailments {
     slowdowns: Vec<(FaultId, u64)>,
@@ -66,9 +66,9 @@ pub(crate) struct Ailments {
     pub(super) settings: Vec<(FaultId, u32)>,
     /// When the last process started, and with which settings.
     pub(crate) last_start: (Time, u32),
-    /// What the process says that it holds, in bytes.
+    /// The memory use that the process has declared, in bytes.
     held: u64,
-    /// How it will die when its handler ends, or at once if that has ended.
+    /// The pending death of the process, which happens when its current handler ends.
     death: Option<Death>,
 }
 
@@ -76,17 +76,17 @@ pub(crate) struct Ailments {
 struct Planted {
     fault: FaultId,
     what: PlantedPanic,
-    /// How many of its events there were.
+    /// The number of matching events so far.
     met: u32,
     deaths: u32,
 }
 
-/// How a process dies by itself.
+/// The death of a process by a panic, a memory limit or its own exit.
 #[derive(Clone, Debug)]
 struct Death {
     fault: FaultId,
     after: Span,
-    /// What is noted.
+    /// The reason, for the note in the trace.
     why: String,
 }
 
@@ -104,19 +104,19 @@ impl PanicOn {
 }
 
 impl Ailments {
-    /// How slow the processor is, if it is so slow without faults: billionths of the time.
+    /// Returns the factor on processor time in parts per billion: `base_ppb` times all active slowdowns.
     pub(crate) fn slowness_ppb(&self, base_ppb: u64) -> u64 {
         let span = Span::from_nanos(base_ppb);
         self.slowdowns.iter().fold(span, |span, &(_, factor)| scale(span, factor)).as_nanos()
     }
 
-    /// Forgets what belongs to a process that has died; answers of which fault it was dying by itself, if it was.
+    /// Clears the state of a dead process. Returns the fault of its pending death, if it had one.
     pub(crate) fn crash(&mut self) -> Option<FaultId> {
         self.held = 0;
         self.death.take().map(|death| death.fault)
     }
 
-    /// Whether a handler's end concerns them.
+    /// Whether the end of each handler has to check for a planted panic or a pending death.
     const fn wait_for_handlers(&self) -> bool {
         !self.panics.is_empty() || self.death.is_some()
     }
@@ -139,7 +139,7 @@ impl Ailments {
         death
     }
 
-    /// The death of a process that holds more than one of its limits.
+    /// Returns the death of a process that exceeds one of its memory limits.
     fn out_of_memory(&self) -> Option<Death> {
         let passed = |(_, limit): &&(FaultId, MemoryLimit)| self.held > limit.bytes;
         let &(fault, MemoryLimit { bytes, after }) = self.memory_limits.iter().find(passed)?;
@@ -149,7 +149,7 @@ impl Ailments {
 }
 
 impl Core {
-    /// Whether a node's process dies of the handler that has just run.
+    /// Kills a node's process if the handler that has just run was fatal, and returns whether it was.
     pub(crate) fn falls_ill(&mut self, node: NodeId) -> bool {
         let tag = self.moment.tag;
         let ails = &mut self.part(node).ails;
@@ -167,7 +167,7 @@ impl Core {
         self.schedule(self.now(), class::FAULT_START, node, Event::Die { node });
     }
 
-    /// A process says how much it holds.
+    /// Records the memory use that a process declares, and checks its limits.
     pub(crate) fn hold(&mut self, node: NodeId, bytes: u64) {
         let ails = &mut self.part(node).ails;
         ails.held = bytes;
@@ -177,7 +177,7 @@ impl Core {
         }
     }
 
-    /// A process ends itself.
+    /// Makes a process exit at the end of its current handler.
     pub(crate) fn exit(&mut self, node: NodeId, why: &str) {
         let part = self.part(node);
         let after = part.restart_after;
@@ -191,7 +191,7 @@ impl Core {
         self.state(node).is_plain = is_plain;
     }
 
-    /// Counts work that faults make slow.
+    /// Counts a piece of work for each fault that slows the node.
     pub(crate) fn touch_slowdowns(&mut self, node: NodeId) {
         for place in 0..self.part(node).ails.slowdowns.len() {
             let (fault, _) = self.part(node).ails.slowdowns[place];
@@ -201,7 +201,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// The node, if it has a process: it is no client.
+    /// Returns the node if it is a replica, and `None` for a client.
     pub(crate) fn replica(&mut self, node: NodeId) -> Option<NodeId> {
         (self.core.state(node).service != CLIENT).then_some(node)
     }
@@ -260,7 +260,7 @@ impl Simulation {
         self.core.part(node).ails.settings.retain(|&(other, _)| other != fault);
     }
 
-    /// A process dies of itself.
+    /// Carries out the pending death of a process, and schedules its restart.
     pub(crate) fn die(&mut self, node: NodeId) {
         let Some(Death { fault, after, .. }) = self.core.part(node).ails.death.take() else { return };
         self.crash(fault, node, CrashSettings { silent: false, keeps: CrashKeeps::Everything });
@@ -269,7 +269,7 @@ impl Simulation {
         self.turned(fault, node);
     }
 
-    /// The host starts a process again that has died of itself.
+    /// Restarts a process after a panic, a memory kill or its own exit.
     pub(crate) fn revive(&mut self, fault: FaultId, node: NodeId) {
         self.restart(fault, node);
         self.turned(fault, node);
@@ -281,8 +281,8 @@ impl Simulation {
         }
     }
 
-    /// Whether a fault keeps a node down, or pauses it. A process that has ended itself is not kept down: that is its own
-    /// doing, and it has to answer for it.
+    /// Whether a fault keeps a node down or pauses it. A process that has exited by itself does not count, so its downtime is not
+    /// excused.
     pub(crate) fn is_taken_out(&self, node: NodeId) -> bool {
         let part = &self.core.parts[node.0 as usize];
         !part.run.pauses.is_empty() || part.crashes.iter().any(|holder| holder.fault != ITSELF)

@@ -1,8 +1,8 @@
 //! Computations: work that takes a core of the node's machine while the node goes on handling events.
 //!
-//! An event loop beside as many workers as there are cores: callbacks never wait for a computation, so a saturated
-//! node still refuses requests and hears its timers. [`Context::work`](crate::Context::work) is the other thing: the
-//! node itself is busy, and everything else waits.
+//! The model is an event loop beside one worker for each core. Callbacks never wait for a computation, so a saturated node still
+//! refuses requests and handles its timers. In contrast, [`Context::work`](crate::Context::work) keeps the node itself busy, and
+//! everything else waits.
 //!
 //! The guards that exist for overload would fail in a service that is saturated by `work`: it could neither refuse a
 //! request nor notice a timeout. The price is a second model of a processor; `work` is right for the short handlers of
@@ -39,11 +39,11 @@ pub(crate) struct Computations {
     running: Table<ComputationId, RunningComputation>,
     /// In the order in which they were asked for.
     waiting: VecDeque<WaitingComputation>,
-    /// By what time of the node's monotonic clock some of them have to begin.
+    /// The deadlines by which some computations have to begin, on the node's monotonic clock.
     limits: Table<ComputationId, u64>,
-    /// Those that began too late, and so took no time.
+    /// The computations that missed their deadline, and so took no time.
     skipped: Table<ComputationId, ()>,
-    /// For how long cores have computed, without what still runs.
+    /// The total core time of the finished computations.
     busy: Span,
     is_paused: bool,
 }
@@ -67,7 +67,7 @@ struct RunningComputation {
 #[derive(Clone, Copy, Debug)]
 enum ComputationEnds {
     At(Time, Option<EventId>),
-    /// After so much more computing, once the node goes on.
+    /// The node is paused, and this much computing remains.
     AfterPause(Span),
 }
 
@@ -91,12 +91,12 @@ impl Computations {
         ComputationId(self.asked)
     }
 
-    /// Gives a computation a time of the node's monotonic clock: if it begins later, it takes no time.
+    /// Sets a computation's deadline on the node's monotonic clock. If it begins later, it is skipped.
     pub(crate) fn limit(&mut self, id: ComputationId, until: u64) {
         self.limits.insert(id, until);
     }
 
-    /// Whether a computation that has ended began too late, and so took no time. It is forgotten with the answer.
+    /// Returns whether a finished computation was skipped, and forgets that.
     pub(crate) fn was_skipped(&mut self, id: ComputationId) -> bool {
         self.skipped.remove(id).is_some()
     }
@@ -119,7 +119,7 @@ impl Computations {
         self.waiting.pop_front()
     }
 
-    /// How much a pause holds.
+    /// Returns the number of running and waiting computations.
     pub(crate) fn held(&self) -> u64 {
         (self.running.len() + self.waiting.len()) as u64
     }
@@ -133,7 +133,7 @@ impl Computations {
         self.running.get_mut(id).into_iter().for_each(|running| running.ends = ends);
     }
 
-    /// Drops everything, as a crash does. What the cores have done is not taken back.
+    /// Drops all computations, as a crash does. The total of busy time stays.
     fn clear(&mut self) {
         self.requests.clear();
         self.running.clear();
@@ -174,7 +174,7 @@ impl Core {
         self.measure_cores(node);
     }
 
-    /// Begins what waits, as long as a core is free.
+    /// Starts waiting computations while a core is free.
     fn begin_computations(&mut self, node: NodeId) {
         while let Some(WaitingComputation { id, work, asked, cause }) = self.part(node).computations.next() {
             let now = self.now();
@@ -244,7 +244,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// A computation ends: its core takes the next one, and the node hears of it.
+    /// Ends a computation, starts the next one on its core, and notifies the node.
     pub(crate) fn end_computation(&mut self, node: NodeId, id: ComputationId) {
         let computations = &mut self.core.part(node).computations;
         let Some(RunningComputation { cause, cost, .. }) = computations.running.remove(id) else { return };

@@ -34,14 +34,14 @@ pub struct CrashSettings {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct KeptDown {
     pub(crate) fault: FaultId,
-    /// Whether its host answers nothing, either.
+    /// Whether the host does not respond at all, not even with refusals.
     silent: bool,
 }
 
-/// What a disk keeps in a crash.
+/// The purpose of the draws that decide what a disk keeps in a crash.
 const CRASH_STREAM: Purpose = Purpose::new("crash");
 
-/// The same where the process was down already.
+/// Like `CRASH_STREAM`, for a crash of a node that is already down.
 const CRASH_AGAIN_STREAM: Purpose = Purpose::new("crash while down");
 
 impl Simulation {
@@ -82,7 +82,7 @@ impl Simulation {
         for task in tasks {
             match task {
                 Task::Packet(packet) => self.drop_packet(packet, DropCause::ReceiverDown),
-                // It has never left.
+                // The request was never sent.
                 Task::Leave { body: Body::Call(slot), .. } => drop(self.core.posts.take(slot)),
                 _ => {}
             }
@@ -104,13 +104,12 @@ impl Simulation {
         part.stream = None;
         let dying_of = part.ails.crash();
         part.incarnation += 1;
-        // What its last handler was about to send has not left.
+        // The output of the last handler is lost.
         dying_of.into_iter().for_each(|fault| self.core.touch(fault, Touch::Processes, 1));
     }
 
-    /// A node crashes whose process is down already: a loss of power after a crash of the process takes what the page cache
-    /// still had, and a disk that is replaced is replaced.
-    /// Otherwise an overlap would weaken a fault that the report shows at work.
+    /// Applies a crash to a node that is already down: a power loss still drops the page cache, and a disk can still be replaced.
+    /// Otherwise an overlap would weaken a fault that the report shows as active.
     fn crash_again(&mut self, fault: FaultId, node: NodeId, settings: CrashSettings) {
         let number = self.core.part(node).crashed_while_down;
         self.core.part(node).crashed_while_down += 1;
@@ -121,7 +120,7 @@ impl Simulation {
         self.core.state(node).is_silent |= settings.silent;
     }
 
-    /// Counts a request that is not refused, for the fault that has silenced a host whose process was down already.
+    /// Counts an unrefused request for the fault that silenced a host whose process was already down.
     pub(crate) fn touch_silence(&mut self, node: NodeId) {
         let crashes = &self.core.part(node).crashes;
         let silenced_by = crashes.iter().find(|holder| holder.silent).map(|holder| holder.fault);
@@ -130,7 +129,7 @@ impl Simulation {
         }
     }
 
-    /// Lets a disk crash with draws of a numbered stream of the node's; answers whether it lost anything.
+    /// Crashes a node's disk with draws from a numbered stream, and returns whether it lost anything.
     fn crash_disk(&mut self, node: NodeId, keeps: CrashKeeps, (purpose, number): (Purpose, u64)) -> bool {
         self.core.stop_drive(node);
         let core = &mut self.core;
@@ -184,7 +183,7 @@ impl Simulation {
                     self.core.client_turns.push((node, true));
                 }
             }
-            // But for the next in line, the node would start.
+            // Without the next fault the node would start, so count an effect for that fault.
             Some(Release::PassedTo(next)) => self.core.touch(next, Touch::Processes, 1),
             Some(Release::StillHeld) | None => {}
         }
@@ -234,7 +233,7 @@ impl Simulation {
         state.is_held && state.service == CLIENT
     }
 
-    /// A client does one of the things that have waited, and the rest after it.
+    /// Runs one waiting task of a client after a pause, and schedules the next.
     pub(crate) fn go_on_as_client(&mut self, client: NodeId) {
         self.core.state(client).is_held = false;
         let Some(task) = self.core.dequeue(client) else { return };
@@ -258,7 +257,7 @@ impl Simulation {
         }
     }
 
-    /// A client's request leaves.
+    /// Sends a client's request.
     pub(crate) fn leave(&mut self, client: NodeId, to: NodeId, body: Body) {
         self.core.outbox.push(Outgoing::Send { to, body });
         self.core.flush(client, &mut NoBodies);
@@ -330,13 +329,14 @@ impl Simulation {
         self.clock_changed(node, -nanoseconds, 1);
     }
 
-    /// Records what is done to a host from outside.
+    /// Records an external action on a host in the trace.
     pub(crate) fn record_external(&mut self, tag: Tag, node: NodeId, c: u64, payload: u64) {
         let cause = self.occasion();
         self.core.record(tag, (node, node, c, payload), cause, String::new);
     }
 
-    /// The record of the token at which the present event happens, if it does: a fault acts when its token comes.
+    /// Returns the record of the token that has caused the current external action, if there is one. Faults act when their token is
+    /// due.
     fn occasion(&self) -> u64 {
         let CurrentEvent { record, tag, .. } = self.core.moment;
         if tag == Tag::Token {
@@ -349,7 +349,7 @@ impl Simulation {
         before.unwrap_or(NO_RECORD)
     }
 
-    /// Records a change of rate (0) or a step (1), and moves timers and the deadlines of calls; answers how many.
+    /// Records a change of rate (`kind` 0) or a step (1), and reschedules timers and the timeouts of calls. Returns how many moved.
     pub(crate) fn clock_changed(&mut self, node: NodeId, by: i64, kind: u64) -> u64 {
         self.record_external(Tag::Clock, node, by.cast_unsigned(), kind);
         let deadlines = self.core.reschedule_calls(node);
@@ -363,13 +363,13 @@ impl Simulation {
     }
 }
 
-/// What the end of one of several faults that hold a node does.
+/// The result of ending one of the faults that hold a node down or paused.
 enum Release {
-    /// It was the last.
+    /// No fault holds the node any more.
     Free,
-    /// It was the first in line; now this one is.
+    /// The oldest fault has ended, and this one is now the oldest.
     PassedTo(FaultId),
-    /// Others held the node before it and still do.
+    /// An older fault still holds the node.
     StillHeld,
 }
 

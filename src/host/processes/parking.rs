@@ -2,7 +2,7 @@
 
 use crate::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS, Simulation};
 
-/// What keeps a replica down that is not needed. No fault has this number: theirs are hashes of names.
+/// The pseudo-fault that keeps a parked replica down. Real faults have hashes of their names as ids.
 const PARKED: FaultId = FaultId(0);
 
 impl Simulation {

@@ -18,29 +18,29 @@ use crate::processes::uptime::ProcessCondition;
 use crate::switches::NodeOverrides;
 use crate::{Clock, ClockSync, Disk, Drift, HostSettings, NodeSet, ServiceRules, network};
 
-/// What the hot path needs of a node, side by side in one cache line: among many nodes, each line of its own would
-/// be a miss for every event.
+/// The state of a node that the hot path needs. It fits one cache line, because with many nodes every further line would be a miss
+/// for each event.
 #[derive(Clone, Debug)]
 #[repr(align(64))]
 pub(crate) struct NodeState {
     /// The index of its service; [`CLIENT`] for a client, which has no process of ours.
     pub(crate) service: u32,
     pub(crate) is_up: bool,
-    /// Whether it has said that it can serve.
+    /// Whether the node has called `Context::ready`.
     pub(crate) is_ready: bool,
     /// Whether it is busy or paused, so that everything waits.
     pub(crate) is_held: bool,
-    /// Whether its host answers for it while it is down.
+    /// Whether the host does not respond while the node is down, instead of refusing requests.
     pub(crate) is_silent: bool,
-    /// Whether a handler's end asks for nothing but to let its effects out: events cost nothing by themselves, and no
-    /// fault waits for the node's handlers.
+    /// Whether the end of a handler only has to send its output: events cost no processor time, and no fault watches the node's
+    /// handlers.
     pub(crate) is_plain: bool,
     pub(crate) end: network::Endpoint,
 }
 
 const _: () = assert!(size_of::<NodeState>() == 64);
 
-/// The rest of a node's host.
+/// The state of a node's host that is off the hot path.
 #[derive(Clone, Debug)]
 pub(crate) struct NodeParts {
     pub(crate) name: String,
@@ -53,18 +53,18 @@ pub(crate) struct NodeParts {
     pub(crate) computations: Computations,
     pub(crate) machine: NodeMachine,
     pub(crate) clock: Clock,
-    /// By how much its oscillator may be wrong.
+    /// The maximum drift of the oscillator.
     pub(crate) clock_drift: Drift,
     pub(crate) clock_sync: Option<ClockSync>,
-    /// How long a difference that is to be stepped has to last.
+    /// How long a large offset has to last before the clock is stepped.
     pub(crate) clock_stepout: Span,
-    /// What the wall clock believes of its error when it has just been set right.
+    /// The error bound that the wall clock reports right after a correction.
     pub(crate) clock_error_bound: Span,
     pub(crate) daemon: Daemon,
     pub(crate) clock_faults: ClockFaults,
     /// The faults that keep it down, in the order in which they began.
     pub(crate) crashes: Vec<KeptDown>,
-    /// How many crashes met it when it was down already.
+    /// The number of crashes while the node was already down.
     pub(crate) crashed_while_down: u64,
     /// The changes of its process's state, in the order of time.
     pub(crate) process_states: Vec<(Time, ProcessCondition)>,
@@ -75,16 +75,16 @@ pub(crate) struct NodeParts {
     pub(crate) stream: Option<Stream>,
     /// What an event costs before the handler adds to it.
     pub(crate) cpu: Span,
-    /// What each message costs that leaves, besides.
+    /// The additional cost of each message that a handler sends.
     pub(crate) send_cpu: Span,
     /// After how long a process that has ended itself is started again.
     pub(crate) restart_after: Span,
-    /// Work takes this many billionths of its time.
+    /// The factor on processor time, in parts per billion.
     pub(crate) slowness_ppb: u64,
     /// What faults do to the process and its processor.
     pub(crate) ails: Ailments,
     pub(crate) role: Option<(&'static str, u64)>,
-    /// Where that stands among all roles that were taken on.
+    /// The index of the current role in `Core::roles`.
     pub(crate) role_place: usize,
     /// Events scheduled for this node; breaks ties when they are shuffled.
     pub(crate) scheduled: u64,
@@ -150,7 +150,7 @@ impl NodeParts {
         }
     }
 
-    /// Whether neither what it handles nor what it sends costs anything by itself.
+    /// Whether handling and sending cost no processor time by themselves.
     pub(crate) fn works_for_nothing(&self) -> bool {
         self.cpu.is_zero() && self.send_cpu.is_zero()
     }

@@ -45,7 +45,7 @@ struct OpenProbe {
 }
 
 impl Core {
-    /// A process answers a probe. An answer after the end of the probe is ignored.
+    /// Records a process's answer to a probe. An answer after the end of the probe is ignored.
     pub(crate) fn answer_probe(&mut self, id: CallId, reply: &Reply) {
         let Some(probe) = self.probes.open.get_mut(id) else { return };
         probe.has_passed = Some(matches!(reply, Reply::Ok(_) | Reply::No(_) | Reply::Degraded(_)));
@@ -73,7 +73,7 @@ impl Simulation {
         id
     }
 
-    /// A process takes a probe, unless that has ended while it waited.
+    /// Hands a probe to the process, unless the probe has ended while it waited.
     pub(crate) fn dispatch_probe(&mut self, node: NodeId, call: CallId) {
         let (core, Some(service)) = self.parts(node) else { return };
         let Some(probe) = core.probes.open.get_mut(call) else { return };

@@ -1,8 +1,8 @@
 //! A node's processor: running and waiting handlers, and the output that running handlers send when they end.
 //!
-//! Messages leave when the handler's work ends. So a slow node is slow to send as well as to receive, and a crash
-//! during the work takes its output back. The price: a handler cannot send first and work afterwards; it has to set a
-//! timer for the work. Hosts with a separate network thread would need another rule.
+//! Messages leave when the handler's work ends. So a slow node is slow to send as well as to receive, and a crash during the work
+//! discards its output. The price: a handler cannot send first and work afterwards; it has to set a timer for the work. Hosts with
+//! a separate network thread would need another rule.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ pub(crate) struct Job {
 pub(crate) enum JobEnd {
     /// At this time, by this event.
     At(Time, Option<EventId>),
-    /// After so much more work, once the node goes on.
+    /// The node is paused, and this much work remains.
     AfterPause(Span),
 }
 
@@ -43,7 +43,7 @@ pub(crate) struct RunQueue {
     pub(crate) jobs: Vec<Option<Job>>,
     /// The faults that hold the node paused.
     pub(crate) pauses: Vec<FaultId>,
-    /// Whether the process is about to die of itself.
+    /// Whether the process is about to die of a panic, a memory limit or its own exit.
     pub(crate) is_dying: bool,
     /// Each task with the time of its arrival.
     waiting: BTreeMap<(u8, u64), (Task, Time)>,
@@ -79,12 +79,12 @@ impl RunQueue {
         self.waiting.insert((task.class().number(), self.arrivals), (task, now));
     }
 
-    /// How much a pause holds: work under way and what waits.
+    /// Returns the number of running jobs and waiting tasks.
     pub(crate) fn held(&self) -> u64 {
         (self.jobs.iter().flatten().count() + self.waiting.len()) as u64
     }
 
-    /// Starts a job and answers its number.
+    /// Starts a job, and returns its number.
     pub(crate) fn begin(&mut self, job: Job) -> u32 {
         let free = self.jobs.iter().position(Option::is_none).unwrap_or(self.jobs.len());
         if free == self.jobs.len() {
@@ -114,7 +114,7 @@ impl RunQueue {
         self.jobs.iter().flatten().filter(|job| matches!(job.ends, JobEnd::At(..))).count() as u64
     }
 
-    /// Back to the start.
+    /// Resets the queue to its initial state.
     pub(crate) fn reset(&mut self) {
         self.jobs.clear();
         self.pauses.clear();
@@ -158,7 +158,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// Work ends, and what it sends leaves.
+    /// Ends a job, and sends its output.
     pub(crate) fn end_work(&mut self, node: NodeId, number: u32) {
         let Some(job) = self.core.part(node).run.end(number) else { return };
         self.core.record(Tag::WorkDone, (node, node, u64::from(number), 0), job.cause, String::new);
@@ -172,7 +172,7 @@ impl Simulation {
         self.go_on(node);
     }
 
-    /// Runs what waits, as long as the node is free.
+    /// Runs waiting tasks as long as the node is free.
     pub(crate) fn go_on(&mut self, node: NodeId) {
         loop {
             let run = &self.core.part(node).run;

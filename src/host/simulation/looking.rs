@@ -41,7 +41,7 @@ impl Simulation {
         self.core.services.keys().map(String::as_str)
     }
 
-    /// Returns the state that a node exposes; `None` while it is down, and for a client.
+    /// Returns the state that a node exposes; an empty view while it is down, and for a client.
     #[must_use]
     pub fn observe(&self, node: NodeId) -> View {
         self.view(node, View::default())

@@ -20,14 +20,14 @@ struct Series {
     values: Vec<(Time, u64)>,
 }
 
-/// What a value says.
+/// The meaning of a reading.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ReadingKind {
-    /// There is so much from now on.
+    /// The new level of a gauge.
     Gauge,
-    /// Something took so long.
+    /// A duration.
     Span,
-    /// Something has happened.
+    /// The occurrence of an event.
     Event,
 }
 

@@ -12,8 +12,8 @@ use crate::{DropCause, FaultId};
 #[repr(u8)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Tag {
-    /// Node `a` handles a message from `b`; `c` is its ordinal on the link, times two, plus one for a copy. If it was
-    /// meant for another node, that is the link, and `c` has 2^35 times one more than that node's number added to it.
+    /// Node `a` handles a message from `b`; `c` is twice its ordinal on the link, plus one for a duplicate. For a misrouted message
+    /// the ordinal is that on the link to the intended receiver `n`, and `c` also includes (`n` + 1) * 2^35.
     Deliver = 1,
     /// A message to `a` from `b` is dropped; `c` as in [`Tag::Deliver`], times 16, plus the [`DropCause`]'s number. If a fault
     /// dropped it, the label ends with a tab and the fault's name.

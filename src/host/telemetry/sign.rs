@@ -72,16 +72,16 @@ impl Sign {
     }
 }
 
-/// From a cause to what it triggers.
+/// The delay from an event to the fault that it triggers.
 const REACTION: Span = Span::from_nanos(1);
 
-/// Everything that is looked out for in a run.
+/// The armed triggers of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TriggerWatches {
     waiting: Vec<AwaitedSign>,
-    /// What came to pass, to be collected: the number of the lookout, and when its token comes.
+    /// The triggers that have fired and were not collected yet, each with the time of its token.
     fired: Vec<(usize, Time)>,
-    /// The kinds of messages among what is still to come, each once: all that a message of another kind costs a look at.
+    /// The distinct kinds of message that triggers still wait for. Other messages are checked only against this list.
     kinds: Vec<String>,
     /// Whether a gauge trigger is pending.
     watches_gauges: bool,
@@ -94,14 +94,14 @@ struct AwaitedSign {
 }
 
 impl TriggerWatches {
-    /// Begins to look out; answers the lookout's number.
+    /// Arms a trigger, and returns its number.
     pub(crate) fn add(&mut self, lookout: Lookout) -> usize {
         self.waiting.push(AwaitedSign { lookout, seen: 0 });
         self.list_kinds();
         self.waiting.len() - 1
     }
 
-    /// Takes a sign; answers when tokens of which classes are to come for what it completes.
+    /// Counts a sign, and returns the time and class of a token for each trigger that it fires.
     pub(crate) fn see(&mut self, now: Time, node: NodeId, sign: SeenSign<'_>) -> Vec<(Time, EventClass)> {
         let at = now + REACTION;
         let mut tokens = Vec::new();
@@ -120,7 +120,7 @@ impl TriggerWatches {
         tokens
     }
 
-    /// Whether gauges matter.
+    /// Whether any trigger waits for a gauge.
     pub(crate) const fn watches_gauges(&self) -> bool {
         self.watches_gauges
     }
@@ -154,19 +154,19 @@ impl TriggerWatches {
         self.waiting.is_empty()
     }
 
-    /// What came to pass since it was last asked.
+    /// Returns the triggers that have fired since the last call.
     pub(crate) fn collect(&mut self) -> Vec<(usize, Time)> {
         std::mem::take(&mut self.fired)
     }
 
-    /// TriggerWatches for nothing any more.
+    /// Disarms all triggers.
     pub(crate) fn clear(&mut self) {
         *self = Self::default();
     }
 }
 
 impl Core {
-    /// Shows a sign to the observers that wait for it. A token tells of what it completes.
+    /// Passes a sign to the armed triggers, and schedules a token for each that fires.
     #[cold]
     pub(crate) fn show(&mut self, node: NodeId, sign: SeenSign<'_>) {
         if self.lookouts.is_empty() {

@@ -87,7 +87,7 @@ pub struct Invariants<N> {
 }
 
 impl<N> Invariants<N> {
-    /// What several watches look at; `None` if there is none.
+    /// Combines several watches into one; `None` if there is none.
     #[doc(hidden)]
     pub fn together(mut watches: Vec<Box<dyn Watch<N>>>) -> Option<Box<dyn Watch<N>>>
     where

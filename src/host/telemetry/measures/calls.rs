@@ -12,7 +12,7 @@ use crate::{
     CallError, CallId, IdempotencyKey, Key, NodeId, NodeSet, NotDone, Reply, ReplyTo, Request, Simulation, Terms,
 };
 
-/// What came of the calls that a node has made, or has been sent.
+/// The outcomes of the calls that a node has made or received.
 #[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
@@ -20,22 +20,22 @@ pub struct CallCounts {
     pub calls: u64,
     /// The time from their start until their callers learned the result.
     pub time: Span,
-    /// Those to which the callee replied with anything but a refusal.
+    /// The calls to which the callee replied with anything but a refusal.
     pub replies: u64,
     /// The replies for callers that had given up.
     pub too_late: u64,
     /// The answers to operations that had been answered before.
     pub twice: u64,
-    /// The calls that timed out, and to which the callee has replied with a refusal at most.
+    /// The calls that timed out, and that the callee has either refused or not answered.
     pub timed_out: u64,
     /// Of a callee only: the operations, where calls with one idempotency key are one, and the calls for these operations.
     pub operations: u64,
     pub attempts: u64,
     /// Of a callee only: the calls of other services, and how many of them were answered. These include the attempts that callers
-    /// withheld for want of the callee.
+    /// withheld because the callee was unavailable.
     pub inner_calls: u64,
     pub inner_calls_answered: u64,
-    /// The same by operation.
+    /// Like the two counts above, but by operation instead of by call.
     pub inner_operations: u64,
     pub inner_operations_answered: u64,
 }
@@ -162,7 +162,7 @@ impl Core {
         }
     }
 
-    /// Counts an attempt of a service that failed for want of the callee, without being sent.
+    /// Counts an attempt that a service did not send because the callee was unavailable.
     pub(crate) fn measure_withheld(&mut self, callee: NodeId, key: Option<IdempotencyKey>) {
         if self.measures.calls.is_none() {
             return;
@@ -178,7 +178,7 @@ impl Core {
         counts.inner_operations += u64::from(is_first);
     }
 
-    /// The callee replies, whether or not the caller still waits.
+    /// Counts a callee's reply, whether or not the caller still waits.
     pub(crate) fn measure_reply(&mut self, id: CallId, reply: &Reply) {
         let Some(calls) = &mut self.measures.calls else { return };
         let Some(pending) = calls.pending.get_mut(id) else { return };
@@ -197,7 +197,7 @@ impl Core {
         }
     }
 
-    /// The caller is about to learn the result of a call, if that is still open.
+    /// Counts the result of a call that is still open, just before the caller learns it.
     pub(crate) fn measure_result(&mut self, id: CallId, result: &Result<Reply, CallError>) {
         self.end_read_attempt(id, result);
         self.end_delivery(id, result);

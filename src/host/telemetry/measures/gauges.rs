@@ -7,7 +7,7 @@ use crate::telemetry::readings::{FOR_CORE, FOR_PLACE, MESSAGES, REQUESTS, RUN_QU
 use crate::telemetry::sign::SeenSign;
 use crate::{Context, Node, NodeId, Simulation};
 
-/// The gauges that are lengths of lines for the node itself.
+/// The gauges that count what waits for the node itself.
 const LINES: [&str; 4] = [WAITING, FOR_CORE, RUN_QUEUE, MESSAGES];
 
 /// One gauge of a node.

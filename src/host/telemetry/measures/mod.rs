@@ -71,7 +71,7 @@ struct NodeAccumulators {
     line_with_places: Option<TimeWeighted>,
     /// The starts of the open waits for places.
     place_waits: BTreeMap<u64, Time>,
-    /// The time that those who have left a line spent in it.
+    /// The total time of the waits that have ended.
     time_in_line: ByPeriod<Span>,
     /// The starts of the waits that the node has announced.
     waits: BTreeMap<u64, Time>,
@@ -155,7 +155,8 @@ impl Core {
         self.measures.periods.advance(self.agenda.now())
     }
 
-    /// No token announces the fault of a single message, but nothing has been measured since it met its message.
+    /// Starts periods at the single-message faults that were triggered. No token announces them, but nothing has been measured
+    /// since.
     #[cold]
     fn split_at_message_faults(&mut self) {
         let met = self.network.faults.times_met();

@@ -123,7 +123,8 @@ impl Core {
         self.set_gauge(node, MESSAGES, count);
     }
 
-    /// When each of those came that are in a line of a node now, and whether it still waits: a message that a live worker has does not.
+    /// Returns the arrival time of everything that is queued at a node, and whether it still waits. A message that a live worker
+    /// holds does not.
     pub(super) fn in_line(&self, node: NodeId) -> impl Iterator<Item = (Time, bool)> {
         let part = &self.parts[node.0 as usize];
         let announced = self.measures.node(node).into_iter().flat_map(|node| node.waits.values().copied());

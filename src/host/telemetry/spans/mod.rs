@@ -162,7 +162,7 @@ pub enum SpanOutcome {
     Open,
     Done,
     Degraded,
-    /// By the guard that the span names.
+    /// The guard that the span names has refused it.
     Refused,
     Overloaded,
     Unavailable,
@@ -175,9 +175,9 @@ pub enum SpanOutcome {
     Fenced,
     /// A lock was held for longer than the request may wait.
     LockHeld,
-    /// Because of something within it.
+    /// The span failed because a span within it did.
     Failed,
-    /// The reply said so, in the words that the span names.
+    /// The reply was "unknown", with the reason that the span names.
     Unknown,
     ConnectionRefused,
     ConnectionReset,

@@ -27,7 +27,7 @@ pub(crate) struct SpanRecorder {
     summaries: Vec<CallSummary>,
     /// The serving of each health probe, which is the root of a tree.
     probes: Table<CallId, u32>,
-    /// The span that an event works for. It is void at any other event, so that plain messages need not reset it.
+    /// The current event, and the span that it works for. Other events ignore it, so plain messages need not reset it.
     current: Option<(u64, u32)>,
     /// The last event whose further calls are incidental.
     incidental_event: Option<u64>,
@@ -125,7 +125,7 @@ impl SpanRecorder {
         self.close(index, SpanOutcome::Done, end)
     }
 
-    /// The same, unless it takes no time.
+    /// Like [`Self::add`], but skips a span of zero length.
     fn add_time(
         &mut self,
         kind: SpanKind,
@@ -301,7 +301,7 @@ impl SpanRecorder {
 
 /// The host's hooks. Each does nothing without a record.
 impl Core {
-    /// A call was opened.
+    /// Records the start of a call.
     pub(crate) fn span_call(&mut self, call: CallId, ends: (NodeId, NodeId), (request, terms): &(Request, Terms)) {
         let (now, event, service) = (self.now(), self.moment.record, self.nodes[ends.0.0 as usize].service);
         let Some(spans) = &mut self.spans else { return };
@@ -326,7 +326,7 @@ impl Core {
         spans.summaries.push(summary(request, terms));
     }
 
-    /// A request has arrived at a host whose process will get it.
+    /// Records the arrival of a request at a host whose process will get it.
     pub(crate) fn span_arrival(&mut self, call: CallId, Packet { from, to, .. }: Packet) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
@@ -334,7 +334,7 @@ impl Core {
         spans.calls.get_mut(call.0 as usize).into_iter().for_each(|[_, known]| *known = serve);
     }
 
-    /// A host begins a health probe.
+    /// Records the start of a health probe.
     pub(crate) fn span_probe(&mut self, id: CallId, node: NodeId) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
@@ -342,7 +342,7 @@ impl Core {
         spans.probes.insert(id, serve);
     }
 
-    /// A host stops waiting for a probe. Returns the index of its span.
+    /// Records the end of a health probe, and returns the index of its span.
     pub(crate) fn span_probe_end(&mut self, id: CallId, has_reached_process: bool) -> Option<usize> {
         let (now, spans) = (self.now(), self.spans.as_mut()?);
         let [_, serve] = spans.of_call(id);
@@ -354,7 +354,7 @@ impl Core {
         Some(serve as usize)
     }
 
-    /// A process begins to handle a request.
+    /// Records that a process begins to handle a request.
     pub(crate) fn span_request(&mut self, call: CallId, node: NodeId, (request, terms): &(Request, Terms)) {
         let (now, event, service) = (self.now(), self.moment.record, self.nodes[node.0 as usize].service);
         let Some(spans) = &mut self.spans else { return };
@@ -382,7 +382,7 @@ impl Core {
         }
     }
 
-    /// A process replies.
+    /// Records the reply of a process.
     pub(crate) fn span_reply(&mut self, call: CallId, node: NodeId, reply: &Reply) {
         let (now, service) = (self.now(), self.nodes[node.0 as usize].service);
         let Some(spans) = &mut self.spans else { return };
@@ -416,7 +416,7 @@ impl Core {
         SpanId::of(SpanOwner::Recorded(delivery))
     }
 
-    /// The handler that made these effects has used its processor until now, and they leave.
+    /// Records the processor time of the handler whose output is sent now.
     pub(crate) fn span_departures(&mut self, node: NodeId, effects: &[Outgoing]) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
@@ -549,7 +549,7 @@ impl Core {
         spans.current = Some((event, parent));
     }
 
-    /// A process has died, and its spans end with it.
+    /// Ends the open spans of a process that has died.
     pub(crate) fn span_crash(&mut self, node: NodeId, fault: FaultId) {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
