@@ -12,15 +12,16 @@ pub struct Backoff {
     pub max: Span,
     /// The ratio of each wait to the one before, in billionths: 2 * 10^9 doubles it.
     pub growth_ppb: u64,
-    /// How chance changes it.
+    /// The random variation of each wait.
     pub jitter: Jitter,
 }
 
-/// How chance changes a wait of v, after it was capped (Brooker, Exponential Backoff And Jitter, AWS Architecture Blog, 2015).
+/// The random variation of a wait of length v, after the cap (Brooker, Exponential Backoff And Jitter, AWS Architecture Blog,
+/// 2015).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Jitter {
-    /// v itself: callers that failed together come again together.
+    /// Exactly v, so callers that failed together retry together.
     None,
     /// Anything from 0 to v.
     #[default]
@@ -46,7 +47,7 @@ impl Default for Backoff {
 const BILLION: u64 = 1_000_000_000;
 
 impl Backoff {
-    /// The wait before attempt `number`, from 2, after a wait of `last` before the one ahead of it (zero: none).
+    /// Returns the wait before attempt `number`, from 2. `last` is the previous wait, or zero.
     #[must_use]
     pub fn wait(&self, number: u32, last: Span, draws: &mut dyn Draw) -> Span {
         let mut between = |low: Span, high: Span| Span::from_nanos(draws.in_range(low.as_nanos()..=high.as_nanos()));

@@ -94,9 +94,9 @@ pub struct OutlierDetection {
 pub struct SuccessRate {
     /// How often the replicas are compared, by their requests since the last time.
     pub interval: Span,
-    /// The fewest replicas that are compared ...
+    /// The fewest replicas that a comparison needs.
     pub min_replicas: u32,
-    /// ... and the fewest requests that each of them has had.
+    /// The fewest requests that a replica needs to be compared.
     pub min_requests: u32,
     /// The distance from the mean at which a replica is ejected, in billionths of the standard deviation.
     pub deviations: u64,

@@ -7,7 +7,7 @@ use partita_kernel::Span;
 
 use super::Reason;
 
-/// How hard a driver tries.
+/// The retry settings of a driver.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Policy {
@@ -23,8 +23,8 @@ pub struct Policy {
 }
 
 impl Default for Policy {
-    /// 5 attempts, without a timeout of their own, 10 ms before asking a target again; nothing that may have had an effect
-    /// is sent again, reads apart.
+    /// 5 attempts without their own timeout, and 10 ms before a target is asked again. Writes that may have had an effect are not
+    /// resent.
     fn default() -> Self {
         Self { attempts: 5, attempt_timeout: None, backoff: Span::from_millis(10), resends_writes: false }
     }
@@ -55,8 +55,8 @@ pub enum Done {
 }
 
 impl Done {
-    /// The same for an answer that took the place of a failure: of a read it is a definite answer that says nothing about the object; of
-    /// anything else the effect is unknown.
+    /// Adjusts the outcome for a fallback answer. For a read it is a definite answer that says nothing about the object; for any
+    /// other request the effect is unknown.
     #[must_use]
     pub fn degraded(self, is_read: bool) -> Self {
         match self {
@@ -73,7 +73,7 @@ impl Done {
 pub enum Next {
     /// Try again.
     Try {
-        /// How long to wait before.
+        /// The wait before the attempt.
         after: Span,
         /// What to send then.
         attempt: Attempt,
@@ -114,7 +114,7 @@ struct OpenOperation {
     asked: Vec<NodeId>,
 }
 
-/// Why an attempt did not do.
+/// Why an attempt has failed.
 struct Setback {
     reason: String,
     /// Whether it certainly had no effect.
@@ -211,8 +211,8 @@ impl Driver {
         Attempt { to: self.current, timeout }
     }
 
-    /// Leaves the current target for the one that it named, or the next in the list, if that was not asked yet.
-    /// Answers how long to wait before.
+    /// Switches to the target of a redirect, or to the next one in the list that was not asked yet. Returns the wait before the
+    /// attempt.
     fn move_on(&mut self, redirect: Option<NodeId>) -> Span {
         let Self { targets, current, operation, .. } = self;
         let redirect = redirect.filter(|node| targets.contains(node));

@@ -1,7 +1,7 @@
 //! Layer 3: the caller's side of a call: the first replica to ask, the next one, and when to give up.
 //!
-//! Absent here: time, chance and the network. What decides is a pure state machine; its driver makes the calls
-//! that it asks for.
+//! This module uses no clock, generator or network of its own. Decisions are made by pure state machines, whose driver makes the
+//! calls that they ask for.
 //!
 //! So the rules of redirects, fail-over and retries can be read and tested without a network.
 

@@ -1,13 +1,13 @@
 //! A set in a store that knows only whole values: the client reads, merges and writes.
 //!
-//! So the shopping cart of `DeCandia` et al., Dynamo, SOSP 2007, section 4.4: carts that were changed apart are united, so
-//! that what was put into one of them is never lost. Doing it again changes nothing.
+//! This is the shopping cart of `DeCandia` et al., Dynamo, SOSP 2007, section 4.4: concurrent carts are merged, so an added item is
+//! never lost. The merge is idempotent.
 
 use std::collections::BTreeSet;
 
 use partita_host::Value;
 
-/// The set that unites all siblings that were found, with one more element. A number counts as the set of it alone.
+/// Returns the union of all siblings that were found, with one more element. A number counts as a set of one element.
 #[must_use]
 pub fn with_element(found: &Value, element: i64) -> Value {
     let mut elements = BTreeSet::from([element]);

@@ -1,10 +1,9 @@
 //! Fault budgets: the number of replicas of a service that faults leave running. Each shard counts as a service.
 //!
-//! A replica is out while a fault keeps it down, paused or cut off from the others, or may do so: because of a turn in the
-//! fault's timetable, a planted bug or a memory limit. A fault with a budget counts the replicas that any fault keeps out when it
-//! starts, and takes no more than the budget leaves. A fault without a budget hits all its targets. Clogged nodes, and nodes whose
-//! links lose everything, count as cut off. So do nodes with a stalled or failing disk: they can store nothing, and may stop. A
-//! rolling fault counts as one node.
+//! A replica is out while a fault keeps it down, paused or cut off from the others, or may do so: because of a turn in the fault's
+//! timetable, a planted bug or a memory limit. When a fault with a budget starts, it counts the replicas that are already out, and
+//! takes no more than the budget leaves. A fault without a budget hits all its targets. Clogged nodes, and nodes whose links lose
+//! everything, count as cut off. So do nodes with a stalled or failing disk: they can store nothing, and may stop.
 //!
 //! A count at the start needs no knowledge of the future, and covers listed and triggered faults too. The price: in a scenario
 //! with generators, the removal of one fault may let a later one take more replicas. In a resolved scenario it cannot.
@@ -42,7 +41,8 @@ pub(super) struct Out {
     pub(super) rolling: Vec<NodeSet>,
 }
 
-/// The nodes of `wanted` that the budget leaves, at random if it does not leave all. Clients are in no budget.
+/// Returns the nodes of `wanted` that the budget allows, chosen at random if it does not allow all. Clients do not count against a
+/// budget.
 pub(super) fn granted(
     keep: Keep,
     wanted: &NodeSet,
@@ -93,7 +93,8 @@ pub(super) fn within_by_turns(
     wanted.iter().map(alone).collect::<Vec<_>>().iter().flat_map(NodeSet::iter).collect()
 }
 
-/// These links, if the budget allows to cut all of them; otherwise none, since a part of them would be another fault.
+/// Returns these links if the budget allows cutting all of them. Otherwise it returns none, since a subset would be a different
+/// fault.
 pub(super) fn links_within(
     budget: Option<&(Keep, Out)>,
     links: Links,

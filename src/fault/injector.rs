@@ -53,12 +53,12 @@ pub struct FaultReport {
     pub nemesis: Option<String>,
 }
 
-/// Applies one plan in one run. The host knows a fault by the stable hash of its id.
+/// Applies one plan in one run. The host identifies a fault by the stable hash of its id.
 #[derive(Clone, Debug)]
 pub struct Injector {
     pub(super) faults: Vec<Tracked>,
-    /// Starts, steps and ends to come, by class: (when, id, place in the plan). A token only says that the first of its class
-    /// is due, so the order at one instant does not depend on the order of its events.
+    /// The pending starts, steps and ends by class, as time, id and index in the plan. A token only says that the first of its
+    /// class is due, so the order at one instant does not depend on the order of the tokens.
     pub(super) due: BTreeMap<EventClass, BTreeSet<(Time, String, usize)>>,
     pub(super) seed: u64,
     /// The number of planned faults; behind them are those that were added during the run.
@@ -70,7 +70,7 @@ pub struct Injector {
 #[derive(Clone, Debug)]
 pub(super) struct Tracked {
     pub(super) fault: Fault,
-    /// For its random choices.
+    /// The stream for the fault's random choices.
     pub(super) stream: Stream,
     /// The number of the host's lookout, if it has a trigger.
     pub(super) lookout: Option<usize>,
@@ -247,7 +247,7 @@ impl Injector {
                 let mut cut = shape.resolve(simulation, &mut tracked.stream);
                 if let Some((keep, out)) = &budget {
                     let wanted = cut_off(&cut, simulation);
-                    // A part of a partition would be another fault.
+                    // A part of a partition would be a different fault, so cut nothing.
                     if granted(*keep, &wanted, out, simulation, &mut tracked.stream).len() < wanted.len() {
                         cut = nothing_of(&cut);
                     }

@@ -300,7 +300,7 @@ impl LinkSelector {
 }
 
 impl LinkEffect {
-    /// A row for each effect: its family, whether it takes nodes out, its end, and the tolerance that it needs.
+    /// Returns the profile of each effect: its family, whether it takes nodes out, its end, and the tolerance that it needs.
     pub(super) const fn profile(&self) -> Profile {
         use Demand::{Messages, Partitions, TooMuch};
         use FaultEnd::{Given, Required};

@@ -40,17 +40,17 @@ pub enum PlanMistake {
     ShareAboveOne(u64),
     /// A partition with fewer than two groups cuts nothing.
     TooFewGroups,
-    /// Two groups are the rest.
+    /// Two groups are both given as the rest.
     TwoRests,
     /// The other groups name no service, so that there is no rest.
     NoRest,
     /// Two groups list this node.
     InTwoGroups(String),
-    /// It has an end of its own and is given another.
+    /// The fault ends by itself, but is also given a length.
     EndsByItself,
-    /// It takes steps over its length, and has none.
+    /// The fault spreads its steps over its length, but has none.
     NeedsLength,
-    /// A span of time is zero that may not be.
+    /// The named duration is zero, but must be positive.
     NoTime(&'static str),
     /// It waits for a message of a node to itself, which no link carries.
     OwnMessage,

@@ -24,15 +24,15 @@ pub struct Nemesis {
     pub lasts: Option<Sampler>,
     /// The shortest time from the end of one to the start of the next; `None`: they may overlap.
     pub gap: Option<Sampler>,
-    /// None starts before.
+    /// No fault starts before this time.
     pub start: Time,
-    /// None starts from here on.
+    /// No fault starts at or after this time.
     pub stop: Time,
     /// The budget that they keep to.
     pub keep: Option<Keep>,
 }
 
-/// More faults are a mistake in the intervals, and make a report that is too long to read.
+/// The largest number of faults of one nemesis. More indicate a mistake in the intervals, and make the report too long to read.
 const MOST_FAULTS: u32 = 10_000;
 
 const EVERY: Purpose = Purpose::new("nemesis every");

@@ -28,11 +28,11 @@ pub enum NodeEffect {
     Pause,
     /// Processor, disk and network times are multiplied by these factors (in billionths, at least 10^9) while the fault lasts.
     Slow {
-        /// Work.
+        /// The factor on processor time.
         cpu_ppb: u64,
-        /// Disk operations.
+        /// The factor on the time of disk operations.
         disk_ppb: u64,
-        /// The latency of what it sends and receives.
+        /// The factor on the latency of the node's links.
         network_ppb: u64,
     },
     /// Something is wrong with the disk while the fault lasts; what it damages stays damaged.
@@ -62,14 +62,14 @@ pub enum NodeEffect {
     MemoryLimit(MemoryLimit),
     /// The process is restarted at once with other settings of its service, and with its own again when the fault ends.
     Settings {
-        /// Which ([`partita_host::Birth::settings`]).
+        /// The number of the settings ([`partita_host::Birth::settings`]).
         settings: u32,
     },
     /// The process is down while the fault lasts, and then permanently has other settings of its service.
     Upgrade {
         /// How it dies.
         how: CrashSettings,
-        /// Which ([`partita_host::Birth::settings`]).
+        /// The number of the settings ([`partita_host::Birth::settings`]).
         settings: u32,
     },
     /// A client asks for more while the fault lasts.
@@ -335,7 +335,7 @@ impl NodeEffect {
             Self::ClockBound { .. } => ("clock_bound", Clocks, false, Given, WallClocks),
             Self::Panic(_) => ("panic", Replicas, true, Given, Crashes),
             Self::MemoryLimit(_) => ("memory_limit", Replicas, true, Given, Crashes),
-            // Some wrong settings are harmless; which, is not known here.
+            // Some wrong settings are harmless, but this layer cannot tell which.
             Self::Settings { .. } => ("wrong_settings", Replicas, true, Given, TooMuch),
             Self::Upgrade { how, .. } => ("rolling_upgrade", Replicas, true, Given, death(how)),
             Self::Surge { .. } => ("surge", Targets::Clients, false, Given, Demand::Nothing),

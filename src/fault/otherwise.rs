@@ -110,7 +110,7 @@ impl Injector {
         let hit = Some(Hit::Disturbed(LinkHit::met(what.clone())));
         let fault = Fault::new(id, Effect::Links(LinkEffect::Message(what)), Time::ZERO, None);
         simulation.hold_back(fault.host_id(), &fault.id, delivery, by);
-        // It draws nothing. Its stream is opened apart, since a second one of its name would be refused.
+        // The fault draws nothing. Its stream comes from a fresh `Streams`, which would refuse to open the same name twice.
         if let Ok(stream) = Streams::new(self.seed).open(CHOICES, &fault.id) {
             self.faults.push(Tracked::new(fault, stream, hit));
         }

@@ -80,7 +80,7 @@ impl Fault {
         Some(self.start.instant()? + self.span()?)
     }
 
-    /// Its name for hosts.
+    /// Returns the id by which the host knows this fault.
     pub(super) fn host_id(&self) -> FaultId {
         FaultId(stable_hash_str(&self.id))
     }

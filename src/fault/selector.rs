@@ -40,7 +40,7 @@ pub enum Which {
     Minority,
     /// The smallest majority, at random: three of five, three of four.
     Majority,
-    /// As many as may be arbitrarily faulty where agreement needs n > 3f, at random: one of four, two of seven.
+    /// The largest number f of replicas with n > 3f, as Byzantine agreement tolerates, at random: one of four, two of seven.
     MinorityThird,
 }
 

@@ -87,7 +87,7 @@ pub struct Stage {
     pub node: NodeId,
     /// How long after the fault's start it begins.
     pub from: Span,
-    /// How long after the fault's start it ends; later than that.
+    /// How long after the fault's start it ends; later than `from`.
     pub until: Span,
 }
 
@@ -318,7 +318,7 @@ impl Program {
     }
 }
 
-/// Adds a node's turns from `first` on, until the fault ends; each with its length and what comes after it.
+/// Adds a node's turns from `first` until the fault ends. `turn` draws the length of each, and the gap after it.
 fn again_and_again(
     stages: &mut Vec<Stage>,
     node: NodeId,
@@ -423,7 +423,7 @@ impl StagedHit {
         }
     }
 
-    /// Moves the turns that have not begun behind the next look at the awaited nodes.
+    /// Delays the turns that have not begun by one interval between readiness checks.
     fn postpone(&mut self, now: Time) {
         self.next_check = now + READINESS_CHECK;
         let mut running = self.hit.clone();

@@ -24,7 +24,7 @@ impl Rate {
         if per.is_zero() { None } else { Some(Self { operations, per }) }
     }
 
-    /// The rate that a load of `ppb` billionths of this one adds to it; `None` if that is nothing.
+    /// Returns the additional rate under a load of `ppb` billionths of this one; `None` if there is none.
     pub(super) fn added_by(self, ppb: u64) -> Option<Self> {
         // In thousandths, so that neither number grows too large.
         let thousandths = ppb.saturating_sub(INTERVAL) / 1_000_000;
@@ -52,7 +52,7 @@ impl Rate {
 #[derive(Clone, PartialEq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Arrivals {
-    /// Operations start at a rate, whatever becomes of those before them.
+    /// Operations start at a rate, regardless of the outcome of earlier ones.
     Open {
         /// How often.
         rate: Rate,
@@ -80,7 +80,7 @@ pub enum Spacing {
     Poisson,
 }
 
-/// The instants of an open load, one after the other.
+/// The arrival times of an open load, in order.
 #[derive(Clone, Debug)]
 pub(super) struct Instants {
     start: Time,
@@ -89,7 +89,7 @@ pub(super) struct Instants {
     gap: Sampler,
     /// Where the next arrival is, in billionths of the mean interval.
     position: u128,
-    /// If there is one, `rate` is a multiple of its rate, with 1/s for the same rate.
+    /// The schedule, if the rate varies. `rate` is then a factor on the schedule's rate, where 1/s means unchanged.
     pub(super) schedule: Option<Arc<RateSchedule>>,
 }
 

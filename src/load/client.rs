@@ -52,9 +52,9 @@ pub(super) struct Client {
     free: BTreeSet<u32>,
     /// Operations that wait for any session.
     waiting: VecDeque<Planned>,
-    /// The last value that it saw of each object.
+    /// The last value that the client has seen of each object.
     seen: BTreeMap<Key, Value>,
-    /// The last that it was told to have seen of each object.
+    /// The latest causal context of each object.
     contexts: BTreeMap<Key, CausalContext>,
     /// The number of the next session that it opens, unique in the run.
     next_session: u64,
@@ -139,7 +139,7 @@ impl Client {
         })
     }
 
-    /// Adapts to a load in billionths of the usual one. Answers whether it has changed.
+    /// Adapts to a load in billionths of the usual one, and returns whether it has changed.
     pub(super) fn follow_load(&mut self, load_ppb: u64, now: Time, seed: u64) -> bool {
         let has_changed = std::mem::replace(&mut self.load_ppb, load_ppb) != load_ppb;
         if has_changed {
@@ -161,8 +161,8 @@ impl Client {
         self.guarded = Some(GuardedCalls::new(guards, &self.targets, (self.node, balance), (seed, &self.name)));
     }
 
-    /// Its process dies, and with it what it knew and what waited. Operations under way end as unknown, nothing waits for them,
-    /// and every session is retired: another takes its place, as after any unknown outcome.
+    /// Crashes the client, which loses its state and its waiting operations. Open operations end as unknown, and every session is
+    /// replaced by a new one, as after any unknown outcome.
     pub(super) fn crash(&mut self, now: Time) -> Vec<EndedOperation> {
         self.is_down = true;
         self.seen.clear();
@@ -191,12 +191,12 @@ impl Client {
         self.sessions.iter().filter_map(|session| Some(&session.running.as_ref()?.planned.request))
     }
 
-    /// It starts again.
+    /// Restarts the client.
     pub(super) const fn restart(&mut self) {
         self.is_down = false;
     }
 
-    /// Finds an idle session for an operation that arrives. If there is none, the operation waits; if it is down, it is lost.
+    /// Finds an idle session for an arriving operation. Without one the operation waits; if the client is down, it is lost.
     pub(super) fn place(&mut self, planned: Planned) -> Option<(u32, Planned)> {
         if self.is_down {
             let at = planned.at;
@@ -223,7 +223,8 @@ impl Client {
         }
     }
 
-    /// The session of this number, opened if it is not, connected to the present targets in a shard. By default that is the shard of its last operation.
+    /// Returns the session of this number, and opens it if necessary. It is connected to the current targets in a shard, by default
+    /// that of its last operation.
     fn session(&mut self, place: u32, shard: Option<usize>) -> &mut Session {
         let Self { sessions, targets, policy, next_session, .. } = self;
         let session = sessions.get_or_open(place, || {
@@ -251,7 +252,7 @@ impl Client {
         UnstartedOperation { client: self.index, planned, waited: until.min(self.stop).since(at), is_client_down }
     }
 
-    /// Starts an operation on an idle session. Answers what to send, unless guards direct that.
+    /// Starts an operation on an idle session. Returns the attempt to send, unless guards direct the sending.
     pub(super) fn start(&mut self, place: u32, mut planned: Planned, span: SpanId, now: Time) -> Option<Attempt> {
         if self.plan.is_generated() {
             self.fill_in(&mut planned.request);
@@ -293,7 +294,7 @@ impl Client {
         None
     }
 
-    /// Notes that the session's operation is sent to a node; answers what is to be sent, and on which terms.
+    /// Notes that the session's operation is sent to a node, and returns the request and its terms.
     pub(super) fn contact(&mut self, place: u32, to: NodeId) -> Option<(Request, Terms)> {
         let session = self.sessions.get_mut(place)?;
         let running = session.running.as_mut()?;
@@ -348,7 +349,7 @@ impl Client {
         )
     }
 
-    /// Notes by which call a session asked.
+    /// Records the id of a session's call.
     pub(super) fn asked(&mut self, place: u32, call: CallId) {
         if let Some(running) = self.sessions.get_mut(place).and_then(|session| session.running.as_mut()) {
             running.calls.push(call);
@@ -370,7 +371,7 @@ impl Client {
         }
     }
 
-    /// Takes the result of a session's last attempt, and what the client has seen of the object by it.
+    /// Handles the result of a session's last attempt, with the causal context of the reply.
     pub(super) fn react(
         &mut self,
         place: u32,
@@ -391,7 +392,7 @@ impl Client {
         }
     }
 
-    /// Notes what the client was told to have seen of the object that a session asks for.
+    /// Stores the causal context of the object that a session has asked for.
     fn note_seen(&mut self, place: u32, seen: Option<&CausalContext>) {
         let Some(seen) = seen else { return };
         let running = self.sessions.get(place).and_then(|session| session.running.as_ref());
@@ -421,7 +422,7 @@ impl Client {
             },
             Done::No(value) => Outcome::No(value),
             Done::NotDone(reason) => Outcome::Fail(reason),
-            // Nothing was to be changed yet.
+            // The operation has only read so far, so it certainly had no effect.
             Done::Unknown(reason) if running.is_preparing() => Outcome::Fail(reason),
             Done::Unknown(reason) => Outcome::Info(reason),
         };
@@ -440,12 +441,12 @@ impl Client {
         Some(Reaction::End(Box::new(ended)))
     }
 
-    /// The work of its guards.
+    /// Returns the statistics of the client's guards.
     pub(super) fn guards(&self, now: Time) -> impl Iterator<Item = GuardAccount> + '_ {
         self.guarded.iter().flat_map(move |guarded| guarded.accounts(now))
     }
 
-    /// What there is to draw of its guards.
+    /// Returns the levels of the client's guards, for charts.
     pub(super) fn levels(&self, now: Time) -> impl Iterator<Item = (&'static str, u64)> + '_ {
         self.guarded.iter().flat_map(move |guarded| guarded.levels(now))
     }

@@ -31,7 +31,8 @@ pub struct Balancer {
     listed: Vec<usize>,
     /// The position among the listed replicas at which the turns begin.
     first: usize,
-    /// The next in turn for a new attempt, and for a request that leaves a replica. With one turn for both, a replica that is down would be asked more often.
+    /// The next replica in turn, for new attempts and for failovers. With a single turn for both, a replica that is down would be
+    /// asked more often.
     turns: [Option<usize>; 2],
     /// Whether a replica has redirected a request, and the leader that was named last.
     has_leaders: bool,
@@ -42,7 +43,7 @@ pub struct Balancer {
 struct KnownReplica {
     /// This caller's requests in flight.
     in_flight: u32,
-    /// When it was listed, if not from the beginning. [`Time::MAX`]: at the next choice.
+    /// When the replica joined the list, if not at the beginning. [`Time::MAX`] is replaced by the time of the next choice.
     joined: Option<Time>,
 }
 
@@ -62,7 +63,7 @@ pub struct ReplicaQuery<'a> {
 }
 
 impl Balancer {
-    /// A balancer whose turns begin with listed replica number `first`, counted around.
+    /// Returns a balancer whose turns begin at the listed replica with the index `first`, modulo their number.
     ///
     /// # Panics
     /// If there are no replicas.
@@ -111,7 +112,7 @@ impl Balancer {
         }
     }
 
-    /// Takes over the present directory.
+    /// Updates the list of replicas from the current directory.
     pub fn refresh(&mut self, directory: &Directory) {
         if self.directory != *directory {
             self.directory = directory.clone();
@@ -163,7 +164,7 @@ impl Balancer {
 
     /// Chooses among the listed replicas that are not ejected and have not refused the request; `None` if there is none.
     pub fn choose(&mut self, query: ReplicaQuery<'_>, now: Time, draws: &mut dyn Draw) -> Option<NodeId> {
-        // No rule has a choice, and none draws.
+        // With a single replica, these rules have no choice and draw nothing.
         if let ([only], [], None) = (&self.replicas[..], query.refused, &self.outliers)
             && self.slow_start.is_none()
             && self.by != BalanceBy::Random
@@ -239,7 +240,7 @@ impl Balancer {
         }
     }
 
-    /// The number of steps from one replica to another, counted around.
+    /// Returns the number of steps from one replica to another, wrapping around.
     fn distance(&self, from: usize, to: usize) -> usize {
         (to + self.replicas.len() - from) % self.replicas.len()
     }
@@ -277,7 +278,7 @@ impl Balancer {
         u64::try_from(share).unwrap_or(FULL_WEIGHT).clamp(LEAST_WEIGHT, FULL_WEIGHT)
     }
 
-    /// The caller has chosen this replica itself: where replicas take turns, the next one follows it.
+    /// Records the caller's own choice of a replica, so that the round robin continues after it.
     pub(crate) fn has_chosen(&mut self, replica: NodeId) {
         if let (BalanceBy::RoundRobin | BalanceBy::LeastRequest, Some(index)) = (self.by, self.index(replica)) {
             self.turns[0] = Some(index + 1);
@@ -302,7 +303,7 @@ impl Balancer {
         self.leader = self.leader.filter(|&leader| leader != replica);
     }
 
-    /// A request leaves for a replica.
+    /// Records that a request is sent to a replica.
     pub fn begin(&mut self, replica: NodeId, now: Time) {
         if let Some(index) = self.index(replica) {
             self.outliers.iter_mut().for_each(|outliers| outliers.begin(index, now));

@@ -18,7 +18,7 @@ impl ShardBalancers {
         Self { each: vec![whole], directory: Directory::default(), is_split: false }
     }
 
-    /// Takes over the present directory, which also tells whether the service has shards.
+    /// Updates the balancers from the current directory, which also tells whether the service has shards.
     pub(crate) fn refresh(&mut self, directory: &Directory) {
         if self.directory == *directory {
             return;

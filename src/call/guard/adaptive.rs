@@ -4,11 +4,11 @@ use partita_kernel::{Draw, Span, Time};
 
 use super::{Admission, Candidate, FailureKind, Feedback, Gate, Permit};
 
-/// A limit on the number of requests at once that finds itself what the service bears, by how long answers take. Others are refused.
+/// A limit on concurrent requests that adapts to the latency of their answers. Requests above it are refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct AdaptiveLimit {
-    /// How it finds it.
+    /// The rule by which the limit adapts.
     pub algorithm: Algorithm,
     /// The smallest limit.
     pub min: u32,
@@ -54,7 +54,7 @@ struct Adaptive {
     settings: AdaptiveLimit,
     limit: f64,
     busy: u32,
-    /// The latency of the last minutes.
+    /// The long-term average of the latency.
     long: Mean,
     /// The latency without load, as far as it is known, and the answers since.
     lowest: Option<f64>,
@@ -70,7 +70,7 @@ struct Mean {
 
 /// The weight of a sample is that of one among this many.
 const LONG: f64 = 600.0;
-/// The first samples, of which the mean counts.
+/// The number of initial samples that are averaged equally.
 const WARM_UP: u32 = 10;
 
 impl Mean {
@@ -82,7 +82,7 @@ impl Mean {
     }
 }
 
-/// A latency above this is a sign of overload where nothing else tells.
+/// The latency above which AIMD assumes overload.
 const TOO_LONG: Span = Span::from_secs(5);
 
 impl Adaptive {
@@ -146,7 +146,7 @@ impl Gate for Adaptive {
         let is_overloaded = match feedback {
             Feedback::Success => Some(false),
             Feedback::Failure(FailureKind::Timeout | FailureKind::Overloaded) => Some(true),
-            // A quick failure is no good latency.
+            // A quick failure must not count as a low latency.
             _ => None,
         };
         if let Some(is_overloaded) = is_overloaded {

@@ -11,7 +11,7 @@ use super::{Admission, Candidate, Failures, Feedback, Gate, Permit};
 ///
 /// Closed, it lets all requests through. Once too many of the last ones have failed, it is open and refuses all. After
 /// [`open_for`](Self::open_for) the next request finds it half-open: a few are let through, and when all of these have ended it
-/// closes or opens again. What an earlier state has let through tells it nothing.
+/// closes or opens again. Requests that were admitted in an earlier state are ignored.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CircuitBreaker {
@@ -19,7 +19,7 @@ pub struct CircuitBreaker {
     pub failure_rate: u64,
     /// The requests that it looks at.
     pub window: BreakerWindow,
-    /// The fewest requests in the window that show a share.
+    /// The fewest requests in the window for which the failure rate is evaluated.
     pub min_calls: u32,
     /// How long it refuses all requests.
     pub open_for: Span,
@@ -29,7 +29,7 @@ pub struct CircuitBreaker {
     pub half_open_for: Option<Span>,
     /// Requests that take as long as this count like failures, whatever their answer.
     pub slow_after: Option<Span>,
-    /// The failures that it counts. Others tell it nothing.
+    /// The failures that it counts. Others are ignored.
     pub on: Failures,
 }
 
@@ -88,7 +88,7 @@ enum BreakerState {
     Open {
         until: Time,
     },
-    /// `admitted` have been let through, without those that told nothing.
+    /// `admitted` counts the trial requests, except those whose result was ignored.
     HalfOpen {
         until: Option<Time>,
         admitted: u32,
@@ -128,7 +128,7 @@ impl Breaker {
         reaches(self.failed, self.ended.len() as u64, self.settings.failure_rate)
     }
 
-    /// The fewest requests that decide.
+    /// Returns the fewest requests for which the failure rate is evaluated.
     fn enough(&self) -> usize {
         match self.settings.window {
             BreakerWindow::Calls(calls) => self.settings.min_calls.min(calls) as usize,
@@ -171,7 +171,7 @@ impl Gate for Breaker {
             Feedback::Success => is_slow,
             Feedback::Failure(_) => true,
             Feedback::Nothing | Feedback::GivenUp => {
-                // Its place is free for another.
+                // Free the trial's place for another request.
                 if let BreakerState::HalfOpen { admitted, .. } = &mut self.state {
                     *admitted -= 1;
                 }

@@ -2,8 +2,8 @@
 
 use partita_kernel::{Span, Time};
 
-/// Limits retries to a share of the requests of the last while, and some more for callers with little traffic (the rule of
-/// Finagle and tower).
+/// Limits retries to a share of the recent requests, plus a minimum rate for callers with little traffic (the rule of Finagle and
+/// tower).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RetryBudget {
     /// The share, in parts per billion: 200,000,000 lets one retry follow every five requests.
@@ -57,7 +57,7 @@ impl RetryBudget {
 
     const fn number(&self, now: Time) -> u64 {
         let length = self.over.as_nanos() / SLICES;
-        // The first has number `SLICES`, so that none counts that was never used.
+        // Slices are numbered from `SLICES`, so that unused ones, which have the number 0, never count.
         now.as_nanos() / if length == 0 { 1 } else { length } + SLICES
     }
 

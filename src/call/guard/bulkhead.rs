@@ -14,10 +14,10 @@ pub struct Bulkhead {
     pub max_waiting: u32,
     /// The longest wait; `None`: as long as the caller has time.
     pub max_wait: Option<Span>,
-    /// Whether the newest goes first while the line does not empty, and not the oldest: then some are served in time, and not all too
-    /// late (Maurer, Fail at Scale, ACM Queue, 2015).
+    /// Whether the newest request goes first while the queue does not drain. Then some are served in time, instead of all too late
+    /// (Maurer, Fail at Scale, ACM Queue, 2015).
     pub adaptive_lifo: bool,
-    /// Refuses those who waited, if the wait is long all the time.
+    /// Refuses waiting requests while waits stay long.
     pub codel: Option<CoDel>,
 }
 
@@ -26,7 +26,7 @@ pub struct Bulkhead {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CoDel {
-    /// The wait that is acceptable for long.
+    /// The wait that is acceptable in the long run.
     pub target: Span,
     /// The time for which longer waits are acceptable.
     pub interval: Span,
@@ -79,7 +79,7 @@ struct BulkheadGate {
 struct Dropping {
     /// When the waits will have been too long for an interval, if they are too long now.
     above_until: Option<Time>,
-    /// When the next is refused, while it refuses.
+    /// The time of the next refusal, while CoDel is dropping.
     next: Option<Time>,
     /// How many it has refused since it began to, and when it refused the last.
     count: u32,
@@ -100,7 +100,7 @@ impl Dropping {
             Some(next) => now >= next,
         };
         if is_due {
-            // Soon after the last time it goes on about where it was (RFC 8289).
+            // Soon after the last dropping phase, resume at about the same frequency (RFC 8289).
             let is_soon = self.last.is_some_and(|last| now.since(last) < interval.times(16));
             self.count = match self.next {
                 Some(_) => self.count + 1,
@@ -115,7 +115,7 @@ impl Dropping {
     }
 }
 
-/// How long a line has to stand until the newest goes first.
+/// How long the queue has to stay non-empty until the newest request goes first.
 const STANDING: Span = Span::from_millis(100);
 
 impl Gate for BulkheadGate {

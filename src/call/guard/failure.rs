@@ -84,7 +84,7 @@ impl Feedback {
         matches!(self, Self::Failure(kind) if Failures::OF_SERVICE.contains(kind))
     }
 
-    /// The same for a guard to which only some failures matter: others tell it nothing.
+    /// Turns a failure that is not among `failures` into [`Self::Nothing`].
     #[must_use]
     pub const fn among(self, failures: Failures) -> Self {
         match self {

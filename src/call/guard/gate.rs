@@ -13,8 +13,8 @@ use super::{Feedback, Guard, GuardTally};
 /// Each process has a gate of its own at each place from which it calls, and loses its state in a crash. Times are those of its
 /// monotonic clock.
 pub trait Gate: Debug + Send + Sync {
-    /// Decides about the next request. One that waits is asked about again when another has ended, and at the time that the gate has
-    /// named.
+    /// Decides about the next request. For a waiting request it is called again when another has ended, and at the time that the
+    /// gate has named.
     fn admit(&mut self, next: Candidate, draws: &mut dyn Draw) -> Admission;
 
     /// A request that was admitted has ended.
@@ -36,7 +36,7 @@ pub trait Gate: Debug + Send + Sync {
         false
     }
 
-    /// Its state in a word, for reports: `open`. Empty if it has none worth telling.
+    /// Returns the gate's state in one word for reports, such as `open`; empty if it has none.
     fn state(&self) -> &'static str {
         ""
     }
@@ -46,7 +46,7 @@ pub trait Gate: Debug + Send + Sync {
         None
     }
 
-    /// What there is to draw of it over time: a name, and how much there is now, such as places taken.
+    /// Returns a named value to chart over time, such as the number of slots in use.
     fn level(&self) -> Option<(&'static str, u64)> {
         None
     }
@@ -63,7 +63,7 @@ pub struct Candidate {
     pub now: Time,
     /// When it came.
     pub since: Time,
-    /// Whether it has waited, and is the next of those who wait. Otherwise it has just come.
+    /// Whether the request has waited and is next in line. Otherwise it has just arrived.
     pub has_waited: bool,
     /// How many others wait.
     pub waiting: usize,
@@ -81,32 +81,31 @@ pub enum Admission {
     Refused,
 }
 
-/// Leave to pass a gate.
+/// The permission to pass a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Permit {
-    /// When it was given.
+    /// When the permit was given.
     pub since: Time,
-    /// The number of the gate's state at that time: a gate that changes its state counts its states, and ignores what earlier ones
-    /// have let through.
+    /// The number of the gate's state at that time, so that a gate can ignore requests that an earlier state has admitted.
     pub generation: u64,
 }
 
 impl Candidate {
-    /// Leave to pass a gate without states.
+    /// Returns a permit for a gate without states.
     #[must_use]
     pub const fn permit(&self) -> Permit {
         Permit { since: self.now, generation: 0 }
     }
 }
 
-/// A gate, and those who wait at it.
+/// A gate with its queue of waiting requests.
 #[derive(Debug)]
 #[doc(hidden)]
 pub struct GateLine<T> {
     gate: Box<dyn Gate>,
     waiting: VecDeque<(T, Time)>,
-    /// When the next is asked about again, even if no request ends.
+    /// When to ask about the next request again, even if none ends.
     again: Option<Time>,
     name: &'static str,
     tally: GuardTally,
@@ -135,7 +134,7 @@ impl<T: Clone> Clone for GateLine<T> {
 }
 
 impl<T> GateLine<T> {
-    /// At the gate that a guard is; `None` if it is none.
+    /// Returns an empty line for a guard, or `None` if the guard is not a gate.
     pub fn of(guard: &Guard) -> Option<Self> {
         let gate = guard.gate()?;
         let tally = GuardTally::new(gate.state());
@@ -189,7 +188,7 @@ impl<T> GateLine<T> {
         copy.tally.account((self.name, "refused"), to, place, now)
     }
 
-    /// The next that waits no longer, if there is one: with leave to pass, or refused.
+    /// Removes the next waiting request that the gate has decided about: with a permit, or with `None` if it is refused.
     pub fn next(&mut self, now: Time, draws: &mut dyn Draw) -> Option<(T, Option<Permit>)> {
         self.again = None;
         let last = self.waiting.len().checked_sub(1)?;

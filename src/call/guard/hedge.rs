@@ -29,7 +29,7 @@ pub struct Hedge {
 pub enum HedgeAfter {
     /// Always this long.
     Time(Span),
-    /// As long as this part of the last answers took, in parts per billion. Nothing is hedged until 100 requests were answered.
+    /// This quantile of the recent latencies, in parts per billion. Nothing is hedged until 100 requests were answered.
     Quantile(u64),
 }
 
@@ -47,7 +47,7 @@ impl Hedge {
 
 /// The answers that a quantile is taken of.
 const RECENT: usize = 1_000;
-/// The fewest answers that show a quantile.
+/// The fewest answers from which a quantile is computed.
 const ENOUGH: usize = 100;
 
 #[derive(Clone, Debug)]

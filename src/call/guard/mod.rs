@@ -46,7 +46,7 @@ pub enum Guard {
     CircuitBreaker(CircuitBreaker),
     /// Limits the number of requests at once.
     Bulkhead(Bulkhead),
-    /// Limits the number of requests at once to what the service seems to bear.
+    /// Limits the number of concurrent requests, and adapts the limit to the latency.
     AdaptiveLimit(AdaptiveLimit),
     /// Limits the number of requests over time.
     RateLimit(RateLimit),
@@ -150,7 +150,7 @@ impl Guard {
         }
     }
 
-    /// The name of its own work in reports.
+    /// Returns the name of the guard's action in reports.
     pub(super) const fn deeds(&self) -> &'static str {
         match self {
             Self::Timeout(_) => "timed_out",
@@ -160,7 +160,7 @@ impl Guard {
         }
     }
 
-    /// The gate that it is, in its first state, if it is one.
+    /// Returns the guard's gate in its initial state, if the guard is a gate.
     #[must_use]
     pub fn gate(&self) -> Option<Box<dyn Gate>> {
         match self.memory() {
@@ -169,7 +169,7 @@ impl Guard {
         }
     }
 
-    /// The repeater that it is, in its first state, if it is one.
+    /// Returns the guard's repeater in its initial state, if the guard is a repeater.
     #[must_use]
     pub fn repeater(&self) -> Option<Box<dyn Repeater>> {
         match self.memory() {

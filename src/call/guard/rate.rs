@@ -10,9 +10,9 @@ use super::{Admission, Candidate, Feedback, Gate, Permit};
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RateLimit {
-    /// This many requests ...
+    /// The number of requests that are allowed in each `per`.
     pub requests: NonZeroU64,
-    /// ... in this time.
+    /// The period of the rate.
     pub per: Span,
     /// The tokens that the bucket holds: the largest number of requests at one instant after a pause.
     pub burst: NonZeroU64,
@@ -26,7 +26,7 @@ impl RateLimit {
         Box::new(TokenBucket { settings: self.clone(), level: full, at: Time::ZERO })
     }
 
-    /// The price of a request, if each nanosecond adds [`Self::requests`]: so no fraction is lost.
+    /// Returns the cost of a request in units of which each nanosecond adds [`Self::requests`], so that no fraction is lost.
     fn price(&self) -> u128 {
         u128::from(self.per.as_nanos().max(1))
     }
@@ -36,7 +36,7 @@ impl RateLimit {
 struct TokenBucket {
     settings: RateLimit,
     level: u128,
-    /// When that was its level.
+    /// The time at which `level` was last updated.
     at: Time,
 }
 

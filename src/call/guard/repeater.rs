@@ -35,7 +35,7 @@ use super::FailureKind;
 /// assert_eq!(Guard::most_attempts(&[Guard::Repeater(std::sync::Arc::new(OnceMore))]), 2);
 /// ```
 pub trait Repeater: Debug + Send + Sync {
-    /// A request comes.
+    /// Called when a request arrives.
     fn begin(&mut self, _now: Time) {}
 
     /// The wait before another attempt; `None`: there is none. Asked when an attempt has begun, and when one has failed.
@@ -47,7 +47,7 @@ pub trait Repeater: Debug + Send + Sync {
         false
     }
 
-    /// The last word before a further attempt starts.
+    /// Decides at the last moment whether a planned attempt starts.
     fn may_start(&mut self, _now: Time) -> bool {
         true
     }
@@ -64,7 +64,7 @@ pub trait Repeater: Debug + Send + Sync {
     /// The largest number of attempts, the first included.
     fn most_attempts(&self) -> u32;
 
-    /// What there is to draw of it over time: a name, and how much there is now, such as the attempts that a budget has left.
+    /// Returns a named value to chart over time, such as the attempts that a budget has left.
     fn level(&self, _now: Time) -> Option<(&'static str, u64)> {
         None
     }

@@ -15,7 +15,7 @@ pub(crate) struct GuardTally {
 /// The states of a guard, and the range of what it counts.
 #[derive(Clone, Debug, Default)]
 struct Standing {
-    /// The first state, whose time is not told.
+    /// The initial state, whose time is not reported.
     usual: &'static str,
     state: &'static str,
     since: Time,
@@ -27,7 +27,7 @@ struct Standing {
 }
 
 impl GuardTally {
-    /// Of a guard whose usual state is this.
+    /// Returns empty counters for a guard with this usual state.
     pub(crate) fn new(usual: &'static str) -> Self {
         let standing = Standing { usual, state: usual, before: usual, ..Standing::default() };
         Self { standing, ..Self::default() }
@@ -104,7 +104,7 @@ impl Standing {
             let entry = self.entry(self.state);
             entry.time = entry.time + spent;
         }
-        // A place that is given on at once was never free.
+        // A slot that is handed on at once was never free, so the state is not entered anew.
         if state != self.usual && !(spent.is_zero() && self.before == state) {
             self.entry(state).times += 1;
         }

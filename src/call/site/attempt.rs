@@ -108,7 +108,7 @@ impl CallSite {
     }
 }
 
-/// What a result means for the guards, and whether another replica may do better.
+/// Classifies a result for the guards, and says whether another replica may do better.
 fn conclusion(result: Result<&Reply, CallError>) -> (Conclusion, bool) {
     let failed = Conclusion::Failed;
     let unavailable = |reason| (failed(FailureKind::Unavailable, reason), true);

@@ -47,7 +47,7 @@ impl CallSite {
         })
     }
 
-    /// What there is to draw of its guards over time: the name of each value, and how much there is now.
+    /// Returns the name and the current value of each level of the guards, for charts.
     pub fn levels(&self, now: Time) -> impl Iterator<Item = (&'static str, u64)> + '_ {
         let of_guards = self.memories.iter().filter_map(move |kept| match kept {
             GuardState::Nothing(_) => None,

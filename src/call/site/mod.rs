@@ -31,9 +31,9 @@ pub use parts::{Directive, Ticket};
 /// The calls from one place of a process to a service, through the guards of that place: a state machine that says what to send and when
 /// to wake it.
 ///
-/// A request goes through the guards from the outermost to the innermost, and then to a replica. A failure goes back outwards until a guard
-/// does something about it. Below all guards, a replica that cannot serve or names another is left for another one, each once and at
-/// once: guards never see that.
+/// A request passes the guards from the outermost to the innermost, and then goes to a replica. A failure travels back outwards
+/// until a guard handles it. Below all guards, an attempt fails over at once from a replica that redirects or cannot serve, and
+/// asks each replica at most once. Guards never see that.
 ///
 /// Its driver carries out its [directives](Directive) after every call of a function, and uses one clock for all times.
 #[derive(Clone, Debug)]
@@ -49,7 +49,7 @@ pub struct CallSite {
     /// Empty lists of layers of finished calls, for the next calls.
     spare_layers: Vec<Vec<Layer>>,
     work: VecDeque<Transition>,
-    /// The gates whose lines may go on.
+    /// The levels of the gates whose queues may be able to advance.
     stirred: Vec<usize>,
     directives: VecDeque<Directive>,
     /// The kind of failure of each [`Directive::Finish`] that is pending, and of the last one that was taken.
@@ -58,15 +58,15 @@ pub struct CallSite {
     last_step: StepRecord,
 }
 
-/// The call of the tickets of gates, whose part is the place of the guard.
+/// The call number in the tickets of gates. The `part` of such a ticket is the level of the guard.
 const GATES: u64 = u64::MAX;
 
-/// The present time, and chance.
+/// The current time, and the source of random numbers.
 type Present<'a> = (Time, &'a mut dyn Draw);
 
 impl CallSite {
-    /// A place from which these replicas are called. Of several processes, each begins with another replica: with number `first`, counted
-    /// around.
+    /// Returns a call site for these replicas. It begins with the replica at the index `first`, modulo their number, so that
+    /// several processes can begin with different ones.
     ///
     /// # Panics
     /// If there are no replicas.
@@ -256,7 +256,7 @@ impl CallSite {
         }
     }
 
-    /// Lets a request into the guards within a part, up to a replica or a gate where it waits.
+    /// Passes a request through the guards inside the layer `parent`, until it reaches a replica or waits at a gate.
     fn enter(&mut self, number: u64, mut parent: Option<u32>, (now, draws): Present<'_>) {
         let Some(mut call) = self.calls.get_mut(number) else { return };
         let (mut level, mut until) = match parent {
@@ -323,7 +323,7 @@ impl CallSite {
         }
     }
 
-    /// Something within a part has ended: its guard takes it, and perhaps hands it on.
+    /// Passes the result from inside the layer `part` to that layer's guard, which may pass it further out.
     fn leave(&mut self, number: u64, part: Option<u32>, mut outcome: Conclusion, (now, draws): Present<'_>) {
         let Some(part) = part else { return self.finish(number, outcome) };
         let Some(call) = self.calls.get_mut(number) else { return };
@@ -396,7 +396,7 @@ impl CallSite {
         self.work.push_back(Transition::Leave(number, parent, outcome));
     }
 
-    /// Ends a part, and hands what it was waiting for to the one that it is within.
+    /// Ends a layer, and passes its result to the enclosing one.
     fn pass_on(&mut self, number: u64, part: u32, outcome: Conclusion) {
         let Some(call) = self.calls.get_mut(number) else { return };
         let Some(place) = call.place(part) else { return };
@@ -404,8 +404,8 @@ impl CallSite {
         self.work.push_back(Transition::Leave(number, parent, outcome));
     }
 
-    /// Time is up for a part. The outermost timeout that has passed ends everything within it. If the caller's patience
-    /// has ended before any timeout, the failure passes through all guards.
+    /// Handles the timeout of a layer. The outermost expired timeout ends everything inside it. If the caller's own deadline has
+    /// come first, the failure passes through all guards.
     fn expire(&mut self, ticket: Ticket, now: Time) {
         let Some(call) = self.calls.get_mut(ticket.call) else { return };
         let reason = Reason::NoAnswerIn(now.since(call.began).to_string());
@@ -428,11 +428,11 @@ impl CallSite {
         self.pass_on(ticket.call, ended, outcome);
     }
 
-    /// Gives up everything within a part, or the whole call. Gates get this feedback.
+    /// Abandons everything inside a layer, or the whole call. Gates get this feedback.
     fn drop_within(&mut self, number: u64, part: Option<u32>, feedback: Feedback, now: Time) {
         let Some(call) = self.calls.get_mut(number) else { return };
         let mut dropped: Vec<u32> = part.into_iter().collect();
-        // A part stands after the one that it is within.
+        // A layer comes after the one that encloses it.
         let mut place = 0;
         while let Some(next) = call.layers.get(place) {
             let is_within = part.is_none() || next.parent.is_some_and(|parent| dropped.contains(&parent));

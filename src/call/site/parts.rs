@@ -6,7 +6,7 @@ use partita_kernel::{Span, Time};
 use super::super::guard::{FailureKind, Feedback, Permit};
 use super::super::{Done, Reason};
 
-/// What is to be done for a call site.
+/// An action that a call site asks its driver to perform.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
 #[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
@@ -88,13 +88,13 @@ pub(super) struct ActiveCall {
     pub(super) numbered: u32,
 }
 
-/// A guard at work for a call, or an attempt.
+/// The state of one guard for a call, or an attempt.
 #[derive(Clone, Debug)]
 pub(super) struct Layer {
     pub(super) number: u32,
-    /// The part that it is within.
+    /// The number of the enclosing layer.
     pub(super) parent: Option<u32>,
-    /// The place of the guard; that after the last for an attempt.
+    /// The index of the guard; for an attempt, the number of guards.
     pub(super) level: usize,
     pub(super) since: Time,
     pub(super) until: Time,
@@ -103,11 +103,11 @@ pub(super) struct Layer {
 
 #[derive(Clone, Debug)]
 pub(super) enum LayerState {
-    /// Waits for the end of what is within.
+    /// Waits for the result of the inner layers.
     Within,
     /// Waits in line at a gate.
     InLine,
-    /// Is through a gate.
+    /// Has passed a gate.
     Admitted(Permit),
     /// Repeats: the attempts made, those under way, whether another is planned, and how the last one failed.
     Repeats { made: u32, under_way: u32, last_wait: Span, is_planned: bool, failed: Option<(FailureKind, Reason)> },
@@ -115,7 +115,7 @@ pub(super) enum LayerState {
     Asks { replica: NodeId, refused: Vec<NodeId> },
 }
 
-/// How something within a guard ended.
+/// The result that an inner layer passes to a guard.
 #[derive(Clone, Debug)]
 pub(super) enum Conclusion {
     Ok(Value),
@@ -129,9 +129,9 @@ pub(super) enum Conclusion {
 /// A step of a call that follows from another.
 #[derive(Clone, Debug)]
 pub(super) enum Transition {
-    /// A request goes into what is within a part; `None`: into the outermost guard.
+    /// The request enters the layers inside this one; `None` for the outermost guard.
     Enter(u64, Option<u32>),
-    /// Something within a part has ended.
+    /// A result returns to this layer.
     Leave(u64, Option<u32>, Conclusion),
 }
 

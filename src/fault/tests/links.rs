@@ -279,7 +279,7 @@ fn what_cannot_be_done_to_links_is_refused() {
     assert_eq!(error.mistake, PlanMistake::CountsFromStart);
 }
 
-/// What shrinking stands on: the messages that a fault loses, lost one by one by their numbers, are the same run.
+/// Shrinking relies on this: dropping the lost messages one by one, by their ordinals, gives the same run as the loss fault.
 #[test]
 fn a_loss_is_the_loss_of_its_messages() {
     use partita_host::Tag;

@@ -25,7 +25,7 @@ impl Message for Word {
     }
 }
 
-/// What a node hears.
+/// An event that a node handles.
 pub(crate) enum Heard<'a> {
     Start,
     Word(NodeId, u32),
@@ -35,7 +35,7 @@ pub(crate) enum Heard<'a> {
     Timer(u8),
 }
 
-/// What a node does about it; the list is its memory.
+/// The behaviour of a node. The list is its state.
 pub(crate) type Play = fn(&mut Vec<u32>, Heard<'_>, &mut Context<'_, Actor>);
 
 #[derive(Clone)]

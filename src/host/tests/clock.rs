@@ -86,7 +86,7 @@ fn readings_count_only_while_the_fault_bends_that_clock() {
         s.step_clock(FIRST, N0, second);
     };
     check(monotonic, &both, "12.5ms note 20ms", 0);
-    // A clock that is never read, and that no timer stands on.
+    // A clock that is never read, and that no timer depends on.
     let mut simulation = stage(1, |_, _, _| {});
     run(&mut simulation, &[(5, &both)]);
     assert_eq!((simulation.touched(FIRST), simulation.touched(SECOND)), (0, 0));

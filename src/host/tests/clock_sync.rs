@@ -149,7 +149,7 @@ fn a_jump_is_taken_for_a_spike_until_it_has_lasted() {
     assert_eq!(off_for(600, 605), (3, true));
 }
 
-/// A daemon that is misled by an offset leaves the clock wrong when that is over, and its slews move timers.
+/// A daemon that corrects a temporary offset leaves the clock wrong when the offset ends, and its slews move timers.
 #[test]
 fn what_a_daemon_makes_of_a_fault_is_its_doing() {
     let node = NodeId(0);

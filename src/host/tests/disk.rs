@@ -1,4 +1,4 @@
-//! Faults of disks at work.
+//! Tests of the faults of running disks.
 
 use super::*;
 use crate::{DiskAccess, DiskFault, DiskOperation, DiskOutput};
@@ -32,7 +32,8 @@ const WRITER: Play = |rounds, heard, cx| {
     }
 };
 
-/// What the writer notes under a fault from one millisecond to another, how much that touched, and which files lie.
+/// Runs the writer under a fault between two milliseconds. Returns its notes, the fault's count of effects, and the number of
+/// damaged files.
 fn under(what: DiskFault, (from, to): (u64, u64)) -> (Vec<String>, u64, usize) {
     let mut simulation = stage(1, WRITER);
     let deeds: [Deed<'_>; 2] =

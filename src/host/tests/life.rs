@@ -203,13 +203,13 @@ fn overlapping_crashes_and_pauses_end_when_both_have_ended() {
     let restart = |fault| move |s: &mut Simulation| s.restart(fault, N0);
     let (first, second) = (crash(FIRST), crash(SECOND));
     let (first_ends, second_ends) = (restart(FIRST), restart(SECOND));
-    // The second keeps down what the first would let start.
+    // The second crash keeps the node down after the first has ended.
     let (story, touched) = starts(&[(10, &first), (15, &second), (20, &first_ends), (30, &second_ends)]);
     assert_eq!((story, touched), (vec!["0s start".to_owned(), "30ms start".to_owned()], (1, 1)));
     // The second lies within the first, and makes no difference.
     let (story, touched) = starts(&[(10, &first), (15, &second), (20, &second_ends), (30, &first_ends)]);
     assert_eq!((story, touched), (vec!["0s start".to_owned(), "30ms start".to_owned()], (1, 0)));
-    // A fault that holds nothing lets nothing go.
+    // Ending a fault that never began releases nothing.
     let (story, _) = starts(&[(10, &first), (20, &second_ends)]);
     assert_eq!(story, ["0s start"]);
 
@@ -256,7 +256,8 @@ fn crashes_at_the_instant_of_a_start_come_first() {
     check(&[at_once, (5, &|s| s.restart(SECOND, N0))], &["0s start", "5ms start"]);
 }
 
-/// Its calls are forgotten, the answer to them dies, and neither a deadline nor what it had not sent yet comes back to it.
+/// A crashed client's calls are forgotten, their answers are dropped, and neither timeouts nor unsent requests come back after its
+/// restart.
 #[test]
 fn a_client_that_crashes_knows_nothing_of_its_calls() {
     let mut simulation = stage(1, TICKER);
@@ -283,7 +284,7 @@ fn a_client_that_crashes_knows_nothing_of_its_calls() {
     assert_eq!(tally.to_string(), "1 request, 2 processes");
 }
 
-/// Whatever crashes first: a loss of power takes the page cache of a host whose process had died, and its voice.
+/// In either order of crashes, a power loss drops the page cache and silences the host, even if the process had already died.
 #[test]
 fn overlapping_crashes_each_do_what_they_would_alone() {
     let play: Play = |_, heard, cx| match heard {

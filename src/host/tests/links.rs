@@ -104,7 +104,7 @@ fn what_a_fault_does_not_touch_meets_its_own_fate() {
     assert!(copied.len() > 1_400 && plain.iter().all(|told| copied.contains(told)));
 }
 
-/// Losses draw apart: together they lose what each of them would lose alone, and each is blamed for the first look.
+/// Loss faults draw independently: together they lose the union of what each loses alone, and the first to hit a message is blamed.
 #[test]
 fn overlapping_faults_are_independent() {
     let loss = LinkFault::Loss { ppb: HALF };

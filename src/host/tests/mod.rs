@@ -1,4 +1,4 @@
-//! What hosts do to nodes. Nodes are functions, deeds happen at instants, and the trace tells the story.
+//! Tests of the host. Nodes are functions, external actions happen at given times, and assertions read the trace.
 
 mod actors;
 mod clock;
@@ -43,10 +43,10 @@ fn busy(settings: impl FnOnce(&mut HostSettings)) -> HostSettings {
     changed
 }
 
-/// What is done from outside, and at which millisecond.
+/// An external action, with its time in milliseconds.
 type Deed<'a> = (u64, &'a dyn Fn(&mut Simulation));
 
-/// Runs to the end with deeds, before all else at their instants; answers how each call of a client ended.
+/// Runs to the end, and performs each action before the other events of its instant. Returns the result of each client call.
 fn run(simulation: &mut Simulation, deeds: &[Deed<'_>]) -> Vec<String> {
     for (&(at, _), token) in deeds.iter().zip(0..) {
         simulation.schedule_token(Time::ZERO + ms(at), class::FAULT_START, token);
@@ -69,7 +69,7 @@ fn run(simulation: &mut Simulation, deeds: &[Deed<'_>]) -> Vec<String> {
     }
 }
 
-/// What happened to a node, of the given kinds: time, kind, label.
+/// Returns a node's trace records of the given kinds, as time, kind and label.
 fn story(simulation: &Simulation, node: u32, tags: &[Tag]) -> Vec<String> {
     let trace = simulation.trace();
     let tells = |tag: u8| tags.iter().any(|&wanted| wanted as u8 == tag);

@@ -191,10 +191,10 @@ fn a_paused_client_hears_and_asks_when_it_goes_on() {
     // The first answer waits, the second request too; the third is asked afterwards.
     let found = answers(&[(10, &one), (11, &pause), (15, &two), (35, &resume), (36, &three)]);
     assert_eq!(found, (["35ms #1 Ok(Nil)", "37ms #2 Ok(Nil)", "38ms #3 Ok(Nil)"].map(String::from).to_vec(), 2));
-    // Given up while it stood still, although the answer had come: it sees the answer first.
+    // The call timed out during the pause, but its answer had arrived, and the client handles that first.
     let found = answers(&[(10, &one), (11, &pause), (90, &resume)]);
     assert_eq!(found.0, ["90ms #1 Ok(Nil)"]);
-    // It never came to ask in time.
+    // The request was not sent before its timeout.
     let found = answers(&[(10, &pause), (15, &two), (90, &resume)]);
     assert_eq!(found.0, ["90ms #2 timeout"]);
 }
