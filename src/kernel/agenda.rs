@@ -53,8 +53,8 @@ impl std::error::Error for Full {}
 
 /// Events of type `E` in a slab, their keys in `Q`, and the present instant.
 ///
-/// Cancelling drops the event at once and leaves its key behind as a tombstone, which is passed over when its
-/// time comes; its slot is not used again before that. When tombstones outnumber the living they are all removed.
+/// Cancelling drops the event at once and leaves its key as a tombstone, which is skipped when its time comes; until then its slot
+/// is not reused. When tombstones outnumber live events, they are all removed.
 #[derive(Clone, Debug)]
 pub struct Agenda<E, Q = Ladder> {
     now: Time,
@@ -66,7 +66,7 @@ pub struct Agenda<E, Q = Ladder> {
     pending: Q,
 }
 
-/// One slot: free or a tombstone without an event.
+/// One slot. It has no event while it is free or a tombstone.
 #[derive(Clone, Debug)]
 struct EventSlot<E> {
     generation: u32,
@@ -133,8 +133,8 @@ impl<E, Q: Pending> Agenda<E, Q> {
         Ok(id)
     }
 
-    /// Schedules an event whose place among those at the same instant in the same class is by the low 36 bits of
-    /// `tie`, usually drawn at random; equal ties go by slot. Do not mix with [`schedule`](Self::schedule) within one class.
+    /// Schedules an event that is ordered by the low 36 bits of `tie`, usually random, among those with the same instant and class.
+    /// Equal ties are ordered by slot. Do not mix with [`schedule`](Self::schedule) within one class.
     ///
     /// # Errors
     /// If `at` has passed, or the agenda is full; the event is dropped.
@@ -215,7 +215,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
     #[inline]
     fn release(&mut self, slot: u32) {
         let entry = &mut self.entries[slot as usize];
-        // A slot out of generations stays unused, for an old id must never name a new event.
+        // A slot whose generation would overflow stays unused, because an old id must never name a new event.
         if let Some(generation) = entry.generation.checked_add(1) {
             entry.generation = generation;
             entry.next_free = std::mem::replace(&mut self.free, slot);
@@ -249,7 +249,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
             }
             living
         });
-        // The order in which slots are used again may break ties, so it must not hang on how the queue is built.
+        // The order in which slots are reused may break ties, so it must not depend on the implementation of the queue.
         dead.sort_unstable_by(|a, b| b.cmp(a));
         for slot in dead {
             self.release(slot);
@@ -280,8 +280,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
         })
     }
 
-    /// Shows every event that is still to happen, with its time and class, in no order. Takes time in proportion to how
-    /// many there are.
+    /// Calls `see` for every pending event, with its time and class, in no particular order. Takes linear time.
     pub fn look_through(&mut self, mut see: impl FnMut(EventId, Time, EventClass, &E)) {
         let entries = &self.entries;
         self.pending.retain(|key| {
@@ -293,7 +292,7 @@ impl<E, Q: Pending> Agenda<E, Q> {
         });
     }
 
-    /// The next event, which stays, with its time and class.
+    /// Returns the next event with its time and class, without removing it.
     pub fn peek(&mut self) -> Option<(Time, EventClass, &E)> {
         self.peek_time()?;
         let key = self.pending.peek()?;
@@ -301,8 +300,8 @@ impl<E, Q: Pending> Agenda<E, Q> {
         Some((key.time(), key.class(), event))
     }
 
-    /// Lets the next event happen later by so much, in the place that it would have had there if it had been scheduled so
-    /// in the first place: before what was scheduled after it. Does nothing if there is none.
+    /// Postpones the next event, if there is one. It keeps its sequence number, so at its new instant it precedes events that were
+    /// scheduled after it.
     pub fn postpone_next(&mut self, by: Span) {
         if self.peek_time().is_none() {
             return;

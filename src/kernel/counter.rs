@@ -55,7 +55,7 @@ impl FateKey {
         Self(finalise(finalise(seed) ^ purpose.id()))
     }
 
-    /// The key of one of several that decide for the same purpose, given by the stable hash of its name.
+    /// Returns a separate key for one of several users of the same purpose. `name` is the stable hash of the user's name.
     #[must_use]
     pub const fn of(self, name: u64) -> Self {
         Self(finalise(self.0 ^ name.wrapping_mul(GAMMA)))

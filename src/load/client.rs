@@ -456,13 +456,13 @@ impl Client {
         self.guarded.as_mut()?.take_ejections()
     }
 
-    /// Lets it call only the first `count` of its targets.
+    /// Restricts the client to the first `count` of its targets.
     pub(super) fn list(&mut self, count: usize) {
         self.targets.limit = count;
         self.relist();
     }
 
-    /// Takes over the present directory.
+    /// Updates the client's copy of the directory.
     pub(super) fn refresh(&mut self, directory: &Directory) {
         if self.targets.directory != *directory {
             self.targets.directory = directory.clone();
@@ -475,7 +475,7 @@ impl Client {
         self.targets.directory.has_no_ready_replica(self.targets.all[0])
     }
 
-    /// A retry that is due. If it was planned while no replica was ready, it goes to one that is ready now.
+    /// Returns a retry that is due. If it was planned while no replica was ready, it goes to one that is ready now.
     pub(super) fn redirect_if_stale(&mut self, place: u32, attempt: Attempt, directory: &Directory) -> Attempt {
         self.refresh(directory);
         let Some(session) = self.sessions.get_mut(place).filter(|session| session.found_none_ready) else {
@@ -492,12 +492,12 @@ impl Client {
         self.guarded.iter_mut().for_each(|guarded| guarded.follow(&self.targets));
     }
 
-    /// Numbers its sessions apart from those of the same client in the loads with other numbers.
+    /// Puts the number of the load into the session ids, so that the same client in another load has different ids.
     pub(super) fn separate_sessions(&mut self, load: u32) {
         self.next_session |= u64::from(load) << LOAD_SHIFT;
     }
 
-    /// Whether guards direct its calls.
+    /// Whether the client's calls go through guards.
     pub(super) const fn is_guarded(&self) -> bool {
         self.guarded.is_some()
     }
@@ -507,12 +507,12 @@ impl Client {
         self.guarded.iter_mut().for_each(|guarded| guarded.answered(tag, result, now));
     }
 
-    /// Gives the guards the time that they have asked for.
+    /// Tells the guards that a timer of theirs has fired.
     pub(super) fn woken(&mut self, ticket: Ticket, now: Time) {
         self.guarded.iter_mut().for_each(|guarded| guarded.woken(ticket, now));
     }
 
-    /// The next thing that the guards direct.
+    /// Returns the next directive of the guards.
     pub(super) fn next_directive(&mut self) -> Option<Directive> {
         self.guarded.as_mut()?.next_directive()
     }
@@ -522,14 +522,14 @@ impl Client {
         self.guarded.as_mut()?.route(call, ticket)
     }
 
-    /// Whether a call through guards changes nothing.
+    /// Whether a call through guards is a read.
     pub(super) fn reads(&self, call: u64) -> bool {
         let session = self.guarded.as_ref().and_then(|guarded| guarded.session(call));
         let running = session.and_then(|place| self.sessions.get(place)?.running.as_ref());
         running.is_some_and(|running| running.step.request.is_read())
     }
 
-    /// Takes the end of a call through guards, with its session.
+    /// Handles the end of a call through guards, and returns its session with the reaction.
     pub(super) fn finish(
         &mut self,
         call: u64,
@@ -542,7 +542,7 @@ impl Client {
         Some((place, self.conclude(place, done, seen_by_it.cloned(), now)?))
     }
 
-    /// The operation that an idle session runs next. If none waits for it, it is free.
+    /// Returns the next operation for an idle session. If none is waiting, marks the session as free.
     pub(super) fn next_waiting(&mut self, place: u32) -> Option<Planned> {
         let waiting = self.sessions.get_mut(place)?.waiting.pop_front().or_else(|| self.waiting.pop_front());
         if waiting.is_none() {

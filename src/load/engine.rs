@@ -23,13 +23,13 @@ use super::{ClientSettings, LoadError, Outcome, Recording, Workload};
 /// [`Step::Token`](partita_host::Step::Token) of [`class::CLIENT`], [`Self::answer`] for each
 /// [`Step::Answer`](partita_host::Step::Answer), [`Self::turn`] where clients can crash, and [`Self::finish`] at the end.
 ///
-/// What several clients do at one instant goes by (client, number of the operation), however it came to be planned for
-/// that instant: so a run and its script agree.
+/// Clients that act at the same instant are ordered by (client, number of the operation), not by when the actions were planned.
+/// This makes a run and its script agree.
 #[derive(Clone, Debug)]
 pub struct Load {
     clients: Vec<Client>,
     by_node: BTreeMap<NodeId, u32>,
-    /// What is to be done at which instant, by (instant, client, number of the operation).
+    /// The pending actions, by (instant, client, number of the operation).
     due: BTreeMap<(Time, u32, u64), Due>,
     /// When guards want to be woken, by client and ticket, and the same by time.
     wakes: BTreeMap<(u32, Ticket), Time>,
@@ -50,14 +50,14 @@ enum Due {
     Retry { session: u32, attempt: Attempt },
 }
 
-/// Each pending instant has one token; all are the same, for what to do is looked up.
+/// The token that is scheduled for each pending action. One value is enough, because the action is looked up in `due`.
 const TOKEN: u64 = 0;
 
 /// The least time between the attempts of a session while no replica is ready. They fail at once, so a closed loop would stop the clock.
 const WAIT_FOR_REPLICA: Span = Span::from_millis(1);
 
 impl Load {
-    /// The load of these clients, each with its place in the network, in the run of `seed`.
+    /// Returns the load of these clients, each with its node, for the run with this `seed`.
     ///
     /// # Errors
     /// If settings do not make sense; see [`LoadError`].
@@ -140,14 +140,13 @@ impl Load {
         }
     }
 
-    /// Sets its calls apart from those of other loads of the same simulation, each with a number of its own; that of a
-    /// load which was not given one is 0.
+    /// Sets the number that tells its calls from those of other loads in the same simulation. The default is 0.
     #[must_use]
     pub fn numbered(self, number: u32) -> Self {
         Self { number, ..self }
     }
 
-    /// Gives its operations other idempotency keys than those of the loads with other numbers, which are below 8.
+    /// Makes its idempotency keys differ from those of other loads. The numbers of the loads must be below 8.
     #[doc(hidden)]
     pub fn separate_keys(&mut self) {
         self.clients.iter_mut().for_each(|client| client.separate_sessions(self.number));
@@ -167,7 +166,7 @@ impl Load {
         }
     }
 
-    /// Whether it has made the call with this tag.
+    /// Whether the call with this tag belongs to this load.
     #[must_use]
     pub const fn has_asked(&self, tag: u64) -> bool {
         tag >> u32::BITS == self.number as u64
@@ -189,7 +188,7 @@ impl Load {
         }
     }
 
-    /// Does what is due first; an instant of [`class::CLIENT`] has come.
+    /// Performs the earliest action that is due. Call it for each token of [`class::CLIENT`].
     pub fn wake(&mut self, simulation: &mut Simulation) {
         let now = simulation.now();
         let Some(first) = self.due.first_entry().filter(|first| first.key().0 <= now) else {
@@ -225,8 +224,8 @@ impl Load {
         }
     }
 
-    /// Takes the end of a client's call, if it is its own; `tag` is the call's, and `seen` what the service said that the
-    /// client has seen.
+    /// Handles the result of a client's call, and ignores the calls of other loads. `tag` is the call's tag, and `seen` is the
+    /// causal context that came with the reply.
     pub fn answer(
         &mut self,
         simulation: &mut Simulation,
@@ -248,7 +247,7 @@ impl Load {
         self.react(simulation, (client, session), reaction, Span::ZERO);
     }
 
-    /// Does what follows from the result of an attempt without guards. A retry waits at least `least_wait`.
+    /// Acts on the result of an attempt without guards. A retry waits at least `least_wait`.
     fn react(
         &mut self,
         simulation: &mut Simulation,
@@ -280,7 +279,7 @@ impl Load {
         }
     }
 
-    /// Lets clients ask for more or less where a surge has begun or ended: see [`Simulation::load_ppb`].
+    /// Adjusts the rates of clients when a surge has begun or ended: see [`Simulation::load_ppb`].
     pub fn follow_surges(&mut self, simulation: &mut Simulation) {
         let (now, seed) = (simulation.now(), self.seed);
         for client in 0..self.by_node.len() as u32 {
@@ -299,8 +298,8 @@ impl Load {
         }
     }
 
-    /// A client has crashed, or started again: see [`Simulation::client_turns`]. Its operations under way end as unknown, and
-    /// its sessions are replaced by others under new ids. What arrives while it is down never starts.
+    /// Handles the crash or restart of a client: see [`Simulation::client_turns`]. Its open operations end as unknown, and its
+    /// sessions get new ids. Operations that arrive while it is down never start.
     pub fn turn(&mut self, simulation: &mut Simulation, client: NodeId, is_up: bool) {
         let Some(&client) = self.by_node.get(&client) else { return };
         let now = simulation.now();
@@ -355,7 +354,7 @@ impl Load {
         self.clients.iter().flat_map(|client| client.guards(now).map(|account| (client.node, account))).collect()
     }
 
-    /// The recording of the run, which is over at `now`. What is open then ends as unknown.
+    /// Ends the run at `now` and returns its recording. Open operations end as unknown.
     #[must_use]
     pub fn finish(mut self, now: Time) -> Recording {
         let mut unstarted = Vec::new();
@@ -377,7 +376,7 @@ impl Load {
         &mut self.clients[index as usize]
     }
 
-    /// Plans an operation, unless none may start any more by then.
+    /// Plans an operation, unless it would start after the client stops.
     fn plan(&mut self, simulation: &mut Simulation, client: u32, mut planned: Planned) {
         let at = planned.at;
         if at < self.client(client).stop {
@@ -399,7 +398,7 @@ impl Load {
         }
     }
 
-    /// Does what a client's guards direct. `seen` is what the answer says that has just come.
+    /// Carries out the directives of a client's guards. `seen` is the causal context of the reply that has just arrived.
     fn follow(&mut self, simulation: &mut Simulation, client: u32, seen: Option<&CausalContext>) {
         let now = simulation.now();
         loop {
@@ -451,7 +450,7 @@ impl Load {
         }
     }
 
-    /// Shows the places, tokens and budgets of a client's guards.
+    /// Draws the levels of a client's guards (free slots, tokens, budgets) as gauges.
     fn draw(&mut self, simulation: &mut Simulation, client: u32) {
         let (node, now) = (self.client(client).node, simulation.now());
         let levels: Vec<_> = self.client(client).levels(now).collect();
@@ -464,7 +463,7 @@ impl Load {
         }
     }
 
-    /// Wakes the guards that are to be woken first, if it is time.
+    /// Fires the earliest timer of any guard, if it is due.
     fn wake_guards(&mut self, simulation: &mut Simulation) {
         let now = simulation.now();
         let Some(&(_, client, ticket)) = self.wakes_by_time.first().filter(|&&(at, ..)| at <= now) else { return };
@@ -497,7 +496,7 @@ impl Load {
         self.react(simulation, (client, session), reaction, WAIT_FOR_REPLICA);
     }
 
-    /// Sends what a session asks for; `tag` is the lower half of the call's tag.
+    /// Sends an attempt of a session. `tag` is the lower half of the call's tag.
     fn send_as(&mut self, simulation: &mut Simulation, client: u32, (session, tag): (u32, u32), attempt: Attempt) {
         let (number, names_operations) = (self.number, self.names_operations);
         let client = self.client(client);
@@ -516,7 +515,7 @@ impl Load {
         }
     }
 
-    /// A session is idle: it runs what waits, and in a closed loop thinks.
+    /// Continues an idle session: it runs the next waiting operation, and in a closed loop plans one after the think time.
     fn go_on(&mut self, simulation: &mut Simulation, client: u32, session: u32) {
         let now = simulation.now();
         let wait = if self.client(client).has_no_ready_replica() { WAIT_FOR_REPLICA } else { Span::ZERO };

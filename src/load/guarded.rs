@@ -8,7 +8,7 @@ use partita_kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, s
 
 use super::targets::ClientTargets;
 
-/// The chances of a client's guards: jitter, and the choice of replicas.
+/// The random draws of a client's guards: jitter, and the choice of replicas.
 const GUARDS: Purpose = Purpose::new("client guards");
 
 /// The calls of a client to its service, through guards that all its sessions share.
@@ -18,11 +18,11 @@ pub(super) struct GuardedCalls {
     balance: BalanceSpec,
     node: NodeId,
     site: CallSite,
-    /// The work of its guards before the last crash.
+    /// The accounts of its guards from before the last crash.
     past: Vec<GuardAccount>,
-    /// The sessions that call, by the number of the call.
+    /// The session of each open call, by the number of the call.
     sessions: Table<u64, u32>,
-    /// What waits for an answer, by the lower half of its tag.
+    /// The attempts that wait for a reply, by the lower half of their tags.
     asked: Table<u32, Ticket>,
     sent: u32,
     chances: LinkKey,
@@ -52,7 +52,7 @@ impl GuardedCalls {
         calls
     }
 
-    /// Forgets everything, as a crash does. Answers to what was asked before find nothing.
+    /// Forgets everything, as a crash does. Replies to earlier attempts are ignored.
     pub(super) fn reset(&mut self, targets: &ClientTargets, now: Time) {
         self.past.extend(self.site.accounts(now));
         self.site =
@@ -62,7 +62,7 @@ impl GuardedCalls {
         self.asked.clear();
     }
 
-    /// The work of its guards, before each crash and since.
+    /// Returns the accounts of its guards, including those from before crashes.
     pub(super) fn accounts(&self, now: Time) -> impl Iterator<Item = GuardAccount> + '_ {
         self.past.iter().cloned().chain(self.site.accounts(now))
     }
@@ -75,7 +75,7 @@ impl GuardedCalls {
         self.site.take_ejections()
     }
 
-    /// Takes over which targets are listed.
+    /// Updates the list of targets that it may call.
     pub(super) fn follow(&mut self, targets: &ClientTargets) {
         self.site.list(targets.limit);
         self.site.refresh(&targets.directory);
@@ -94,7 +94,7 @@ impl GuardedCalls {
         self.sessions.insert(call, session);
     }
 
-    /// Takes the end of what was sent under a tag.
+    /// Handles the result of the attempt with this tag.
     pub(super) fn answered(&mut self, tag: u32, result: Result<&Reply, CallError>, now: Time) {
         if let Some(ticket) = self.asked.remove(tag) {
             let mut draws = self.draws();
@@ -142,7 +142,7 @@ impl GuardedCalls {
         self.sessions.get(call).copied()
     }
 
-    /// The session whose call is over.
+    /// Forgets a call that has ended, and returns its session.
     pub(super) fn finish(&mut self, call: u64) -> Option<u32> {
         self.sessions.remove(call)
     }

@@ -23,16 +23,16 @@ pub enum Outcome {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Operation {
-    /// Whose it is: an index into [`History::clients`].
+    /// Its client, as an index into [`History::clients`].
     pub client: u32,
     /// Its number among the client's operations, from 0. With the client's name it is its stable id, `shoppers-17`.
     pub number: u64,
-    /// The session (Jepsen: process) that ran it: one operation at a time, in the whole history unique, retired
-    /// after an unknown outcome.
+    /// The session (Jepsen: process) that ran it. A session runs one operation at a time, is unique in the whole history, and is
+    /// retired after an unknown outcome.
     pub session: u64,
     /// What was asked.
     pub request: Request,
-    /// When the arrival process meant it to start; serves only latency and windows.
+    /// When it was scheduled to start. Only latencies and time windows use this.
     pub intended: Time,
     /// When it was first sent.
     pub invoked: Time,
@@ -61,8 +61,8 @@ impl History {
         format!("{client}-{}", operation.number)
     }
 
-    /// Adds the operations of other clients at the end; these clients and their sessions are numbered after its own. Answers the
-    /// number of the first of them.
+    /// Appends the operations of other clients, and numbers these clients and their sessions after the existing ones. Returns the
+    /// number of the first new client.
     #[doc(hidden)]
     pub fn append(&mut self, other: Self) -> u32 {
         let first_client = u32::try_from(self.clients.len()).unwrap_or(u32::MAX);
@@ -76,7 +76,7 @@ impl History {
         first_client
     }
 
-    /// The places of its operations in the order that [`Self::operations`] is to have. Equal ones keep their order.
+    /// Returns the indices of the operations in the order that [`Self::operations`] requires. The sort is stable.
     #[doc(hidden)]
     pub fn invocation_order(&self) -> Vec<usize> {
         let mut order: Vec<_> = (0..self.operations.len()).collect();
@@ -89,9 +89,9 @@ impl History {
 }
 
 impl Operation {
-    /// Whether this and another operation are parts of one series: takings from a queue by one session over one interval, one
-    /// after the other in the order of their numbers. Nothing tells when within the interval each happened. Only a
-    /// history from elsewhere has such (a drain); else a session has one operation at a time.
+    /// Whether this and another operation belong to one series: dequeues by one session that share one interval and ran in the
+    /// order of their numbers. Their times within the interval are unknown. Only imported histories have such a series (a drain);
+    /// otherwise a session has one operation at a time.
     #[must_use]
     pub fn is_in_series_with(&self, other: &Self) -> bool {
         let is_taking = |operation: &Self| matches!(operation.request, Request::Dequeue { .. });
@@ -100,7 +100,7 @@ impl Operation {
         is_taking(self) && is_taking(other) && times(self) == times(other) && lasts
     }
 
-    /// Whether it is a read whose answer took the place of the real one. It says nothing about the object, so no checker may see it.
+    /// Whether it is a read that got a fallback answer. That says nothing about the object, so no checker may see it.
     #[must_use]
     pub fn is_degraded(&self) -> bool {
         self.request.is_read() && matches!(self.outcome, Outcome::No(_))
@@ -122,7 +122,7 @@ impl Outcome {
         Some(Reason::parse(why).kind())
     }
 
-    /// Whether the client got an answer, be it a definite "no": what availability counts.
+    /// Whether the client got an answer, which may be a definite "no". Availability counts these.
     #[must_use]
     pub const fn is_answered(&self) -> bool {
         matches!(self, Self::Ok(_) | Self::No(_))

@@ -36,7 +36,7 @@ impl Keys {
         }
     }
 
-    /// The key of a client's operation of this number.
+    /// Returns the key for the client's operation with this number.
     pub(super) fn choose(&self, number: u64, draws: &mut impl Draw) -> Key {
         Key(match self {
             Self::Single => 0,

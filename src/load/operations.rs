@@ -106,7 +106,7 @@ pub enum MixEntry {
 /// Kinds of operations, each chosen in proportion to its weight.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Mix {
-    /// Each entry with the sum of the weights up to and including its own.
+    /// Each entry with its cumulative weight.
     entries: Vec<(u64, MixEntry)>,
     total: u64,
     /// The endpoint of each entry, or none at all.
@@ -163,22 +163,22 @@ impl Mix {
     }
 }
 
-/// From one client's values to the next one's. An operation of a run takes several events, of which there are fewer than
-/// 2^36, so no client has that many.
+/// The distance between the values of two clients. A run has fewer than 2^36 events and each operation takes several, so the ranges
+/// never overlap.
 const CLIENT_STRIDE: u64 = 1_000_000_000_000;
 
 /// How many clients there can be: the values of all fit into an `i64`.
 pub(super) const MOST_CLIENTS: usize = 1 << 20;
 
-/// A value of its own for each operation of each client, easy to trace back: 18 is of number 17 of the first client,
-/// 1000000000018 of number 17 of the second.
+/// Returns a value that is unique to one operation and easy to trace back: operation 17 writes 18 at the first client, and
+/// 1000000000018 at the second.
 pub(super) fn unique_value(client: u32, number: u64) -> i64 {
     let value = u64::from(client) * CLIENT_STRIDE + number + 1;
     value.cast_signed()
 }
 
-/// What a client knows of an object after an operation was answered: that it took effect and found `found`, or was
-/// refused because of `found`. `None`: nothing new.
+/// Returns the key and value that a client knows after an answered operation, or `None` if it has learned nothing. `found` is the
+/// value in the reply.
 pub(super) fn seen<'a>(request: &'a Request, took_effect: bool, found: &'a Value) -> Option<(Key, &'a Value)> {
     match request {
         Request::Read { key } | Request::Acquire { key } if took_effect => Some((*key, found)),

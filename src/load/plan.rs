@@ -21,7 +21,7 @@ pub(super) struct Planned {
     pub(super) session: Option<u32>,
     pub(super) request: Request,
     pub(super) endpoint: Option<EndpointId>,
-    /// How many replicas are to answer, if this operation says so itself.
+    /// How many replicas must answer, if the operation overrides the client's setting.
     pub(super) answers: Option<u32>,
     /// Its first target, if it names one.
     pub(super) asks: Option<NodeId>,
@@ -29,8 +29,8 @@ pub(super) struct Planned {
 
 /// Where a client's operations come from.
 ///
-/// Numbers, keys and kinds are drawn for one operation after the other in the order of their numbers, each from a stream
-/// of its own: no outcome and no session shifts them.
+/// Keys and kinds are drawn in the order of the operations' numbers, each from its own stream, so neither outcomes nor sessions
+/// affect them.
 #[derive(Clone, Debug)]
 pub(super) enum OperationSource {
     Open {
@@ -50,7 +50,7 @@ pub(super) enum OperationSource {
     Script(std::vec::IntoIter<ScriptedOperation>),
 }
 
-/// What generated operations ask for.
+/// Generates the requests of operations.
 #[derive(Clone, Debug)]
 pub(super) struct RequestGenerator {
     client: u32,
@@ -137,8 +137,8 @@ impl OperationSource {
         })
     }
 
-    /// The operations that a surge adds to an open load from `now` on, if it adds any. They are numbered, and drawn, apart from all others:
-    /// `surge` is the number of the surge, from 1.
+    /// Returns the extra operations of a surge in an open load from `now` on, if there are any. They have their own numbers and
+    /// random streams. `surge` counts the surges from 1.
     pub(super) fn surge(
         (client, name): (u32, &str),
         generated: &Generated,
@@ -185,8 +185,8 @@ impl OperationSource {
         }
     }
 
-    /// The operations that are planned when a client starts again after a crash: in a closed loop every session begins anew for
-    /// which none is `planned`; others go on as they were.
+    /// Returns the operations to plan when a client restarts after a crash. In a closed loop, each session that is not in `planned`
+    /// gets a new one; other workloads need none.
     pub(super) fn again(&mut self, now: Time, planned: &BTreeSet<u32>) -> Vec<Planned> {
         let Self::ClosedLoop { sessions, .. } = self else { return Vec::new() };
         let idle = (0..*sessions).filter(|session| !planned.contains(session));

@@ -20,10 +20,10 @@ pub struct Recording {
     pub history: History,
     /// For each operation of the history: the targets of its attempts, in order.
     pub contacts: Vec<Vec<NodeId>>,
-    /// For each operation of the history: by which calls it asked them. The trace knows these numbers.
+    /// For each operation of the history: the ids of its attempts, as the trace has them.
     pub calls: Vec<Vec<CallId>>,
-    /// For each operation of the history: its session, as its client counts them, and how many replicas it wanted to
-    /// answer, if it said so itself.
+    /// For each operation of the history: the client's own number for its session, and how many replicas had to answer, if the
+    /// operation set that.
     scripted: Vec<(u32, Option<u32>)>,
     unstarted: Vec<UnstartedOperation>,
     /// The endpoints of the operations that have one, by client and number.
@@ -68,8 +68,8 @@ const SAMPLE: usize = 32;
 
 /// The capacity for a full recording of `count` operations at `now`, if the load lasts until `stop`.
 ///
-/// A list that grows is copied, and needs its memory twice meanwhile, whereas capacity that stays untouched needs none. So the
-/// capacity aims at one and a half times the expected length, and gets there in steps of 16: the last copy is a short one.
+/// A growing list is copied and briefly needs twice its memory, whereas untouched capacity needs none. So the capacity aims at one
+/// and a half times the expected length, and grows towards it by factors of 16, which keeps the last copy short.
 fn capacity(count: usize, now: Time, stop: Time) -> usize {
     let count = count as u128;
     let mut capacity = count * u128::from(stop.as_nanos()) / u128::from(now.as_nanos().max(1)) * 3 / 2;
@@ -85,7 +85,7 @@ impl Recording {
         self.scripted.len()
     }
 
-    /// Grows, if it is full, for the operations that are to be expected from `now` until `stop`.
+    /// If the recording is full, reserves room for the operations expected from `now` until `stop`.
     pub(super) fn make_room(&mut self, now: Time, stop: Time) {
         let count = self.ended();
         if count == self.scripted.capacity() && count >= SAMPLE && stop < Time::MAX {
@@ -117,7 +117,7 @@ impl Recording {
         self.scripted.push((session, answers));
         self.contacts.push(contacts);
         self.calls.push(calls);
-        // One place's sessions, told apart until all are numbered.
+        // A temporary id that tells a session from its replacements, until `finish` numbers all sessions.
         let session = u64::from(session) << u32::BITS | u64::from(replaced);
         let operation = Operation { client, number, session, request, intended, invoked, completed, outcome };
         self.history.operations.push(operation);
@@ -144,7 +144,7 @@ impl Recording {
         Self { unstarted, ..self }
     }
 
-    /// Adds what other clients did after all that is here: they are numbered, and so are their sessions, after those.
+    /// Appends the recording of clients that ran later. They and their sessions are numbered after the existing ones.
     pub fn append(&mut self, later: Self) {
         let first_client = self.history.append(later.history);
         self.contacts.extend(later.contacts);
@@ -183,9 +183,8 @@ impl Recording {
         &self.unstarted
     }
 
-    /// What the client of this number was asked to do, operation by operation: as a script it replays to the same
-    /// history and the same digest, if nothing else is changed. Each names its first target, so that it asks the same when
-    /// others are taken out.
+    /// Returns the operations of a client as a script, which replays to the same history and digest if nothing else changes. Each
+    /// operation names its first target, so that removing others does not change it.
     #[must_use]
     pub fn script(&self, client: u32) -> Vec<ScriptedOperation> {
         let started = self.history.operations.iter().zip(&self.scripted).zip(&self.contacts);

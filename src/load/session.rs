@@ -87,18 +87,18 @@ pub(super) struct RunningOperation {
     pub(super) invoked: Time,
     /// The targets of its attempts, in order.
     pub(super) contacts: Vec<NodeId>,
-    /// By which calls.
+    /// The ids of its attempts.
     pub(super) calls: Vec<CallId>,
     pub(super) step: OperationStep,
     pub(super) span: SpanId,
 }
 
-/// What an operation asks for at the moment: an insert by the client has two steps, every other operation one.
+/// The current step of an operation. An insert by the client has two steps, and every other operation has one.
 #[derive(Clone, Debug)]
 pub(super) struct OperationStep {
     pub(super) request: Request,
     pub(super) began: Time,
-    /// What it has to have seen; `None`: the last that the client has seen of the object.
+    /// The causal context that it sends; `None`: the client's latest one for the object.
     pub(super) seen: Option<CausalContext>,
 }
 
@@ -108,7 +108,7 @@ impl RunningOperation {
         self.step.request.is_read() && !self.planned.request.is_read()
     }
 
-    /// What is written back after the first step of an insert by the client has found this.
+    /// Returns the write that follows when the first step of an insert by the client has read `found`.
     pub(super) fn next_step(&self, found: &Value) -> Option<Request> {
         match &self.planned.request {
             Request::Insert { key, element } if self.is_preparing() => {
@@ -149,7 +149,7 @@ impl Session {
         }
     }
 
-    /// Ends what it runs. After an unknown outcome another session takes its place.
+    /// Ends the running operation. After an unknown outcome, a new session replaces this one.
     pub(super) fn end(&mut self, place: u32, outcome: Outcome, now: Time) -> Option<EndedOperation> {
         let RunningOperation { planned, invoked, contacts, calls, span, .. } = self.running.take()?;
         let replaced = self.replaced;

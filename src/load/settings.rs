@@ -19,9 +19,9 @@ pub struct ClientSettings {
     pub targets: Vec<NodeId>,
     /// The first target of all its sessions. `None`: the sessions start at one target after the other.
     pub prefer: Option<NodeId>,
-    /// How hard it tries.
+    /// Its policy for retries.
     pub policy: Policy,
-    /// How many replicas are to answer its operations, unless an operation says so itself.
+    /// How many replicas must answer its operations, unless an operation overrides that.
     pub answers: Answers,
     /// How it puts an element into a set.
     pub inserts: Inserts,
@@ -29,17 +29,17 @@ pub struct ClientSettings {
     pub timeout: Span,
     /// From this instant no operation starts; those under way may still end.
     pub stop: Time,
-    /// What it asks for.
+    /// Its operations.
     pub workload: Workload,
 }
 
-/// How many replicas are to answer an operation; `None`: as the service is set up.
+/// How many replicas must answer an operation; `None` uses the setting of the service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Answers {
-    /// If it is a read.
+    /// For reads.
     pub read: Option<u32>,
-    /// If it is not.
+    /// For all other operations.
     pub write: Option<u32>,
 }
 
@@ -50,8 +50,8 @@ pub enum Inserts {
     /// The service does it.
     #[default]
     ByService,
-    /// The client reads the set, adds the element to all that it finds ([`with_element`](partita_call::with_element)), and
-    /// writes it back: for a store that keeps writes that have not seen each other as siblings.
+    /// The client reads the set, adds the element to all that it finds ([`with_element`](partita_call::with_element)), and writes
+    /// it back. This suits a store that keeps concurrent writes as siblings.
     ByClient,
 }
 
@@ -88,13 +88,13 @@ impl Workload {
 pub struct Generated {
     /// When they start.
     pub arrivals: Arrivals,
-    /// Of which kinds they are.
+    /// Their kinds.
     pub operations: Mix,
     /// What transactions consist of, if there are any.
     pub transactions: Transactions,
-    /// Which objects they concern.
+    /// Their keys.
     pub keys: Keys,
-    /// From when on.
+    /// When the load begins.
     pub start: Time,
 }
 
@@ -104,20 +104,20 @@ pub struct Generated {
 pub struct ScriptedOperation {
     /// Its number, unique for the client: with the client's name its stable id, `shoppers-17`.
     pub number: u64,
-    /// The client's session that runs it, as the client counts its sessions: from 0, and through replacements after
-    /// unknown outcomes. A session runs its operations one after the other. `None`: any that is free.
+    /// The session that runs it; `None`: any free one. Each client numbers its sessions from 0, and a replacement after an unknown
+    /// outcome keeps the number. A session runs its operations one after the other.
     pub session: Option<u32>,
     /// When it starts, or later if its session is busy then.
     pub at: Time,
     /// What it asks for.
     pub request: Request,
-    /// How many replicas are to answer; `None`: as the client says of all its operations.
+    /// How many replicas must answer; `None` uses the client's setting.
     pub answers: Option<u32>,
-    /// Which of the client's targets it asks first, whatever its session did before; `None`: that of its session.
+    /// The target of its first attempt, whatever its session did before; `None` leaves the choice to the session.
     pub asks: Option<NodeId>,
 }
 
-/// Why there can be no such load.
+/// Why the settings of a load are invalid.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum LoadError {
@@ -127,7 +127,7 @@ pub enum LoadError {
     NoTargets(String),
     /// Two listed operations have this id.
     NumberTaken(String),
-    /// The listed operation of this id starts when no operation may start any more.
+    /// The listed operation with this id starts after its client has stopped.
     StartsTooLate(String),
     /// There are more clients than 2^20.
     TooManyClients,

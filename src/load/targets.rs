@@ -48,7 +48,7 @@ impl ClientTargets {
         &self.listed[shard]
     }
 
-    /// The given replica, unless it is one of the service that is not listed for this shard.
+    /// Returns the given replica, unless it is not listed for this shard.
     pub(super) fn if_listed(&self, shard: usize, replica: Option<NodeId>) -> Option<NodeId> {
         let listed = &self.listed[shard];
         replica.filter(|replica| listed.len() == self.all.len() || listed.contains(replica))

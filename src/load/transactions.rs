@@ -14,10 +14,10 @@ pub struct Transactions {
     pub least: u32,
     /// How many at most, all equally likely; up to [`Transactions::MOST`].
     pub most: u32,
-    /// How many of them read, in parts per billion.
+    /// The share of operations that only read, in parts per billion.
     pub reads_ppb: u64,
-    /// How many of them read an object and then write it, in parts per billion, which with those that read are at most a
-    /// billion; the others only write. A request each for the read and the write, they count as one.
+    /// The share of operations that read an object and then write it, in parts per billion. Such a pair of requests counts as one
+    /// operation. Together with `reads_ppb` it is at most a billion; the remaining operations only write.
     pub updates_ppb: u64,
     /// What they read and write.
     pub objects: Objects,
@@ -27,7 +27,7 @@ pub struct Transactions {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Objects {
-    /// Lists, to which writes append: what is read tells the order of all writes before.
+    /// Lists, to which writes append, so a read reveals the order of all earlier writes.
     Lists,
     /// Registers, which writes set.
     Registers,
@@ -40,19 +40,19 @@ impl Default for Transactions {
     }
 }
 
-/// All, of parts per billion.
+/// 100%, in parts per billion.
 const BILLION: u64 = 1_000_000_000;
 
-/// From one write of an object in a transaction to the next: a client makes fewer operations than 10^11, and no other
-/// client's values come within ten times as many.
+/// The distance between the values that one transaction writes to the same object. A client makes fewer than 10^11 operations, and
+/// the values of the next client begin at 10^12.
 const REWRITE_STRIDE: i64 = 100_000_000_000;
 
 impl Transactions {
     /// How many operations a transaction may have.
     pub const MOST: u32 = 10;
 
-    /// The operations of a client's transaction of this number, the first of them on `key`. What they write is unique for
-    /// each object: the value of the client's operation, and if it writes one object again, that plus 10^11 each time.
+    /// Returns the operations of a client's transaction with this number; the first uses `key`. Written values are unique per
+    /// object: the first write has the operation's value, and each further write to the object adds 10^11.
     pub(super) fn parts(
         self,
         (client, number): (u32, u64),

@@ -6,7 +6,7 @@ use partita_call::{CallSite, Guard};
 use partita_host::{Context, Node};
 use partita_kernel::Time;
 
-/// The roles of a replica whose calls have circuit breakers, by the one that refuses most.
+/// The roles of a replica whose calls have circuit breakers. The most restrictive breaker decides the role.
 pub(super) const ROLES: [&str; 3] = [CLOSED, HALF_OPEN, OPEN];
 const CLOSED: &str = "circuit closed";
 const HALF_OPEN: &str = "circuit half open";
@@ -71,7 +71,7 @@ impl Circuits {
             "half_open" => HALF_OPEN,
             _ => CLOSED,
         });
-        // In this order, by their names.
+        // The names of the roles sort from closed to open.
         let role = roles.max().unwrap_or(CLOSED);
         self.opened += u64::from(role == OPEN && self.role != OPEN);
         self.role = role;
@@ -79,7 +79,7 @@ impl Circuits {
     }
 }
 
-/// Shows the places, tokens and budgets of the guards of a replica, for the charts of a run.
+/// Draws the levels of a replica's guards (slots, tokens, budgets) as gauges, for the charts of a run.
 fn draw<'s, N: Node>(sites: impl Iterator<Item = &'s CallSite>, now: Time, cx: &mut Context<'_, N>) {
     let mut levels: BTreeMap<&'static str, u64> = BTreeMap::new();
     for (name, level) in sites.flat_map(|site| site.levels(now)) {

@@ -22,7 +22,7 @@ pub use handler::{
     SideCall, StepSpec, UndoSpec,
 };
 
-/// The place from which a replica calls a service; `None` if there is no such service.
+/// Returns a call site for a replica's calls to a service; `None` if there is no such service.
 fn call_site<N: Node>(
     (service, guards, balance): (&str, &Arc<[Guard]>, &BalanceSpec),
     replica: u32,
@@ -33,7 +33,7 @@ fn call_site<N: Node>(
     exists.then(|| CallSite::of_caller((cx.me(), replica as usize), Arc::clone(guards), replicas, balance))
 }
 
-/// The call site, if there is one, with the present directory.
+/// Returns the call site, if there is one, after updating its directory.
 fn refreshed<'s, N: Node>(site: &'s mut Option<CallSite>, cx: &Context<'_, N>) -> Option<&'s mut CallSite> {
     let site = site.as_mut()?;
     site.refresh(cx.directory());

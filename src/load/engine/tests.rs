@@ -32,16 +32,16 @@ enum Mood {
     Slow(Span),
     /// It never answers.
     Silent,
-    /// It names another replica.
+    /// It redirects to another replica.
     Refers(u32),
-    /// It serves nothing.
+    /// It refuses every request.
     Refuses(NotDone),
     /// It answers with the terms on which it is asked (session, number, answers, and what was seen), and counts what is
     /// seen.
     Literal,
     /// It receives the request and answers that the outcome is unknown.
     Vague,
-    /// Now this, now that.
+    /// It varies between the other behaviours.
     Moody,
 }
 
@@ -153,7 +153,7 @@ impl World {
         (load, builder.finish().unwrap())
     }
 
-    /// Runs the clients to the end of everything; answers their recording and the digest of the trace.
+    /// Runs the clients until no event is left, and returns their recording and the digest of the trace.
     fn run(&self, clients: &[ClientSettings]) -> (Recording, u64) {
         let (mut load, mut simulation) = self.build(clients);
         if self.crashes {
@@ -230,7 +230,7 @@ fn write(number: u64, session: u32, at: u64) -> ScriptedOperation {
     ScriptedOperation { number, session: Some(session), at: millis(at), request, answers: None, asks: None }
 }
 
-/// The run of a list of clients, each replaced by the script that its recording gives.
+/// Returns these clients, each with the script from the recording as its workload.
 fn scripts(clients: &[ClientSettings], recording: &Recording) -> Vec<ClientSettings> {
     let scripted = |(index, client): (u32, &ClientSettings)| ClientSettings {
         workload: Workload::Scripted(recording.script(index)),
@@ -296,7 +296,7 @@ proptest! {
         prop_assert_eq!(scripts(&clients, &replay), scripted);
     }
 
-    /// Taking operations out of a script changes nothing of what the others ask for, or when, or which replica they ask first.
+    /// Removing operations from a script does not change the requests, times or first targets of the others.
     #[test]
     fn operations_do_not_depend_on_each_other(
         world in any_world(),
@@ -316,7 +316,8 @@ proptest! {
         }
     }
 
-    /// No client shifts what another asks for, nor when, in an open load; its values only name its place.
+    /// In an open load, one client does not change the requests or times of another. Only the written values differ, because they
+    /// contain the client's index.
     #[test]
     fn clients_do_not_depend_on_each_other(
         world in any_world(),

@@ -259,7 +259,7 @@ impl CacheNode {
                             reply(id, Reply::Ok(old.value.clone()), old.seen.clone(), cx);
                         });
                     }
-                    // It had the time of the first reader; those who came later have some left.
+                    // The read had the deadline of the first reader. Later readers may have time left.
                     let later: Vec<_> = waiting.extract_if(.., |(_, until)| *until > now.as_nanos()).collect();
                     if until > now.as_nanos() {
                         waiting.extend(later);
@@ -295,7 +295,7 @@ impl CacheNode {
         waiting.into_iter().for_each(|(id, _)| reply(id, answer.clone(), seen.cloned(), cx));
     }
 
-    /// Caches the value of an object. It was `asked` for on these terms, and a read of it `took` so long.
+    /// Caches the value of an object. `asked` is when it was requested, and `took` is how long the read took.
     fn remember(
         &mut self,
         (key, value): (Key, &Value),
@@ -314,7 +314,7 @@ impl CacheNode {
         self.memory.get(key).filter(|known| now.since(known.asked) < ttl + stale_if_error).cloned()
     }
 
-    /// A read is over: whether the object is unwritten since it began.
+    /// Ends a read, and returns whether the object has not been written since the read began.
     fn end_read(&mut self, key: Key, call: u64, step: u64) -> bool {
         if self.fetching.get(&key) == Some(&call) {
             self.fetching.remove(&key);
@@ -328,7 +328,7 @@ impl CacheNode {
         is_current
     }
 
-    /// An object has another value than reads may find that are under way: further readers do not wait for them.
+    /// Marks the open reads of an object as outdated, so that new readers do not wait for them.
     fn outdate_reads(&mut self, key: Key) {
         self.steps += 1;
         if let Some((_, written)) = self.reads.get_mut(&key) {
@@ -339,7 +339,7 @@ impl CacheNode {
         }
     }
 
-    /// An object has been written, or may have been.
+    /// Updates the cache after an object has been written, or may have been.
     fn note_write(
         &mut self,
         key: Key,
@@ -350,7 +350,7 @@ impl CacheNode {
     ) {
         self.outdate_reads(key);
         match (self.settings.writes, &write.request, done) {
-            // It is known since it was acknowledged.
+            // The value was cached when the write was acknowledged.
             _ if behind.is_some() => {}
             (CacheWrites::Through, Request::Write { value, .. }, Done::Ok(_)) if !is_degraded => {
                 self.remember((key, value), seen, (asked, Span::ZERO), &write.terms, cx);
@@ -373,7 +373,7 @@ impl CacheNode {
         cx.reply(id, Reply::Ok(Value::Nil));
     }
 
-    /// Asks for a change of an object whose value is not passed on yet: after the value, which therefore goes on at once.
+    /// Holds a change of an object until its buffered value is written, and starts that write at once.
     fn ask_after(&mut self, id: RequestId, (key, request): (Key, &Request), cx: &mut Context<'_, Self>) {
         self.held.entry(key).or_default().push((id, Forwarded::of(id, request.clone(), cx), deadline(cx)));
         let is_under_way = |fetch: &Fetch| fetch.behind.is_some() && fetch.forwarded.request.key() == Some(key);

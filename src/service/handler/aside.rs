@@ -12,11 +12,11 @@ use super::strand::{Awaited, PartialAnswer};
 pub struct Aside {
     /// The cache. Each object is at one of its replicas.
     pub service: String,
-    /// How long it is waited for; then the store is asked.
+    /// The timeout of a call to the cache, after which the store is asked.
     pub timeout: Span,
 }
 
-/// The leave to fill the cache beside the call at a place.
+/// A lease, which permits one fill of the cache beside the call at `place`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Lease {
     place: usize,
@@ -32,12 +32,12 @@ pub(super) struct CacheCall {
     key: Key,
 }
 
-/// What tells the calls to caches apart from those to services: a look, and what the cache is told.
+/// Offsets that give calls to caches their own idempotency keys: one for lookups, and one for updates.
 const LOOK: u64 = 1 << 20;
 const TOLD: u64 = 1 << 21;
 
 impl HandlerNode {
-    /// Asks the cache beside a call for what a strand reads. Answers whether it is to be waited for.
+    /// Looks up a strand's read in the cache beside a call. Returns whether the strand has to wait.
     pub(super) fn look(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
         let Some(strand) = self.strands.get(number) else { return false };
         let Some(job) = self.jobs.get(strand.job) else { return false };
@@ -50,7 +50,7 @@ impl HandlerNode {
         self.await_cache(CacheCall { strand: number, place, key }, call)
     }
 
-    /// Tells the cache beside a call what the strand has found, or that it has changed the object. Answers whether it is to be waited for.
+    /// Fills the cache beside a call after a read, or invalidates the object after a write. Returns whether the strand has to wait.
     pub(super) fn update_cache(&mut self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> bool {
         let Some(strand) = self.strands.get_mut(number) else { return false };
         let Some(job) = self.jobs.get(strand.job) else { return false };
@@ -73,7 +73,7 @@ impl HandlerNode {
         false
     }
 
-    /// Lets the cache beside a call forget the object that a strand has changed, or may have changed.
+    /// Invalidates the cached object that a strand has changed, or may have changed.
     pub(super) fn let_forget(&self, number: u64, place: usize, cx: &mut Context<'_, Self>) -> Option<CallId> {
         let strand = self.strands.get(number)?;
         let (request, terms) = strand.asks(self.jobs.get(strand.job)?);
@@ -81,7 +81,7 @@ impl HandlerNode {
         self.ask_cache(place, Request::Forget { key: request.key()? }, (terms, Span::MAX), cx)
     }
 
-    /// A strand has no value for the cache that has given it a lease.
+    /// Returns the lease of a strand that has no value to fill the cache with.
     pub(super) fn give_lease_back(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         let lease = self.strands.get_mut(number).and_then(|strand| strand.lease.take());
         lease.into_iter().for_each(|lease| self.return_lease(lease, cx));
@@ -91,7 +91,7 @@ impl HandlerNode {
         self.ask_cache(place, Request::Fill { key, value: None, lease }, (Terms::NONE, Span::MAX), cx);
     }
 
-    /// Takes the answer of a cache. With a value, neither the call nor what follows it for the cache is needed.
+    /// Handles the reply of a cache. A hit skips both the call and the update of the cache.
     ///
     /// A lease is returned at once if the call has failed after the cache granted it, or if its strand has ended. A real client would
     /// cancel every failed call; the model leaves out the cancellations that would find no lease.
@@ -118,7 +118,7 @@ impl HandlerNode {
                 strand.next += 2;
             }
             (Ok(Reply::No(Value::Int(number))), Some(key)) => {
-                // It is for the call that is next.
+                // The lease belongs to the next call.
                 strand.lease = self.program.call_at(strand.next).map(|place| Lease { place, key, number: *number });
             }
             _ => {}
@@ -143,7 +143,7 @@ impl HandlerNode {
     ) -> Option<CallId> {
         let Aside { service, timeout } = self.program.calls.get(place)?.cache.as_ref()?;
         let key = request.key()?;
-        // Not another one if that is down: then there would be two places for the object, and an old value in one.
+        // There is no failover: the object would then be cached on two replicas, and one would keep an old value.
         let replica = cx.service(service)?.max_by_key(|&replica| cx.directory().affinity(Some(key), replica))?;
         let timeout = left.min(*timeout);
         (!timeout.is_zero()).then(|| cx.call_on_terms(replica, request, terms, timeout))

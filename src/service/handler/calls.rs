@@ -62,7 +62,7 @@ impl HandlerNode {
         self.follow(place, None, cx);
     }
 
-    /// Does what the guards of a call direct. `seen` is what the answer says that has just come.
+    /// Carries out the directives of a call's guards. `seen` is the causal context of the reply that has just arrived.
     pub(super) fn follow(&mut self, place: usize, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         let timer = |ticket| HandlerTimer::of_call(place, ticket);
         if let Some(site) = &mut self.sites[place] {

@@ -143,7 +143,7 @@ impl Consumer {
         self.partitions.values_mut().for_each(|partition| partition.waiting.clear());
     }
 
-    /// Takes the end of a message. One that is tried again blocks its partition, whose other messages leave the batch.
+    /// Handles the end of a message. One that will be retried blocks its partition, whose other messages leave the batch.
     pub(super) fn end_message(
         &mut self,
         (number, offset): (u32, u64),
@@ -233,7 +233,7 @@ impl Consumer {
         self.partitions.clear();
     }
 
-    /// Takes the result of a call. Returns `false` if the call is not one to the group's coordinator.
+    /// Handles the result of a call. Returns `false` if the call is not one to the group's coordinator.
     pub(super) fn take_result(
         &mut self,
         call: CallId,

@@ -159,7 +159,7 @@ impl<'s> CallSearch<'s> {
     fn branches(&mut self, step: &'s StepSpec) -> Vec<&'s [StepSpec]> {
         let is_possible = self.selection == CallSelection::Possible;
         match (step, self.asked) {
-            // The first branch has the answer. Without another one, the answer is only degraded.
+            // The first branch provides the answer. If another branch fails, the answer is only degraded.
             (StepSpec::All { branches, .. }, _) if !is_possible => {
                 branches.iter().take(1).map(Vec::as_slice).collect()
             }

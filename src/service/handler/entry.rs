@@ -17,7 +17,7 @@ impl HandlerNode {
         self.measure(cx);
     }
 
-    /// Lets a request go through the guards at the entry that it has not passed, and serves it behind the last one.
+    /// Passes a request through the remaining guards at the entry, and serves it after the last one.
     fn admit(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
         while let Some(job) = self.jobs.get_mut(number) {
@@ -85,7 +85,7 @@ impl HandlerNode {
         self.forget(number, Feedback::Failure(FailureKind::Timeout), cx);
     }
 
-    /// Lets requests go on that wait at the entry, as long as there is room, and then the messages of its group.
+    /// Admits waiting requests as long as there is room, and then the messages of its consumer group.
     pub(super) fn admit_waiting(&mut self, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
         for place in (0..self.entry.len()).rev() {

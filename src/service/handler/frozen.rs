@@ -23,15 +23,15 @@ pub struct Handler {
     pub work: Option<Work>,
 }
 
-/// One of the things that a handler does with a request, one after the other.
+/// One step of a handler. The steps of a request run in order.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum HandlerStep {
-    /// A core of the machine computes.
+    /// Computes on a core of the machine.
     Work(Sampler),
-    /// Time passes that takes no core: a span of its own, and another for each request that the replica serves then.
+    /// Waits without using a core: a base time, plus a time for each request that the replica is serving.
     Wait(Sampler, Span),
-    /// Another service gets the request. Its answer is the handler's, unless a later call has another.
+    /// Passes the request to another service. Its answer becomes the handler's, unless a later call replaces it.
     Call {
         /// The service.
         service: String,
@@ -49,7 +49,7 @@ pub enum HandlerStep {
     /// Lists of steps in parallel. The handler goes on when all have ended; the answer is that of the first list. If another one fails,
     /// the answer is degraded.
     All(Vec<Vec<Self>>),
-    /// Steps that an operator can switch off, and others instead.
+    /// A choice between two lists of steps by a switch that an operator can set.
     If {
         /// The switch.
         switch: SwitchId,
@@ -60,7 +60,7 @@ pub enum HandlerStep {
         /// The steps while it is off.
         otherwise: Vec<Self>,
     },
-    /// Steps for requests that change nothing, and others for those that change something.
+    /// One list of steps for reads, and another for all other requests.
     ByKind {
         /// For reads.
         reads: Vec<Self>,

@@ -47,7 +47,7 @@ struct CoordinatorCall {
     is_redirected: bool,
 }
 
-/// What has become of a call.
+/// The result of a call to the coordinator.
 pub(super) enum LinkResult<'r> {
     /// `asked` is the replica that answered, and when the call was sent.
     Answered {
@@ -105,7 +105,7 @@ impl GroupLink {
         self.calls.insert(cx.call(call.replica, request, timeout), call);
     }
 
-    /// Takes the result of a call; `None` if it is not one of this link.
+    /// Handles the result of a call. Returns `None` if the call does not belong to this link.
     pub(super) fn end<'r>(
         &mut self,
         id: CallId,

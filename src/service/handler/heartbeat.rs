@@ -93,7 +93,7 @@ impl HandlerNode {
         heartbeats.calls.insert(cx.call(call.replica, Request::Extend { receipt }, heartbeats.settings.every), call);
     }
 
-    /// Takes the result of a call. Returns `false` if the call is not a heartbeat.
+    /// Handles the result of a call. Returns `false` if the call is not a heartbeat.
     pub(super) fn take_heartbeat_result(
         &mut self,
         id: CallId,
@@ -109,7 +109,7 @@ impl HandlerNode {
                 message.replica = call.replica;
                 queue.redirected(Some(call.replica), &[]);
             }
-            // The message has come back. The work goes on, and its acknowledgement will not count.
+            // The queue has made the message visible again. The work goes on, but its acknowledgement will not count.
             (Ok(Reply::No(_)), Some(message)) => message.until = Time::ZERO,
             (Ok(Reply::NotDone(NotDone::Redirect(named))), _) => {
                 queue.forget_leader(call.replica);

@@ -76,7 +76,7 @@ impl HandlerNode {
     /// Returns a session that no other attempt at a request has, on any replica. Its first operation has the next number.
     pub(super) fn new_session(&mut self, cx: &Context<'_, Self>) -> IdempotencyKey {
         let number = self.number();
-        // Sessions of clients are below.
+        // The top bit separates it from the sessions of clients.
         IdempotencyKey {
             session: stable_hash(&(cx.service_id(), self.replica, self.incarnation, number)) | 1 << 63,
             number: 0,
@@ -100,7 +100,7 @@ impl HandlerNode {
         self.call(number, place, cx);
     }
 
-    /// Takes the end of a call for a lock.
+    /// Handles the result of a call that asks for a lock.
     pub(super) fn take_lock_answer(
         &mut self,
         (number, place): (u64, usize),

@@ -35,7 +35,7 @@ impl HandlerNode {
         Some(())
     }
 
-    /// Takes the answer to the read of an insertion, and writes the set back. Returns `false` for any other end of a call.
+    /// Handles the reply to the read of an insertion, and writes the set back. Returns `false` for any other result of a call.
     pub(super) fn write_back(
         &mut self,
         (number, place): (u64, usize),

@@ -1,8 +1,8 @@
-//! `handler`: a service without data of its own, which does steps for each request and calls other services.
+//! `handler`: a stateless service, which runs steps for each request and calls other services.
 //!
-//! A plain call passes the request unchanged to the service behind, so their answer is the handler's, and clients can ask an api as they ask
-//! the store behind it. If something fails on the way, the answer says what is certain: a request is "not done" only if no call
-//! for it may have had an effect.
+//! A plain call passes the request on unchanged and returns the callee's answer, so clients can call an API just as they would call
+//! the store behind it. After a failure, the answer claims only what is certain: a request is "not done" only if none of its calls
+//! may have had an effect.
 
 mod aside;
 mod calls;
@@ -57,20 +57,21 @@ pub struct Work {
     pub from: String,
     /// How many messages a replica has at once.
     pub at_once: u32,
-    /// Whether it acknowledges a message before it works, and not after: then a crash loses the message, and does not repeat it.
+    /// Whether it acknowledges a message before the work, and not after. A crash then loses the message instead of repeating it.
     pub acknowledges_before: bool,
-    /// For how long a replica remembers what it has done, and acknowledges the same request without doing it again. A crash ends its memory.
+    /// How long a replica remembers finished messages, so that it acknowledges a duplicate without repeating the work. A crash
+    /// clears this memory.
     pub remembers_for: Option<Span>,
 }
 
-/// What a handler does about the time after which its caller no longer waits.
+/// How a handler treats the deadlines of its callers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Deadlines {
     /// It drops requests whose time has run out, and its calls take no longer than what is left.
     #[default]
     Propagate,
-    /// It knows nothing of them: it works for callers that have given up.
+    /// It ignores deadlines, and keeps working for callers that have given up.
     Ignore,
 }
 
@@ -86,7 +87,7 @@ impl Protocol for HandlerSpec {
     }
 
     fn tolerates(&self) -> Tolerance {
-        // It has nothing that could be lost or fall apart.
+        // It has no state that could be lost or become inconsistent.
         Tolerance::asynchronous(Crashes::All)
     }
 

@@ -37,7 +37,7 @@ pub(super) const TOO_LATE: &str = "handler.answered_too_late";
 /// The name of the count of requests whose deadline passed while they waited for their turn.
 pub(super) const EXPIRED_IN_LINE: &str = "expired_while_waiting";
 
-/// How many services may pass a request on: it goes round in a circle, and would do so for ever.
+/// The most services that may pass a request on. This stops a request that would circle for ever.
 const MOST_HOPS: u32 = 100;
 
 /// A replica of [`Handler`](super::Handler).
@@ -53,12 +53,12 @@ pub struct HandlerNode {
     has_claims: bool,
     /// The last values of its gauges of all requests and of those that wait.
     pub(super) shown: [Option<u64>; 2],
-    /// By the numbers of the program's calls; known from the first call on.
+    /// The call sites, by the numbers of the program's calls. Each is created at its first call.
     pub(super) sites: Vec<Option<CallSite>>,
     pub(super) circuits: Circuits,
     pub(super) replica: u32,
     pub(super) incarnation: u64,
-    /// How many requests and strands there were: both are numbered.
+    /// The counter from which requests and strands get their numbers.
     begun: u64,
     pub(super) jobs: Table<u64, Box<ActiveRequest>>,
     /// The jobs that are health probes of this replica.
@@ -82,7 +82,7 @@ pub struct HandlerNode {
     pub(super) work: Option<Work>,
     /// The open calls to the queue.
     pub(super) takes: Table<CallId, QueueCall>,
-    /// The choice of the queue's replica; known from the first poll on.
+    /// The balancer for the queue's replicas, which is created at the first poll.
     pub(super) queue: Option<Balancer>,
     /// How many polls in a row have timed out.
     pub(super) poll_timeouts: u32,
@@ -92,7 +92,7 @@ pub struct HandlerNode {
     /// Its membership in a consumer group, and the settings for it until the process starts.
     pub(super) consumer: Option<Box<Consumer>>,
     consumer_settings: Option<Box<ConsumerSpec>>,
-    /// Until when it remembers messages that it has done, and their order.
+    /// The finished messages, each with the time until which it is remembered, and their keys from the oldest on.
     pub(super) done: BTreeMap<IdempotencyKey, u64>,
     pub(super) oldest: VecDeque<IdempotencyKey>,
 }
@@ -111,7 +111,7 @@ pub(super) enum Origin {
     Compensation { will_return: bool },
 }
 
-/// A request.
+/// A request that the handler has received and not yet finished.
 #[derive(Clone, Debug)]
 pub(super) struct ActiveRequest {
     pub(super) origin: Origin,
@@ -119,7 +119,7 @@ pub(super) struct ActiveRequest {
     pub(super) request: Request,
     pub(super) terms: Terms,
     pub(super) headers: Headers,
-    /// What it has passed, this service included.
+    /// The services that it has passed, including this one.
     pub(super) trail: Trail,
     /// The version in which it was asked.
     pub(super) version: u32,
@@ -127,12 +127,12 @@ pub(super) struct ActiveRequest {
     pub(super) expires: u64,
     /// When the guard at which it waits refuses it.
     pub(super) wait_ends: Time,
-    /// The leave of the guards at the entry that it has passed. It is served once it has passed all.
+    /// The permits of the entry guards that it has passed. It is served once it has passed all.
     pub(super) permits: Vec<Permit>,
-    /// Whether something may have been changed for it.
+    /// Whether it may have had an effect.
     pub(super) has_effect: bool,
     pub(super) saga: Saga,
-    /// What was begun for it; some may have ended.
+    /// Its strands, some of which may have ended.
     pub(super) strands: Vec<u64>,
 }
 
@@ -140,7 +140,7 @@ pub(super) struct ActiveRequest {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum HandlerTimer {
-    /// A strand has waited.
+    /// The wait of a strand is over.
     Strand(u64),
     /// A request has waited at the entry as long as it may, or until its deadline. Or a lease is to be renewed.
     Job(u64),
@@ -202,7 +202,7 @@ impl HandlerNode {
         self.begun
     }
 
-    /// Answers a request, gives the guards at the entry their feedback, and forgets what is still done for it.
+    /// Answers a request, gives the entry guards their feedback, and cancels its remaining work.
     pub(super) fn end(
         &mut self,
         number: u64,
@@ -239,7 +239,7 @@ impl HandlerNode {
         self.forget(number, feedback, cx);
     }
 
-    /// Ends everything that is done for a request, and compensates its calls if it has failed.
+    /// Cancels the remaining work of a request, and compensates its calls if it has failed.
     pub(super) fn forget(&mut self, number: u64, feedback: Feedback, cx: &mut Context<'_, Self>) {
         let Some(job) = self.jobs.remove(number) else { return };
         let compensation = if let Feedback::Failure(_) = feedback { self.compensation_of(&job, cx) } else { None };

@@ -25,18 +25,19 @@ pub(super) enum Instruction {
     Unlock,
     /// Fails if the request is of a later version.
     Understands(u32),
-    /// Begins strands here, the first of which has the answer. When all have joined, it goes there. The flag is
-    /// `required`.
+    /// Starts a strand at each listed instruction; the first provides the answer. When all have joined, jumps to the second field.
+    /// The flag is `required`.
     Fork(Vec<usize>, usize, bool),
-    /// Makes the side call of this number, each repetition in a strand that begins at the next instruction. Then goes there.
+    /// Makes the side call of this number, each repetition in a strand that begins at the next instruction. Then jumps to the
+    /// second field.
     Side(usize, usize),
     /// Ends a strand.
     Join,
-    /// Goes there if the request changes something.
+    /// Jumps if the request is not a read.
     IfWrite(usize),
-    /// Goes there if a switch is off; its usual position.
+    /// Jumps if a switch is off. The flag is the switch's default position.
     IfOff(SwitchId, bool, usize),
-    /// Goes there unless an event with this probability occurs.
+    /// Jumps unless an event with this probability occurs.
     UnlessChance(u64, usize),
     /// Goes to the place of the request's endpoint, or fails. The read of a probe that has no endpoint goes to the last place.
     ByEndpoint(Vec<(EndpointId, usize)>, usize),
@@ -191,7 +192,7 @@ impl HandlerProgram {
         self.instructions[end_of_first] = Instruction::Jump(self.instructions.len());
     }
 
-    /// A place for an instruction that is known later.
+    /// Reserves a slot for an instruction that is filled in later.
     fn reserve(&mut self) -> usize {
         self.instructions.push(Instruction::Answer);
         self.instructions.len() - 1

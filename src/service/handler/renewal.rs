@@ -103,7 +103,7 @@ impl HandlerNode {
         true
     }
 
-    /// Takes the end of a call, if that was a renewal.
+    /// Handles the result of a call, if that call was a renewal.
     pub(super) fn take_renewal(&mut self, call: (usize, u64), done: &Done, cx: &mut Context<'_, Self>) {
         let Some((number, sent)) = self.renewals.calls.remove(&call) else { return };
         match (self.renewals.all.get_mut(&number), done) {

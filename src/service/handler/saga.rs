@@ -102,7 +102,7 @@ impl HandlerNode {
         }
     }
 
-    /// Takes the end of one compensation. `is_kept` says that the store has kept the write of a pivot.
+    /// Handles the end of one compensation. `is_kept` says that the store has kept the write of a pivot.
     pub(super) fn end_compensation(
         &mut self,
         (number, is_pivot): (u64, bool),

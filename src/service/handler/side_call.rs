@@ -212,7 +212,7 @@ impl HandlerNode {
         false
     }
 
-    /// Takes the end of one repetition of the side call for which a strand waits.
+    /// Handles the end of one repetition of the side call for which a strand waits.
     pub(super) fn end_repetition(
         &mut self,
         number: u64,

@@ -24,7 +24,7 @@ pub(super) const FAIL_STEPS: &str = "failed_by_step";
 /// Why a step failed, and the kind of failure if it was a call.
 pub(super) type StepFailure<'a> = (&'a str, Option<FailureKind>);
 
-/// What is done for a request at one time: a request has as many strands as it does things in parallel.
+/// One thread of execution of a request. Each parallel branch has a strand of its own.
 #[derive(Clone, Debug)]
 pub(super) struct Strand {
     pub(super) job: u64,
@@ -39,7 +39,8 @@ pub(super) struct Strand {
     pub(super) series: Option<CallSeries>,
     /// What it sends, if it is a repetition of a side call.
     pub(super) outgoing: Option<Box<OutgoingRequest>>,
-    /// What it sends in place of that: a request for a lock, or a part of an insertion by the caller. A write comes with what it stands for.
+    /// A request that it sends instead: one for a lock, or a part of an insertion by the caller. A write carries the insertion that
+    /// it implements.
     pub(super) detour: Option<Box<(OutgoingRequest, Option<MergedInsert>)>>,
     /// The insertion for which it reads the set.
     pub(super) inserts: Option<Box<Request>>,
@@ -47,7 +48,7 @@ pub(super) struct Strand {
     pub(super) locks: Vec<LockClaim>,
     pub(super) awaits: Option<Awaited>,
     pub(super) answer: PartialAnswer,
-    /// The leave to fill a cache.
+    /// Its lease to fill a cache.
     pub(super) lease: Option<Lease>,
 }
 
@@ -96,12 +97,12 @@ pub(super) enum Awaited {
     Cache,
 }
 
-/// What a request was answered with so far.
+/// The answer to a request so far.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PartialAnswer {
-    /// `No` instead of `Ok`: answered with a definite "no".
+    /// Whether the reply is `No` instead of `Ok`.
     pub(super) is_no: bool,
-    /// Whether a part is missing, or took the place of one that failed.
+    /// Whether a part of the answer is missing or comes from a fallback.
     pub(super) is_degraded: bool,
     pub(super) value: Value,
     pub(super) seen: Option<CausalContext>,
@@ -190,7 +191,7 @@ impl HandlerNode {
                         first.answer = answer;
                     }
                     forked.into_iter().for_each(|strand| self.go_on(strand, cx));
-                    // The last of them has gone on with this one.
+                    // The last branch to end resumes this strand.
                     return;
                 }
                 Instruction::Side(site, after) => {
@@ -344,7 +345,7 @@ impl HandlerNode {
         self.give_up(vec![(number, strand)], (key, Time::from_nanos(cx.monotonic_now())), cx);
     }
 
-    /// Ends a strand that cannot go on. If no other takes its place, the request is answered with what is certain.
+    /// Fails a strand. A branch reports to its parent; the main strand answers the request with "not done" or "unknown".
     pub(super) fn fail(&mut self, number: u64, failure: StepFailure<'_>, cx: &mut Context<'_, Self>) {
         self.give_lease_back(number, cx);
         let Some(strand) = self.strands.get(number) else { return };
@@ -358,7 +359,7 @@ impl HandlerNode {
         let Some(active @ ActiveRequest { has_effect, strands, .. }) = self.jobs.get(job).map(Box::as_ref) else {
             return;
         };
-        // Calls beside this one may still change something.
+        // Parallel calls may still have an effect.
         let may_change = strands.iter().any(|&strand| self.changing_call(strand, active).is_some());
         let (reason, kind) = failure;
         let (reply, usual) = match *has_effect || may_change {

@@ -9,7 +9,7 @@ use partita_kernel::{Span, SplitMix64, Time};
 use super::Work;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};
 
-/// How long a worker waits for a message, and for how long it leaves a queue alone that it cannot reach.
+/// How long a poll waits for a message, and the pause before a worker retries a queue that it cannot reach.
 const LONG_POLL: Span = Span::from_secs(20);
 const ASK_AGAIN: Span = Span::from_secs(1);
 
@@ -88,7 +88,7 @@ impl HandlerNode {
         }
     }
 
-    /// Takes what the queue has answered: a message, or whether one is done.
+    /// Handles the queue's reply to a poll or to an acknowledgement.
     pub(super) fn take_message(
         &mut self,
         QueueCall { replica, receipt, sent }: QueueCall,
@@ -138,7 +138,7 @@ impl HandlerNode {
         self.accept(ActiveRequest::of_message(origin, cx.span(), (delivery.clone(), headers)), cx);
     }
 
-    /// Whether it has done this message before, which it then counts.
+    /// Whether the worker has already processed this message. If so, counts the duplicate.
     pub(super) fn remembers(&self, key: Option<IdempotencyKey>, cx: &mut Context<'_, Self>) -> bool {
         let is_done = key.and_then(|key| self.done.get(&key)).is_some_and(|&until| until > cx.monotonic_now());
         if is_done {

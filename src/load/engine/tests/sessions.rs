@@ -1,4 +1,4 @@
-//! Who runs which operation.
+//! Tests of which session runs which operation.
 
 use super::*;
 
@@ -49,10 +49,10 @@ fn an_operation_says_on_which_terms_it_asks() {
     };
     let asks = Answers { read: Some(2), write: None };
     let script = [read(0, 0, 10, None), write(1, 0, 20), read(2, 1, 30, Some(3))];
-    // The second session begins to count; what was seen is the client's.
+    // The second session counts its operations from 1, but the causal context is shared by the whole client.
     let expected = [[0, 1, 2, 0], [0, 2, 0, 1], [1, 1, 3, 2]].map(|terms| terms.to_vec());
     assert_eq!(terms(&[Mood::Literal], asks, Policy::default(), &script), expected);
-    // Every attempt at an operation carries its key; after an unknown outcome the session is another.
+    // Every attempt at an operation carries its key. After an unknown outcome, a new session takes over.
     let script = [write(0, 0, 10), write(1, 0, 20)];
     let resends = Policy { resends_writes: true, ..Policy::default() };
     let told = terms(&[Mood::Vague, Mood::Literal], Answers::default(), resends, &script);
@@ -187,7 +187,7 @@ fn what_is_open_when_the_run_ends_is_unknown() {
     assert_eq!(operation.outcome, Outcome::Info("open when the run ended".to_owned()));
     assert_eq!((operation.invoked, operation.completed), (millis(10), millis(12)));
     assert_eq!(recording.never_started(), 2);
-    // Those that never started are to ask the replica that their sessions would have asked.
+    // An operation that never started names the replica that its session would have asked.
     let mut asked = recording.script(0);
     asked.iter_mut().for_each(|operation| assert_eq!(operation.asks.take(), Some(NodeId(0))));
     assert_eq!(Workload::Scripted(asked), script);
