@@ -2,15 +2,14 @@
 
 use std::ops::RangeInclusive;
 
-/// `draw` as a share of `count`: a number below `count`, each within one part in 2^64 of equally likely. One
-/// multiplication, and always exactly one draw.
+/// Scales `draw` to a number below `count`, uniform to within one part in 2^64. It needs one multiplication and exactly one draw.
 #[inline]
 pub(super) fn scale(draw: u64, count: u64) -> u64 {
     ((u128::from(draw) * u128::from(count)) >> 64) as u64
 }
 
-/// A source of random words. What is provided here uses integers of fixed width only, never `usize`, so that it draws the
-/// same on every target.
+/// A source of random words. The provided methods use only integers of fixed width, never `usize`, so they draw the same on every
+/// target.
 pub trait Draw {
     /// The next word, each of the 2^64 equally likely.
     fn next_u64(&mut self) -> u64;
@@ -134,7 +133,7 @@ mod tests {
         check(u64::MAX, &|d| d.unit().to_bits(), 1f64.to_bits() - 1);
     }
 
-    /// Of the words 0 and 1, which both scale to 0 of 2^64 - 1, only one may count: the other is drawn again.
+    /// The words 0 and 1 both scale to 0 below 2^64 - 1, so one of them is rejected and another word is drawn.
     #[test]
     fn below_rejects_the_surplus_word() {
         let mut script = Script(vec![0, 5]);

@@ -1,7 +1,7 @@
 //! Layer 0: virtual time, the pending events, random streams, samplers, trace and digest; and the text of files.
 //!
-//! Absent here: nodes, networks, JSON. An event's class is an opaque number; any discrete-event model could
-//! run on this layer.
+//! This layer knows nothing of nodes, networks or JSON. An event's class is an opaque number, so any discrete-event model could run
+//! on it.
 
 mod agenda;
 mod counter;

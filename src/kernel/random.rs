@@ -62,7 +62,7 @@ impl fmt::Display for StreamName {
     }
 }
 
-/// Two openings that would draw the same words.
+/// Why a stream cannot be opened: it would draw the same words as another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StreamClash {

@@ -1,16 +1,15 @@
 //! Distributions of time spans and of ranks.
 //!
-//! Ours, on the `libm` crate called directly, so that the same words give the same spans on every machine: only IEEE 754
-//! basic operations, square roots and `libm` functions take part. A result is rounded to nanoseconds, half up; what is
-//! negative becomes zero and what is too long [`Span::MAX`].
+//! They are implemented here and call the `libm` crate directly, so that the same words give the same spans on every machine: only
+//! IEEE 754 basic operations, square roots and `libm` functions take part. A result is rounded half up to nanoseconds, and clamped
+//! between zero and [`Span::MAX`].
 
 use super::counter::SplitMix64;
 use super::draw::{Draw, scale};
 use super::time::Span;
 use std::fmt;
 
-/// A distribution of time spans, its parameters checked. How many words a sample takes is fixed for each kind and said
-/// at its constructor.
+/// A distribution of time spans with validated parameters. Each constructor says how many random words a sample takes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sampler(Distribution);
 
@@ -36,7 +35,7 @@ struct Knot {
     span: f64,
 }
 
-/// One component of a mixture, with the sum of the weights up to and with its own.
+/// One component of a mixture, with its cumulative weight.
 #[derive(Clone, Debug, PartialEq)]
 struct MixturePart {
     weight_so_far: u64,
@@ -274,8 +273,8 @@ fn choose(parts: &[MixturePart], word: u64) -> &Sampler {
 /// Nanoseconds, rounded half up.
 #[inline]
 fn to_span(nanoseconds: f64) -> Span {
-    // Adding 0.5 would be wrong just below a half, and from 2^52 on, where all numbers are whole. The cast cuts off the fraction,
-    // and what lies outside the range; that to a signed integer is a single instruction.
+    // Adding 0.5 would be wrong just below a half, and from 2^52 on, where all numbers are whole. The cast truncates and saturates;
+    // a cast to a signed integer is a single instruction.
     let has_fraction = (0.5..(1u64 << 52) as f64).contains(&nanoseconds);
     Span::from_nanos(if has_fraction { (nanoseconds + 0.5) as i64 as u64 } else { nanoseconds as u64 })
 }

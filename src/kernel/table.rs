@@ -152,7 +152,7 @@ impl<K: Copy + Into<u64>, V> Table<K, V> {
         slot
     }
 
-    /// The slot for a value of `key`, which is counted if there is none yet.
+    /// Returns the slot for `key`, and counts a new entry if that slot is vacant.
     #[inline]
     fn slot(&mut self, key: u64) -> usize {
         if self.len * 8 >= self.slots.len() * if self.slots.len() <= SPARSE_SLOTS { 3 } else { 6 } {
@@ -204,7 +204,7 @@ mod tests {
     }
 
     fn step() -> impl Strategy<Value = Step> {
-        // Few keys, so that they meet; shifted ones, so that only high bits differ.
+        // Few keys, so that they collide; shifted ones, so that only high bits differ.
         let key = || (0..48u64, prop_oneof![Just(0), Just(32), Just(56)]).prop_map(|(key, shift)| key << shift);
         prop_oneof![
             6 => (key(), any::<u32>()).prop_map(|(key, value)| Step::Insert(key, value)),

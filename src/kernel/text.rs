@@ -2,19 +2,19 @@
 
 use std::borrow::Cow;
 
-/// Why bytes are no text.
+/// The error for bytes that are not valid text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct NotText {
-    /// The text with U+FFFD for what is none.
+    /// The text, with U+FFFD in place of each invalid sequence.
     pub text: String,
-    /// Where in it that stands for the first time.
+    /// The position in `text` of the first such replacement.
     pub at: usize,
     /// What is wrong, in a sentence without capital letter and full stop.
     pub says: String,
 }
 
-/// The text without its byte order mark. UTF-16 is known by that mark, or by the zero beside the first letter.
+/// Decodes a text and drops its byte order mark. UTF-16 is recognised by that mark, or by a zero byte in the first character.
 ///
 /// # Errors
 /// The first byte that belongs to no character.
@@ -36,7 +36,7 @@ pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
     }
 }
 
-/// How packed files begin, and what to do with them.
+/// The first bytes of compressed files, each with advice on how to unpack it.
 const PACKED: [(&[u8], &str); 5] = [
     (b"\x1f\x8b", "this is compressed with gzip; unpack it first, as with `gunzip -k FILE`"),
     (b"\x28\xb5\x2f\xfd", "this is compressed with zstd; unpack it first, as with `unzstd FILE`"),
@@ -45,12 +45,12 @@ const PACKED: [(&[u8], &str); 5] = [
     (b"PK\x03\x04", "this is a zip archive; unpack it first, as with `unzip FILE`"),
 ];
 
-/// What to do with the bytes of a packed file.
+/// Returns advice on how to unpack a file, if its bytes are compressed.
 pub fn packed(bytes: &[u8]) -> Option<&'static str> {
     PACKED.iter().find(|(start, _)| bytes.starts_with(start)).map(|&(_, says)| says)
 }
 
-/// `skipped` bytes stand before these in the file.
+/// Decodes UTF-8. `skipped` is the number of bytes before these in the file.
 fn utf_8(bytes: &[u8], skipped: usize) -> Result<&str, NotText> {
     std::str::from_utf8(bytes).map_err(|error| {
         let at = error.valid_up_to();

@@ -8,7 +8,7 @@ mod form;
 
 pub use form::{DecodedTrace, TraceError};
 
-/// What happened, as far as the digest goes: two runs are the same if these are, in the same order.
+/// The part of a trace record that the digest covers. Two runs are the same if they have the same facts in the same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Fact {
@@ -18,9 +18,9 @@ pub struct Fact {
     pub tag: u8,
     /// A number whose meaning depends on the tag, such as who acted.
     pub a: u32,
-    /// Another, such as the node acted upon.
+    /// A second such number, such as the node acted upon.
     pub b: u32,
-    /// Another, such as which message.
+    /// A third such number, such as the id of a message.
     pub c: u64,
     /// The stable hash of what was carried, or 0.
     pub payload: u64,
@@ -34,7 +34,7 @@ impl Fact {
     }
 }
 
-/// A text of a trace's table of labels.
+/// The id of a text in a trace's table of labels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct LabelId(u32);
 
@@ -46,7 +46,7 @@ pub struct Record {
     pub fact: Fact,
     /// The sequence number of the earlier record that led to it, if one did.
     pub cause: Option<u64>,
-    /// What to call it, to be looked up in the trace.
+    /// Its label, whose text the trace stores.
     pub label: LabelId,
 }
 
@@ -77,8 +77,8 @@ impl Trace {
         self.kept.is_some()
     }
 
-    /// Enters what happened next and returns its sequence number. `cause` and `label` are provenance: the digest does
-    /// not depend on them. A cause that is not the number of an earlier record is kept as none.
+    /// Records the next fact and returns its sequence number. The digest does not depend on `cause` or `label`. A cause that is not
+    /// the number of an earlier record is dropped.
     #[inline]
     pub fn enter(&mut self, fact: Fact, cause: Option<u64>, label: &str) -> u64 {
         let sequence = self.count(fact);

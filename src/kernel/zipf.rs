@@ -17,7 +17,7 @@ pub struct Zipf {
     squeeze: f64,
 }
 
-/// Well beyond it, a rank and a half is no longer a 64-bit float.
+/// The largest count. Well beyond it, a rank plus one half has no exact 64-bit float.
 const COUNT_LIMIT: u64 = 1_000_000_000_000_000;
 /// Beyond it all but one sample in 10^30 is the first rank, and the method loses its precision.
 const EXPONENT_LIMIT: f64 = 100.0;

@@ -16,7 +16,7 @@ const RUN_LIMIT: usize = 96;
 /// A key that belongs among this many first keys of the run is inserted without a binary search.
 const NEAR: usize = 12;
 
-/// Keys in a wheel and a run; see the module's documentation.
+/// A priority queue of keys, which keeps the earliest in a sorted run and the others in a wheel.
 ///
 /// Invariant: what the run and the stragglers hold is not later than `reach`, what wheel and inbox hold is later, and
 /// the base of the wheel is not later than `reach`.
@@ -31,8 +31,8 @@ pub struct Ladder {
     /// Keys within reach that a full run does not take; empty unless an instant is crowded.
     stragglers: BinaryHeap<Reverse<EventKey>>,
     wheel: Wheel,
-    /// Keys on their way into the wheel. Their slots there depend on times that were only just drawn, and the processor would
-    /// wait for the draw; their places here do not.
+    /// Keys on their way into the wheel. A key's slot there depends on a time that was only just drawn, so storing it at once would
+    /// stall the processor; an append here does not.
     inbox: Vec<EventKey>,
 }
 
@@ -122,7 +122,7 @@ impl Ladder {
     #[inline]
     fn insert(&mut self, key: EventKey) {
         if self.head > 0 && self.sorted().get(NEAR).is_none_or(|&other| key < other) {
-            // A message before many timers: the few earlier keys move into the room that pops have left.
+            // This is typically a message before many timers. The few earlier keys move into the room that pops have left.
             self.head -= 1;
             let keys = &mut self.run[self.head..];
             let mut place = 0;
@@ -143,7 +143,7 @@ impl Ladder {
         }
     }
 
-    /// Takes a key within reach while the run is full.
+    /// Inserts a key within reach while the run is full.
     #[cold]
     #[inline(never)]
     fn insert_into_crowd(&mut self, key: EventKey) {

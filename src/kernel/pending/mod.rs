@@ -58,7 +58,7 @@ pub use ladder::Ladder;
 
 use super::EventKey;
 
-/// A set of keys that gives back the least. Every implementation gives the same answers.
+/// A priority queue that returns the least key first. All implementations give the same results.
 pub trait Pending: Clone + Default {
     /// Adds a key. Its time should not be earlier than that of the last key popped, which may cost speed;
     /// its class may be lower.
@@ -67,7 +67,7 @@ pub trait Pending: Clone + Default {
     /// Takes the least key.
     fn pop(&mut self) -> Option<EventKey>;
 
-    /// The least key, which stays; a smaller one may still be pushed.
+    /// Returns the least key without removing it. A smaller one may still be pushed.
     fn peek(&mut self) -> Option<EventKey>;
 
     /// A key that is likely to be popped after this many others, if that is known without a search.

@@ -2,7 +2,7 @@
 
 use crate::EventKey;
 
-/// The most keys that are sorted fast. The wheel deals a larger slot to lower levels first.
+/// The most keys for which the fast sort is used. The wheel spreads a larger slot over lower levels first.
 pub(super) const SMALL: usize = 64;
 
 /// Appends keys in ascending order. It is fast if their times differ in the lowest `bits` bits only.

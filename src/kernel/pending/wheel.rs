@@ -28,8 +28,8 @@ pub(super) struct Wheel {
     glimpse: Glimpse,
 }
 
-/// What a look at the first slot found. A slot only grows until it is drained, so the next look starts where
-/// this one ended; that keeps repeated looks at a big slot from being quadratic.
+/// The cached result of peeking at the first slot. A slot only grows until it is drained, so the next peek starts where this one
+/// ended; otherwise repeated peeks at a big slot would take quadratic time.
 #[derive(Clone, Debug, Default)]
 struct Glimpse {
     index: usize,
@@ -135,13 +135,13 @@ impl Wheel {
                 self.drain(slot, time, run);
                 return Some(Time::from_nanos(time));
             }
-            // Straight to the level on which the keys part, for quantised times have many digits in common.
+            // Skip to the level on which the keys differ, because quantised times have many digits in common.
             let parting = shift(level_of(difference));
             self.scatter(slot, (time >> parting & !(SLOTS as u64 - 1)) << parting);
         }
     }
 
-    /// The same if the first slot is small. The base stays, so the wheel can take these keys back.
+    /// As `drain_first`, but only if the first slot is small. The base stays, so the wheel can take these keys back.
     #[inline]
     pub(super) fn drain_next(&mut self, run: &mut Vec<EventKey>) -> Option<Time> {
         let slot = self.first()?;
@@ -163,7 +163,7 @@ impl Wheel {
         keys.shrink_to(KEPT_CAPACITY);
     }
 
-    /// Deals the keys of the first slot to the levels below it.
+    /// Spreads the keys of the first slot over the levels below it.
     #[inline(never)]
     fn scatter(&mut self, first: Slot, base: u64) {
         self.advance(first, base);

@@ -34,7 +34,7 @@ pub enum TraceError {
     Version(u32),
     /// They end too early.
     Truncated,
-    /// They were changed after they were written; the text says what gives it away.
+    /// They were changed after they were written. The text says which check failed.
     Corrupted(&'static str),
 }
 
@@ -92,8 +92,8 @@ impl DecodedTrace {
         self.labels.get(id.0 as usize).map_or("", |text| text)
     }
 
-    /// The sequence number of the first record that tells of another fact than the other trace's, or that only one of
-    /// them has. Causes and labels are not compared.
+    /// Returns the sequence number of the first record whose fact differs between the two traces, or that only one of them has.
+    /// Causes and labels are not compared.
     #[must_use]
     pub fn first_difference(&self, other: &Self) -> Option<usize> {
         let both = self.records.len().min(other.records.len());

@@ -21,7 +21,7 @@ fn decode(bytes: &[u8]) -> Result<DecodedTrace, TraceError> {
     DecodedTrace::decode(bytes)
 }
 
-/// Puts a true checksum under changed content.
+/// Gives changed content a correct checksum.
 fn resealed(mut bytes: Vec<u8>) -> Vec<u8> {
     use std::hash::Hasher;
     bytes.truncate(bytes.len() - 8);

@@ -1,7 +1,7 @@
 //! A cache beside its store, as Memcache: callers ask it, then the store, and fill it themselves.
 //!
-//! Who finds nothing gets a lease (Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, section 3.2.1): only its holder may fill the
-//! cache, and not after the object was forgotten, so no old value takes the place of a newer one.
+//! A reader that misses gets a lease (Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, section 3.2.1). Only its holder may
+//! fill the cache, and not after the object was invalidated, so an old value never replaces a newer one.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -14,7 +14,7 @@ use partita_store::{Crashes, Declaration, Protocol, Tolerance};
 use super::memory::{Lru, Remembered};
 use super::{count_read, reply, sooner};
 
-/// How long readers wait for the holder of a lease; then the next one gets one.
+/// How long readers wait for the holder of a lease, before the next reader gets one.
 const LEASE: Span = Span::from_secs(10);
 
 /// The kind `cache` without a service behind it, with its settings.
@@ -29,7 +29,7 @@ pub struct CacheBeside {
     pub capacity: Option<u32>,
     /// Whether readers who miss an object wait while another one asks the store for it.
     pub coalesces: bool,
-    /// Whether a value is refused that was read before the object was forgotten.
+    /// Whether it refuses a fill whose value was read before the object was invalidated.
     pub leases: bool,
 }
 
@@ -60,7 +60,7 @@ impl Protocol for CacheBeside {
     }
 
     fn is_about_objects(&self, _: &Request) -> bool {
-        // It has copies, and its callers decide which.
+        // It holds only copies, and its callers decide which.
         false
     }
 
@@ -77,13 +77,13 @@ pub struct CacheBesideNode {
     /// The number before the first lease of this process, and that of the last one.
     first: i64,
     given: i64,
-    /// The last lease before each object was forgotten.
+    /// For each object, the last lease that was given before it was invalidated.
     outdated: BTreeMap<Key, i64>,
     /// The objects that a reader fetches for others.
     fetched: BTreeMap<Key, Fetched>,
 }
 
-/// An object that a reader fetches: the lease, and who waits, until when.
+/// An object that one reader is fetching: its lease, and the waiting readers with their deadlines.
 #[derive(Clone, Debug)]
 struct Fetched {
     lease: i64,
@@ -183,7 +183,7 @@ impl Node for CacheBesideNode {
     type Timer = CacheBesideTimer;
 
     fn start(&mut self, cx: &mut Context<'_, Self>) {
-        // Those of an earlier process are lower, and void: it has forgotten what was outdated.
+        // The leases of an earlier process have lower numbers. They are void, because a restart forgets which were outdated.
         self.first = i64::try_from(cx.monotonic_now() / 1_000).unwrap_or(i64::MAX / 2);
         self.given = self.first;
         cx.ready();

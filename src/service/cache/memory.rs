@@ -5,21 +5,21 @@ use std::collections::BTreeMap;
 use partita_host::{CausalContext, Key, Value};
 use partita_kernel::{Span, Time};
 
-/// A value that was read, and when.
+/// A cached value.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Remembered {
     pub(super) value: Value,
-    /// What the answer said to have seen.
+    /// The causal context of the reply that brought it.
     pub(super) seen: Option<CausalContext>,
-    /// When it was asked for: it may be as old as that.
+    /// When it was requested. Its age counts from then.
     pub(super) asked: Time,
-    /// By how much sooner than others it gets old.
+    /// How much jitter has shortened its time to live.
     pub(super) sooner: Span,
     /// How long the answer took.
     pub(super) took: Span,
 }
 
-/// The objects that were used last, up to a number of them.
+/// A cache of limited capacity that evicts the least recently used object.
 #[derive(Clone, Debug)]
 pub(super) struct Lru {
     capacity: usize,
@@ -34,7 +34,7 @@ impl Lru {
         Self { capacity, objects: BTreeMap::new(), by_use: BTreeMap::new(), uses: 0 }
     }
 
-    /// The value of an object, which is used by that.
+    /// Returns the value of an object, and marks it as recently used.
     pub(super) fn get(&mut self, key: Key) -> Option<&Remembered> {
         let (used, remembered) = self.objects.get_mut(&key)?;
         self.uses += 1;
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     proptest! {
-        /// It remembers exactly the objects that were used last, as a list has them that is searched from its end.
+        /// It keeps exactly the most recently used objects, as a simple list does.
         #[test]
         fn what_was_used_least_recently_goes_first(
             capacity in 1usize..6,

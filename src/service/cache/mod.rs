@@ -1,7 +1,7 @@
 //! `cache`: answers reads from memory, for as long as its settings allow, and asks another service for the rest.
 //!
-//! What it answers is what was true a while ago, so it promises nothing about objects. Each replica has a memory of its own, which a
-//! crash empties, and learns only of the writes that pass through it.
+//! Its answers may be stale, so it promises no consistency. Each replica has its own memory, which a crash empties, and learns only
+//! of the writes that pass through it.
 
 mod beside;
 mod memory;
@@ -33,18 +33,18 @@ pub struct Cache {
     pub balance: Balance,
     /// How long an object is fresh.
     pub ttl: Span,
-    /// By how much of `ttl` an object may get old sooner, at random, in parts per billion: so that those that were fetched together are not
-    /// fetched again together.
+    /// The largest share of `ttl` by which an object may expire early, at random, in parts per billion. This keeps objects that
+    /// were fetched together from expiring together.
     pub ttl_jitter: u64,
     /// How many objects a replica remembers; the one that was used least recently goes first. `None`: all.
     pub capacity: Option<u32>,
-    /// How long after that the old value is still answered while a new one is fetched (RFC 5861).
+    /// How long after `ttl` the old value is still served while a new one is fetched (RFC 5861).
     pub stale_while_revalidate: Span,
-    /// How long after that the old value is answered if no new one can be fetched (RFC 5861).
+    /// How long after `ttl` the old value is served if no new one can be fetched (RFC 5861).
     pub stale_if_error: Span,
     /// Whether one request is made for all readers of an object that wait at the same time.
     pub coalesces: bool,
-    /// Whether a value that was read before a write is not remembered after it.
+    /// Whether it refuses to cache the result of a read that began before a write of the object.
     pub leases: bool,
     /// Whether some reader fetches an object a little before it expires, so that not all do at once (Vattani et al., Optimal Probabilistic
     /// Cache Stampede Prevention, 2015).
@@ -110,7 +110,7 @@ impl Protocol for Cache {
     }
 
     fn needs(&self, request: &Request) -> Vec<Dependency> {
-        // It may have any object, so a read needs nothing for sure.
+        // Any object may be cached, so a read has no certain dependency.
         if request.is_read() || matches!(self.writes, CacheWrites::Behind(_)) { Vec::new() } else { self.calls() }
     }
 
@@ -129,7 +129,7 @@ impl Protocol for Cache {
 
 const JITTER: Purpose = Purpose::new("cache time to live");
 
-/// By how much sooner an object gets old than its time to live says, which may vary by `jitter` parts per billion.
+/// Returns a random time by which an object expires early: up to `jitter` parts per billion of its time to live.
 fn sooner<N: Node>((ttl, jitter): (Span, u64), read: Option<IdempotencyKey>, cx: &mut Context<'_, N>) -> Span {
     if jitter == 0 {
         return Span::ZERO;

@@ -14,7 +14,7 @@ use super::super::{call_site, measure_waits, patience_without_deadline, refreshe
 use super::memory::{Lru, Remembered};
 use super::{Cache, CacheWrites, count_read, reply, sooner};
 
-/// What guards leave to chance, and who refreshes early.
+/// The random draws of guards, and those that decide on early refreshes.
 const GUARDS: Purpose = Purpose::new("cache guards");
 const EARLY: Purpose = Purpose::new("cache refresh");
 
@@ -25,7 +25,7 @@ pub struct CacheNode {
     balance: BalanceSpec,
     replica: u32,
     memory: Lru,
-    /// The calls to the service behind; known from the first one on.
+    /// The call site for the service behind, which is created at the first call.
     site: Option<CallSite>,
     circuits: Circuits,
     /// By the number of the call.
@@ -33,13 +33,13 @@ pub struct CacheNode {
     asked: BTreeMap<CallId, Ticket>,
     /// The call for an object whose answer further readers may wait for.
     fetching: BTreeMap<Key, u64>,
-    /// The objects for which some reads are under way: how many, and the step of the last write since.
+    /// The objects with open reads: how many, and the step of the last write since they began.
     reads: BTreeMap<Key, (u32, u64)>,
     /// The values that were acknowledged and are not passed on yet.
     behind: BTreeMap<Key, Behind>,
-    /// Other changes of such objects, which go on after the value: their caller, request and deadline.
+    /// Other changes of such objects, which wait until the value is written: their caller, request and deadline.
     held: BTreeMap<Key, Vec<(RequestId, Forwarded, u64)>>,
-    /// Numbers calls and writes in their order.
+    /// A counter that orders calls and writes.
     steps: u64,
 }
 
@@ -135,7 +135,7 @@ impl CacheNode {
         };
         count_read(key, "cache_hits", cx);
         let is_early = refreshes_early && {
-            // With a chance that grows from about the time on that an answer takes.
+            // An early refresh becomes likely when the remaining time to live is about as long as a fetch takes.
             let draw = cx.chance(EARLY, cx.terms().idempotency, 0).unit().max(f64::MIN_POSITIVE);
             let ahead = -libm::log(draw) * known.took.as_nanos() as f64;
             (age.as_nanos() as f64) + ahead >= ttl.as_nanos() as f64
@@ -190,7 +190,7 @@ impl CacheNode {
         self.follow(None, cx);
     }
 
-    /// Does what the guards direct. `seen` is what the answer says that has just come.
+    /// Carries out the directives of the guards. `seen` is the causal context of the reply that has just arrived.
     fn follow(&mut self, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         if let Some(site) = &mut self.site {
             site.record(cx, |call| Some(self.calls.get(&call)?.forwarded.owner.into()));
