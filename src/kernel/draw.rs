@@ -52,8 +52,8 @@ pub trait Draw {
         (self.next_u64() >> 11) as f64 * (1.0 / (1u64 << 53) as f64)
     }
 
-    /// A number from `low` to `high`, both above zero, whose logarithm is uniform: from 1 to 10 as likely as from 10 to
-    /// 100. Draws exactly once; zero counts as one, and `low` is drawn where nothing lies between.
+    /// A number from `low` to `high` whose logarithm is uniform: from 1 to 10 is as likely as from 10 to 100. Draws
+    /// exactly once. A bound of zero counts as one, and an empty range gives `low`.
     fn log_uniform(&mut self, low: u64, high: u64) -> u64 {
         let (low, high) = (low.max(1), high.max(low).max(1));
         let ratio = high as f64 / low as f64;
