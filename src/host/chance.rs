@@ -10,7 +10,7 @@ use crate::{Context, IdempotencyKey, Node, NodeId, Simulation};
 const NO_KEY: IdempotencyKey = IdempotencyKey { session: 0, number: 0 };
 
 impl Core {
-    /// Changes a field of what the service of a node remembers of an operation, and returns its earlier value.
+    /// Changes a field of the data that a node's service keeps about an operation, and returns its earlier value.
     #[inline]
     pub(crate) fn remember(
         &mut self,

@@ -14,7 +14,7 @@ use super::super::{call_site, measure_waits, patience_without_deadline, refreshe
 use super::memory::{Lru, Remembered};
 use super::{Cache, CacheWrites, count_read, reply, sooner};
 
-/// What guards leave to chance, and who refreshes early.
+/// The random draws of guards, and those that decide on early refreshes.
 const GUARDS: Purpose = Purpose::new("cache guards");
 const EARLY: Purpose = Purpose::new("cache refresh");
 
@@ -25,7 +25,7 @@ pub struct CacheNode {
     balance: BalanceSpec,
     replica: u32,
     memory: Lru,
-    /// The calls to the service behind; known from the first one on.
+    /// The call site for the service behind, which is created at the first call.
     site: Option<CallSite>,
     circuits: Circuits,
     /// By the number of the call.
@@ -33,13 +33,13 @@ pub struct CacheNode {
     asked: BTreeMap<CallId, Ticket>,
     /// The call for an object whose answer further readers may wait for.
     fetching: BTreeMap<Key, u64>,
-    /// The objects for which some reads are under way: how many, and the step of the last write since.
+    /// The objects with open reads: how many, and the step of the last write since they began.
     reads: BTreeMap<Key, (u32, u64)>,
     /// The values that were acknowledged and are not passed on yet.
     behind: BTreeMap<Key, Behind>,
-    /// Other changes of such objects, which go on after the value: their caller, request and deadline.
+    /// Other changes of such objects, which wait until the value is written: their caller, request and deadline.
     held: BTreeMap<Key, Vec<(RequestId, Forwarded, u64)>>,
-    /// Numbers calls and writes in their order.
+    /// A counter that orders calls and writes.
     steps: u64,
 }
 
@@ -135,7 +135,7 @@ impl CacheNode {
         };
         count_read(key, "cache_hits", cx);
         let is_early = refreshes_early && {
-            // With a chance that grows from about the time on that an answer takes.
+            // An early refresh becomes likely when the remaining time to live is about as long as a fetch takes.
             let draw = cx.chance(EARLY, cx.terms().idempotency, 0).unit().max(f64::MIN_POSITIVE);
             let ahead = -libm::log(draw) * known.took.as_nanos() as f64;
             (age.as_nanos() as f64) + ahead >= ttl.as_nanos() as f64
@@ -190,7 +190,7 @@ impl CacheNode {
         self.follow(None, cx);
     }
 
-    /// Does what the guards direct. `seen` is what the answer says that has just come.
+    /// Carries out the directives of the guards. `seen` is the causal context of the reply that has just arrived.
     fn follow(&mut self, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         if let Some(site) = &mut self.site {
             site.record(cx, |call| Some(self.calls.get(&call)?.forwarded.owner.into()));
@@ -259,7 +259,7 @@ impl CacheNode {
                             reply(id, Reply::Ok(old.value.clone()), old.seen.clone(), cx);
                         });
                     }
-                    // It had the time of the first reader; those who came later have some left.
+                    // The read had the deadline of the first reader. Later readers may have time left.
                     let later: Vec<_> = waiting.extract_if(.., |(_, until)| *until > now.as_nanos()).collect();
                     if until > now.as_nanos() {
                         waiting.extend(later);
@@ -295,7 +295,7 @@ impl CacheNode {
         waiting.into_iter().for_each(|(id, _)| reply(id, answer.clone(), seen.cloned(), cx));
     }
 
-    /// Caches the value of an object. It was `asked` for on these terms, and a read of it `took` so long.
+    /// Caches the value of an object. `asked` is when it was requested, and `took` is how long the read took.
     fn remember(
         &mut self,
         (key, value): (Key, &Value),
@@ -314,7 +314,7 @@ impl CacheNode {
         self.memory.get(key).filter(|known| now.since(known.asked) < ttl + stale_if_error).cloned()
     }
 
-    /// A read is over: whether the object is unwritten since it began.
+    /// Ends a read, and returns whether the object has not been written since the read began.
     fn end_read(&mut self, key: Key, call: u64, step: u64) -> bool {
         if self.fetching.get(&key) == Some(&call) {
             self.fetching.remove(&key);
@@ -328,7 +328,7 @@ impl CacheNode {
         is_current
     }
 
-    /// An object has another value than reads may find that are under way: further readers do not wait for them.
+    /// Marks the open reads of an object as outdated, so that new readers do not wait for them.
     fn outdate_reads(&mut self, key: Key) {
         self.steps += 1;
         if let Some((_, written)) = self.reads.get_mut(&key) {
@@ -339,7 +339,7 @@ impl CacheNode {
         }
     }
 
-    /// An object has been written, or may have been.
+    /// Updates the cache after an object has been written, or may have been.
     fn note_write(
         &mut self,
         key: Key,
@@ -350,7 +350,7 @@ impl CacheNode {
     ) {
         self.outdate_reads(key);
         match (self.settings.writes, &write.request, done) {
-            // It is known since it was acknowledged.
+            // The value was cached when the write was acknowledged.
             _ if behind.is_some() => {}
             (CacheWrites::Through, Request::Write { value, .. }, Done::Ok(_)) if !is_degraded => {
                 self.remember((key, value), seen, (asked, Span::ZERO), &write.terms, cx);
@@ -373,7 +373,7 @@ impl CacheNode {
         cx.reply(id, Reply::Ok(Value::Nil));
     }
 
-    /// Asks for a change of an object whose value is not passed on yet: after the value, which therefore goes on at once.
+    /// Holds a change of an object until its buffered value is written, and starts that write at once.
     fn ask_after(&mut self, id: RequestId, (key, request): (Key, &Request), cx: &mut Context<'_, Self>) {
         self.held.entry(key).or_default().push((id, Forwarded::of(id, request.clone(), cx), deadline(cx)));
         let is_under_way = |fetch: &Fetch| fetch.behind.is_some() && fetch.forwarded.request.key() == Some(key);

@@ -11,82 +11,83 @@ use super::settings::{RaftReads, RaftSafeguard};
 use super::storage::Postponed;
 use super::{Cx, RaftNode, RaftTimer, Role};
 
-/// How long a replica has been without a leader, by its monotonic clock.
+/// The state of a replica's election timeout. Times are on its monotonic clock.
 ///
-/// A wait is drawn only when the shortest one is over: a replica that hears its leader touches no timer.
+/// The random part of the timeout is drawn only after the minimum has passed, so a heartbeat usually needs no timer operation.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Patience {
-    /// When it last heard a leader, gave a vote or stood for election.
+pub(super) struct ElectionDeadline {
+    /// When the replica last heard a leader, granted a vote or became a candidate.
     waits_since: u64,
-    /// Whether the wait since then is drawn already.
+    /// Whether the random length of the current timeout has been drawn.
     is_drawn: bool,
-    /// When it last heard a leader.
+    /// When the replica last heard a leader.
     heard_at: Option<u64>,
 }
 
 impl RaftNode {
-    /// A replica that comes back waits for a leader. What it promised by answering one before it went away, it keeps: not to
-    /// vote for another before the shortest timeout is over (section 6.4.1; the dissertation does not speak of restarts).
-    pub(super) fn come_back(&mut self, cx: &mut Cx<'_>) {
+    /// Starts the election timeout after a restart. With leases, the replica may have promised before its crash not to vote for
+    /// another leader within the minimum timeout, so it acts as if it had just heard one (section 6.4.1, which does not cover
+    /// restarts).
+    pub(super) fn wait_after_restart(&mut self, cx: &mut Cx<'_>) {
         self.wait_for_leader(cx);
         if let RaftReads::Lease { .. } = self.settings.reads {
-            self.patience.heard_at = Some(self.patience.waits_since);
+            self.election_deadline.heard_at = Some(self.election_deadline.waits_since);
         }
     }
 
-    /// Begins to wait for a leader.
+    /// Starts the election timer with the minimum timeout.
     fn wait_for_leader(&mut self, cx: &mut Cx<'_>) {
-        self.patience.waits_since = cx.monotonic_now();
-        self.patience.is_drawn = false;
+        self.election_deadline.waits_since = cx.monotonic_now();
+        self.election_deadline.is_drawn = false;
         cx.set_timer(RaftTimer::Election, self.settings.election_timeout_min);
     }
 
-    /// Waits anew.
-    fn be_patient(&mut self, cx: &mut Cx<'_>) {
-        if self.patience.is_drawn {
+    /// Restarts the election timeout. The timer is touched only if its random length was already drawn.
+    fn reset_election_deadline(&mut self, cx: &mut Cx<'_>) {
+        if self.election_deadline.is_drawn {
             self.wait_for_leader(cx);
         } else {
-            self.patience.waits_since = cx.monotonic_now();
+            self.election_deadline.waits_since = cx.monotonic_now();
         }
     }
 
-    /// Heard the leader of this term.
+    /// Records a message from the leader of this term.
     pub(super) fn hear_leader(&mut self, cx: &mut Cx<'_>) {
-        self.be_patient(cx);
-        self.patience.heard_at = Some(self.patience.waits_since);
+        self.reset_election_deadline(cx);
+        self.election_deadline.heard_at = Some(self.election_deadline.waits_since);
     }
 
-    /// A wait without a leader: "chosen randomly from a fixed interval" (section 3.4).
+    /// Draws an election timeout, "chosen randomly from a fixed interval" (section 3.4).
     fn draw_wait(&self, cx: &mut Cx<'_>) -> Span {
         let (min, max) = (self.settings.election_timeout_min, self.settings.election_timeout_max);
         Span::from_nanos(cx.random().in_range(min.as_nanos()..=max.as_nanos()))
     }
 
     pub(super) fn election_timer(&mut self, cx: &mut Cx<'_>) {
-        let silent = Span::from_nanos(cx.monotonic_now().saturating_sub(self.patience.waits_since));
+        let silent = Span::from_nanos(cx.monotonic_now().saturating_sub(self.election_deadline.waits_since));
         if !self.members.may_need(cx.me(), self.commit) {
             self.wait_for_leader(cx);
-        } else if self.patience.is_drawn || self.is_impatient(silent, cx) {
+        } else if self.election_deadline.is_drawn || self.is_impatient(silent, cx) {
             let election = if self.settings.pre_vote { Election::Trial } else { Election::Usual };
             self.campaign(election, cx);
         } else if silent < self.settings.election_timeout_min {
             cx.set_timer(RaftTimer::Election, self.settings.election_timeout_min - silent);
         } else {
-            self.patience.is_drawn = true;
+            self.election_deadline.is_drawn = true;
             let wait = self.draw_wait(cx);
             cx.set_timer(RaftTimer::Election, wait - silent);
         }
     }
 
-    /// Whether to stand for election at once. That harms only the leader, unless leases go by what this replica has
-    /// promised the leader that it heard (section 6.4.1).
+    /// Whether the rare point starts an election early. That is safe unless the leader's lease still relies on this replica's
+    /// promise to wait (section 6.4.1).
     fn is_impatient(&self, silent: Span, cx: &mut Cx<'_>) -> bool {
         let has_promised =
             matches!(self.settings.reads, RaftReads::Lease { .. }) && silent < self.settings.election_timeout_min;
         !has_promised && cx.maybe(points::IMPATIENT.name)
     }
 
-    /// The leader wants this replica to take over.
+    /// Starts an election at once, because the leader is transferring leadership to this replica.
     pub(super) fn timeout_now(&mut self, cx: &mut Cx<'_>) {
         if self.members.may_need(cx.me(), self.commit) {
             cx.reached("a follower was told to take over");
@@ -94,13 +95,13 @@ impl RaftNode {
         }
     }
 
-    /// Stands for election in a new term, and again after another wait if no candidate wins; or asks first who would vote for it.
+    /// Starts an election in a new term, or a pre-vote, and sets the timer for another attempt.
     pub(super) fn campaign(&mut self, election: Election, cx: &mut Cx<'_>) {
         self.leave_election(cx);
         self.leader = None;
         self.role = Role::Candidate { election, votes: NodeSet::default() };
-        self.patience.waits_since = cx.monotonic_now();
-        self.patience.is_drawn = true;
+        self.election_deadline.waits_since = cx.monotonic_now();
+        self.election_deadline.is_drawn = true;
         let wait = self.draw_wait(cx);
         cx.set_timer(RaftTimer::Election, wait);
         if election == Election::Trial {
@@ -111,11 +112,11 @@ impl RaftNode {
         self.vote = Some(cx.me());
         cx.role("candidate", self.term);
         self.storage.keep_ballot(self.term, self.vote, cx);
-        let deed = self.storage.after_ballot(self.term, Postponed::Campaign);
-        self.act(deed, cx);
+        let action = self.storage.after_ballot(self.term, Postponed::Campaign);
+        self.act(action, cx);
     }
 
-    /// Its own vote is durable: a candidate asks for the others'.
+    /// Asks the other members for their votes. Except in a pre-vote, the candidate's own vote must be durable first.
     pub(super) fn ask_for_votes(&mut self, cx: &mut Cx<'_>) {
         let Role::Candidate { election, .. } = self.role else { return };
         let term = self.term + u64::from(election == Election::Trial);
@@ -140,17 +141,18 @@ impl RaftNode {
         if is_trial { self.campaign(Election::Usual, cx) } else { self.lead(cx) }
     }
 
-    /// Whether it heard a leader within the shortest election timeout, and therefore does not vote (section 4.2.3).
+    /// Whether this replica refuses to vote, because it leads or has heard a leader within the minimum election timeout (section
+    /// 4.2.3).
     pub(super) fn is_led(&self, cx: &mut Cx<'_>) -> bool {
         if !self.settings.protects_leaders() {
             return false;
         }
         let is_recent =
             |at: u64| cx.monotonic_now() < at.saturating_add(self.settings.election_timeout_min.as_nanos());
-        matches!(self.role, Role::Leader(_)) || self.patience.heard_at.is_some_and(is_recent)
+        matches!(self.role, Role::Leader(_)) || self.election_deadline.heard_at.is_some_and(is_recent)
     }
 
-    /// Answers a candidate of this term or an earlier one; on trial, of any.
+    /// Answers a request for a vote in this term or an earlier one, or for a pre-vote in any term.
     pub(super) fn request_vote(
         &mut self,
         candidate: NodeId,
@@ -175,23 +177,23 @@ impl RaftNode {
                 self.vote = Some(candidate);
                 self.storage.keep_ballot(self.term, self.vote, cx);
             }
-            self.be_patient(cx);
+            self.reset_election_deadline(cx);
         }
         let term = if is_granted { term } else { self.term };
         let vote = Message::Vote { term, is_granted, is_trial };
-        let deed = self.storage.after_ballot(self.term, Postponed::Send(candidate, vote));
-        self.act(deed, cx);
+        let action = self.storage.after_ballot(self.term, Postponed::Send(candidate, vote));
+        self.act(action, cx);
     }
 
-    /// Goes on to another election or term: if it stood in the last one, it has heard of no winner. Of the candidates of a split
-    /// vote each notes that, whichever is the next to stand.
+    /// Records the rare path of an election without a winner, if this replica leaves a term as a candidate. Every candidate of a
+    /// split vote records it.
     fn leave_election(&self, cx: &mut Cx<'_>) {
         if matches!(self.role, Role::Candidate { election, .. } if election != Election::Trial) {
             cx.reached("an election had no winner");
         }
     }
 
-    /// Follows the leader of a term, which is not over.
+    /// Becomes a follower in the current term or a later one.
     pub(super) fn follow(&mut self, term: u64, leader: Option<NodeId>, cx: &mut Cx<'_>) {
         let is_new_term = term > self.term;
         if is_new_term {
@@ -218,8 +220,8 @@ impl RaftNode {
         Self::end_transfer(leadership.transfer, is_new_term, cx);
     }
 
-    /// Leads the term that it has won. Its first entry is of that term, lest entries of earlier terms stay uncommitted
-    /// until a client writes (section 6.4).
+    /// Becomes the leader, and appends a no-op. Without it, entries of earlier terms would stay uncommitted until a client writes
+    /// (section 6.4).
     fn lead(&mut self, cx: &mut Cx<'_>) {
         self.leader = Some(cx.me());
         self.role = Role::Leader(Box::new(Leadership::new(self.log.last_index() + 1)));

@@ -23,7 +23,7 @@ const FIRST_JOIN_DELAY: Span = Span::from_millis(250);
 /// The time after which unchanged groups are reported again, because a deposed coordinator may have overwritten their measures.
 const REPORT_AGAIN_AFTER: Span = Span::from_millis(50);
 
-/// The memory of the replica that coordinates.
+/// The volatile state of the replica that coordinates the groups.
 #[derive(Clone, Debug)]
 pub(crate) struct GroupCoordinator {
     groups: Vec<LiveGroup>,
@@ -49,7 +49,7 @@ enum GroupStage {
     Stable,
     /// Members have been joining since this time.
     Joining(Time),
-    /// The next generation is on its way through the log.
+    /// The next generation is in the log, but not applied yet.
     Storing,
 }
 
@@ -57,7 +57,7 @@ enum GroupStage {
 struct MemberSession {
     member: GroupMember,
     heard_at: Time,
-    /// Whether it has asked for the next generation.
+    /// Whether the member has asked to join the next generation.
     has_joined: bool,
     held: Option<HeldRequest>,
 }
@@ -114,7 +114,7 @@ impl LiveGroup {
         self.sessions.len() < before
     }
 
-    /// Notes that a new generation is stored. Members that have come or gone meanwhile need another one.
+    /// Switches to a newly stored generation. If members have joined or left meanwhile, another rebalance begins.
     fn adopt(&mut self, stored: &StoredGroup, now: Time) {
         (self.generation, self.stage) = (stored.generation, GroupStage::Stable);
         for member in &stored.members {
@@ -189,7 +189,8 @@ impl GroupCoordinator {
         Self { groups: state.groups().iter().map(live).collect(), published: 0, next_full_report: now }
     }
 
-    /// Takes the request of a member; call [`Self::advance`] afterwards. Returns the step whose result is the answer, if there is one.
+    /// Handles the request of a member; call [`Self::advance`] afterwards. If the request needs an entry in the log, returns that
+    /// step, whose result is the reply.
     pub(crate) fn request<N: Node>(
         &mut self,
         (id, request): (RequestId, &Request),
@@ -243,10 +244,11 @@ impl GroupCoordinator {
         None
     }
 
-    /// Does what the time and the stored state call for. Returns the steps to append to the log.
+    /// Expires sessions, ends rebalances, answers held requests and reports the groups. Returns the steps to append to the log.
     pub(crate) fn advance<N: Node>(&mut self, state: &TopicState, cx: &mut Context<'_, N>) -> Vec<TopicStep> {
         let (now, mut steps) = (Time::from_nanos(cx.monotonic_now()), Vec::new());
-        let has_new_messages = std::mem::replace(&mut self.published, state.published()) != self.published;
+        let published = state.published();
+        let has_new_messages = std::mem::replace(&mut self.published, published) != published;
         for ((place, group), stored) in (0..).zip(&mut self.groups).zip(state.groups()) {
             if stored.generation != group.generation {
                 group.adopt(stored, now);
