@@ -40,7 +40,7 @@ pub(super) fn stage(
     // Tools that read the log expect an untagged line, unless they are given a tag.
     let tag = |point: usize| if header.values.len() == 1 { String::new() } else { format!("point-{point}") };
     let histograms: Vec<_> =
-        (0..).zip(by_point(rows, points.len())).map(|(point, rows)| (tag(point), pooled(rows))).collect();
+        (0..).zip(by_point(rows, points.len())).map(|(point, rows)| (tag(point), pooled(rows.into_iter()))).collect();
     let log = histogram_log(
         histograms.iter().map(|(tag, latencies)| (tag.clone(), latencies)),
         Span::from_nanos(header.duration_ns),

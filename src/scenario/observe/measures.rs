@@ -10,7 +10,6 @@ use partita_host::{
     shard_name,
 };
 use partita_kernel::{Arrange, Span, Time};
-use partita_load::Operation;
 
 use crate::observe::demand;
 use crate::observe::endpoints::CallerFilter;
