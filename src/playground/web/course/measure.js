@@ -8,8 +8,10 @@ import { latencyText, roundedFigure, shareText } from '../../../report/page/web/
  * @typedef {import('../../../report/page/web/model.js').Run} Run
  *
  * What to measure. `client`, `kind`, `during` (the faults) and `last` (seconds) narrow the requests that count; `name` is that
- * of a figure or a check. With `faults`, `during` means only the faults with these ids.
- * @typedef {{ of: keyof typeof MEASURES, label: string, client?: string, kind?: string, during?: boolean, faults?: string[], last?: number, name?: string }} Measure
+ * of a figure or a check. With `faults`, `during` means only the faults with these ids. `remedyOnly` marks a price that only
+ * the second side of a comparison pays.
+ * @typedef {{ of: keyof typeof MEASURES, label: string, client?: string, kind?: string, during?: boolean, faults?: string[], last?: number, name?: string,
+ *   remedyOnly?: boolean }} Measure
  *
  * `value` is a share from 0 to 1, a count, or milliseconds.
  * @typedef {{ value: number, text: string }} Measured
@@ -41,10 +43,13 @@ const share = (/** @type {number} */ part, /** @type {number} */ whole) => ({ va
 
 const outOf = (/** @type {number} */ part, /** @type {number} */ whole) => ({ value: part / whole, text: `${count(part).text} of ${count(whole).text}` });
 
-/** Returns a quantile of the latency of the served requests, by nearest rank. @param {Run} run @param {Measure} measure @param {number} quantile */
-function latency(run, measure, quantile) {
+/** @param {Run} run @param {Measure} measure */
+const unanswered = (run, measure) => selected(run, measure).filter((i) => run.operations.outcome[i] > 1);
+
+/** Returns a quantile of the latency of some operations, by nearest rank. @param {Run} run @param {number[]} operations @param {number} quantile */
+function latency(run, operations, quantile) {
     const { completed, intended } = run.operations;
-    const sorted = Float64Array.from(answered(run, measure).served, (i) => completed[i] - intended[i]).sort();
+    const sorted = Float64Array.from(operations, (i) => completed[i] - intended[i]).sort();
     const nanoseconds = sorted[Math.ceil(quantile * sorted.length) - 1] ?? NaN;
     return { value: nanoseconds / 1e6, text: latencyText(nanoseconds) };
 }
@@ -103,9 +108,10 @@ const MEASURES = {
         const { all, served } = answered(run, measure);
         return share(all.length - served.length, all.length);
     },
-    unanswered: ({ run }, measure) => count(selected(run, measure).filter((i) => run.operations.outcome[i] > 1).length),
-    median: ({ run }, measure) => latency(run, measure, 0.5),
-    p99: ({ run }, measure) => latency(run, measure, 0.99),
+    unanswered: ({ run }, measure) => count(unanswered(run, measure).length),
+    median: ({ run }, measure) => latency(run, answered(run, measure).served, 0.5),
+    median_failure: ({ run }, measure) => latency(run, unanswered(run, measure), 0.5),
+    p99: ({ run }, measure) => latency(run, answered(run, measure).served, 0.99),
     stale({ run }, measure) {
         const stale = new Set(run.operations.stale);
         return count(selected(run, measure).filter((i) => stale.has(i)).length);

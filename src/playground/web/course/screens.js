@@ -16,7 +16,7 @@ export function numbers(sides, measures) {
     const values = (/** @type {Measure} */ measure) => {
         const all = sides.map((side) => measured(side, measure));
         // The price of a remedy may be a figure that only the remedy has.
-        return all.filter(({ value }, side) => side === all.length - 1 || !Number.isNaN(value)).map(({ text }) => text);
+        return all.filter(({ value }, side) => side === all.length - 1 || !(measure.remedyOnly || Number.isNaN(value))).map(({ text }) => text);
     };
     return contrast(measures.map((measure) => ({ label: measure.label, values: values(measure) })));
 }
@@ -33,7 +33,7 @@ export function playedNumbers(runs, measures, faults) {
     const showsCost = measures.some(({ of, client, kind, during, last }) => ['served', 'served_count', 'unanswered'].includes(of) && !(client || kind || during || last));
     /** @type {Measure[]} */
     const cost = isBroken && !showsCost ? [{ of: 'served_total', label: 'served in the whole run' }] : [];
-    return numbers(runs.map((run) => ({ run })), [...measures.map((measure) => ({ ...measure, faults })), ...cost]);
+    return numbers(runs.map((run) => ({ run })), [...measures.map((measure) => ({ faults, ...measure })), ...cost]);
 }
 
 /** Returns one square for each seed of a sweep. @param {string[]} verdicts */

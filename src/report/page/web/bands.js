@@ -73,7 +73,7 @@ export function paintLabels(ctx, scene, ink) {
     ctx.textBaseline = 'alphabetic';
     /** Where each lane's line of sides is free, and what it said last. @type {{ x: number, name: string }[]} */
     const said = [];
-    ctx.font = '600 10px system-ui, sans-serif';
+    ctx.font = '600 11px system-ui, sans-serif';
     for (const { from, to, sides } of partingsInView(scene)) {
         const [x0, x1] = [Math.max(scene.xOfTime(from), scene.gutter) + 4, scene.xOfTime(to)];
         sides.forEach((side, number) => side.forEach((node) => {
@@ -91,7 +91,7 @@ export function paintLabels(ctx, scene, ink) {
             if (x1 - x0 < 30) continue;
             const leads = LEADING.test(role.role);
             const label = `${role.role} ${role.epoch}`;
-            ctx.font = `${leads ? '600 ' : ''}10px system-ui, sans-serif`;
+            ctx.font = `${leads ? '600 ' : ''}11px system-ui, sans-serif`;
             if (ctx.measureText(label).width + 10 <= x1 - x0) plate(ctx, ink, label, x0 + 4, lane.y - 7, leads ? ink.accent : ink.soft);
         }
     }

@@ -63,7 +63,7 @@ export function paintNames(ctx, scene, ink, look) {
         const below = [shardWords(node), node.zone, leads ? `${role.role} ${role.epoch}` : null].filter(Boolean).join(' · ');
         if (!below || lane.bottom - lane.top < 34) continue;
         ctx.fillStyle = ink.soft;
-        ctx.font = '10px system-ui, sans-serif';
+        ctx.font = '11px system-ui, sans-serif';
         ctx.fillText(shorten(ctx, below, scene.gutter - 18), 10, lane.y + 14);
     }
 }
