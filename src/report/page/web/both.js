@@ -4,6 +4,7 @@
 import { element, foldedTable, table, withCode } from './bus.js';
 import { contrast, contrastsOf, sideLabels, summaryOf } from './contrast.js';
 import { answerText, lowerBound, timeWords } from './model.js';
+import { joinedWords } from './narration/requests.js';
 import { Clock, beforeOutcome } from './picture/clock.js';
 import { Picture } from './picture/picture.js';
 import { transport } from './picture/transport.js';
@@ -37,7 +38,7 @@ export function countsOf(run) {
 export function sharedQuestion(runs) {
     const [first, second] = runs.map(({ question }) => question);
     if (!first || !second || first === second) return second || first;
-    return `How do A and B compare: ${contrastsOf(runs.map(summaryOf)).map(({ label }) => label).join('; ')}?`;
+    return `How do A and B differ in ${joinedWords(contrastsOf(runs.map(summaryOf)).map(({ label }) => `“${label}”`))}?`;
 }
 
 export class Both {
@@ -60,7 +61,7 @@ export class Both {
             element('div', { class: 'lead-figures verdict-of', tabindex: '-1' }, contrast(contrastsOf(runs.map(summaryOf)))),
             element('div', { class: 'beside' }, ...runs.map((_, side) => this.card(side))),
             transport(this.clock),
-            element('div', { class: 'beside verdict-of' }, ...runs.map((run, side) => element('p', {}, run.answer && this.letter(side), run.answer && run.question !== sharedQuestion(runs) && element('span', { class: 'quiet' }, ...withCode(` ${run.question}`)), ...withCode(` ${answerText(run.answer)}`)))),
+            ...this.answers(),
             this.race,
             element('details', { class: 'twin verdict-of' }, element('summary', {}, 'Verdicts, figures and counts, as tables'), this.differences(), this.countTables()),
         );
@@ -70,6 +71,20 @@ export class Both {
         this.ends = [() => resize.disconnect(), bus.on('printing', () => this.draw()), bus.on('told', () => this.start()), ...[...this.pictures, this.clock].map((part) => () => part.end())];
         this.draw();
         this.start();
+    }
+
+    /** Returns each side's answer to the shared question. If the scenarios ask different questions, their own are folded away. */
+    answers() {
+        const { runs } = this;
+        const beside = (/** @type {string[]} */ texts) => element('div', { class: 'beside verdict-of' }, ...texts.map((text, side) => element('p', {}, text && this.letter(side), ...withCode(` ${text}`))));
+        const asked = sharedQuestion(runs);
+        if (runs.every(({ question }) => !question || question === asked)) return [beside(runs.map(({ answer }) => answerText(answer)))];
+        const contrasts = contrastsOf(runs.map(summaryOf));
+        const own = beside(runs.map(({ question, answer }) => `${question} ${answerText(answer)}`));
+        return [
+            beside(runs.map((_, side) => `${joinedWords(contrasts.map(({ label, values }) => `${values[side]} ${label}`))}.`)),
+            element('details', { class: 'twin own-questions verdict-of' }, element('summary', {}, 'The question and the answer of each scenario'), own),
+        ];
     }
 
     /** Plays both runs; until the question is answered, only up to the fault. */

@@ -11,9 +11,10 @@ import { nodeName, splitLabel, timeWords } from '../model.js';
  * @typedef {import('../exchanges.js').Exchange} Exchange
  * @typedef {import('../picture/messages.js').ShownMessage} ShownMessage
  *
- * One thing that happens. A change of the value on `node` that comes next joins the beat. `lasting` are messages that stay in the
- * picture of later beats until they arrive.
- * @typedef {{ at: number, says: string, node?: number, messages?: ShownMessage[], lasting?: (ShownMessage & { until: number })[], answers?: number }} Beat
+ * One thing that happens. A change of the value on `node` (`isChange`) that comes next joins the beat. `lasting` are messages that stay
+ * in the picture of later beats until they arrive.
+ * @typedef {{ at: number, says: string, node?: number, messages?: ShownMessage[], lasting?: (ShownMessage & { until: number })[], answers?: number,
+ *   isChange?: boolean }} Beat
  */
 
 /** A message is delayed if it takes this many times the usual latency. */
@@ -24,6 +25,19 @@ export const joinedWords = (words) => (words.length > 1 ? `${words.slice(0, -1).
 
 /** @param {Run} run @param {number[]} nodes */
 export const joinedNames = (run, nodes) => joinedWords([...new Set(nodes)].sort((a, b) => a - b).map((node) => nodeName(run, node)));
+
+/** Returns the other replicas of a node's service, or of its shard. @param {Run} run @param {number} node */
+export function peersOf({ nodes }, node) {
+    return nodes.flatMap(({ service, shard }, other) => (other !== node && service === nodes[node].service && shard === nodes[node].shard ? [other] : []));
+}
+
+/** Returns the messages that a replica received from its peers in a span of time, in the order of arrival. @param {Run} run @param {number} node @param {number} since @param {number} until */
+export function receivedFromPeers(run, node, since, until) {
+    const { from, to, ended, fate, count } = run.messages;
+    const peers = peersOf(run, node);
+    const all = Array.from({ length: count }, (_, i) => i).filter((i) => to[i] === node && fate[i] === 0 && since <= ended[i] && ended[i] <= until && peers.includes(from[i]));
+    return all.map((i) => ({ from: from[i], at: ended[i] })).sort((a, b) => a.at - b.at);
+}
 
 /** @param {Run} run @param {import('../model.js').Requested} request @param {number} number its place in the narration, from 1 @returns {Beat[]} */
 export function requestBeats(run, { operation, legs }, number) {
@@ -37,7 +51,7 @@ export function requestBeats(run, { operation, legs }, number) {
     });
     // A call that is repeated with the same result, as by a replica that polls for a lock, is told once.
     const distinct = beats.filter(({ says }, place) => says !== beats[place - 1]?.says);
-    return [...distinct, ...hinderedBeats(run, legs), answerBeat(run, operation, legs, last?.exchange, number)];
+    return [...distinct, ...hinderedBeats(run, operation, legs), answerBeat(run, operation, legs, last?.exchange, number)];
 }
 
 /** Returns the call of a leg. A node may send several at one instant. @param {Run} run @param {Leg} leg */
@@ -81,13 +95,14 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     /** @type {Beat[]} */
     const beats = [{ at: arrived - 1, says: `${asks}.`, node: to, messages: [{ from, to, label, fate: 'arrived' }] }];
     if (isLast) return beats;
-    if (leg.failure) beats.push({ ...fails, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
+    const doubt = !reply && leg.said !== 'read' ? ` ${nodeName(run, from)} cannot know whether it took effect.` : '';
+    if (leg.failure) beats.push({ ...fails, says: fails.says + doubt, messages: [{ from: to, to: from, label: leg.error ?? 'error', fate: 'lost' }] });
     else if (reply?.status === 'No') beats.push({ at: reply.arrived, says: `${callee} refuses to ${label}.`, messages: back('no') });
     return beats;
 }
 
-/** Returns a beat for the first messages of each sender and kind that are lost, or delayed. @param {Run} run @param {Leg[]} legs @returns {Beat[]} */
-function hinderedBeats(run, legs) {
+/** Returns a beat for the first messages of each sender and kind that are lost, or delayed. @param {Run} run @param {number} operation @param {Leg[]} legs @returns {Beat[]} */
+function hinderedBeats(run, operation, legs) {
     const { sent, ended, fate: fates } = run.messages;
     const latencies = sent.map((at, i) => ended[i] - at).filter((_, i) => fates[i] === 0).sort();
     const limit = DELAY_FACTOR * (latencies[latencies.length >> 1] ?? Infinity);
@@ -97,12 +112,31 @@ function hinderedBeats(run, legs) {
         const group = hindered.filter((leg) => isAlike(leg, first) && leg.start === first.start);
         const { node, said, death, start } = first;
         const them = group.length > 1 ? 'them' : 'it';
-        const sends = `${nodeName(run, node)} sends ${group.length > 1 ? 'its messages' : 'its message'} “${said.replaceAll('_', ' ')}” to ${joinedNames(run, group.map(({ peer }) => peer))}`;
+        const [noun, value] = [group.length > 1 ? 'messages' : 'message', carriedValue(run, operation, first)];
+        const what = value ? `${group.length > 1 ? '' : 'a '}${noun} with the value ${value}` : `its ${noun} “${said.replaceAll('_', ' ')}”`;
+        const sends = `${nodeName(run, node)} sends ${what} to ${joinedNames(run, group.map(({ peer }) => peer))}`;
         const fate = !death ? `the network delays ${them}` : death === 'partition' ? `the partition stops ${them}` : `the network drops ${them} (${death})`;
         const beat = { at: start, says: `${sends}, but ${fate}.`, node };
         if (death) return { ...beat, messages: group.map(({ peer }) => ({ from: node, to: peer, label: '', fate: /** @type {const} */ ('lost') })) };
         return { ...beat, lasting: group.map(({ peer, end }) => ({ from: node, to: peer, label: 'delayed', fate: /** @type {const} */ ('delayed'), until: end })) };
     });
+}
+
+/** Returns the value that an operation writes if one of its messages contains it, and else nothing. @param {Run} run @param {number} operation @param {Leg} leg */
+function carriedValue(run, operation, { node, peer, start, said }) {
+    const { event, from, to, sent } = run.messages;
+    const wrote = run.operations.wrote[operation];
+    if (wrote === null) return '';
+    const labels = event.filter((_, i) => from[i] === node && to[i] === peer && sent[i] === start);
+    const isCarried = [...labels].map((end) => splitLabel(run.text(run.events.label[end]))).some(([kind, content]) => kind === said && content.includes(`Int(${run.text(wrote)})`));
+    return isCarried ? plainValue(run.text(wrote)) : '';
+}
+
+/** Returns the peers that lack a server's value when it replies, unless it has heard from a peer since the request. @param {Run} run @param {Exchange} exchange @param {number} replied */
+function unawaitedPeers(run, { to: server, arrived }, replied) {
+    const own = holdingAt(run, server, replied)?.value;
+    if (!own || receivedFromPeers(run, server, arrived ?? replied, replied).length > 0) return [];
+    return peersOf(run, server).filter((peer) => (holdingAt(run, peer, replied)?.value ?? own) !== own);
 }
 
 /** @param {Run} run @param {number} operation @param {Leg[]} legs @param {Exchange | undefined} exchange the last attempt @param {number} number @returns {Beat} */
@@ -117,7 +151,9 @@ function answerBeat(run, operation, legs, exchange, number) {
     if (outcome[operation] === 1) return { at, answers: operation, says: `${server} refuses request ${number}, as it finds: ${said}.`, messages: back('no') };
     if (!isRead && said === 'empty') {
         const isUnsynced = holdingAt(run, exchange.to, reply.sent)?.isUnsynced;
-        return { at, answers: operation, says: `${server} acknowledges request ${number}${isUnsynced ? ', before it has synced its disk' : ''}.`, messages: back('ok') };
+        const lacking = unawaitedPeers(run, exchange, reply.sent);
+        const alone = lacking.length > 0 ? ` It does not wait for ${joinedNames(run, lacking)}, which ${lacking.length > 1 ? 'lack' : 'lacks'} the write.` : '';
+        return { at, answers: operation, says: `${server} acknowledges request ${number}${isUnsynced ? ', before it has synced its disk' : ''}.${alone}`, messages: back('ok') };
     }
     const heard = heardFrom(run, legs, exchange.to, reply.cause);
     // A message reports the value of its sender only if it contains it.

@@ -49,14 +49,16 @@ function writeScript(run) {
     for (const beat of beats) {
         const last = joined.at(-1);
         if (last?.at === beat.at && last.says === beat.says) continue;
-        if ('isChange' in beat && last && last.node === beat.node) joined[joined.length - 1] = { ...last, at: beat.at, says: `${last.says} ${beat.says}`, node: undefined };
+        if (beat.isChange && last && last.node === beat.node) joined[joined.length - 1] = { ...last, at: beat.at, says: `${last.says} ${beat.says}`, node: undefined };
         else joined.push(beat);
     }
     if (joined.length >= MOST_NARRATION_STEPS) return null;
     const steps = joined.map(({ at, says, messages = [] }, place) => {
         const underway = joined.slice(0, place + 1).flatMap(({ lasting = [] }) => lasting).filter(({ until }) => until > at);
         const isFree = (/** @type {import('../picture/messages.js').ShownMessage} */ { from, to }) => !messages.some((other) => [from, to].includes(other.from) && [from, to].includes(other.to));
-        return { at, says, messages: [...underway.filter(isFree), ...messages] };
+        // A fault may begin before the replicas have started, so the last step before the first request shows the state that this request finds.
+        const shown = at < begin && joined[place + 1]?.at >= begin ? begin - 1 : at;
+        return { at: shown, says, messages: [...underway.filter(isFree), ...messages] };
     });
     const last = steps[steps.length - 1];
     const client = run.operations.node[conclusion.operation];

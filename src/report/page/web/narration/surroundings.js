@@ -2,17 +2,23 @@
 // The beats of a narration that belong to no request: faults, elections, leases, and changes of the object on the replicas.
 
 import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
-import { nodeName } from '../model.js';
+import { nodeName, timeWords } from '../model.js';
 import { faultCaption } from '../picture/captions.js';
-import { conditionOf } from '../picture/conditions.js';
+import { conditionOf, isBlocked } from '../picture/conditions.js';
 import { roleName } from '../picture/signs.js';
 import { isServing } from './cast.js';
-import { joinedNames } from './requests.js';
+import { joinedNames, receivedFromPeers } from './requests.js';
 
 /**
  * @typedef {import('../model.js').Run} Run
  * @typedef {import('./requests.js').Beat} Beat
  */
+
+/** Returns what the service of a replica calls its leader. @param {Run} run @param {number} node */
+const leaderWord = (run, node) => roleName(run.services.find(({ name }) => name === run.nodes[node].service)?.kind ?? '', 'leader');
+
+/** Returns the peers whose messages a replica receives at an instant. @param {Run} run @param {number} node @param {number} time */
+const sendersAt = (run, node, time) => [...new Set(receivedFromPeers(run, node, time, time).map(({ from }) => from))];
 
 /** Returns the beats of the crashes, pauses and other faults that last beyond an instant. @param {Run} run @param {number} since @returns {Beat[]} */
 export function faultBeats(run, since) {
@@ -31,7 +37,9 @@ export function faultBeats(run, since) {
         const isCut = fault.kind === 'partition' && fault.cuts.length > 0;
         const [one] = fault.cuts[0] ?? [];
         const apart = fault.cuts.filter(([from]) => from === one).map(([, to]) => to);
-        const begins = isCut ? `A partition cuts ${nodeName(run, one)} off from ${joinedNames(run, apart)}.` : `A fault begins (${faultCaption(run, fault)}).`;
+        const leaders = isCut ? [one, ...apart].filter((node) => conditionOf(run, node, Math.max(fault.from, since - 1)).leads) : [];
+        const roles = leaders.map((node) => ` ${nodeName(run, node)} is the ${leaderWord(run, node)}.`).join('');
+        const begins = isCut ? `A partition cuts ${nodeName(run, one)} off from ${joinedNames(run, apart)}.${roles}` : `A fault begins (${faultCaption(run, fault)}).`;
         const ends = isCut ? 'The partition heals.' : `A fault ends (${faultCaption(run, fault)}).`;
         return [{ at: fault.from, says: begins }, ...(fault.isOpen ? [] : [{ at: fault.to, says: ends }])];
     });
@@ -40,22 +48,28 @@ export function faultBeats(run, since) {
 
 /** Returns a beat for each replica that takes over from another leader after an instant, and for the end of that rivalry. @param {Run} run @param {number} since @returns {Beat[]} */
 export function electionBeats(run, since) {
-    const terms = run.lanes.flatMap(({ roles }, node) => roles.filter(({ role }) => role === 'leader').map(({ from }) => ({ node, at: from }))).sort((a, b) => a.at - b.at);
-    return terms.flatMap(({ node, at }, place) => {
+    const terms = run.lanes.flatMap(({ roles }, node) => roles.filter(({ role }) => role === 'leader').map(({ from, epoch }) => ({ node, at: from, epoch }))).sort((a, b) => a.at - b.at);
+    return terms.flatMap(({ node, at, epoch }, place) => {
         const { service, shard } = run.nodes[node];
         const former = terms.slice(0, place).findLast((term) => run.nodes[term.node].service === service && run.nodes[term.node].shard === shard);
         if (at < since || !former || former.node === node) return [];
-        const role = roleName(run.services.find(({ name }) => name === service)?.kind ?? '', 'leader');
+        const role = leaderWord(run, node);
         const value = holdingAt(run, node, at)?.value;
         const copy = value ? ` Its copy of ${run.values?.name} is ${plainValue(value)}.` : '';
         const [name, rival] = [nodeName(run, node), nodeName(run, former.node)];
-        if (!conditionOf(run, former.node, at).leads) return [{ at, says: `${name} becomes the ${role}.${copy}` }];
+        const isSilent = isBlocked(run, former.node, node, at) || conditionOf(run, former.node, at).life !== 'up';
+        const silence = at - (receivedFromPeers(run, node, former.at, at).findLast(({ from }) => from === former.node)?.at ?? former.at);
+        const takesOver = `${isSilent ? `After ${timeWords(silence, silence / 10)} without a message from ${rival}, ` : ''}${name} becomes the ${role}.${copy}`;
+        if (!conditionOf(run, former.node, at).leads) return [{ at, says: takesOver }];
         const next = run.lanes[former.node].roles.find(({ from }) => from > at);
         const stepsDown = next && next.role !== 'leader' && conditionOf(run, former.node, next.from - 1).leads;
-        return [
-            { at, says: `${name} becomes the ${role}.${copy} ${rival} still acts as the ${role} too.` },
-            ...(stepsDown ? [{ at: next.from, says: `${rival} steps down as the ${role}.`, node: former.node }] : []),
-        ];
+        const rivalry = { at, says: `${takesOver} ${rival} still acts as the ${role} too.` };
+        if (!stepsDown) return [rivalry];
+        const isInEpoch = (/** @type {number} */ replica) => epoch > former.epoch && run.lanes[replica].roles.findLast(({ from }) => from <= next.from)?.epoch === epoch;
+        const informants = isInEpoch(former.node) ? sendersAt(run, former.node, next.from).filter(isInEpoch) : [];
+        if (informants.length === 0) return [rivalry, { at: next.from, says: `${rival} steps down as the ${role}.`, node: former.node }];
+        const says = `${rival} learns from ${joinedNames(run, informants)} that a newer ${role} has been elected, and steps down.`;
+        return [rivalry, { at: next.from, says, messages: informants.map((from) => ({ from, to: former.node, label: '', fate: /** @type {const} */ ('arrived') })) }];
     });
 }
 
@@ -68,14 +82,14 @@ export function leaseBeats(run) {
 /**
  * Returns the changes of the object that are news: a replica is the first to take a value, or gives up one that no other ever had.
  * The picture alone shows replicas that catch up.
- * @param {Run} run @param {import('../model.js').Requested[]} followed @returns {(Beat & { isChange: true })[]}
+ * @param {Run} run @param {import('../model.js').Requested[]} followed @returns {Beat[]}
  */
 export function changeBeats(run, followed) {
     const replicas = [...(run.values?.replicas ?? [])];
     return replicas.flatMap(([node, all]) => {
         const peers = replicas.filter(([other]) => other !== node && run.nodes[other].service === run.nodes[node].service);
         const changes = all.flatMap(({ at, value }) => (value === null ? [] : [{ at, value }]));
-        return changes.flatMap(({ at, value }, i) => {
+        return changes.flatMap(/** @returns {Beat[]} */ ({ at, value }, i) => {
             const old = changes[i - 1]?.value ?? value;
             const isFirst = !peers.some(([peer]) => holdingAt(run, peer, at - (peer < node ? 0 : 1))?.value === value);
             const wasOnlyCopy = old !== 'nil' && !peers.some(([, theirs]) => theirs.some((change) => change.at <= at && change.value === old));
@@ -83,10 +97,14 @@ export function changeBeats(run, followed) {
             if (value === old || isForeign || !(isFirst || wasOnlyCopy)) return [];
             const name = nodeName(run, node);
             const [leader] = peers.find(([peer]) => conditionOf(run, peer, at).leads && holdingAt(run, peer, at)?.value === value) ?? [];
-            const kind = run.services.find((service) => service.name === run.nodes[node].service)?.kind ?? '';
-            const likeLeader = leader === undefined ? '' : `, like that of the ${roleName(kind, 'leader')} ${nodeName(run, leader)}`;
+            const ofLeader = leader === undefined ? '' : `the ${leaderWord(run, leader)} ${nodeName(run, leader)}`;
+            if (wasOnlyCopy && leader !== undefined && sendersAt(run, node, at).includes(leader)) {
+                const says = `${name} now follows ${ofLeader}, whose copy of ${run.values?.name} is ${plainValue(value)}. It discards ${plainValue(old)}, which no other replica holds.`;
+                return [{ at, says, messages: [{ from: leader, to: node, label: plainValue(value), fate: 'arrived' }] }];
+            }
+            const likeLeader = ofLeader && `, like that of ${ofLeader}`;
             const says = value === 'nil' ? `${name} no longer has ${plainValue(old)}: its copy of ${run.values?.name} is now empty${likeLeader}.` : `${name} now holds ${plainValue(value)}${old === 'nil' ? '' : ` instead of ${plainValue(old)}`}.`;
-            return [{ at, says, node, isChange: /** @type {const} */ (true) }];
+            return [{ at, says, node, isChange: true }];
         });
     });
 }

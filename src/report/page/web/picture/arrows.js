@@ -57,7 +57,7 @@ function ornaments(call, worth) {
     made.push(svg('rect', { class: 'badges', x, y: -11, width: widths.reduce((sum, wide) => sum + wide, 6), height: 22, rx: 11 }));
     call.guards.forEach((guard, place) => {
         const sign = svg('path', { class: 'sign', d: guardSign(guard.kind), transform: `translate(${x + 7} -7) scale(0.875)` });
-        made.push(svg('g', { class: 'guard', 'data-guard': guard.kind }, svg('title', {}, spoken(guard.kind)), sign, svg('text', { x: x + 24, y: 4 }, worth(guard))));
+        made.push(svg('g', { class: 'guard', 'data-guard': guard.kind }, svg('title', {}, `${spoken(guard.kind)} ${worth(guard)}`.trim()), sign, svg('text', { x: x + 24, y: 4 }, worth(guard))));
         x += widths[place];
     });
     return made;

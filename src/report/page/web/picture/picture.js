@@ -81,7 +81,7 @@ export class Picture {
                 clock?.setViewer(this, this.isVisible);
                 this.update();
             }),
-            ...(hasOwnSize ? [] : [new ResizeObserver(() => this.fit())]),
+            new ResizeObserver(() => (hasOwnSize ? this.followOwnSize() : this.fit())),
         ];
         this.observers.forEach((observer) => observer.observe(this.element));
         if (hasOwnSize) this.showAtFullSize();
@@ -114,6 +114,11 @@ export class Picture {
         put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px`);
     }
 
+    /** Keeps the words legible when the style sheet shrinks a picture that has a size of its own. */
+    followOwnSize() {
+        if (this.drawing && this.svg.clientWidth > 0) this.keepLegible(this.svg.clientWidth / this.drawing.plan.width);
+    }
+
     /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. */
     largestPlan() {
         const { clientWidth: width, clientHeight: height } = this.svg;
@@ -143,10 +148,7 @@ export class Picture {
 
     /** Tells the style sheet how large words have to be at a scale, and shortens the titles that no longer fit. @param {number} scale */
     keepLegible(scale) {
-        // An editor has to show all its settings.
-        const tiers = this.editing ? /** @type {const} */ (['small']) : /** @type {const} */ (['reduced', 'small', 'tiny', 'minute']);
-        for (const tier of tiers) this.element.classList.toggle(`is-${tier}`, scale < SCALE[this.editing ? 'tiny' : tier]);
-        if (this.editing) return;
+        for (const tier of /** @type {const} */ (['reduced', 'small', 'tiny', 'minute'])) this.element.classList.toggle(`is-${tier}`, scale < SCALE[tier]);
         const least = LEAST_TYPE / scale;
         this.element.style.setProperty('--least', least.toFixed(2));
         for (const title of this.svg.querySelectorAll('.title')) {

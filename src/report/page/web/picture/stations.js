@@ -170,7 +170,7 @@ class ReplicaShape {
         const counted = (/** @type {number} */ count, /** @type {string} */ what) => (this.isTight && count > 99 ? thousands(count) : `${thousands(count)} ${what}`);
         const usual = /^(leader|primary|candidate|fenced|witness)$/.test(role) ? role : '';
         const state = { up: isSaturated ? 'full' : '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
-        const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 ? counted(behind, 'behind') : '');
+        const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 && !leads ? counted(behind, 'behind') : '');
         const lines = words ? [life === 'paused' && held.words ? `${words}, ${held.words}` : words] : [held.words, usual, this.zone].filter(Boolean);
         const [first = '', second = ''] = this.isBanded ? lines : [held.words && !words ? held.words : lines.join(' · ')];
         putText(this.words, first);
