@@ -123,6 +123,18 @@ export async function drawn(page) {
     await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 }
 
+/** Returns the visible texts below a selector that are painted smaller than 11 pixels. */
+export function smallTexts(page, selector) {
+    return page.evaluate(async (selector) => {
+        // The layout can change between two frames. A new observer runs after those of the page, as the frame is painted.
+        await new Promise((done) => new ResizeObserver((_, observer) => done(observer.disconnect())).observe(document.body));
+        const isDrawn = (part) => part.checkVisibility() && part.getBoundingClientRect().width > 0 && [...part.childNodes].some((child) => child.nodeType === Node.TEXT_NODE && child.data.trim());
+        const typeOf = (part) => parseFloat(getComputedStyle(part).fontSize) * (part.getScreenCTM ? Math.hypot(part.getScreenCTM().a, part.getScreenCTM().b) : 1);
+        // Layout rounds widths, which can take a hundredth of a pixel from a scaled text.
+        return [...document.querySelectorAll(`${selector} *`)].filter((part) => isDrawn(part) && typeOf(part) < 10.98).map((part) => `${typeOf(part).toFixed(1)} px: ${part.textContent}`);
+    }, selector);
+}
+
 /** Waits on the page's own clock, so that its earlier and shorter timers have fired, also on a busy machine. */
 export function elapsed(page, milliseconds) {
     return page.evaluate((milliseconds) => new Promise((done) => setTimeout(done, milliseconds)), milliseconds);

@@ -12,10 +12,10 @@ import { systemOf as systemWith, valueAt } from '../../src/playground/web/system
 import { stepped } from '../../src/playground/web/values.js';
 import { layered } from '../../src/report/page/web/picture/layers.js';
 import { roleOf } from '../../src/report/page/web/picture/signs.js';
-import { Browser, ROOT } from './browser.mjs';
+import { Browser, ROOT, drawn, smallTexts } from './browser.mjs';
 import { PLAIN_SCHEMA } from './schema.mjs';
 import { runTests } from './suite.mjs';
-import { after, open, settled } from './workbench.mjs';
+import { after, open, settled, showPanel } from './workbench.mjs';
 
 const SCHEMA = new Schema(PLAIN_SCHEMA);
 
@@ -286,6 +286,32 @@ export const build = {
         assert.equal(await focused(), '/services/store');
         await page.keyboard.press('Escape');
         assert.equal(await page.locator('.sketch [aria-pressed="true"]').count(), 0);
+    },
+
+    async 'a system that was rebuilt is compared as before and after'({ page }) {
+        await open(page, { name: 'mine', text: SMALL });
+        await choose(page, '/services/store');
+        await after(page, () => page.locator('.build [data-key="kind"]').selectOption({ label: 'raft' }));
+        await after(page, () => page.locator('.build [data-key="service-before"]').click());
+        await page.getByRole('button', { name: 'Compare' }).click();
+        await page.locator('#both').waitFor();
+        assert.deepEqual(await page.locator('#both h3').allTextContents(), ['Before the change', 'After the change']);
+    },
+
+    async 'no label of a picture that is scaled down is under 11 pixels'({ browser, file }) {
+        // The first has a size of its own, and a challenge fills the panel.
+        for (const name of ['outages/dual-write-outbox', 'challenges/failover']) {
+            const { page } = await browser.open(file, { reveal: false, hash: `#play=${name}`, motion: 'reduce' });
+            await settled(page);
+            await showPanel(page, 'Build');
+            for (const [width, height] of [[1366, 768], [390, 844]]) {
+                await page.setViewportSize({ width, height });
+                await drawn(page);
+                assert.ok(await page.locator('.sketch .title').first().isVisible());
+                assert.deepEqual(await smallTexts(page, '.build'), [], `${name} at ${width}x${height}`);
+            }
+            await page.close();
+        }
     },
 
     async 'quick clicks all count'({ page }) {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { GOLDEN, ROOT, drawn, elapsed } from './browser.mjs';
+import { GOLDEN, ROOT, drawn, elapsed, smallTexts } from './browser.mjs';
 
 const HALVES = ['cap', 'resilience'].map((name) => JSON.parse(readFileSync(join(ROOT, `src/course/${name}.json`), 'utf8')));
 
@@ -16,9 +16,6 @@ const SIZES = [[390, 844], [1366, 650], [1920, 1080]];
 
 /** The least height of a picture that can still be read, in pixels. */
 const LEAST_PICTURE = 140;
-
-/** The least size of any text, in pixels. */
-const LEAST_TYPE = 11;
 
 const ready = (page) => page.locator('.course[aria-busy="false"]:not(.is-running)').waitFor({ timeout: 90_000 });
 
@@ -63,27 +60,24 @@ async function assertFits(page) {
     for (const [width, height] of page.viewportSize().width === SIZES[0][0] ? SIZES : SIZES.toReversed()) {
         await page.setViewportSize({ width, height });
         await drawn(page);
-        const faults = await page.evaluate(async ([least, leastType]) => {
+        const faults = await page.evaluate(async (least) => {
             // A judgement can change the layout between two frames. A new observer runs after the picture's own, as the frame is painted.
             await new Promise((done) => new ResizeObserver((_, observer) => done(observer.disconnect())).observe(document.body));
             const box = (part) => part.getBoundingClientRect();
             const all = (selector) => [...document.querySelectorAll(selector)].filter((part) => part.checkVisibility());
             const isOutside = ({ left, top, right, bottom }) => left < 0 || top < 0 || right > innerWidth || bottom > innerHeight;
             const rows = ['header', '.lesson-text', '.lesson-stage', 'footer'].flatMap((row) => all(`.course > ${row}`));
-            const isDrawn = (part) => box(part).width > 0 && [...part.childNodes].some((child) => child.nodeType === Node.TEXT_NODE && child.data.trim());
-            const typeOf = (part) => parseFloat(getComputedStyle(part).fontSize) * (part.getScreenCTM ? Math.hypot(part.getScreenCTM().a, part.getScreenCTM().b) : 1);
             const { scrollWidth, scrollHeight } = document.documentElement;
             return [
                 ...(scrollWidth > innerWidth || scrollHeight > innerHeight ? ['the page scrolls'] : []),
                 ...all('.course :is(header, footer) button, .lesson-sentence, .contrast p, .feedback, .control').filter((part) => isOutside(box(part))).map((part) => `outside: ${part.textContent}`),
                 ...rows.filter((row, index) => index > 0 && box(row).top < box(rows[index - 1]).bottom).map((row) => `covered: ${row.className}`),
                 ...all('.lesson-side figcaption').filter((part) => part.scrollWidth > part.clientWidth).map((part) => `cut off: ${part.textContent}`),
-                ...all('.course *').filter((part) => isDrawn(part) && typeOf(part) < leastType).map((part) => `${typeOf(part).toFixed(1)} px: ${part.textContent}`),
                 ...all('.course .picture').filter((part) => box(part).height < least).map((part) => `a picture of ${box(part).height} px`),
                 ...(all('.course .picture').length === 0 ? ['no picture'] : []),
             ];
-        }, [LEAST_PICTURE, LEAST_TYPE]);
-        assert.deepEqual(faults, [], `${await hashOf(page)} at ${width}x${height}`);
+        }, LEAST_PICTURE);
+        assert.deepEqual([...faults, ...(await smallTexts(page, '.course'))], [], `${await hashOf(page)} at ${width}x${height}`);
     }
     const [words] = await textsOf(page, '.lesson-text');
     assert.doesNotMatch(`${words} ${await textsOf(page, '.lesson-side figcaption, .lesson-input')}`, /undefined|NaN|[{}≈–]|\d{13}|refuted|digest/, await hashOf(page));
@@ -193,6 +187,28 @@ export const course = {
             }
         }
     },
+
+    async 'every remedy and every task shows a second figure, its price'() {
+        for (const { number, experiments, task } of LESSONS) {
+            // The comparisons of lesson 1 vary the damage, and offer no remedy.
+            const remedies = number === 1 ? [] : experiments.filter(({ versus }) => versus);
+            for (const { measures, ask, says } of [...remedies, task]) assert.ok(measures.length >= 2, ask ?? says);
+        }
+    },
+
+    'the prices of remedies agree with the arithmetic of their scenarios': (context) =>
+        withCourse(context, '#lesson=8.9', async (page) => {
+            const price = async () => (await textsOf(page, '.contrast .amount')).at(-1).replaceAll(',', '').split(' → ').map(parseFloat);
+            const assertNear = (found, expected) => assert.ok(found.length === expected.length && found.every((value, i) => Math.abs(value - expected[i]) <= expected[i] / 10), `${found}`);
+            // 40 emails a second for 30 s. Without deduplication there is no such figure.
+            assertNear(await price(), [1200]);
+            // The switch is off for 20 s: about 15 s of the rush with 250 shoppers a second, and 5 s with 100.
+            await visit(page, '10.7');
+            assertNear(await price(), [0, 4250]);
+            // Two timeouts of a second, and between them a random share of the backoff.
+            await visit(page, '11.5');
+            assertNear(await price(), [2, 2.5]);
+        }, { motion: 'reduce' }),
 
     async 'no fixed strategy wins more than half of the predictions'() {
         const places = [() => 0, (count) => (count - 1) >> 1, (count) => count >> 1, (count) => count - 1];

@@ -1,7 +1,7 @@
 // Tests of how the page looks: colours, contrast, paper, narrow windows, what a question keeps back.
 
 import assert from 'node:assert/strict';
-import { drawn, hasColour, pageOf, pixels } from './browser.mjs';
+import { drawn, hasColour, pageOf, pixels, smallTexts } from './browser.mjs';
 
 /** What people without one kind of cone see: Machado, Oliveira and Fernandes 2009, severity 1, on linear light. */
 const EYES = {
@@ -132,13 +132,14 @@ export const looks = {
         await other.close();
     },
 
-    async 'a narrow window has room for everything'({ browser, folder }) {
-        for (const name of ['first/unsynced', 'cap/partition-raft cap/partition-quorum']) {
+    async 'a phone has room for everything, and no label is under 11 pixels'({ browser, folder }) {
+        for (const name of ['first/unsynced', 'outages/unfenced-lock', 'cap/partition-raft cap/partition-quorum']) {
             const { file } = pageOf(folder, name);
-            const { page, complaints } = await browser.open(file, { width: 480 });
+            const { page, complaints } = await browser.open(file, { width: 390, height: 844, motion: 'reduce' });
             await drawn(page);
             const [wide, inner] = await page.evaluate(() => [document.documentElement.scrollWidth, window.innerWidth]);
             assert.ok(wide <= inner, `${name}: ${wide} in ${inner}`);
+            assert.deepEqual(await smallTexts(page, 'body'), [], name);
             assert.deepEqual(complaints, []);
             await page.close();
         }

@@ -18,6 +18,15 @@ const REGISTER = {
     hypothesis: { always: ['linearizable'] },
 };
 
+/** A primary is cut off from the start, and takes one write. */
+const failover = (settings) => ({
+    version: 1, title: 'A failover', duration: '8s', network: { latency: '1ms' },
+    services: { db: { primary_replica: { replicas: 3, failover: { after: '2s' }, ...settings } } },
+    clients: { writer: { calls: 'db', prefer: 'db-0', operations: { script: [{ number: 0, at: '500ms', write: { key: 1, value: 7 } }] } } },
+    faults: [{ id: 'cut', partition: { groups: [['db-0', 'writer'], 'rest'], at: '0s', for: '5s' } }],
+    hypothesis: { always: ['lost_writes'] },
+});
+
 const visibleTexts = (page, selector) => page.locator(selector).evaluateAll((all) => all.filter((part) => part.getBoundingClientRect().width > 0).map((part) => part.textContent));
 
 /** Presses a key through the whole narration, and returns the caption and the picture of each step. */
@@ -46,7 +55,7 @@ export const narration = {
         const steps = await presented(page);
         assert.deepEqual(steps[0].values, ['empty', 'empty', 'empty']);
         assert.deepEqual(steps[0].labels, ['write k1 = 7']);
-        assert.match(steps[1].says, /^store-0 sends .* to store-1 and store-2, but the network delays them/);
+        assert.match(steps[1].says, /^store-0 sends messages with the value 7 to store-1 and store-2, but the network delays them/);
         assert.deepEqual(steps.at(-2).values, ['7', 'empty', 'empty']);
         assert.equal(steps.at(-2).says, 'store-2 (empty) hears from store-1 (empty), but not from store-0, and answers request 3: empty.');
         assert.equal(steps.at(-1).says, 'Request 3 began after request 2 had returned 7, and yet it found nothing.');
@@ -66,6 +75,43 @@ export const narration = {
         assert.deepEqual([first.locks, second.locks], [1, 2]);
         assert.ok(second.words.includes('paused, lease over') && second.words.includes('has the lock'), `${second.words}`);
         assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'the narration of a failover gives the reason for each step'({ browser, folder }) {
+        const path = join(folder, 'failover.json');
+        writeFileSync(path, JSON.stringify(failover({})));
+        const { page, complaints } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
+        const steps = await presented(page);
+        const story = [
+            /^A partition .* db-0 is the primary/,
+            /db-0 now holds 7/,
+            /with the value 7 .* the partition stops them/,
+            /acknowledges .* does not wait for db-1 and db-2/,
+            /^After 2(\.\d)?\ss without a message from db-0, db-[12] becomes the primary\. Its copy of k1 is empty/,
+            /^The partition heals/,
+            /^db-0 learns from db-[12] .* steps down/,
+            /^db-0 now follows the primary db-[12].* discards 7/,
+            /its write is lost/,
+        ];
+        assert.equal(steps.length, story.length);
+        story.forEach((pattern, place) => assert.match(steps[place].says, pattern));
+        assert.deepEqual([0, 6, 7].map((place) => steps[place].values.join()), ['empty,empty,empty', '7,empty,empty', 'empty,empty,empty']);
+        assert.equal(steps[4].words.filter((words) => words.startsWith('primary')).length, 2);
+        assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'a primary that has waited for a replica is not said to act alone'({ browser, folder }) {
+        // db-1 confirms the write, and the read goes to db-2, which is cut off.
+        const scenario = failover({ failover: undefined, wait_for: { replicas: 1, until: 'synced' } });
+        scenario.clients.reader = { calls: 'db', prefer: 'db-2', reads: 'replicas', operations: { script: [{ number: 0, at: '1s', read: { key: 1 } }] } };
+        scenario.faults[0].partition = { groups: [['db-2', 'reader'], 'rest'], at: '200ms', for: '5s' };
+        const path = join(folder, 'waits.json');
+        writeFileSync(path, JSON.stringify({ ...scenario, hypothesis: { always: ['linearizable'] } }));
+        const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
+        const captions = (await presented(page)).map(({ says }) => says);
+        assert.ok(captions.includes('db-0 acknowledges request 1.'), captions.join('\n'));
         await page.close();
     },
 

@@ -132,8 +132,12 @@ export const views = {
         assert.ok(totals[0].stale === 0 && totals[1].stale > 0 && totals[0].missing > totals[1].missing, 'one refuses, the other is stale');
         const [served, stale] = await page.locator('.lead-figures p').allTextContents();
         assert.deepEqual([served, stale], ['0% → 100% served to left during faults', `0 → ${totals[1].stale} stale reads of store`]);
-        assert.doesNotMatch(await page.locator('#both').innerText(), /refuted|\d{13}/, 'verdicts are folded away');
-        await page.locator('#both > .view > .twin > summary').press('Enter');
+        const shown = await page.locator('#both').innerText();
+        assert.doesNotMatch(shown, /refuted|\d{13}/, 'verdicts are folded away');
+        assert.equal(shown.match(/\?/g).length, 1, 'the scenarios ask different questions, and the page asks one');
+        assert.match(shown, new RegExp(`^A 0% served to left during faults, 0 stale reads[^]*^B 100% served to left during faults, ${totals[1].stale} stale reads`, 'm'));
+        assert.doesNotMatch(await page.locator('#both').textContent(), /partita (run|compare)/);
+        await page.getByText('Verdicts, figures and counts').press('Enter');
         for (const [side, { answered, missing, stale }] of totals.entries()) {
             const last = await page.locator('.counts table').nth(side).locator('tr:last-child td').allTextContents();
             assert.deepEqual(last.slice(1, 4).map(Number), [answered, missing, stale], 'what the figures count');

@@ -83,7 +83,7 @@ export class Both {
         const own = beside(runs.map(({ question, answer }) => `${question} ${answerText(answer)}`));
         return [
             beside(runs.map((_, side) => `${joinedWords(contrasts.map(({ label, values }) => `${values[side]} ${label}`))}.`)),
-            element('details', { class: 'twin own-questions verdict-of' }, element('summary', {}, 'The question and the answer of each scenario'), own),
+            element('details', { class: 'twin verdict-of' }, element('summary', {}, 'The question and the answer of each scenario'), own),
         ];
     }
 

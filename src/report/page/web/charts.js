@@ -98,6 +98,7 @@ export class Charts {
         this.width = 800;
         this.stack = element('div', { class: 'charts', tabindex: '0', role: 'group', 'aria-label': 'Charts over time. Arrow keys read off a slice, enter shows it in the diagram, escape the whole run; the table below says the same.' });
         this.reading = element('p', { class: 'status quiet', 'aria-live': 'polite' });
+        this.bars = element('div', {});
         place.append(this.stack, this.reading, this.below());
         this.listen();
         const resize = new ResizeObserver(() => this.draw());
@@ -107,7 +108,7 @@ export class Charts {
     }
 
     below() {
-        const histogram = histogramOf(this.run);
+        const histogram = histogramOf(this.run, this.bars);
         const rows = this.run.series.invoked.map((_, slice) => [timeWords(slice * this.run.series.width, 1e6), ...this.charts.flatMap((chart) => chart.strands.map((strand) => valueWords(chart, strand.values[slice])))]);
         const names = ['from', ...this.charts.flatMap((chart) => chart.strands.map((strand) => `${chart.title}: ${strand.name}`))];
         const twin = element('details', { class: 'twin' }, element('summary', {}, 'The charts as a table'), element('div', { class: 'scroll' }, table(`Slices of ${timeWords(this.run.series.width)}`, names, rows)));
@@ -127,6 +128,7 @@ export class Charts {
     draw() {
         this.width = Math.max(this.stack.clientWidth, 320);
         this.stack.replaceChildren(...this.charts.map((chart, number) => this.figure(chart, number)));
+        this.bars.replaceChildren(histogramBars(this.run, Math.max(this.bars.clientWidth, 240)));
         this.showWindow();
     }
 
@@ -337,12 +339,26 @@ function sampleOf(chart, strand) {
 /**
  * How long answered operations took: how many for each length, on a logarithmic scale.
  * @param {import('./model.js').Run} run
+ * @param {HTMLElement} place receives the bars
  */
-function histogramOf(run) {
+function histogramOf(run, place) {
     const { bounds, counts, never } = run.series.histogram;
-    const most = counts.reduce((most, count) => Math.max(most, count), 0);
-    if (most === 0) return '';
-    const [wide, tall, left, bottom] = [760, 190, 46, 160];
+    if (counts.every((count) => count === 0)) return '';
+    const rows = counts.map((count, i) => [timeWords(bounds[i]), timeWords(bounds[i + 1]), String(count)]);
+    const twin = element('details', { class: 'twin' }, element('summary', {}, 'The histogram as a table'), element('div', { class: 'scroll' }, table('Latencies', ['from', 'below', 'operations'], rows)));
+    const missing = never > 0 ? `; ${never} more were never answered` : '';
+    return element('figure', { class: 'chart latencies' }, element('figcaption', {}, element('strong', {}, 'How long operations took'), `answered ones, on a logarithmic scale${missing}`), place, twin);
+}
+
+/**
+ * Draws the bars of the histogram for the width that they have on the screen, so that their labels keep their size.
+ * @param {import('./model.js').Run} run
+ * @param {number} wide
+ */
+function histogramBars(run, wide) {
+    const { bounds, counts } = run.series.histogram;
+    const most = counts.reduce((most, count) => Math.max(most, count), 1);
+    const [tall, left, bottom] = [190, 46, 160];
     const step = (wide - left - 10) / counts.length;
     const ticks = ticksUpTo(most, 3);
     const high = (/** @type {number} */ count) => (count / ticks[ticks.length - 1]) * (bottom - 10);
@@ -351,16 +367,13 @@ function histogramOf(run) {
         picture.append(svg('line', { class: 'grid', x1: left, x2: wide - 10, y1: bottom - high(tick), y2: bottom - high(tick) }));
         picture.append(svg('text', { class: 'tick', x: left - 8, y: bottom - high(tick) + 4, 'text-anchor': 'end' }, numberWords(tick)));
     }
-    const every = Math.max(1, Math.ceil(counts.length / 9));
+    const every = Math.max(1, Math.ceil(counts.length / Math.floor(wide / 80)));
     counts.forEach((count, i) => {
         const says = `${timeWords(bounds[i])} to ${timeWords(bounds[i + 1])}: ${count}`;
         picture.append(svg('rect', { class: 'layer', x: left + i * step, y: bottom - high(count), width: Math.max(step - 1.5, 1), height: high(count), style: 'fill: var(--k0)' }, svg('title', {}, says)));
         if (i % every === 0) picture.append(svg('text', { class: 'tick', x: left + i * step, y: bottom + 18, 'text-anchor': 'middle' }, timeWords(bounds[i])));
     });
-    const rows = counts.map((count, i) => [timeWords(bounds[i]), timeWords(bounds[i + 1]), String(count)]);
-    const twin = element('details', { class: 'twin' }, element('summary', {}, 'The histogram as a table'), element('div', { class: 'scroll' }, table('Latencies', ['from', 'below', 'operations'], rows)));
-    const missing = never > 0 ? `; ${never} more were never answered` : '';
-    return element('figure', { class: 'chart latencies' }, element('figcaption', {}, element('strong', {}, 'How long operations took'), `answered ones, on a logarithmic scale${missing}`), picture, twin);
+    return picture;
 }
 
 /** @type {import('./bus.js').View & { charts: Charts | null }} */
