@@ -40,7 +40,7 @@ impl Valuable {
         let has_fields = |has: &dyn Fn(&str) -> bool| has("services") && ["title", "duration"].into_iter().any(has);
         let is_scenario = match serde_json::from_str::<BTreeMap<String, IgnoredAny>>(text) {
             Ok(fields) => has_fields(&|name| fields.contains_key(name)),
-            // The file may be a scenario with a syntax error, such as a comment.
+            // The file may still be a scenario that is not valid JSON, for example because it has comments.
             Err(_) => {
                 path.extension().is_some_and(|it| it.eq_ignore_ascii_case("json"))
                     && text.starts_with(['{', '/', '#'])

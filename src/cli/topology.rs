@@ -115,7 +115,7 @@ fn percent(share: f64) -> String {
     format!("{}%", text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// Returns one call for each caller and service, with the largest limits of the calls between them, and their number.
+/// Merges the calls from one caller to one service. Returns each merged call, which has the largest limits, with the count of its parts.
 fn merged<'t>(calls: impl Iterator<Item = &'t Connection>) -> Vec<(Connection, usize)> {
     let mut edges: Vec<(Connection, usize)> = Vec::new();
     for call in calls {

@@ -90,7 +90,7 @@ pub enum Extent {
 #[derive(Clone, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FoundFailure {
-    /// Their failure.
+    /// The failure that these runs have in common.
     pub failure: Failure,
     /// The number of such runs.
     pub runs: u64,

@@ -51,7 +51,8 @@ impl GroupedLatencies {
         Self { values, cumulative, unanswered }
     }
 
-    /// Returns a quantile of all operations, or of the answered ones; `None` without any. It is infinite if its operation had no answer.
+    /// Returns a quantile of the latency of all operations, or of the answered ones, or `None` if there are none. An unanswered
+    /// operation has an infinite latency.
     pub(super) fn quantile(&self, share: f64, counts_unanswered: bool, confidence: f64) -> Option<Estimate> {
         let of_group = |(counts, unanswered): (&Vec<u64>, &u64)| {
             counts.last().unwrap_or(&0) + if counts_unanswered { *unanswered } else { 0 }

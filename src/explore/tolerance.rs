@@ -242,7 +242,7 @@ pub struct Scale {
 }
 
 impl Scale {
-    /// Reads `from..to` and divides it into `steps` (at least 1); whole numbers are never divided.
+    /// Reads `from..to` and divides it into `steps` (at least 1). A range of integers gets fewer steps rather than fractional ones.
     ///
     /// # Errors
     /// If the text is not a valid range. The message says why.

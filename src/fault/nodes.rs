@@ -74,7 +74,7 @@ pub enum NodeEffect {
     },
     /// A client asks for more while the fault lasts.
     Surge {
-        /// Its load in billionths of the usual one, above 10^9.
+        /// The factor by which its load is multiplied, in billionths. It is greater than 10^9.
         factor_ppb: u64,
     },
     /// An operator turns a switch on or off, and back at the end.

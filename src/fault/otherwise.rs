@@ -110,7 +110,7 @@ impl Injector {
         let hit = Some(Hit::Disturbed(LinkHit::met(what.clone())));
         let fault = Fault::new(id, Effect::Links(LinkEffect::Message(what)), Time::ZERO, None);
         simulation.hold_back(fault.host_id(), &fault.id, delivery, by);
-        // The fault draws nothing. Its stream comes from a fresh `Streams`, which would refuse to open the same name twice.
+        // This fault needs no random numbers, but `Tracked` needs a stream. A new `Streams` is used because one can open a name only once.
         if let Ok(stream) = Streams::new(self.seed).open(CHOICES, &fault.id) {
             self.faults.push(Tracked::new(fault, stream, hit));
         }

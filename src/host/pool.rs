@@ -2,7 +2,7 @@
 
 use std::mem::replace;
 
-/// Values in reusable slots, the last freed slot first, so that a reply takes the memory of its request.
+/// Stores values in reusable slots. The slot that was freed last is reused first, so a reply gets the memory of its request.
 #[derive(Clone, Debug)]
 pub(crate) struct Pool<T> {
     slots: Vec<PoolSlot<T>>,

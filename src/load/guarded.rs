@@ -18,7 +18,7 @@ pub(super) struct GuardedCalls {
     balance: BalanceSpec,
     node: NodeId,
     site: CallSite,
-    /// The accounts of its guards from before the last crash.
+    /// What its guards had counted before the last crash.
     past: Vec<GuardAccount>,
     /// The session of each open call, by the number of the call.
     sessions: Table<u64, u32>,

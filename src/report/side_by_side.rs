@@ -55,7 +55,7 @@ pub(super) fn with(changes: &[String]) -> String {
     if changes.is_empty() { String::new() } else { format!(" with {}", changes.join(", ")) }
 }
 
-/// Like [`side_by_side`]; `changes_b` (`/pointer=JSON`) are those of the second scenario only. Without `details` only the main figures are
+/// Like [`side_by_side`], with changes (`/pointer=JSON`) that apply only to the second scenario. Without `details` only the main figures are
 /// in the table.
 pub(crate) fn changed_beside(
     sides: [Side<'_>; 2],

@@ -50,7 +50,7 @@ pub(crate) fn why_head(run: &Run, needed: &[NeededFaults], audience: &Audience<'
     paint.finish(&text)
 }
 
-/// Returns the rest of the report.
+/// Returns the part of the report after the original run: the seeds, and the remedies that were tried.
 pub(crate) fn why_remedies(found: &Remedies, audience: &Audience<'_>) -> String {
     let (mut text, paint, width) = (String::new(), Paint(audience.colour), audience.width);
     wrap(&mut text, &seeds_words(found), "  ", width);

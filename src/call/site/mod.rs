@@ -396,7 +396,7 @@ impl CallSite {
         self.work.push_back(Transition::Leave(number, parent, outcome));
     }
 
-    /// Ends a layer, and passes its result to the enclosing one.
+    /// Removes a finished guard from a call, and passes its result to the enclosing guard.
     fn pass_on(&mut self, number: u64, part: u32, outcome: Conclusion) {
         let Some(call) = self.calls.get_mut(number) else { return };
         let Some(place) = call.place(part) else { return };

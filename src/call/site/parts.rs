@@ -68,7 +68,7 @@ pub struct Ticket {
 #[derive(Clone, Debug)]
 pub(super) struct ActiveCall {
     pub(super) is_read: bool,
-    /// Whether the request may change something, as even a read does at a service with side writes.
+    /// Whether the request may change data. That includes a read of a service whose handler also writes.
     pub(super) may_change: bool,
     pub(super) key: Option<Key>,
     /// The shard that serves it; 0 without shards.

@@ -37,7 +37,7 @@ pub(super) type FaultSet = BTreeSet<usize>;
 pub(super) struct Knowledge {
     /// All faults, the most suspicious first.
     order: Vec<usize>,
-    /// The faults that the explanation names. Each is tried before a bisection.
+    /// The faults that the report names as causes. They are tested before the bisection starts.
     suspects: FaultSet,
     /// The original run, and then the repeats.
     tried: Vec<(FaultSet, RepeatOutcome)>,

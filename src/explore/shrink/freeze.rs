@@ -171,7 +171,7 @@ pub(super) fn freeze_only(
 fn without_chance(scenario: &Value, latency: Span) -> Value {
     let mut still = scenario.clone();
     still["network"] = json!({ "latency": latency.to_string() });
-    // The frozen fates already include the effects of priority scheduling and of single-message faults.
+    // The recorded delay or loss of each message already includes the effects of priority scheduling and of single-message faults.
     still.as_object_mut().and_then(|still| still.shift_remove("scheduling"));
     if let Some(faults) = still["faults"].as_array_mut() {
         faults.retain(|fault| !is_by_chance(fault) && !is_of_message(fault));

@@ -54,8 +54,8 @@ pub enum DiskFault {
     Stall,
 }
 
-/// The factor of a disk at its normal speed.
-const NO_LONGER_PPB: u64 = 1_000_000_000;
+/// The slowdown factor of a healthy disk, which is 1, in billionths.
+const NORMAL_SPEED_PPB: u64 = 1_000_000_000;
 
 /// A class of disk operations other than syncs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -159,7 +159,7 @@ impl Core {
             let (fault, does) = self.part(node).drive.faults[place];
             // A slow disk does not delay an operation that takes no time.
             let delays = match does {
-                DiskFault::Slow { factor_ppb } => factor_ppb != NO_LONGER_PPB && !takes.is_zero(),
+                DiskFault::Slow { factor_ppb } => factor_ppb != NORMAL_SPEED_PPB && !takes.is_zero(),
                 does => does == DiskFault::Stall,
             };
             self.touch(fault, Touch::DiskOperations, u64::from(delays));

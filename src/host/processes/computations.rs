@@ -124,7 +124,7 @@ impl Computations {
         (self.running.len() + self.waiting.len()) as u64
     }
 
-    /// The ends of the running computations, in the order of their ids.
+    /// Returns when each running computation will finish, in the order of their ids.
     fn ends(&self) -> Vec<(ComputationId, ComputationEnds)> {
         self.running.sorted().into_iter().map(|(id, running)| (ComputationId(id), running.ends)).collect()
     }

@@ -95,13 +95,13 @@ impl Internals<'_> {
 }
 
 impl Simulation {
-    /// Switches the evidence of nodes' mistakes on or off, before the first step.
+    /// Sets whether the host records misuse of its API by nodes. Call this before the first step.
     #[doc(hidden)]
     pub fn keep_misuse(&mut self, is_kept: bool) {
         self.core.misuse = is_kept.then(MisuseLog::default);
     }
 
-    /// Takes that evidence, if it was kept.
+    /// Takes the recorded misuse, if recording was on.
     #[doc(hidden)]
     pub const fn take_misuse(&mut self) -> Option<MisuseLog> {
         self.core.misuse.take()

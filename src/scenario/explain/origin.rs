@@ -20,7 +20,8 @@ use crate::observe::evidence::ServiceEvidence;
 /// The largest number of late writes that are followed in search of a failure.
 const FOLLOWED: usize = 8;
 
-/// Returns the causes of a refutation that a service's own history and deliveries show. An `account` adds what the record shows.
+/// Returns the causes of a refutation that can be derived from one service's history and deliveries. With an `account`, the record
+/// of requests is used too.
 pub(crate) fn own_causes(
     service: &ServiceEvidence<'_>,
     finding: &Finding,

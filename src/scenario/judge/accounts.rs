@@ -43,7 +43,7 @@ pub(crate) fn of_strain(
     }
 }
 
-/// Writes that have failed for this long after the last fault are not recovering, whatever time the expectation allows.
+/// Writes that still fail this long after the last fault count as not recovering, even if the expectation allows more time.
 const RECOVERY_OF_WRITES: Span = Span::from_secs(1);
 
 /// Adds the account of the probes to a finding on liveness. Its items are the objects of each client.

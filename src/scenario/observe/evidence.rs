@@ -45,7 +45,7 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) scope: &'a ObjectScope,
     /// The evidence for each group of endpoints with the same stores, if there are several groups.
     pub(crate) parts: Vec<Self>,
-    /// The consumers whose messages belong to the history, if the evidence stands for a group or for the workers of a queue.
+    /// The consumers whose messages count as operations. It is set when a consumer group or the workers of a queue are judged.
     pub(crate) consumers: Option<Consumers>,
     /// The evidence for the lost writes of a service that shares its messages with other handlers, or also has callers.
     of_consumers: Option<Box<Self>>,

@@ -37,7 +37,7 @@ pub(super) struct Renewal {
 pub(super) struct Renewals {
     /// By a number that no job has, which is also that of their timer.
     all: BTreeMap<u64, Renewal>,
-    /// The renewal and the start of each open call, by place and by the number of the call there.
+    /// The open calls that renew a lease: from (step, call number) to (key in `all`, time of sending).
     calls: BTreeMap<(usize, u64), (u64, u64)>,
 }
 

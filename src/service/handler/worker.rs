@@ -74,7 +74,7 @@ impl HandlerNode {
         self.takes.insert(cx.call(replica, request, timeout), QueueCall { replica, receipt, sent });
     }
 
-    /// Notes that a message is done, and forgets those whose time is over.
+    /// Records a finished message for deduplication, and forgets the keys that have expired.
     pub(super) fn remember(&mut self, key: Option<IdempotencyKey>, cx: &mut Context<'_, Self>) {
         let (Some(key), Some(window)) = (key, self.work.as_ref().and_then(|work| work.remembers_for)) else { return };
         let now = cx.monotonic_now();
