@@ -57,7 +57,7 @@ export const narration = {
         assert.deepEqual(steps[0].labels, ['write k1 = 7']);
         assert.match(steps[1].says, /^store-0 sends messages with the value 7 to store-1 and store-2, but the network delays them/);
         assert.deepEqual(steps.at(-2).values, ['7', 'empty', 'empty']);
-        assert.equal(steps.at(-2).says, 'store-2 (empty) hears from store-1 (empty), but not from store-0, and answers request 3: empty.');
+        assert.equal(steps.at(-2).says, 'store-2 (empty) asks its peers, hears from store-1 (empty), but not from store-0, and answers request 3: empty.');
         assert.equal(steps.at(-1).says, 'Request 3 began after request 2 had returned 7, and yet it found nothing.');
         assert.deepEqual(await visibleTexts(page, '.narrated-requests strong'), ['waiting', '7', 'empty']);
         assert.ok(await page.locator('.narrated-tools').evaluate((tools) => tools.getBoundingClientRect().bottom <= innerHeight));

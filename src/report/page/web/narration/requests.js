@@ -165,7 +165,7 @@ function answerBeat(run, operation, legs, exchange, number) {
     const asked = legs.filter(({ kind, node, peer }) => kind === 'message' && node === exchange.to && peer !== node).map(({ peer }) => peer);
     const others = asked.filter((peer) => !heard.some(({ node }) => node === peer));
     const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
-    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, but not from ${joinedNames(run, others)},` : ''} and` : '';
+    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''}${isRead && asked.length > 0 ? ' asks its peers,' : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, but not from ${joinedNames(run, others)},` : ''} and` : '';
     const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? plainValue(value) : '', fate: /** @type {const} */ ('arrived') }));
     const kept = holdingAt(run, exchange.to, reply.sent)?.value;
     const isReported = reports.some(({ value }) => value && plainValue(value) === said);

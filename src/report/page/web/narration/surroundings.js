@@ -99,7 +99,7 @@ export function changeBeats(run, followed) {
             const [leader] = peers.find(([peer]) => conditionOf(run, peer, at).leads && holdingAt(run, peer, at)?.value === value) ?? [];
             const ofLeader = leader === undefined ? '' : `the ${leaderWord(run, leader)} ${nodeName(run, leader)}`;
             if (wasOnlyCopy && leader !== undefined && sendersAt(run, node, at).includes(leader)) {
-                const says = `${name} now follows ${ofLeader}, whose copy of ${run.values?.name} is ${plainValue(value)}. It discards ${plainValue(old)}, which no other replica holds.`;
+                const says = `${name} now follows ${ofLeader}, whose copy of ${run.values?.name} is ${plainValue(value)}. ${name} discards ${plainValue(old)}, which no other replica holds.`;
                 return [{ at, says, messages: [{ from: leader, to: node, label: plainValue(value), fate: 'arrived' }] }];
             }
             const likeLeader = ofLeader && `, like that of ${ofLeader}`;

@@ -71,14 +71,14 @@ export class Drawing {
         }
     }
 
-    /** @param {number} time @param {number | null} stream see `ArrowShape.update` */
-    update(time, stream) {
+    /** @param {number} time @param {number | null} stream see `ArrowShape.update` @param {boolean} showsLag see `ServiceShape.update` */
+    update(time, stream, showsLag) {
         const { run } = this;
         const blockage = run ? blockageAt(run, time) : '';
         if (run && blockage !== this.blockage) this.putWalls(run, time);
         this.blockage = blockage;
         const struck = new Set(run ? faultsAt(run, time).flatMap(({ kind, targets }) => (SELF_EVIDENT.includes(kind) ? [] : targets)) : []);
-        for (const station of this.stations) station.update(time, struck);
+        for (const station of this.stations) station.update(time, struck, showsLag);
         for (const arrow of this.arrows) arrow.update(time, stream);
     }
 

@@ -245,7 +245,7 @@ export class Picture {
         const { run, clock, drawing, traffic } = this;
         const time = Math.min(clock?.time ?? 0, run?.end ?? 0);
         const streams = clock?.isPlaying && clock.isSkipping() && !prefersStillness();
-        drawing?.update(time, streams ? clock.position * STREAM_SPEED : null);
+        drawing?.update(time, streams ? clock.position * STREAM_SPEED : null, !this.isNarrated);
         traffic?.update(time);
         if (!run) return;
         const faults = [...new Set(faultsAt(run, time).filter(({ kind }) => !this.isNarrated || kind !== 'message').map((fault) => faultCaption(run, fault)))];

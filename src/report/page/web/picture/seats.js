@@ -64,7 +64,9 @@ export function bandsOf({ width, height, head, radius, spots: whole }, sides, is
     const middles = sides.map((_, i) => (i + 0.5) * band - breadth / 2);
     const spots = [...whole];
     sides.forEach((side, i) => {
-        side.forEach((place, k) => {
+        // Replicas keep their order along the band, so that none seems to change places when a partition begins or ends.
+        const position = (/** @type {number} */ place) => Math.round(isDown ? whole[place].y : whole[place].x);
+        [...side].sort((a, b) => position(a) - position(b)).forEach((place, k) => {
             const along = (k - (side.length - 1) / 2) * Math.min(4.2 * radius, length / side.length);
             // Replicas alternate, so that the link between two does not pass through a third.
             const across = middles[i] + (side.length > 2 && sides.length === 2 ? (k % 2 ? 1 : -1) * (i ? 1 : -1) * radius * 0.55 : 0);

@@ -259,10 +259,10 @@ export class ServiceShape {
         return middles.map((at) => origin + at);
     }
 
-    /** @param {number} time @param {Set<number>} struck the nodes that a fault acts on */
-    update(time, struck) {
+    /** @param {number} time @param {Set<number>} struck the nodes that a fault acts on @param {boolean} showsLag false in a narration, because lag is only sampled and can contradict the values */
+    update(time, struck, showsLag) {
         const { run, nodes } = this;
-        const conditions = nodes.map((node) => (run && node >= 0 ? conditionOf(run, node, time) : IDLE));
+        const conditions = nodes.map((node) => (run && node >= 0 ? conditionOf(run, node, time) : IDLE)).map((condition) => (showsLag ? condition : { ...condition, behind: 0 }));
         // A replica without peers leads nobody.
         const hasPeers = nodes.length > Math.max(1, this.box.part.shards);
         const named = (/** @type {import('./conditions.js').Condition} */ condition) => ({ ...condition, role: roleName(this.box.part.kind, condition.role) });
