@@ -242,6 +242,6 @@ SERIES = [
     Series("requests, with `--out`", 20, lambda n: steady(n, "run s.json --out out")),
     Series("requests, with `--report`", 5, lambda n: steady(n, "run s.json --report out.html")),
     Series("requests, with `--trace`", 10, lambda n: steady(n, "run s.json --trace binary=out.bin")),
-    Series("requests of a run to shrink", 10, lambda n: refuted(n, "shrink s.json")),
+    Series("requests of a run to shrink", 10, lambda n: refuted(n, "shrink s.json --out small.json")),
     Series("requests of a run to remedy", 10, lambda n: refuted(n, "why s.json --jobs 1")),
 ]

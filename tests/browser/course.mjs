@@ -339,13 +339,13 @@ export const course = {
             assert.ok(time >= 4.7e9 && time < 6.7e9, `the still is at ${time}`);
             // The changes survive a reload and a visit to the desk.
             await page.waitForFunction((packed) => location.hash === `#lesson=1.8&try=${packed}`, await page.evaluate(() => window.course.bench.packed()));
-            const changed = (await textsOf(page, '.task-run b'))[0];
+            const changed = await textsOf(page, '.task-run b');
             await page.reload();
             await ready(page);
-            assert.deepEqual(await textsOf(page, '.task-run b'), [changed]);
+            assert.deepEqual(await textsOf(page, '.task-run b'), changed);
             await page.locator('[data-course="explore"]').click();
             await turn(page, () => page.locator('[data-course="return"]').click());
-            assert.deepEqual(await textsOf(page, '.task-run b'), [changed]);
+            assert.deepEqual(await textsOf(page, '.task-run b'), changed);
             await page.locator('[data-course="reset"]').click();
             await figures(/[5-8] of 10 → 3 of 10/);
             await page.waitForFunction(() => location.hash === '#lesson=1.8');
@@ -353,7 +353,7 @@ export const course = {
             await figures(/3 of 10 → [5-8] of 10/);
             await visit(page, '1.8&try=AAAA');
             assert.match(await page.locator('.lesson-notice').innerText(), /cannot be run/);
-            assert.deepEqual(await textsOf(page, '.task-run .contrast'), ['3 of 10 requests served']);
+            assert.match((await textsOf(page, '.task-run .contrast'))[0], /^3 of 10 requests served ?\d+ messages sent$/);
         }, { motion: 'reduce' }),
 
     'a Break shows its cost, and does not extend the period that the lesson measures': (context) =>
@@ -367,7 +367,7 @@ export const course = {
                 assert.equal(await page.evaluate(() => document.activeElement.ariaLabel), name);
                 return (await textsOf(page, '.contrast .amount')).map((text) => text.replaceAll(',', '').split(' → ').map((side) => parseInt(side)));
             };
-            const [, [before, after]] = await cutOff('api-0', 1);
+            const [before, after] = (await cutOff('api-0', 1)).at(-1);
             // The replica gets half of the 40 orders a second, for two seconds.
             assert.ok(Math.abs(before - after - 40) < 20, `${before} → ${after}`);
             await visit(page, '7.10');
