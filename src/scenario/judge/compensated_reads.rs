@@ -8,8 +8,8 @@ use partita_host::{CallError, Key, Reply, Request, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::Outcome;
 
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::undos::element_of;
-use crate::observe::evidence::{ServiceEvidence, places};
 use crate::observe::hops;
 
 impl ServiceEvidence<'_> {
@@ -31,7 +31,7 @@ impl ServiceEvidence<'_> {
                 |&element: &i64| Some((element, *removed.get(&(*key, element)).filter(|at| **at < read.invoked)?));
             elements.iter().find_map(gone).map(|(element, at)| (place, read, *key, element, at))
         };
-        let places = places(scenario, recording, (self.service, scope), self.source());
+        let places = self.places();
         let (place, read, key, element, at) = places.into_iter().find_map(stale)?;
         let explanation = text!(
             "{} began at {} and found the element {} in {}, but {} had acknowledged its compensation at {}.",

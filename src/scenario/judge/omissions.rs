@@ -128,15 +128,15 @@ impl ServiceEvidence<'_> {
     /// cannot change a verdict.
     pub(crate) fn writes_without_store(&self, counts: impl Fn(Time) -> bool) -> Omission {
         let called = self.scenario.services_of_clients();
+        let clients =
+            (0..).zip(called).filter(|&(_, called)| called == self.service || Some(called) == self.source());
+        let operations = clients.flat_map(|(client, _)| self.recording.operations_of(client)).map(|(_, it)| it);
         let is_left_out = |it: &&Operation| {
-            called
-                .get(it.client as usize)
-                .is_some_and(|&called| called == self.service || Some(called) == self.source())
-                && is_acknowledged_write(it)
+            is_acknowledged_write(it)
                 && counts(it.intended)
                 && !self.scope.contains(self.recording.endpoint(it.client, it.number), &it.request)
         };
-        Unjudged::NoStore.omission(self.recording.history.operations.iter().filter(is_left_out).count(), false)
+        Unjudged::NoStore.omission(operations.filter(is_left_out).count(), false)
     }
 
     /// Lists the repeats that topics removed. `slack` is the number of further doubled elements that the limit allows.

@@ -7,11 +7,13 @@ pub(crate) mod dropped;
 mod figures;
 pub(crate) mod repeats;
 pub(crate) mod stores;
+mod traffic;
 pub(crate) mod undos;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use partita_check::{AnyModel, Declared, Evidence, Expectation, JudgedIsolation, Recovery, Replica, Windows};
 use partita_host::{Request, RoleTaken, Simulation, Violation};
@@ -27,6 +29,7 @@ use crate::observe::hops;
 use crate::run::replicas::live_replicas;
 use deliveries::Deliveries;
 use dropped::DroppedWrites;
+use traffic::ServiceTraffic;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
 
@@ -67,6 +70,7 @@ pub(crate) struct ServiceEvidence<'a> {
     /// them.
     pub(crate) deliveries: OnceCell<Deliveries<'a>>,
     dropped: OnceCell<DroppedWrites>,
+    traffic: Rc<ServiceTraffic<'a>>,
 }
 
 /// The operations of all callers on the objects of one service.
@@ -82,14 +86,17 @@ impl<'a> ServiceEvidence<'a> {
         let Self { scenario, simulation, service, scope, recording, .. } = *self;
         self.own.get_or_init(|| {
             let (whole, is_about_objects) = (&recording.history, scenario.about_objects(service));
-            let mut calls = hops::history_of_effects(scenario, service, simulation, |request, headers| {
-                is_about_objects(request) && scope.contains(headers.endpoint(), request)
-            });
+            let received = self.calls_in_scope();
+            let mut calls = hops::history_of_effects(scenario, (service, &received), simulation, is_about_objects);
             calls.operations.retain(|operation| !operation.is_degraded());
             let undone = UndoneWrites::at(scenario, simulation, scope.stores.iter().copied());
-            let mut calls = UndoneWrites::at(scenario, simulation, [service]).withdraw(calls);
-            let mut places = places(scenario, recording, (service, scope), self.source());
-            let mut others = hops::bypassing_writes(scenario, (service, scope), simulation);
+            let mut calls = self.undone_here().withdraw(calls);
+            let mut places = self.places();
+            let mut others = match scenario.shares_stores(service) {
+                true => hops::bypassing_writes(scenario, (scope, &received), simulation, self.client_keys()),
+                false => History::default(),
+            };
+            drop(received);
             if let Some(source) = self.source() {
                 // A read during the load may miss a message that is acknowledged and still on its way, so only final reads count.
                 let is_read_of_load =
@@ -150,7 +157,7 @@ impl<'a> ServiceEvidence<'a> {
     pub(crate) fn of_all(scenario: &'a Scenario, recording: &'a Recording, simulation: &'a Simulation) -> Vec<Self> {
         let called = scenario.called();
         let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
-        let of_scope = |service: usize, scope: &'a ObjectScope| {
+        let of_scope = |service: usize, scope: &'a ObjectScope, traffic: &Rc<ServiceTraffic<'a>>| {
             let name = scenario.services[service].name.as_str();
             let what = &scenario.services[service].what;
             let has_invariants = what.has_invariants();
@@ -188,6 +195,7 @@ impl<'a> ServiceEvidence<'a> {
                 isolation,
                 deliveries: OnceCell::new(),
                 dropped: OnceCell::new(),
+                traffic: Rc::clone(traffic),
             }
         };
         let is_of_losses =
@@ -195,12 +203,13 @@ impl<'a> ServiceEvidence<'a> {
         let evidence = |service: usize| {
             let ObjectScopes { whole, parts, of_consumers } = &scenario.object_scopes[service];
             let is_needed = || called.contains(&service) || scenario.hypothesis.clauses().iter().any(is_of_losses);
-            let shared =
-                |scope| Box::new(Self { consumers: scenario.consumers_with(service), ..of_scope(service, scope) });
+            let traffic = Rc::default();
+            let of_scope = |scope| of_scope(service, scope, &traffic);
+            let shared = |scope| Box::new(Self { consumers: scenario.consumers_with(service), ..of_scope(scope) });
             Self {
-                parts: parts.iter().map(|part| of_scope(service, part)).collect(),
+                parts: parts.iter().map(of_scope).collect(),
                 of_consumers: of_consumers.as_ref().filter(|_| is_needed()).map(shared),
-                ..of_scope(service, whole)
+                ..of_scope(whole)
             }
         };
         called.iter().copied().chain(others).map(evidence).collect()
@@ -242,39 +251,6 @@ impl<'a> ServiceEvidence<'a> {
     pub(crate) fn has_one_store(&self) -> bool {
         self.scope.stores.iter().all(|&store| store == self.scope.holder)
     }
-}
-
-/// Returns the indices, in the run's history, of the operations on the objects of one service, and of the messages that
-/// it takes from `source`.
-pub(crate) fn places(
-    scenario: &Scenario,
-    recording: &Recording,
-    (service, scope): (usize, &ObjectScope),
-    source: Option<usize>,
-) -> Vec<usize> {
-    let (history, is_about_objects) = (&recording.history, scenario.about_objects(service));
-    let called = scenario.services_of_clients();
-    let is_meant = |&index: &usize| {
-        let operation = &history.operations[index];
-        let Some(&called) = called.get(operation.client as usize) else { return false };
-        let is_final_read = operation.client as usize >= scenario.clients.len();
-        let is_own = match is_final_read && called != service {
-            true => scenario.has_unsafe_reads() && called == scope.holder,
-            false => {
-                called == service
-                    && scope.contains(recording.endpoint(operation.client, operation.number), &operation.request)
-            }
-        };
-        let endpoint = || recording.endpoint(operation.client, operation.number);
-        let is_own = is_own || source == Some(called) && scope.has_message(endpoint(), &operation.request);
-        is_own && !operation.is_degraded() && is_about_objects(&operation.request)
-    };
-    let may_be_meant = |called: usize| called == service || called == scope.holder || source == Some(called);
-    let clients = (0..).zip(&called).filter(|&(_, &called)| may_be_meant(called));
-    let operations = clients.flat_map(|(client, _)| recording.operations_of(client));
-    let mut places: Vec<_> = operations.map(|(index, _)| index).filter(is_meant).collect();
-    places.sort_unstable();
-    places
 }
 
 /// Returns evidence that consists of a history alone.

@@ -2,7 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{CallError, Exchange, Headers, Key, NodeId, NodeSet, NotDone, Reply, Request, Simulation, Value};
+use partita_host::{
+    CallError, Exchange, Headers, IdempotencyKey, Key, NodeId, NodeSet, NotDone, Reply, Request, Simulation, Value,
+};
 use partita_kernel::{Gather, Time, permute, stable_hash};
 use partita_load::{History, Operation, Outcome};
 
@@ -18,49 +20,45 @@ pub(crate) fn history(
     simulation: &Simulation,
     is_meant: impl Fn(&Request, Headers) -> bool,
 ) -> History {
-    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant), false))
+    let calls = numbered(simulation, &scenario.services[service].name);
+    operations(simulation, attempts(scenario, service, calls, of_services(scenario, is_meant), false))
 }
 
-/// Returns the [`history`] by which the effects of calls are judged. Writes with the same idempotency key also form one operation
-/// if the service passes them on to stores that all recognise the key.
+/// Returns the [`history`] by which the effects of some calls to a service are judged. Writes with the same idempotency key also
+/// form one operation if the service passes them on to stores that all recognise the key.
 pub(crate) fn history_of_effects(
     scenario: &Scenario,
-    service: usize,
+    (service, calls): (usize, &[ReceivedCall]),
     simulation: &Simulation,
-    is_meant: impl Fn(&Request, Headers) -> bool,
+    is_meant: impl Fn(&Request) -> bool,
 ) -> History {
     let stores = scenario.routes.stores(service);
     let merges_writes =
         !stores.is_empty() && stores.iter().all(|&store| scenario.services[store].what.applies_once());
-    operations(simulation, attempts(scenario, service, simulation, of_services(scenario, is_meant), merges_writes))
+    let is_meant = of_services(scenario, |request, _| is_meant(request));
+    operations(simulation, attempts(scenario, service, calls.iter().copied(), is_meant, merges_writes))
 }
 
 /// Returns the writes that reached a scope's stores other than through the scope's own requests. The service's callers may read
 /// these writes. If the service answers from several stores, it may read from a store that a write did not go to, so the
-/// outcomes are marked as unknown.
+/// outcomes are marked as unknown. `calls` are the calls in the scope, and `client_keys` the idempotency keys of all clients.
 pub(crate) fn bypassing_writes(
     scenario: &Scenario,
-    (service, scope): (usize, &ObjectScope),
+    (scope, calls): (&ObjectScope, &[ReceivedCall]),
     simulation: &Simulation,
+    client_keys: &BTreeSet<IdempotencyKey>,
 ) -> History {
     let mut history = History::default();
-    if !scenario.shares_stores(service) {
-        return history;
-    }
-    let clients: NodeSet = scenario.clients.iter().map(|client| client.node).collect();
     let key = |call: &Exchange| call.asked.1.idempotency;
     let merged = merged_inserts(simulation);
     let identity = |call: &Exchange, headers: Headers| {
         stable_hash(&(insert_behind(&merged, &call.asked.0).unwrap_or(&call.asked.0), headers.generating_call()))
     };
-    let own = received_with_headers(simulation, &scenario.services[service].name)
-        .filter(|(call, headers)| !call.asked.0.is_read() && scope.contains(headers.endpoint(), &call.asked.0));
+    let own = calls.iter().map(|&(_, call)| call).filter(|(call, _)| !call.asked.0.is_read());
     let requests: BTreeSet<_> = own.clone().map(|(call, headers)| identity(call, headers)).gather();
     let own: BTreeSet<_> = own.filter_map(|(call, _)| key(call)).gather();
-    let of_clients: BTreeSet<_> =
-        simulation.exchanges().iter().filter(|call| clients.contains(call.caller)).filter_map(key).gather();
     // A service may forward a write under its own idempotency key.
-    let is_own = |call: &Exchange, headers| match key(call).filter(|key| of_clients.contains(key)) {
+    let is_own = |call: &Exchange, headers| match key(call).filter(|key| client_keys.contains(key)) {
         Some(key) => own.contains(&key),
         None => requests.contains(&identity(call, headers)),
     };
@@ -70,7 +68,8 @@ pub(crate) fn bypassing_writes(
         let is_meant = |call: &Exchange, headers| {
             !call.asked.0.is_read() && is_about_objects(&call.asked.0) && !is_own(call, headers)
         };
-        history.append(operations(simulation, attempts(scenario, store, simulation, is_meant, false)));
+        let calls = numbered(simulation, &scenario.services[store].name);
+        history.append(operations(simulation, attempts(scenario, store, calls, is_meant, false)));
     }
     for write in &mut history.operations {
         if let Some(insert) = insert_behind(&merged, &write.request) {
@@ -129,24 +128,22 @@ fn operations<'s>(simulation: &Simulation, attempts: impl Iterator<Item = (usize
     history
 }
 
-/// Returns the calls that make up a service's [`history`], each with the index of its operation. With `merges_writes`,
+/// Returns those of the `calls` that make up a service's [`history`], each with the index of its operation. With `merges_writes`,
 /// writes with the same key share an operation even if the service does not recognise keys itself.
 fn attempts<'s>(
     scenario: &'s Scenario,
     service: usize,
-    simulation: &'s Simulation,
+    calls: impl Iterator<Item = ReceivedCall<'s>>,
     is_meant: impl Fn(&Exchange, Headers) -> bool,
     merges_writes: bool,
 ) -> impl Iterator<Item = (usize, NumberedCall<'s>)> {
-    let service = &scenario.services[service];
-    let applies_once = service.what.applies_once();
+    let applies_once = scenario.services[service].what.applies_once();
     let (mut known, mut operations) = (BTreeMap::new(), 0);
     // A redirected call is replaced by the call that follows the redirect.
     let is_replaced = move |call: &Exchange| {
         !applies_once && matches!(call.ended, Some((_, Ok(Reply::NotDone(NotDone::Redirect(Some(_)))))))
     };
-    let meant = numbered(simulation, &service.name)
-        .filter(move |(_, (call, headers))| is_meant(call, *headers) && !is_replaced(call));
+    let meant = calls.filter(move |(_, (call, headers))| is_meant(call, *headers) && !is_replaced(call));
     meant.map(move |(number, (exchange, _))| {
         let key =
             exchange.asked.1.idempotency.filter(|_| applies_once || merges_writes && !exchange.asked.0.is_read());
@@ -172,11 +169,14 @@ pub(crate) fn received_with_headers<'s>(
 /// A call with its number in the run.
 type NumberedCall<'s> = (u64, &'s Exchange);
 
-/// Returns the calls to a service, excluding health probes, each with its number in the run and its headers.
-fn numbered<'s>(
+/// A call with its number in the run and its headers.
+pub(crate) type ReceivedCall<'s> = (u64, (&'s Exchange, Headers));
+
+/// Returns the calls to a service, excluding health probes.
+pub(crate) fn numbered<'s>(
     simulation: &'s Simulation,
     service: &str,
-) -> impl Iterator<Item = (u64, (&'s Exchange, Headers))> + Clone + use<'s> {
+) -> impl Iterator<Item = ReceivedCall<'s>> + Clone + use<'s> {
     simulation.exchanges_to(service).filter(|(_, (exchange, _))| exchange.asked.0.key() != Some(Key::PROBE))
 }
 
