@@ -4,6 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
+  # A scheduled run has no CI_BASE, so it skips nothing.
+  schedule:
+    - cron: "47 3 * * 1"
 
 permissions:
   contents: read

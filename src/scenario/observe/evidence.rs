@@ -86,14 +86,14 @@ impl<'a> ServiceEvidence<'a> {
         let Self { scenario, simulation, service, scope, recording, .. } = *self;
         self.own.get_or_init(|| {
             let (whole, is_about_objects) = (&recording.history, scenario.about_objects(service));
-            let received = self.calls_in_scope();
+            let received = self.traffic.calls(scope);
             let mut calls = hops::history_of_effects(scenario, (service, &received), simulation, is_about_objects);
             calls.operations.retain(|operation| !operation.is_degraded());
             let undone = UndoneWrites::at(scenario, simulation, scope.stores.iter().copied());
-            let mut calls = self.undone_here().withdraw(calls);
+            let mut calls = self.traffic.undone().withdraw(calls);
             let mut places = self.places();
             let mut others = match scenario.shares_stores(service) {
-                true => hops::bypassing_writes(scenario, (scope, &received), simulation, self.client_keys()),
+                true => hops::bypassing_writes(scenario, (scope, &received), simulation, self.traffic.client_keys()),
                 false => History::default(),
             };
             drop(received);
@@ -121,6 +121,11 @@ impl<'a> ServiceEvidence<'a> {
             }
             OwnHistory { history: Cow::Owned(history), places: Some(places) }
         })
+    }
+
+    /// Returns the indices of the clients' operations in the run's history that belong to this evidence.
+    pub(crate) fn places(&self) -> Vec<usize> {
+        self.traffic.places(self.scope, self.source())
     }
 
     /// Returns the evidence by which an expectation is judged. A consumer's lost writes are those of its whole group.
@@ -203,7 +208,7 @@ impl<'a> ServiceEvidence<'a> {
         let evidence = |service: usize| {
             let ObjectScopes { whole, parts, of_consumers } = &scenario.object_scopes[service];
             let is_needed = || called.contains(&service) || scenario.hypothesis.clauses().iter().any(is_of_losses);
-            let traffic = Rc::default();
+            let traffic = Rc::new(ServiceTraffic::new(scenario, simulation, recording, service));
             let of_scope = |scope| of_scope(service, scope, &traffic);
             let shared = |scope| Box::new(Self { consumers: scenario.consumers_with(service), ..of_scope(scope) });
             Self {

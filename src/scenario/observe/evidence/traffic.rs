@@ -3,31 +3,46 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{EndpointId, IdempotencyKey, NodeSet};
+use partita_host::{EndpointId, IdempotencyKey, NodeSet, Simulation};
 use partita_kernel::Gather;
+use partita_load::Recording;
 
-use super::ServiceEvidence;
 use super::undos::UndoneWrites;
+use crate::model::object_scopes::ObjectScope;
+use crate::model::scenario::Scenario;
 use crate::observe::hops::{self, ReceivedCall};
 
 /// Lists by the endpoint of a request and by whether it is a read.
 type ByRequestClass<T> = BTreeMap<(Option<EndpointId>, bool), Vec<T>>;
 
-/// The lazily computed results that all scopes of a service need, each of which takes a pass over the run.
-#[derive(Default)]
+/// The traffic of one service. Each lazily computed field takes a pass over the run.
 pub(super) struct ServiceTraffic<'a> {
+    scenario: &'a Scenario,
+    simulation: &'a Simulation,
+    recording: &'a Recording,
+    service: usize,
     calls: OnceCell<ByRequestClass<ReceivedCall<'a>>>,
     operations: OnceCell<ByRequestClass<usize>>,
     undone: OnceCell<UndoneWrites>,
     client_keys: OnceCell<BTreeSet<IdempotencyKey>>,
 }
 
-impl<'a> ServiceEvidence<'a> {
+impl<'a> ServiceTraffic<'a> {
+    pub(super) fn new(
+        scenario: &'a Scenario,
+        simulation: &'a Simulation,
+        recording: &'a Recording,
+        service: usize,
+    ) -> Self {
+        let (calls, operations, undone, client_keys) = Default::default();
+        Self { scenario, simulation, recording, service, calls, operations, undone, client_keys }
+    }
+
     /// Returns the calls to the service that are in the scope, in the order of the run.
-    pub(super) fn calls_in_scope(&self) -> Vec<ReceivedCall<'a>> {
-        let all = || hops::numbered(self.simulation, self.name);
-        let Some(classes) = &self.scope.requests else { return all().collect() };
-        let index = self.traffic.calls.get_or_init(|| {
+    pub(super) fn calls(&self, scope: &ObjectScope) -> Vec<ReceivedCall<'a>> {
+        let all = || hops::numbered(self.simulation, &self.scenario.services[self.service].name);
+        let Some(classes) = &scope.requests else { return all().collect() };
+        let index = self.calls.get_or_init(|| {
             let mut index = ByRequestClass::new();
             for call @ (_, (exchange, headers)) in all() {
                 index.entry((headers.endpoint(), exchange.asked.0.is_read())).or_default().push(call);
@@ -40,11 +55,11 @@ impl<'a> ServiceEvidence<'a> {
     }
 
     /// Returns the indices, in the run's history, of the operations in the scope that clients sent to the service, in any order.
-    fn operations_in_scope(&self, called: &[usize]) -> Vec<usize> {
+    fn operations(&self, scope: &ObjectScope, called: &[usize]) -> Vec<usize> {
         let clients = (0..).zip(called).filter(|&(_, &called)| called == self.service);
         let all = clients.flat_map(|(client, _)| self.recording.operations_of(client));
-        let Some(classes) = &self.scope.requests else { return all.map(|(index, _)| index).collect() };
-        let index = self.traffic.operations.get_or_init(|| {
+        let Some(classes) = &scope.requests else { return all.map(|(index, _)| index).collect() };
+        let index = self.operations.get_or_init(|| {
             let mut index = ByRequestClass::new();
             for (place, operation) in all {
                 let endpoint = self.recording.endpoint(operation.client, operation.number);
@@ -56,15 +71,15 @@ impl<'a> ServiceEvidence<'a> {
     }
 
     /// Returns the indices, in the run's history, of the operations on the objects of the service, and of the messages that it
-    /// takes from its source.
-    pub(crate) fn places(&self) -> Vec<usize> {
-        let Self { scenario, service, scope, recording, .. } = *self;
+    /// takes from `source`.
+    pub(super) fn places(&self, scope: &ObjectScope, source: Option<usize>) -> Vec<usize> {
+        let Self { scenario, service, recording, .. } = *self;
         let called = scenario.services_of_clients();
-        let mut places = self.operations_in_scope(&called);
+        let mut places = self.operations(scope, &called);
         for (client, &called) in (0..).zip(&called).filter(|&(_, &called)| called != service) {
             let is_final_reader = client as usize >= scenario.clients.len();
             let reads_holder = is_final_reader && called == scope.holder && scenario.has_unsafe_reads();
-            if reads_holder || self.source() == Some(called) {
+            if reads_holder || source == Some(called) {
                 let own = recording.operations_of(client).filter(|(_, operation)| {
                     reads_holder
                         || scope.has_message(recording.endpoint(client, operation.number), &operation.request)
@@ -79,13 +94,13 @@ impl<'a> ServiceEvidence<'a> {
     }
 
     /// Returns the writes that the service itself was asked to compensate.
-    pub(super) fn undone_here(&self) -> &UndoneWrites {
-        self.traffic.undone.get_or_init(|| UndoneWrites::at(self.scenario, self.simulation, [self.service]))
+    pub(super) fn undone(&self) -> &UndoneWrites {
+        self.undone.get_or_init(|| UndoneWrites::at(self.scenario, self.simulation, [self.service]))
     }
 
     /// Returns the idempotency keys of all calls from clients.
     pub(super) fn client_keys(&self) -> &BTreeSet<IdempotencyKey> {
-        self.traffic.client_keys.get_or_init(|| {
+        self.client_keys.get_or_init(|| {
             let clients: NodeSet = self.scenario.clients.iter().map(|client| client.node).collect();
             let calls = self.simulation.exchanges().iter().filter(|call| clients.contains(call.caller));
             calls.filter_map(|call| call.asked.1.idempotency).gather()
