@@ -4,14 +4,14 @@
 /// A map from a key and a field to a number below `u32::MAX`, without removal.
 ///
 /// A key is a hash and a lane. The operations of a session have consecutive numbers, so [`LANES`] of them share a hash, and only the
-/// first one misses the cache. A hash takes about 22 bytes, and each of its fields 16 as long as its values are small.
+/// first one misses the cache. Calls between services have a session each, and gain nothing. A hash takes about 22 bytes,
+/// and each of its fields 16 as long as its values are small.
 ///
-/// The fields of a hash are a linked list in an array that only grows at its end. The hashes are in shards that grow separately, so
-/// that growth never holds two copies of all of them.
+/// The fields of a hash are a linked list in an array that only grows at its end. The hashes and their fields are in shards that grow
+/// separately, so that growth never holds two copies of all of them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct KeyTable {
     shards: Vec<KeyShard>,
-    fields: Vec<KeyField>,
     /// The cells of the fields whose values have outgrown a byte.
     wide_cells: Vec<[u32; LANES]>,
     len: u64,
@@ -39,6 +39,7 @@ const NO_FIELD: u32 = u32::MAX;
 #[derive(Clone, Debug, Default)]
 struct KeyShard {
     slots: Vec<KeySlot>,
+    fields: Vec<KeyField>,
     len: usize,
 }
 
@@ -56,8 +57,10 @@ impl KeyTable {
     /// Changes the value of a key's field, and returns its earlier value. A new field has the value zero.
     #[inline]
     pub(crate) fn update(&mut self, (hash, lane): (u64, usize), name: u32, change: impl FnOnce(u32) -> u32) -> u32 {
-        let field = self.field(hash, name);
-        let cells = &mut self.fields[field].cells;
+        if self.shards.is_empty() {
+            self.shards.resize_with(SHARDS, KeyShard::default);
+        }
+        let cells = self.shards[hash as usize % SHARDS].cells(hash.max(1), name);
         let wide_index = |cells: &[u8; LANES]| u32::from_le_bytes([cells[4], cells[5], cells[6], cells[7]]) as usize;
         let cell = if cells[0] == WIDE { self.wide_cells[wide_index(cells)][lane] } else { cells[lane].into() };
         self.len += u64::from(cell == 0);
@@ -68,30 +71,12 @@ impl KeyTable {
                 cells[lane] = cell as u8;
                 return before;
             }
-            // There are no more wide cells than fields, whose number fits.
-            let [a, b, c, d] = (self.wide_cells.len() as u32).to_le_bytes();
+            let index = u32::try_from(self.wide_cells.len()).expect("the memory limit ends a run earlier");
+            let [a, b, c, d] = index.to_le_bytes();
             self.wide_cells.push(std::mem::replace(cells, [WIDE, 0, 0, 0, a, b, c, d]).map(u32::from));
         }
         self.wide_cells[wide_index(cells)][lane] = cell;
         before
-    }
-
-    /// Returns the index of a field of a hash, which is added if it is new.
-    fn field(&mut self, hash: u64, name: u32) -> usize {
-        if self.shards.is_empty() {
-            self.shards.resize_with(SHARDS, KeyShard::default);
-        }
-        let first = self.shards[hash as usize % SHARDS].first_field(hash.max(1));
-        let mut index = *first as usize;
-        while let Some(field) = self.fields.get(index).filter(|field| field.name != name) {
-            index = field.next as usize;
-        }
-        if index == NO_FIELD as usize {
-            index = self.fields.len();
-            let number = u32::try_from(index).expect("the memory limit ends a run earlier");
-            self.fields.push(KeyField { name, next: std::mem::replace(first, number), cells: [0; LANES] });
-        }
-        index
     }
 
     /// The number of fields of all keys.
@@ -105,9 +90,8 @@ impl KeyTable {
 }
 
 impl KeyShard {
-    /// The head of the list of a hash, which is added if it is new.
-    #[inline]
-    fn first_field(&mut self, hash: u64) -> &mut u32 {
+    /// Returns the cells of a field of a hash. The hash and the field are added if they are new.
+    fn cells(&mut self, hash: u64, name: u32) -> &mut [u8; LANES] {
         if self.len * 4 >= self.slots.len() * 3 {
             self.grow();
         }
@@ -117,7 +101,17 @@ impl KeyShard {
             *slot = KeySlot { hash, first_field: NO_FIELD };
             self.len += 1;
         }
-        &mut slot.first_field
+        let mut index = slot.first_field as usize;
+        while let Some(field) = self.fields.get(index).filter(|field| field.name != name) {
+            index = field.next as usize;
+        }
+        if index == NO_FIELD as usize {
+            index = self.fields.len();
+            let number = u32::try_from(index).expect("the memory limit ends a run earlier");
+            self.fields.push(KeyField { name, next: slot.first_field, cells: [0; LANES] });
+            slot.first_field = number;
+        }
+        &mut self.fields[index].cells
     }
 
     /// The slot of a hash, or the vacant one that it would get.
