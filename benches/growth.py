@@ -159,7 +159,7 @@ def print_bundled(program: str, word: str = "") -> None:
                 # A script or a batch job does not grow with the duration.
                 if small and large and large.events > 2 * small.events:
                     found[name].append(factors := growth(small, large, idle))
-                    print(folder.name, path.stem, name, "%.1f %.1f" % factors, small, large, file=sys.stderr)
+                    print(folder.name, path.stem, name, *(f"{it:.1f}" for it in factors), small, large, file=sys.stderr)
         cells = [summary(runs) for runs in found.values()]
         print(f"| {folder.name} | " + " | ".join(cells) + " |", flush=True)
 
