@@ -155,15 +155,7 @@ fn attempts<'s>(
 
 /// Returns the calls from any caller to the replicas of a service, excluding health probes.
 pub(crate) fn received<'s>(simulation: &'s Simulation, service: &str) -> impl Iterator<Item = &'s Exchange> + Clone {
-    received_with_headers(simulation, service).map(|(exchange, _)| exchange)
-}
-
-/// Returns the calls to a service, excluding health probes, each with its headers.
-pub(crate) fn received_with_headers<'s>(
-    simulation: &'s Simulation,
-    service: &str,
-) -> impl Iterator<Item = (&'s Exchange, Headers)> + Clone + use<'s> {
-    numbered(simulation, service).map(|(_, call)| call)
+    numbered(simulation, service).map(|(_, (exchange, _))| exchange)
 }
 
 /// A call with its number in the run.
