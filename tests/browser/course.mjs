@@ -322,6 +322,8 @@ export const course = {
                 await page.locator('.lesson-figures').getByText(expected).waitFor();
                 await assertFits(page);
             };
+            const original = await textsOf(page, '.task-run .contrast');
+            assert.match(original.join('|'), /^3 of 10 requests served ?\d+ messages sent$/);
             // Three requests come before the crash.
             await page.locator('[data-control="Replicas:2"]').click();
             await figures('3 of 10 → 3 of 10');
@@ -353,7 +355,7 @@ export const course = {
             await figures(/3 of 10 → [5-8] of 10/);
             await visit(page, '1.8&try=AAAA');
             assert.match(await page.locator('.lesson-notice').innerText(), /cannot be run/);
-            assert.match((await textsOf(page, '.task-run .contrast'))[0], /^3 of 10 requests served ?\d+ messages sent$/);
+            assert.deepEqual(await textsOf(page, '.task-run .contrast'), original);
         }, { motion: 'reduce' }),
 
     'a Break shows its cost, and does not extend the period that the lesson measures': (context) =>
