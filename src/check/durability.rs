@@ -2,12 +2,13 @@
 
 mod additions;
 
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::convergence::{Replica, held};
 use super::finding::{Link, Text, text};
 use super::growing::{elements, holds};
-use super::precedence::{objects, precedes};
+use super::precedence::{objects_by, precedes};
 use super::sentence::clause;
 use super::writes::{Kinds, Writers, Written, is_acknowledged_write, siblings, written};
 use partita_host::{Key, Value};
@@ -145,12 +146,22 @@ pub fn lost_writes_describing(
     end: &FinalState,
     selected: &dyn Fn(usize) -> bool,
 ) -> WriteAnomalies {
+    lost_writes_at(history, end, &|_| true, selected)
+}
+
+/// As [`lost_writes_describing`], for some of the objects.
+pub(super) fn lost_writes_at(
+    history: &History,
+    end: &FinalState,
+    is_judged: &dyn Fn(Key) -> bool,
+    selected: &dyn Fn(usize) -> bool,
+) -> WriteAnomalies {
     let mut answer = WriteAnomalies::default();
-    for (key, object) in known_objects(history) {
+    for (key, object) in known_objects(history, is_judged) {
         answer.by_sum(&object, (end, key), selected);
         let is_acknowledged = |&&index: &&usize| is_acknowledged_write(&history.operations[index]);
         let acknowledged = object.operations.iter().filter(is_acknowledged).copied();
-        if end.values(key).is_empty() {
+        if !end.shows(key) {
             answer.by_last_read(&object, acknowledged, selected);
         } else {
             answer.by_final_state(&object, acknowledged, (end, key), selected);
@@ -196,7 +207,7 @@ pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
 
 pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAnomalies {
     let mut answer = WriteAnomalies::default();
-    for (key, object) in known_objects(history) {
+    for (key, object) in known_objects(history, &|_| true) {
         let values = end.values(key);
         if values.is_empty() {
             continue;
@@ -234,10 +245,14 @@ pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAno
     answer
 }
 
-/// Returns the objects that were used as only one kind of object.
-fn known_objects(history: &History) -> impl Iterator<Item = (Key, ObjectWrites<'_>)> {
-    let kinds = Kinds::of(history);
-    let known = objects(history).into_iter().filter(move |(_, operations)| kinds.kind(operations).is_some());
+/// Returns the judged objects that were used as only one kind of object.
+fn known_objects<'h>(
+    history: &'h History,
+    is_judged: &dyn Fn(Key) -> bool,
+) -> impl Iterator<Item = (Key, ObjectWrites<'h>)> {
+    let (kinds, judged) =
+        (Kinds::of(history), objects_by(history, |request| request.key().filter(|&key| is_judged(key))));
+    let known = judged.into_iter().filter(move |(_, operations)| kinds.kind(operations).is_some());
     known.map(|(key, operations)| {
         (key, ObjectWrites { history, writers: Writers::among(history, &operations), operations })
     })
@@ -381,15 +396,17 @@ impl WriteAnomalies {
         selected: &dyn Fn(usize) -> bool,
     ) {
         let values = end.values(key);
-        let held = values.iter().flat_map(|value| siblings(value));
-        let newest = held.max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil);
+        let newest = LazyCell::new(|| {
+            let held = values.iter().flat_map(|value| siblings(value));
+            held.max_by_key(|value| object.written_at(value)).unwrap_or(&Value::Nil)
+        });
         let held = HeldValues::new(object, &values);
         for write in writes {
             self.examined.push(write);
             if held.are_older(write) {
                 let mut lost = WriteAnomaly::new(write, None, Text::default());
                 if selected(write) {
-                    let (write, origin) = (clause(object.history, write), object.origin(newest, write));
+                    let (write, origin) = (clause(object.history, write), object.origin(*newest, write));
                     lost.final_state = end.holdings(key);
                     lost.evidence = text!("{}, but at the end {}{}", write, lost.final_state, origin);
                 }

@@ -66,6 +66,7 @@ impl Interval {
     }
 
     /// Whether the interval contains the instant.
+    #[inline]
     #[must_use]
     pub fn contains(self, time: Time) -> bool {
         self.start <= time && time < self.end
@@ -107,6 +108,7 @@ impl Windows {
     }
 
     /// The intervals of a phase, disjoint and in order; none if the phase has no instant.
+    #[inline]
     #[must_use]
     pub fn of(&self, phase: Phase) -> &[Interval] {
         match phase {
@@ -118,11 +120,13 @@ impl Windows {
     }
 
     /// Whether the instant belongs to the phase.
+    #[inline]
     #[must_use]
     pub fn contains(&self, phase: Phase, time: Time) -> bool {
-        let intervals = self.of(phase);
-        let next = intervals.partition_point(|interval| interval.end <= time);
-        intervals.get(next).is_some_and(|interval| interval.contains(time))
+        match self.of(phase) {
+            [only] => only.contains(time),
+            all => all.get(all.partition_point(|it| it.end <= time)).is_some_and(|next| next.contains(time)),
+        }
     }
 }
 

@@ -1,7 +1,5 @@
 //! The writers of each value, and the kind of object that the writes imply.
 
-use std::collections::BTreeSet;
-
 use super::model::{StateEffect, register_effect};
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
@@ -16,6 +14,7 @@ pub(super) enum Written<'h> {
 }
 
 /// Returns the value that an operation wrote or may have written.
+#[inline]
 pub(super) fn written(operation: &Operation) -> Option<Written<'_>> {
     let answer = match &operation.outcome {
         Outcome::Fail(_) => return None,
@@ -92,16 +91,23 @@ pub(super) enum InferredKind {
     Lock,
 }
 
+impl InferredKind {
+    const fn bit(self) -> u8 {
+        1 << self as u8
+    }
+}
+
 /// Infers the kinds of the objects of a history from their requests.
 pub(super) struct Kinds<'h> {
     history: &'h History,
-    /// The kinds that the history's requests imply. Reads imply none.
-    asked: BTreeSet<InferredKind>,
+    /// The kinds that the history's requests imply, as a set of bits. Reads imply none.
+    asked: u8,
 }
 
 impl<'h> Kinds<'h> {
     pub(super) fn of(history: &'h History) -> Self {
-        Self { history, asked: history.operations.iter().filter_map(asked).collect() }
+        let kinds = history.operations.iter().filter_map(asked);
+        Self { history, asked: kinds.fold(0, |all, kind| all | kind.bit()) }
     }
 
     /// Returns the kind of the object of these operations, or `None` if it was used as two kinds. Failed operations
@@ -127,7 +133,7 @@ impl<'h> Kinds<'h> {
         };
         let first = found.next();
         let is_alike = found.all(|value| Some(value) == first);
-        let kind = kinds.iter().copied().find(|kind| self.asked.is_empty() || self.asked.contains(kind));
+        let kind = kinds.iter().copied().find(|kind| self.asked == 0 || self.asked & kind.bit() != 0);
         kind.filter(|_| is_alike).unwrap_or(InferredKind::Register)
     }
 }

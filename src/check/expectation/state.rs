@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::{Evidence, Finding, NAMED, count_verdict};
 use crate::convergence::{Divergence, diverged_as_asked};
-use crate::durability::{FinalState, lost_writes_describing};
+use crate::durability::{FinalState, lost_writes_at, lost_writes_describing};
 use crate::finding::{Measure, Omission, Text, text};
 use crate::liveness::Liveness;
 use crate::sentence::by_number;
@@ -37,12 +37,17 @@ impl Evidence<'_> {
     pub(super) fn lost_writes(&self, phase: Phase, at_most: u64) -> Finding {
         let end = FinalState::new(self.replicas);
         let mut answer = lost_writes_describing(self.history, &end, &|_| false);
-        let counted = answer.found.iter().map(|lost| lost.write).filter(|&write| self.counts(phase, write));
-        if let Some(last_named) = counted.take(NAMED).last() {
-            let is_named = |write| write <= last_named && self.counts(phase, write);
-            answer = lost_writes_describing(self.history, &end, &is_named);
-        }
         answer.found.retain(|lost| self.counts(phase, lost.write));
+        // Only the first ones are described, in a second pass over their objects.
+        let named: Vec<_> = answer.found.iter().take(NAMED).map(|lost| lost.write).collect();
+        if !named.is_empty() {
+            let is_judged =
+                |key| named.iter().any(|&write| self.history.operations[write].request.key() == Some(key));
+            let is_named = |write| named.contains(&write);
+            let described = lost_writes_at(self.history, &end, &is_judged, &is_named).found;
+            let described = described.into_iter().filter(|lost| is_named(lost.write));
+            answer.found.iter_mut().zip(described).for_each(|(lost, described)| *lost = described);
+        }
         let observed = Text::count(answer.found.len(), "lost write");
         let verdict = count_verdict(answer.found.len(), at_most);
         let is_write = |&index: &usize| can_be_lost(&self.history.operations[index]);

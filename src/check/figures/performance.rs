@@ -29,10 +29,27 @@ const MEAN: &str = "answered_latency_mean";
 const STALE_SHARE: &str = "stale_share";
 const READS: &str = "judged_reads";
 
-fn mean(latencies: impl Iterator<Item = Span>) -> Option<u64> {
-    let (sum, count) =
-        latencies.fold((0u128, 0u128), |(sum, count), it| (sum + u128::from(it.as_nanos()), count + 1));
-    sum.checked_div(count).map(|mean| mean as u64)
+#[derive(Clone, Copy, Default)]
+struct LatencySum {
+    nanos: u128,
+    count: u64,
+}
+
+impl LatencySum {
+    fn add(&mut self, latency: Span) {
+        self.nanos += u128::from(latency.as_nanos());
+        self.count += 1;
+    }
+
+    fn mean(self) -> Option<u64> {
+        self.nanos.checked_div(self.count.into()).map(|mean| mean as u64)
+    }
+}
+
+fn mean(latencies: &[Span]) -> Option<u64> {
+    let mut sum = LatencySum::default();
+    latencies.iter().for_each(|&latency| sum.add(latency));
+    sum.mean()
 }
 
 fn time(nanos: Option<u64>) -> Quantity {
@@ -62,23 +79,29 @@ pub fn performance_figures(metrics: &Metrics, history: &History, windows: &Windo
     };
     let completed = answered().filter(is_within).count();
     let per_second = (completed as u128 * u128::from(BILLION) * u128::from(BILLION)).checked_div(length.into());
-    let half = |is_second: bool| mean(measured().filter(|it| (it.intended >= middle) == is_second).map(latency));
-    let trend = half(false).zip(half(true)).filter(|&halves| halves != (0, 0));
+    let (mut halves, mut first_kind, mut are_several) = ([LatencySum::default(); 2], None, false);
+    for operation in measured() {
+        halves[usize::from(operation.intended >= middle)].add(latency(operation));
+        are_several |= *first_kind.get_or_insert(operation.request.kind()) != operation.request.kind();
+    }
+    let trend = halves[0].mean().zip(halves[1].mean()).filter(|&halves| halves != (0, 0));
     let mut quantities = vec![
         (THROUGHPUT, per_second.and_then(|it| it.try_into().ok()).map_or(Quantity::Nothing, Quantity::Share)),
-        (MEAN, time(mean(metrics.latencies().iter().copied()))),
+        (MEAN, time(mean(metrics.latencies()))),
     ];
     quantities.extend(ANSWERED.map(|(name, share)| (name, quantile(metrics.latencies(), share))));
     let trend = trend.map(|(first, second)| share_of(second, first.saturating_add(second)));
     quantities.push((LATENCY_TREND, trend.map_or(Quantity::Nothing, Quantity::Share)));
     let mut by_kind = BTreeMap::<&str, Vec<Span>>::new();
-    measured().for_each(|operation| by_kind.entry(operation.request.kind()).or_default().push(latency(operation)));
-    let are_several = by_kind.len() > 1;
-    for (kind, rows) in LATENCIES_BY_KIND.iter().filter(|_| are_several) {
+    if are_several {
+        measured()
+            .for_each(|operation| by_kind.entry(operation.request.kind()).or_default().push(latency(operation)));
+    }
+    for (kind, rows) in LATENCIES_BY_KIND {
         let [of_mean, p50, p99] = rows.each_ref().map(|row| row.name);
         let Some(latencies) = by_kind.get_mut(kind) else { continue };
         latencies.sort_unstable();
-        let mean = time(mean(latencies.iter().copied()));
+        let mean = time(mean(latencies));
         quantities.extend([(of_mean, mean), (p50, quantile(latencies, 500)), (p99, quantile(latencies, 990))]);
     }
     quantities.into_iter().map(|(name, quantity)| Figure { name, subject: Subject::Run, quantity }).collect()

@@ -66,7 +66,7 @@ impl Text {
     pub fn from_template<const N: usize>(template: &'static str, arguments: [Self; N]) -> Self {
         let (mut pieces, mut arguments) = (Vec::new(), arguments.into_iter());
         for mut words in template.split("{}") {
-            while let Some(stop) = words.find(". ") {
+            while let Some(stop) = words.as_bytes().windows(2).position(|pair| pair == b". ") {
                 pieces.extend([Piece::Words(words[..=stop].into()), Piece::Break]);
                 words = &words[stop + 2..];
             }

@@ -99,7 +99,7 @@ impl ServiceEvidence<'_> {
     ) -> ServiceFinding {
         let operations = &self.history().operations;
         let counts = |time| phase == Phase::Always || evidence.windows.contains(phase, time);
-        let mut missing = self.missing_writes(stores);
+        let mut missing = self.missing_writes().clone();
         let end = evidence.windows.of(phase).last().map(|interval| interval.end);
         let due = missing.lost.iter().map(|&write| operations[write].intended);
         let earlier = due.filter(|&time| !counts(time) && Some(time) < end).count() as u64;

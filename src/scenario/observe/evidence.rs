@@ -29,6 +29,7 @@ use crate::observe::hops;
 use crate::run::replicas::live_replicas;
 use deliveries::Deliveries;
 use dropped::DroppedWrites;
+use stores::MissingWrites;
 use traffic::ServiceTraffic;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
@@ -70,6 +71,7 @@ pub(crate) struct ServiceEvidence<'a> {
     /// them.
     pub(crate) deliveries: OnceCell<Deliveries<'a>>,
     dropped: OnceCell<DroppedWrites>,
+    missing: OnceCell<MissingWrites>,
     traffic: Rc<ServiceTraffic<'a>>,
 }
 
@@ -200,6 +202,7 @@ impl<'a> ServiceEvidence<'a> {
                 isolation,
                 deliveries: OnceCell::new(),
                 dropped: OnceCell::new(),
+                missing: OnceCell::new(),
                 traffic: Rc::clone(traffic),
             }
         };

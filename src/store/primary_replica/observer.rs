@@ -99,11 +99,12 @@ impl Watch<PrimaryReplicaNode> for LatestLog {
         if self.missing().next().is_none() {
             return Vec::new();
         }
-        let mut kept = BTreeSet::new();
-        kept.extend(self.log.iter().filter_map(|(_, entry)| entry.request()).map(|it| stable_hash(&it)));
+        let mut kept: Vec<_> =
+            self.log.iter().filter_map(|(_, entry)| Some(stable_hash(&entry.request()?))).collect();
+        kept.sort_unstable();
         let describe = |(tenure, index, entry): (Tenure, u64, &SharedEntry)| {
             let (request, by) = (entry.request()?, self.primaries[&tenure].node);
-            let has_copy = kept.contains(&stable_hash(&request));
+            let has_copy = kept.binary_search(&stable_hash(&request)).is_ok();
             Some(DiscardedWrite::new(request, (by, entry.epoch), self.successor(tenure, index), has_copy))
         };
         self.missing().filter_map(describe).collect()

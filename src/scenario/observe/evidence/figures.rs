@@ -22,7 +22,7 @@ impl ServiceEvidence<'_> {
     }
 
     fn lost_writes(&self) -> Quantity {
-        Quantity::Count(self.missing_writes(&self.stores()).lost.len() as u64)
+        Quantity::Count(self.missing_writes().lost.len() as u64)
     }
 
     fn own_figures(

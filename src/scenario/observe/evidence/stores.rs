@@ -26,7 +26,7 @@ pub(crate) struct StoreEvidence<'e> {
 }
 
 /// The writes that are missing from stores, as indices into the service's history.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct MissingWrites {
     pub(crate) lost: BTreeSet<usize>,
     /// The writes that are still pending upstream of their store, each with that store.
@@ -157,8 +157,12 @@ impl<'a> ServiceEvidence<'a> {
         (!captured.is_empty()).then(|| without_answers(&evidence.history, waits))
     }
 
-    /// The acknowledged writes that a store lacks.
-    pub(crate) fn missing_writes(&self, stores: &[StoreEvidence<'_>]) -> MissingWrites {
+    /// Returns the acknowledged writes that a store lacks. A figure and a check share the result.
+    pub(crate) fn missing_writes(&self) -> &MissingWrites {
+        self.missing.get_or_init(|| self.find_missing_writes(&self.stores()))
+    }
+
+    fn find_missing_writes(&self, stores: &[StoreEvidence<'_>]) -> MissingWrites {
         let (mut missing, mut unseen) = (MissingWrites::default(), BTreeSet::new());
         for evidence in stores {
             let (absent, compared) = evidence.lost(&evidence.history, self);
