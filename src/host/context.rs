@@ -1,5 +1,7 @@
 //! The context of a handler: a node's only access to time, randomness, disk and network.
 
+use std::sync::Arc;
+
 use partita_kernel::{Draw, Span, Stream};
 
 use crate::calls::call_packet::CallPacket;
@@ -470,7 +472,7 @@ impl<'a, N: Node> Context<'a, N> {
     /// and return the causal context of the answer with [`Self::reply_seen`]. Otherwise a store that compares causal contexts
     /// treats all clients as one that has seen nothing.
     pub fn call_on_terms(&mut self, to: NodeId, request: Request, terms: Terms, timeout: Span) -> CallId {
-        let (call, body) = self.core.open_call(self.me, to, (request, terms), timeout, 0);
+        let (call, body) = self.core.open_call(self.me, to, Arc::new((request, terms)), timeout, 0);
         self.core.outbox.push(Outgoing::Send { to, body });
         call
     }

@@ -458,7 +458,7 @@ impl Core {
         &mut self,
         caller: NodeId,
         callee: NodeId,
-        asked: (Request, Terms),
+        request: Arc<(Request, Terms)>,
         timeout: Span,
         tag: u64,
     ) -> (CallId, Body) {
@@ -468,21 +468,12 @@ impl Core {
         let gives_up = clock.monotonic_at(now).saturating_add(timeout.as_nanos());
         let at = clock.when_monotonic(now, gives_up);
         let cause = self.moment.record;
-        let call = self.calls.open(OpenCall {
-            caller,
-            callee,
-            cause,
-            tag,
-            gives_up,
-            deadline: None,
-            received: false,
-            pool: None,
-            trail: None,
-        });
-        self.schedule_give_up(caller, call, at);
-        self.span_call(call, (caller, callee), &asked);
-        self.measure_call(call, (caller, callee), &asked);
-        let request = Arc::new(asked);
+        let call = self.calls.next_id();
+        let deadline = self.schedule_give_up(caller, call, at);
+        let (received, pool, trail) = (false, None, None);
+        self.calls.open(call, OpenCall { caller, callee, cause, tag, gives_up, deadline, received, pool, trail });
+        self.span_call(call, (caller, callee), &request);
+        self.measure_call(call, (caller, callee), &request);
         self.calls.note_asked((caller, callee), &request, now);
         let packet =
             CallPacket::Request { call, request, expires: Expiry::In(timeout), headers: crate::Headers::default() };
@@ -501,11 +492,9 @@ impl Core {
         }
     }
 
-    fn schedule_give_up(&mut self, caller: NodeId, call: CallId, at: Time) {
-        let event = self.schedule(at, class::TIMER, caller, Event::CallTimeout { call });
-        if let Some(open) = self.calls.get_mut(call) {
-            open.deadline = event.map(|event| (at, event));
-        }
+    /// Schedules the timeout of a call, and returns its time and its event.
+    fn schedule_give_up(&mut self, caller: NodeId, call: CallId, at: Time) -> Option<(Time, EventId)> {
+        Some((at, self.schedule(at, class::TIMER, caller, Event::CallTimeout { call })?))
     }
 
     /// Reschedules the timeouts of a caller's calls after its clock has changed, and returns how many moved.
@@ -513,7 +502,8 @@ impl Core {
         let moved = self.calls.moved(caller, &self.parts[caller.0 as usize].clock, self.agenda.now());
         for &(call, event, at) in &moved {
             self.agenda.cancel(event);
-            self.schedule_give_up(caller, call, at);
+            let deadline = self.schedule_give_up(caller, call, at);
+            self.calls.get_mut(call).into_iter().for_each(|open| open.deadline = deadline);
         }
         moved.len() as u64
     }

@@ -1,5 +1,6 @@
 //! The event loop of one run.
 
+mod dispatch;
 mod looking;
 mod running;
 
@@ -8,13 +9,12 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_kernel::{EventClass, Span, Time, stable_hash};
 
-use crate::calls::call_packet::{CallPacket, Expiry, said};
+use crate::calls::call_packet::{CallPacket, answer_label};
 use crate::calls::connections::OpenConnections;
 use crate::core::{Bodies, CLIENT, Core, CoreDraws, CurrentEvent, End, NO_RECORD};
 use crate::event::{Body, Event, Packet, Task, class};
 use crate::point::Point;
 use crate::processes::parts::{NodeParts, NodeState};
-use crate::processes::request_work::AcceptedRequest;
 use crate::service::{ErasedService, NoBodies};
 use crate::telemetry::footprint::Usage;
 use crate::telemetry::measures::Accumulators;
@@ -22,8 +22,7 @@ use crate::telemetry::record::{Census, Tag};
 use crate::telemetry::sign::SeenSign;
 use crate::telemetry::spans::SpanRecorder;
 use crate::{
-    CallError, CallId, CausalContext, DropCause, FaultId, NodeId, NodeSet, Notice, Reply, ReplyTo, Request,
-    RequestId, Terms,
+    CallError, CallId, CausalContext, DropCause, FaultId, NodeId, NodeSet, Notice, Reply, ReplyTo, Request, Terms,
 };
 
 /// The number of pending events that fit into the cache of a core, with their messages and nodes.
@@ -369,7 +368,7 @@ impl Simulation {
         }
     }
 
-    fn wait(&mut self, node: NodeId, task: Task) {
+    pub(crate) fn wait(&mut self, node: NodeId, task: Task) {
         self.with_bodies(node, |core, bodies| core.wait(node, task, bodies));
     }
 
@@ -464,7 +463,11 @@ impl Simulation {
             }
             self.core.stamp(to, packet.body);
             self.core.span_arrival(call, packet);
-            self.run_or_wait(to, Task::Packet(packet));
+            if self.core.state(to).is_held {
+                self.wait(to, Task::Packet(packet));
+            } else {
+                self.dispatch_packet(to, &packet);
+            }
         }
     }
 
@@ -502,7 +505,11 @@ impl Simulation {
             return;
         }
         let cause = self.core.moment.record;
-        self.run_or_wait(call.caller, Task::Answer { call: id, from, result, seen, cause });
+        if self.core.state(call.caller).is_held {
+            self.wait(call.caller, Task::Answer { call: id, from, result, seen, cause });
+        } else {
+            self.dispatch_answer((call.caller, from), (id, cause), &result, seen);
+        }
     }
 
     pub(crate) fn give_up(&mut self, id: CallId) {
@@ -514,62 +521,6 @@ impl Simulation {
         }
         self.core.record(Tag::CallTimeout, (caller, callee, id.0, 0), cause, String::new);
         self.close_call(id, callee, Err(CallError::Timeout), None);
-    }
-
-    /// Runs a task on a node that is not held.
-    pub(crate) fn dispatch(&mut self, node: NodeId, task: Task) {
-        let (core, Some(service)) = self.parts(node) else { return };
-        match task {
-            Task::Packet(packet) => {
-                core.census.delivered += 1;
-                match packet.body {
-                    Body::Message(slot) => service.receive(core, &packet, slot),
-                    Body::Call(slot) => {
-                        if let CallPacket::Request { call, request: asked, expires, headers } = core.posts.take(slot)
-                        {
-                            let request = &asked.0;
-                            let about = (node, packet.from, call.0, stable_hash(&(&*asked, headers)));
-                            core.record(Tag::Request, about, packet.cause, || {
-                                format!("{}\t{request}", request.kind())
-                            });
-                            core.span_request(call, node, &asked);
-                            let id = RequestId { call, from: packet.from };
-                            let expires = if let Expiry::At(at) = expires { Some(at) } else { None };
-                            if let Some(accepted) = core.charge(node, AcceptedRequest { id, asked, headers, expires })
-                            {
-                                service.request(core, node, &accepted);
-                            }
-                        }
-                    }
-                }
-            }
-            Task::Answer { call, from, result, seen, cause } => {
-                let about = (node, from, call.0, stable_hash(&result));
-                core.record(Tag::Answer, about, cause, || answer_label(&result));
-                core.span_answer(call, &result);
-                service.answer(core, node, call, &result, seen);
-            }
-            Task::Computed { id, cause } => {
-                core.record(Tag::WorkDone, (node, node, id.0, 0), cause, String::new);
-                core.span_computed(node, id);
-                match core.charged(node, id) {
-                    Some(accepted) => {
-                        // For a planted panic, this callback handles a request.
-                        core.moment.tag = Tag::Request;
-                        service.request(core, node, &accepted);
-                    }
-                    None => service.computed(core, node, id),
-                }
-            }
-            Task::Timer { handle } => service.timer(core, node, handle),
-            Task::Disk { operation, result, cause } => {
-                core.record(Tag::Disk, (node, node, operation.0, stable_hash(&result)), cause, String::new);
-                service.disk(core, node, operation, &result);
-            }
-            Task::Start => service.start(core, node),
-            Task::Probe { id } => self.dispatch_probe(node, id),
-            Task::GiveUp { .. } | Task::Leave { .. } => unreachable!("clients are no services"),
-        }
     }
 
     /// Returns the current simulated time.
@@ -618,7 +569,7 @@ impl Simulation {
         timeout: Span,
         tag: u64,
     ) -> CallId {
-        let (call, body) = self.core.open_call(client, to, asked, timeout, tag);
+        let (call, body) = self.core.open_call(client, to, asked.into(), timeout, tag);
         if !headers.is_empty() {
             self.core.put_headers(body, call, headers);
         }
@@ -629,10 +580,4 @@ impl Simulation {
         }
         call
     }
-}
-
-/// What a trace shows of the end of a call.
-fn answer_label(result: &Result<Reply, CallError>) -> String {
-    let kind = result.as_ref().err().map_or("reply", |error| error.name());
-    format!("{kind}\t{}", said(result))
 }

@@ -101,6 +101,7 @@ impl Operation {
     }
 
     /// Whether it is a read that got a fallback answer. That says nothing about the object, so no checker may see it.
+    #[inline]
     #[must_use]
     pub fn is_degraded(&self) -> bool {
         self.request.is_read() && matches!(self.outcome, Outcome::No(_))

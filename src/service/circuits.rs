@@ -54,6 +54,7 @@ impl Circuits {
     }
 
     /// Reports the role if it has changed, or if the replica starts.
+    #[inline]
     pub(super) fn show<'s, N: Node>(
         &mut self,
         sites: impl Iterator<Item = &'s CallSite> + Clone,

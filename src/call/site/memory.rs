@@ -59,6 +59,7 @@ impl CallSite {
     }
 
     /// Returns the name of the figure of ejections, and their number since the last call; `None` without outlier detection.
+    #[inline]
     #[doc(hidden)]
     pub fn take_ejections(&mut self) -> Option<(&'static str, u64)> {
         Some(("ejections", self.balancer.iter_mut().map(crate::Balancer::take_ejections).sum::<Option<u64>>()?))

@@ -111,6 +111,7 @@ impl CallSite {
 
     /// Takes over what callers know now: which replicas are listed, the shards, and which requests need the leader. Pass
     /// [`Context::directory`](partita_host::Context::directory) before each [`Self::begin`], [`Self::answered`] and [`Self::woken`].
+    #[inline]
     pub fn refresh(&mut self, directory: &Directory) {
         self.balancer.refresh(directory);
     }
@@ -195,6 +196,15 @@ impl CallSite {
         }
     }
 
+    /// Whether the last step has activities, withheld attempts or changes of lines that have not been taken.
+    #[doc(hidden)]
+    #[inline]
+    #[must_use]
+    pub fn has_telemetry(&self) -> bool {
+        let StepRecord { activities, withheld, line_changes } = &self.last_step;
+        !(activities.is_empty() && withheld.is_empty() && line_changes.is_empty())
+    }
+
     /// Takes the waits and refusals of the last step, each with the number of its call.
     #[doc(hidden)]
     pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
@@ -216,12 +226,14 @@ impl CallSite {
     }
 
     /// Whether the service may change something for any request, even for a read.
+    #[inline]
     #[doc(hidden)]
     pub fn has_side_writes(&self) -> bool {
         self.balancer.first().has_side_writes()
     }
 
     /// The next thing to do.
+    #[inline]
     pub fn next_directive(&mut self) -> Option<Directive> {
         let directive = self.directives.pop_front()?;
         if let Directive::Finish { .. } = directive {

@@ -197,11 +197,13 @@ pub(crate) struct OpenCalls {
 }
 
 impl OpenCalls {
-    pub(crate) fn open(&mut self, call: OpenCall) -> CallId {
-        let id = CallId(self.made);
+    pub(crate) const fn next_id(&mut self) -> CallId {
         self.made += 1;
+        CallId(self.made - 1)
+    }
+
+    pub(crate) fn open(&mut self, id: CallId, call: OpenCall) {
         self.open.insert(id, call);
-        id
     }
 
     /// Keeps every call from now on.
@@ -282,6 +284,7 @@ impl OpenCalls {
     }
 
     /// Sets the trail of a call.
+    #[inline]
     pub(crate) fn leave_trail(&mut self, id: CallId, trail: Trail) {
         match self.open.get_mut(id) {
             Some(call) => call.trail = Some(trail),
@@ -290,10 +293,12 @@ impl OpenCalls {
         self.exchange(id).into_iter().for_each(|exchange| exchange.reply_to = trail.reply_to);
     }
 
+    #[inline]
     pub(crate) fn trail(&self, id: CallId) -> Option<Trail> {
         self.open.get(id).map_or_else(|| self.orphaned_trails.get(id).copied(), |call| call.trail)
     }
 
+    #[inline]
     pub(crate) fn version(&self, id: CallId) -> u32 {
         self.versions.get(id).copied().unwrap_or_default()
     }
@@ -315,6 +320,7 @@ impl OpenCalls {
         self.open.get(id).is_some()
     }
 
+    #[inline]
     pub(crate) fn close(&mut self, id: CallId) -> Option<OpenCall> {
         let call = self.open.remove(id);
         if call.is_none() {

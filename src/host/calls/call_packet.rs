@@ -118,8 +118,14 @@ fn forge_value(value: &mut Value, number: i64) -> bool {
     true
 }
 
+/// Returns the label of the end of a call in the trace.
+pub(crate) fn answer_label(result: &Result<Reply, CallError>) -> String {
+    let kind = result.as_ref().err().map_or("reply", |error| error.name());
+    format!("{kind}\t{}", said(result))
+}
+
 /// Formats an answer for the trace.
-pub(crate) fn said(result: &Result<Reply, CallError>) -> String {
+fn said(result: &Result<Reply, CallError>) -> String {
     match result {
         Ok(reply) => format!("{reply:?}"),
         Err(error) => error.to_string(),

@@ -48,6 +48,7 @@ impl Directory {
     }
 
     /// Whether health probes have taken all replicas of the service of `replica` off the list, so that calls to it fail at once.
+    #[inline]
     #[must_use]
     pub fn has_no_ready_replica(&self, replica: NodeId) -> bool {
         self.0.none_ready.contains(replica)
@@ -67,12 +68,14 @@ impl Directory {
     }
 
     /// Whether any replica of the service of `replica` may answer a request with this preference, so that callers spread it.
+    #[inline]
     #[must_use]
     pub fn allows_any_replica(&self, replica: NodeId, request: &Request, reads: ReadPreference) -> bool {
         reads != ReadPreference::Primary && request.is_read() && self.0.replica_readers.contains(replica)
     }
 
     /// Whether the service of `replica` may change something for any request, even for a read.
+    #[inline]
     #[must_use]
     pub fn has_side_writes(&self, replica: NodeId) -> bool {
         self.0.side_writers.contains(replica)
@@ -90,6 +93,7 @@ impl Directory {
     }
 
     /// Returns the shards of the service of `replica`, if it has any. A shard redirects the requests that belong to another.
+    #[inline]
     #[must_use]
     pub fn shards(&self, replica: NodeId) -> Option<&ShardMap> {
         self.0.shards.iter().find(|shards| shards.contains(replica))
@@ -104,6 +108,7 @@ impl Directory {
 
 impl PartialEq for Directory {
     /// Two directories are equal if they are the same snapshot.
+    #[inline]
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
     }

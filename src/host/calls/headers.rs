@@ -47,10 +47,12 @@ const AFTER_TOKEN: u64 = 2;
 
 impl Hash for Headers {
     /// Empty headers are not in the digest.
+    #[inline]
     fn hash<H: Hasher>(&self, state: &mut H) {
-        if !self.is_empty() {
-            self.to_numbers().for_each(|number| number.hash(state));
+        if self.is_empty() {
+            return;
         }
+        self.to_numbers().for_each(|number| number.hash(state));
         if self.reads != ReadPreference::Primary || self.session.is_some() {
             (self.reads as u64, self.session().unwrap_or(0)).hash(state);
         }
@@ -73,6 +75,7 @@ impl Headers {
     }
 
     /// Whether nothing is set.
+    #[inline]
     #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
@@ -134,6 +137,7 @@ impl Headers {
     }
 
     /// Returns the headers for a downstream call. `place` distinguishes the calls for one request.
+    #[inline]
     #[must_use]
     pub fn for_call(self, place: u64) -> Self {
         Self { path: self.path().map_or(0, |path| stable_hash(&(path, place))), ..self }

@@ -287,6 +287,7 @@ pub enum NotDone {
 
 impl Request {
     /// Returns the operation's name in scenario files, histories and reports.
+    #[inline]
     #[must_use]
     pub fn kind(&self) -> &str {
         match self {
@@ -316,6 +317,7 @@ impl Request {
     }
 
     /// Returns the key of the request, if it has exactly one.
+    #[inline]
     #[must_use]
     pub const fn key(&self) -> Option<Key> {
         match self {
@@ -367,13 +369,20 @@ impl Request {
     }
 
     /// Whether the request is read-only, so that a retry is safe.
+    #[inline]
     #[must_use]
     pub fn is_read(&self) -> bool {
         match self {
             Self::Read { .. } => true,
-            Self::Transaction(parts) => parts.iter().all(Self::is_read),
+            Self::Transaction(parts) => Self::are_reads(parts),
             _ => false,
         }
+    }
+
+    /// Keeps the recursion out of [`Self::is_read`], which could otherwise not be inlined.
+    #[inline(never)]
+    fn are_reads(parts: &[Self]) -> bool {
+        parts.iter().all(Self::is_read)
     }
 }
 

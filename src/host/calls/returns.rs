@@ -23,7 +23,7 @@ impl Core {
         let replicas = (0..).zip(&self.nodes).filter(|(_, node)| node.service == queue).map(|(it, _)| NodeId(it));
         for replica in replicas.filter(wants_it).collect::<Vec<_>>() {
             let (call, body) =
-                self.open_call(worker, replica, (Request::Return { receipt }, Terms::NONE), Span::MAX, 0);
+                self.open_call(worker, replica, (Request::Return { receipt }, Terms::NONE).into(), Span::MAX, 0);
             if let Some((_, deadline)) = self.calls.close(call).and_then(|call| call.deadline) {
                 self.agenda.cancel(deadline);
             }

@@ -30,6 +30,7 @@ impl Terms {
     /// Returns the terms of a downstream call for a request with these terms. `place` distinguishes the calls for one request.
     /// The idempotency key derives from both, so all attempts at a call share one key, on any replica, and different calls have
     /// different keys. Each call is its own session, since the calls of several requests may arrive out of order.
+    #[inline]
     #[must_use]
     pub fn for_call(&self, place: u64) -> Self {
         let derived = |IdempotencyKey { session, number }| IdempotencyKey {

@@ -192,6 +192,7 @@ impl Core {
     }
 
     /// Counts a piece of work for each fault that slows the node.
+    #[inline]
     pub(crate) fn touch_slowdowns(&mut self, node: NodeId) {
         for place in 0..self.part(node).ails.slowdowns.len() {
             let (fault, _) = self.part(node).ails.slowdowns[place];

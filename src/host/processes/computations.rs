@@ -39,6 +39,8 @@ pub(crate) struct Computations {
     running: Table<ComputationId, RunningComputation>,
     /// In the order in which they were asked for.
     waiting: VecDeque<WaitingComputation>,
+    /// The last value of the gauge [`FOR_CORE`].
+    shown_waiting: Option<u64>,
     /// The deadlines by which some computations have to begin, on the node's monotonic clock.
     limits: Table<ComputationId, u64>,
     /// The computations that missed their deadline, and so took no time.
@@ -79,6 +81,7 @@ impl Computations {
             requests: Table::new(),
             running: Table::new(),
             waiting: VecDeque::new(),
+            shown_waiting: None,
             limits: Table::new(),
             skipped: Table::new(),
             busy: Span::ZERO,
@@ -92,11 +95,13 @@ impl Computations {
     }
 
     /// Sets a computation's deadline on the node's monotonic clock. If it begins later, it is skipped.
+    #[inline]
     pub(crate) fn limit(&mut self, id: ComputationId, until: u64) {
         self.limits.insert(id, until);
     }
 
     /// Returns whether a finished computation was skipped, and forgets that.
+    #[inline]
     pub(crate) fn was_skipped(&mut self, id: ComputationId) -> bool {
         self.skipped.remove(id).is_some()
     }
@@ -111,12 +116,13 @@ impl Computations {
         self.waiting.iter().map(|waiting| waiting.asked)
     }
 
+    fn has_free_core(&self) -> bool {
+        !self.is_paused && self.running.len() < self.cores as usize
+    }
+
     /// The computation that begins next, if a core is free.
     fn next(&mut self) -> Option<WaitingComputation> {
-        if self.is_paused || self.running.len() >= self.cores as usize {
-            return None;
-        }
-        self.waiting.pop_front()
+        if self.has_free_core() { self.waiting.pop_front() } else { None }
     }
 
     /// Returns the number of running and waiting computations.
@@ -151,8 +157,14 @@ impl Core {
     /// Lets a computation begin, or wait for a core.
     pub(crate) fn compute(&mut self, node: NodeId, id: ComputationId, work: Span) {
         let (cause, asked) = (self.moment.record, self.now());
-        self.part(node).computations.waiting.push_back(WaitingComputation { id, work, asked, cause });
-        self.begin_computations(node);
+        let (computation, computations) =
+            (WaitingComputation { id, work, asked, cause }, &mut self.part(node).computations);
+        // A core is free only if nothing waits.
+        if computations.has_free_core() {
+            self.begin_computation(node, computation);
+        } else {
+            computations.waiting.push_back(computation);
+        }
         self.measure_computations(node);
     }
 
@@ -169,30 +181,38 @@ impl Core {
 
     /// Updates the numbers of waiting computations and of busy cores.
     fn measure_computations(&mut self, node: NodeId) {
-        let length = self.part(node).computations.waiting.len() as u64;
-        self.set_gauge(node, FOR_CORE, length);
+        let computations = &mut self.part(node).computations;
+        let length = computations.waiting.len() as u64;
+        if computations.shown_waiting.replace(length) != Some(length) {
+            self.set_gauge(node, FOR_CORE, length);
+        }
         self.measure_cores(node);
     }
 
     /// Starts waiting computations while a core is free.
+    #[inline]
     fn begin_computations(&mut self, node: NodeId) {
-        while let Some(WaitingComputation { id, work, asked, cause }) = self.part(node).computations.next() {
-            let now = self.now();
-            self.end_wait(node, asked);
-            let part = self.part(node);
-            let limit = part.computations.limits.remove(id);
-            let is_late = limit.is_some_and(|until| part.clock.monotonic_at(now) >= until);
-            let cost = if is_late { Span::ZERO } else { scale(work, part.ails.slowness_ppb(part.slowness_ppb)) };
-            if is_late {
-                part.computations.skipped.insert(id, ());
-            }
-            self.touch_slowdowns(node);
-            self.span_work(node, id, cost);
-            let at = self.now() + cost;
-            let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
-            let running = RunningComputation { cause, cost, ends: ComputationEnds::At(at, event) };
-            self.part(node).computations.running.insert(id, running);
+        while let Some(computation) = self.part(node).computations.next() {
+            self.end_wait(node, computation.asked);
+            self.begin_computation(node, computation);
         }
+    }
+
+    fn begin_computation(&mut self, node: NodeId, WaitingComputation { id, work, cause, .. }: WaitingComputation) {
+        let now = self.now();
+        let part = self.part(node);
+        let limit = part.computations.limits.remove(id);
+        let is_late = limit.is_some_and(|until| part.clock.monotonic_at(now) >= until);
+        let cost = if is_late { Span::ZERO } else { scale(work, part.ails.slowness_ppb(part.slowness_ppb)) };
+        if is_late {
+            part.computations.skipped.insert(id, ());
+        }
+        self.touch_slowdowns(node);
+        self.span_work(node, id, cost);
+        let at = now + cost;
+        let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
+        let running = RunningComputation { cause, cost, ends: ComputationEnds::At(at, event) };
+        self.part(node).computations.running.insert(id, running);
     }
 
     /// Drops the computations of a process that dies.
@@ -253,7 +273,11 @@ impl Simulation {
         self.core.readings.add(node, (ReadingKind::Span, COMPUTED), now, cost.as_nanos());
         self.core.begin_computations(node);
         self.core.measure_computations(node);
-        self.run_or_wait(node, Task::Computed { id, cause });
+        if self.core.state(node).is_held {
+            self.wait(node, Task::Computed { id, cause });
+        } else {
+            self.dispatch_computed(node, id, cause);
+        }
     }
 
     /// Returns the number of cores that a node has for computations.

@@ -88,8 +88,8 @@ impl Simulation {
             headers: crate::Headers::default(),
             expires: Some(expires),
         };
-        if let Some(accepted) = core.charge(node, probe) {
-            service.request(core, node, &accepted);
+        if !core.charge(node, &probe) {
+            service.request(core, node, &probe);
         }
     }
 

@@ -41,22 +41,22 @@ fn cost_of<'c>(costs: &'c RequestCosts, request: &Request) -> Option<&'c Sampler
 }
 
 impl Core {
-    /// Starts the work that a request costs at a node. Returns the request if it costs nothing.
+    /// Starts the work that a request costs at a node, and returns whether there is any.
     #[inline]
-    pub(crate) fn charge(&mut self, node: NodeId, request: AcceptedRequest) -> Option<AcceptedRequest> {
-        if self.part(node).machine.work.is_empty() { Some(request) } else { self.begin_request_work(node, request) }
+    pub(crate) fn charge(&mut self, node: NodeId, request: &AcceptedRequest) -> bool {
+        !self.part(node).machine.work.is_empty() && self.begin_request_work(node, request)
     }
 
-    fn begin_request_work(&mut self, node: NodeId, request: AcceptedRequest) -> Option<AcceptedRequest> {
+    fn begin_request_work(&mut self, node: NodeId, request: &AcceptedRequest) -> bool {
         let mut draws = self.chance(node.0, REQUEST_WORK, request.asked.1.idempotency, 0);
         let part = self.part(node);
         let work = cost_of(&part.machine.work, &request.asked.0).map(|cost| cost.sample(&mut draws));
-        let Some(work) = work.filter(|work| !work.is_zero()) else { return Some(request) };
+        let Some(work) = work.filter(|work| !work.is_zero()) else { return false };
         let id = part.computations.number();
-        part.computations.requests.insert(id, request);
+        part.computations.requests.insert(id, request.clone());
         self.span_computation(node, id);
         self.compute(node, id, work);
-        None
+        true
     }
 
     /// The request whose work this computation was, unless the process itself has asked for it.

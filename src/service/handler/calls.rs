@@ -65,26 +65,8 @@ impl HandlerNode {
     /// Carries out the directives of a call's guards. `seen` is the causal context of the reply that has just arrived.
     pub(super) fn follow(&mut self, place: usize, seen: Option<&CausalContext>, cx: &mut Context<'_, Self>) {
         let timer = |ticket| HandlerTimer::of_call(place, ticket);
-        if let Some(site) = &mut self.sites[place] {
-            let strand = |call| self.strands.get(*self.calling[place].get(call)?);
-            let of_strand = |call| Some(span_of(&self.program.calls[place], self.jobs.get(strand(call)?.job)?));
-            site.record(cx, |call| of_strand(call).or_else(|| Some(self.releases.get(&(place, call))?.1)));
-            measure_waits(site, place, cx);
-            for (call, callee, reason) in site.take_withheld() {
-                let of_strand = |strand: &Strand| {
-                    let (step, job) = (&self.program.calls[place], self.jobs.get(strand.job)?);
-                    Some(strand.sends().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone))
-                };
-                let release = self.releases.get(&(place, call)).map(|(release, _)| release.clone());
-                if let Some(unsent) = release.or_else(|| of_strand(strand(call)?)) {
-                    note_withheld(
-                        (callee, (place, call)),
-                        (unsent.request, &unsent.terms, unsent.headers),
-                        &reason,
-                        cx,
-                    );
-                }
-            }
+        if self.sites[place].as_ref().is_some_and(CallSite::has_telemetry) {
+            self.report_telemetry(place, cx);
         }
         while let Some(directive) = self.sites[place].as_mut().and_then(CallSite::next_directive) {
             match directive {
@@ -97,7 +79,7 @@ impl HandlerNode {
                 Directive::Refused { figure } => cx.count(figure),
                 Directive::Waited { figure, time } => cx.spend(figure, time),
                 Directive::Finish { call, done, is_degraded } => {
-                    if self.releases.remove(&(place, call)).is_some() {
+                    if !self.releases.is_empty() && self.releases.remove(&(place, call)).is_some() {
                         self.take_renewal((place, call), &done, cx);
                     }
                     if let Some(strand) = self.calling[place].remove(call) {
@@ -113,6 +95,26 @@ impl HandlerNode {
             cx.count_many(figure, ejections);
         }
         self.circuits.show(self.sites.iter().flatten(), cx);
+    }
+
+    /// Tells the host about the waits and the refusals in the last step of a call site.
+    #[inline(never)]
+    fn report_telemetry(&mut self, place: usize, cx: &mut Context<'_, Self>) {
+        let Some(site) = &mut self.sites[place] else { return };
+        let strand = |call| self.strands.get(*self.calling[place].get(call)?);
+        let of_strand = |call| Some(span_of(&self.program.calls[place], self.jobs.get(strand(call)?.job)?));
+        site.record(cx, |call| of_strand(call).or_else(|| Some(self.releases.get(&(place, call))?.1)));
+        measure_waits(site, place, cx);
+        for (call, callee, reason) in site.take_withheld() {
+            let of_strand = |strand: &Strand| {
+                let (step, job) = (&self.program.calls[place], self.jobs.get(strand.job)?);
+                Some(strand.sends().map_or_else(|| outgoing(step, (place, 0), job, cx), Clone::clone))
+            };
+            let release = self.releases.get(&(place, call)).map(|(release, _)| release.clone());
+            if let Some(unsent) = release.or_else(|| of_strand(strand(call)?)) {
+                note_withheld((callee, (place, call)), (unsent.request, &unsent.terms, unsent.headers), &reason, cx);
+            }
+        }
     }
 
     /// Sends an attempt of a call to a replica.

@@ -9,9 +9,9 @@ use partita_store::{CallPlan, CallSelection, Dependency, OnwardCall, OnwardCalls
 use super::{Aside, CallStep, GeneratedKind, StepSpec};
 
 /// Returns the service whose answer is the answer of these steps; `None` if that depends on the request, or none is called.
-pub(super) fn answering(steps: &[StepSpec]) -> Option<String> {
+pub(super) fn answering(steps: &[StepSpec]) -> Option<&str> {
     steps.iter().rev().find_map(|step| match step {
-        StepSpec::Call(call) => call.side.is_none().then(|| Some(call.service.clone())),
+        StepSpec::Call(call) => call.side.is_none().then_some(Some(call.service.as_str())),
         StepSpec::All { branches, .. } => branches.first().and_then(|first| answering(first)).map(Some),
         choice => {
             let branches = choice.branches().into_iter().filter(|steps| !always_fail(steps));

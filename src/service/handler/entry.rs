@@ -9,7 +9,7 @@ use super::draws::guard_draws;
 use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, HandlerNode, HandlerTimer, Origin, REFUSED};
 
 impl HandlerNode {
-    #[inline]
+    #[inline(always)]
     pub(super) fn accept(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
         let number = self.number();
         self.jobs.insert(number, Box::new(job));
@@ -86,8 +86,19 @@ impl HandlerNode {
     }
 
     /// Admits waiting requests as long as there is room, and then the messages of its consumer group.
+    #[inline]
     pub(super) fn admit_waiting(&mut self, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
+        if !self.entry.is_empty() {
+            self.admit_from_lines(now, cx);
+        }
+        if self.consumer.is_some() {
+            self.consume(cx);
+        }
+        self.measure(cx);
+    }
+
+    fn admit_from_lines(&mut self, now: Time, cx: &mut Context<'_, Self>) {
         for place in (0..self.entry.len()).rev() {
             let mut draws = guard_draws(self.is_entry_random, place as u64, None, cx);
             while let Some((number, permit)) = self.entry[place].next(now, &mut draws) {
@@ -104,10 +115,6 @@ impl HandlerNode {
             }
             self.ask_again(place, now, cx);
         }
-        if self.consumer.is_some() {
-            self.consume(cx);
-        }
-        self.measure(cx);
     }
 
     /// Updates the gauges of all requests and of those that wait at the entry.
@@ -123,6 +130,7 @@ impl HandlerNode {
     }
 
     /// Stops timing the wait of a request at the entry, if it has waited there.
+    #[inline]
     pub(super) fn end_entry_wait(&self, job: u64, cx: &mut Context<'_, Self>) {
         if !self.entry.is_empty() {
             cx.end_wait(job);

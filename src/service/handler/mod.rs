@@ -108,11 +108,11 @@ impl Protocol for HandlerSpec {
     }
 
     fn is_about_objects(&self, _: &Request) -> bool {
-        self.passes_on_to().is_some()
+        answering(&self.steps).is_some()
     }
 
     fn passes_on_to(&self) -> Option<String> {
-        answering(&self.steps)
+        answering(&self.steps).map(str::to_owned)
     }
 
     fn answers_from(&self) -> Vec<String> {

@@ -19,33 +19,26 @@ pub(super) struct NodeGauge {
     is_backlog: bool,
 }
 
+/// Adds a gauge to those of a node, and returns its place.
+#[cold]
+fn add_gauge(gauges: &mut Vec<(&'static str, NodeGauge)>, name: &'static str) -> usize {
+    let (is_line, is_backlog) = (LINES.contains(&name), [REQUESTS, MESSAGES].contains(&name));
+    gauges.push((name, NodeGauge { level: TimeWeighted::default(), is_line, is_backlog }));
+    gauges.len() - 1
+}
+
 impl Core {
     pub(super) fn gauge(&self, node: NodeId, name: &str) -> Option<&TimeWeighted> {
         find(&self.measures.node(node)?.gauges, name).map(|gauge| &gauge.level)
     }
 
-    #[inline]
     pub(crate) fn set_gauge(&mut self, node: NodeId, name: &'static str, value: u64) {
-        let gauges = &self.measures.node_mut(node).0.gauges;
+        let gauges = &mut self.measures.node_mut(node).0.gauges;
         let place = match place_of(gauges, name) {
             Some(place) if gauges[place].1.level.value() == value => return,
             Some(place) => place,
-            None => self.add_gauge(node, name),
+            None => add_gauge(gauges, name),
         };
-        self.change_gauge(node, place, value);
-    }
-
-    /// Adds a gauge to a node, and returns its place.
-    #[cold]
-    fn add_gauge(&mut self, node: NodeId, name: &'static str) -> usize {
-        let (is_line, is_backlog) = (LINES.contains(&name), [REQUESTS, MESSAGES].contains(&name));
-        let gauges = &mut self.measures.node_mut(node).0.gauges;
-        gauges.push((name, NodeGauge { level: TimeWeighted::default(), is_line, is_backlog }));
-        gauges.len() - 1
-    }
-
-    #[inline(never)]
-    fn change_gauge(&mut self, node: NodeId, place: usize, value: u64) {
         self.period();
         let now = self.now();
         let (accumulators, periods) = self.measures.node_mut(node);

@@ -83,8 +83,12 @@ struct NodeAccumulators {
 /// The place of a name among the few accumulators of a node. A name nearly always has the same address, which is quicker to compare.
 #[inline]
 fn place_of<T>(all: &[(&'static str, T)], name: &str) -> Option<usize> {
-    let by_address = all.iter().position(|(other, _)| std::ptr::eq(*other, name));
-    by_address.or_else(|| all.iter().position(|(other, _)| *other == name))
+    all.iter().position(|(other, _)| std::ptr::eq(*other, name)).or_else(|| place_by_text(all, name))
+}
+
+#[cold]
+fn place_by_text<T>(all: &[(&'static str, T)], name: &str) -> Option<usize> {
+    all.iter().position(|(other, _)| *other == name)
 }
 
 /// The accumulator of a name, which is added if it is new.
