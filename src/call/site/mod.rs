@@ -196,35 +196,6 @@ impl CallSite {
         }
     }
 
-    /// Whether the last step has activities, withheld attempts or changes of lines that have not been taken.
-    #[doc(hidden)]
-    #[inline]
-    #[must_use]
-    pub fn has_telemetry(&self) -> bool {
-        let StepRecord { activities, withheld, line_changes } = &self.last_step;
-        !(activities.is_empty() && withheld.is_empty() && line_changes.is_empty())
-    }
-
-    /// Takes the waits and refusals of the last step, each with the number of its call.
-    #[doc(hidden)]
-    pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
-        self.last_step.activities.drain(..)
-    }
-
-    /// Takes the attempts that failed in the last step without being sent: the number of each call, the first replica of its service,
-    /// and the reason.
-    #[doc(hidden)]
-    pub fn take_withheld(&mut self) -> impl Iterator<Item = (u64, NodeId, Reason)> {
-        let callee = self.balancer.service();
-        self.last_step.withheld.drain(..).map(move |(ticket, reason)| (ticket.call, callee, reason))
-    }
-
-    /// Takes the attempts that joined the line of a guard in the last step (`true`), or left it. A departure may be listed twice.
-    #[doc(hidden)]
-    pub fn take_line_changes(&mut self) -> impl Iterator<Item = (Ticket, bool)> {
-        self.last_step.line_changes.drain(..)
-    }
-
     /// Whether the service may change something for any request, even for a read.
     #[inline]
     #[doc(hidden)]
@@ -502,5 +473,34 @@ impl CallSite {
             Conclusion::Failed(_, reason) => failed(reason),
         };
         self.directives.push_back(Directive::Finish { call: number, done, is_degraded });
+    }
+}
+
+/// The telemetry of the last step, for the drivers in other packages.
+#[doc(hidden)]
+impl CallSite {
+    /// Whether the last step has activities, withheld attempts or changes of lines that have not been taken.
+    #[inline]
+    #[must_use]
+    pub fn has_telemetry(&self) -> bool {
+        let StepRecord { activities, withheld, line_changes } = &self.last_step;
+        !(activities.is_empty() && withheld.is_empty() && line_changes.is_empty())
+    }
+
+    /// Takes the waits and refusals of the last step, each with the number of its call.
+    pub fn take_activities(&mut self) -> impl Iterator<Item = (u64, Activity)> {
+        self.last_step.activities.drain(..)
+    }
+
+    /// Takes the attempts that failed in the last step without being sent: the number of each call, the first replica of its service,
+    /// and the reason.
+    pub fn take_withheld(&mut self) -> impl Iterator<Item = (u64, NodeId, Reason)> {
+        let callee = self.balancer.service();
+        self.last_step.withheld.drain(..).map(move |(ticket, reason)| (ticket.call, callee, reason))
+    }
+
+    /// Takes the attempts that joined the line of a guard in the last step (`true`), or left it. A departure may be listed twice.
+    pub fn take_line_changes(&mut self) -> impl Iterator<Item = (Ticket, bool)> {
+        self.last_step.line_changes.drain(..)
     }
 }

@@ -10,8 +10,8 @@ use partita_load::{Operation, Outcome};
 
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::dropped::Doubt;
+use crate::observe::evidence::missing::MissingWrites;
 use crate::observe::evidence::repeats::RemovedRepeats;
-use crate::observe::evidence::stores::MissingWrites;
 
 /// Why `lost_writes` does not judge an acknowledged write.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -11,7 +11,8 @@ use crate::judge::discarded::{naming, with_discarded};
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::judge::omissions::{measured_count, with_earlier_losses};
 use crate::observe::evidence::ServiceEvidence;
-use crate::observe::evidence::stores::{MissingWrites, StoreEvidence};
+use crate::observe::evidence::missing::MissingWrites;
+use crate::observe::evidence::stores::StoreEvidence;
 
 /// The finding on one of the stores of a service.
 struct StoreFinding {

@@ -3,6 +3,7 @@
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::Deliveries;
+use crate::observe::evidence::missing::MissingWrites;
 use crate::run::replicas::live_replicas;
 use partita_check::{FinalState, Replica, lost_writes_describing};
 use partita_host::{DiscardedWrite, Request, Simulation};
@@ -23,18 +24,6 @@ pub(crate) struct StoreEvidence<'e> {
     pub(crate) replicas: Option<Cow<'e, [Replica]>>,
     /// Whether identical requests took different routes, so that it is unknown which of them had to reach the store.
     pub(crate) is_ambiguous: bool,
-}
-
-/// The writes that are missing from stores, as indices into the service's history.
-#[derive(Clone, Default)]
-pub(crate) struct MissingWrites {
-    pub(crate) lost: BTreeSet<usize>,
-    /// The writes that are still pending upstream of their store, each with that store.
-    pub(crate) late: BTreeMap<usize, Option<usize>>,
-    /// The lost writes that consumers dropped and that the final state does not show as lost, each with the store that lacks it.
-    pub(crate) overwritten: BTreeMap<usize, usize>,
-    /// The writes that were compared with the final state or a later read of every store that had to receive them.
-    pub(crate) compared: BTreeSet<usize>,
 }
 
 /// Returns the stores that a write has to reach, whichever of these services takes it.
