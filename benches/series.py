@@ -87,7 +87,8 @@ def restarts(kind: str, count: int, operations: str = "read write", **settings: 
 
 
 def faults(count: int, fault: Callable[[int], Json]) -> Job:
-    return Job(system({"db": {"raft": {}}}, users("db", 100), AVAILABLE, faults=[fault(i) for i in range(count)]))
+    """The expectation holds at both sizes. A refutation at only one would add the runs that look for the faults to blame."""
+    return Job(system({"db": {"raft": {}}}, users("db", 100), "linearizable", faults=[fault(i) for i in range(count)]))
 
 
 def briefly(family: str, count: int, **settings: Any) -> Job:

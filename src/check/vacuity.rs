@@ -58,14 +58,13 @@ fn some_read_follows(history: &History, since: impl Fn(&FirstWrites, u64) -> Opt
 }
 
 /// The objects that an operation wrote, if it was acknowledged.
-fn written(operation: &Operation) -> Vec<Key> {
-    match (&operation.request, &operation.outcome) {
-        (Request::Transaction(parts), Outcome::Ok(_)) => {
-            parts.iter().filter(|part| !part.is_read()).filter_map(Request::key).collect()
-        }
-        (request, _) if is_acknowledged_change(operation) => request.key().into_iter().collect(),
-        _ => Vec::new(),
-    }
+fn written(operation: &Operation) -> impl Iterator<Item = Key> {
+    let (parts, whole): (&[Request], _) = match (&operation.request, &operation.outcome) {
+        (Request::Transaction(parts), Outcome::Ok(_)) => (parts, None),
+        (request, _) if is_acknowledged_change(operation) => (&[], request.key()),
+        _ => (&[], None),
+    };
+    parts.iter().filter(|part| !part.is_read()).filter_map(Request::key).chain(whole)
 }
 
 /// Returns the objects whose state an operation observed.
@@ -101,7 +100,7 @@ pub(super) fn transactions_met(history: &History) -> bool {
             if is_write { &mut ends.of_writes } else { &mut ends.of_reads }.add(operation);
             has_met
         };
-        let has_met = writes.iter().filter(|key| use_of(key, true)).count();
+        let has_met = writes.filter(|key| use_of(key, true)).count();
         has_met + reads.iter().filter(|key| use_of(key, false)).count() > 0
     })
 }

@@ -66,7 +66,8 @@ impl<'h> Writers<'h> {
             Some(Written::Value(value)) => Some((value, index)),
             _ => None,
         };
-        let mut writes: Vec<(&Value, usize)> = operations.iter().filter_map(wrote).collect();
+        let mut writes: Vec<(&Value, usize)> = Vec::with_capacity(operations.len());
+        writes.extend(operations.iter().filter_map(wrote));
         writes.sort_by_key(|&(value, _)| value);
         let (values, operations) = writes.into_iter().unzip();
         Self { values, operations }

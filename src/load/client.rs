@@ -284,7 +284,8 @@ impl Client {
         session.running = Some(RunningOperation {
             planned,
             invoked: now,
-            contacts: Vec::with_capacity(1),
+            // Two take no more memory than one.
+            contacts: Vec::with_capacity(2),
             calls: Vec::with_capacity(1),
             step,
             span,

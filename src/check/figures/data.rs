@@ -17,15 +17,17 @@ const VISIBLE: u64 = BILLION / 1000 * 999;
 /// and `converged` is the time that they took to agree after the load and the faults had ended.
 #[must_use]
 pub fn service_figures(service: &str, history: &History, replicas: &[Replica], converged: Quantity) -> Vec<Figure> {
-    service_figures_since(service, history, replicas, converged, None)
+    let lost = lost_writes_describing(history, &FinalState::new(replicas), &|_| false).found.len();
+    service_figures_since(service, history, lost, converged, None)
 }
 
-/// As [`service_figures`]. If `warm_up` is given, adds the distribution of staleness from that time on.
+/// As [`service_figures`], for a known number of `lost` writes. If `warm_up` is given, adds the distribution of staleness from that
+/// time on.
 #[must_use]
 pub fn service_figures_since(
     service: &str,
     history: &History,
-    replicas: &[Replica],
+    lost: usize,
     converged: Quantity,
     warm_up: Option<Time>,
 ) -> Vec<Figure> {
@@ -33,7 +35,6 @@ pub fn service_figures_since(
     let stale = reads.iter().filter_map(|read| read.stale);
     let worst = stale.clone().map(|stale| stale.by).max();
     let behind = reads.iter().map(|read| read.versions_behind).max();
-    let lost = lost_writes_describing(history, &FinalState::new(replicas), &|_| false).found.len();
     let visible = visible_after(&reads, VISIBLE);
     let figure = |name, quantity| Figure { name, subject: Subject::Service(service.into()), quantity };
     let mut figures = vec![

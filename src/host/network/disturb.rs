@@ -108,7 +108,8 @@ impl Simulation {
     /// includes `contact` if that node is running.
     #[must_use]
     pub fn reachable(&self, contact: NodeId) -> NodeSet {
-        self.running_nodes().reachable_from(contact, &self.cut_off_from(contact))
+        let cut = self.cut_off_from(&[contact]).pop().map(|(_, cut)| cut).unwrap_or_default();
+        self.running_nodes().reachable_from(contact, &cut)
     }
 
     /// Returns the nodes that no fault keeps down or pauses.
@@ -118,12 +119,19 @@ impl Simulation {
         self.nodes().filter(|&node| !self.is_taken_out(node)).collect()
     }
 
-    /// Returns the nodes with which `contact` cannot exchange messages in both directions.
+    /// Returns the contacts that cannot exchange messages in both directions with some nodes, each with those nodes.
     #[doc(hidden)]
     #[must_use]
-    pub fn cut_off_from(&self, contact: NodeId) -> NodeSet {
-        let is_caller = self.core.nodes[contact.0 as usize].service == CLIENT;
-        self.core.network.faults.cut_off_from(contact, is_caller, self.now())
+    pub fn cut_off_from(&self, contacts: &[NodeId]) -> Vec<(NodeId, NodeSet)> {
+        let faults = &self.core.network.faults;
+        if !faults.may_cut_off() {
+            return Vec::new();
+        }
+        let with_cut = |&contact: &NodeId| {
+            let is_caller = self.core.nodes[contact.0 as usize].service == CLIENT;
+            (contact, faults.cut_off_from(contact, is_caller, self.now()))
+        };
+        contacts.iter().map(with_cut).filter(|(_, cut)| !cut.is_empty()).collect()
     }
 
     /// Drops or holds an arriving packet if its link is cut or clogged, and returns whether it did.

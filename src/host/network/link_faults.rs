@@ -304,6 +304,11 @@ impl LinkFaults {
         self.held.len()
     }
 
+    /// Whether any node can be [cut off](Self::cut_off_from) from another.
+    pub(crate) fn may_cut_off(&self) -> bool {
+        !(self.stalled.is_empty() && self.rules.is_empty() && self.cuts.is_empty())
+    }
+
     /// Returns the nodes that are cut off from `node` in either direction. If it `is_caller`, only its calls count on the outgoing
     /// links.
     pub(crate) fn cut_off_from(&self, node: NodeId, is_caller: bool, now: Time) -> NodeSet {

@@ -11,8 +11,8 @@ impl ServiceEvidence<'_> {
     /// stores. The result is empty unless the clients' history is partial.
     pub(crate) fn exported(services: &[Self], checks: &[Check]) -> Vec<(String, String, History)> {
         let is_named = |service: &Self| checks.iter().any(|check| check.service.as_deref() == Some(service.name));
-        let services =
-            services.iter().filter(|it| it.scenario.has_partial_history() && (it.is_called || is_named(it)));
+        let is_partial = services.first().is_some_and(|it| it.scenario.has_partial_history());
+        let services = services.iter().filter(|it| is_partial && (it.is_called || is_named(it)));
         let parts = services.flat_map(|it| if it.parts.is_empty() { std::slice::from_ref(it) } else { &it.parts });
         let export = |part: &Self| {
             let stores = part.scope.answering.iter().map(|&store| part.scenario.services[store].name.as_str());

@@ -49,9 +49,7 @@ impl Reach {
 
     /// Records the current connections. Call this after any event that may have changed them.
     pub(crate) fn look(&mut self, simulation: &Simulation) {
-        let cuts = self.contacts.iter().map(|&node| (node, simulation.cut_off_from(node)));
-        let now =
-            Epoch { running: simulation.running_nodes(), cuts: cuts.filter(|(_, cut)| !cut.is_empty()).collect() };
+        let now = Epoch { running: simulation.running_nodes(), cuts: simulation.cut_off_from(&self.contacts) };
         match self.epochs.last_mut() {
             Some((_, last)) if *last == now => {}
             Some((at, last)) if *at == simulation.now() => *last = now,

@@ -199,17 +199,22 @@ impl Settling {
     }
 }
 
-/// Whether the live replicas of a service agree. Usually they all report the same entries, which avoids computing which replica
-/// is responsible for which key.
+/// Whether the live replicas of a service agree. Usually those of each shard report the same entries, which avoids computing which
+/// replica is responsible for which key.
 fn agree(scenario: &Scenario, (service, holder): (usize, usize), simulation: &Simulation) -> bool {
-    let holder = &scenario.services[holder].name;
-    let nodes = simulation.replicas(holder).filter(|&node| simulation.is_up(node));
-    let mut views = nodes.map(|node| simulation.inspect(node).entries);
+    let holder = &scenario.services[holder];
+    let nodes: Vec<_> = simulation.replicas(&holder.name).collect();
+    holder.groups(&nodes).all(|group| show_the_same(group, simulation))
+        || live_replicas(scenario, service, simulation).is_none_or(|replicas| diverged(&replicas).is_empty())
+}
+
+/// Whether the live ones among these nodes report the same keys and values.
+fn show_the_same(nodes: &[NodeId], simulation: &Simulation) -> bool {
+    let live = nodes.iter().filter(|&&node| simulation.is_up(node));
+    let mut views = live.map(|&node| simulation.inspect(node).entries);
     let Some(first) = views.next() else { return true };
     let same = |(one, other): (&(Key, u64, Value), &(Key, u64, Value))| (one.0, &one.2) == (other.0, &other.2);
-    let shows_the_same = |entries: Vec<_>| entries.len() == first.len() && entries.iter().zip(&first).all(same);
-    views.all(shows_the_same)
-        || live_replicas(scenario, service, simulation).is_none_or(|replicas| diverged(&replicas).is_empty())
+    views.all(|entries| entries.len() == first.len() && entries.iter().zip(&first).all(same))
 }
 
 /// How many operations a script has.

@@ -329,7 +329,10 @@ impl HandlerNode {
             message.terms = message.terms.for_call(group);
             if !self.remembers(message.terms.idempotency, cx) {
                 let origin = Origin::Group { partition, offset };
-                self.accept(ActiveRequest::of_message(origin, span, (message, headers.for_call(group))), cx);
+                self.accept(
+                    Box::new(ActiveRequest::of_message(origin, span, (message, headers.for_call(group)))),
+                    cx,
+                );
             } else if let Some(consumer) = &mut self.consumer {
                 consumer.end_message((partition, offset), (span, true), cx);
             }

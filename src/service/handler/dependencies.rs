@@ -14,7 +14,8 @@ pub(super) fn answering(steps: &[StepSpec]) -> Option<&str> {
         StepSpec::Call(call) => call.side.is_none().then_some(Some(call.service.as_str())),
         StepSpec::All { branches, .. } => branches.first().and_then(|first| answering(first)).map(Some),
         choice => {
-            let branches = choice.branches().into_iter().filter(|steps| !always_fail(steps));
+            let branches = Some(choice.branches()).filter(|branches| !branches.is_empty())?;
+            let branches = branches.into_iter().filter(|steps| !always_fail(steps));
             let services: BTreeSet<_> = branches.map(answering).collect();
             services.iter().any(Option::is_some).then(|| services.into_iter().reduce(|_, _| None).flatten())
         }

@@ -10,9 +10,9 @@ use super::node::{ActiveRequest, EXPIRED, EXPIRED_IN_LINE, HandlerNode, HandlerT
 
 impl HandlerNode {
     #[inline(always)]
-    pub(super) fn accept(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
+    pub(super) fn accept(&mut self, job: Box<ActiveRequest>, cx: &mut Context<'_, Self>) {
         let number = self.number();
-        self.jobs.insert(number, Box::new(job));
+        self.jobs.insert(number, job);
         self.admit(number, cx);
         self.measure(cx);
     }

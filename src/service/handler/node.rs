@@ -23,7 +23,7 @@ use super::program::HandlerProgram;
 use super::renewal::Renewals;
 use super::saga::Saga;
 use super::side_call::OutgoingRequest;
-use super::strand::{Awaited, Parent, Strand};
+use super::strand::{Awaited, Parent, Strand, StrandNumbers};
 use super::worker::QueueCall;
 use super::{Deadlines, HandlerSpec, Work};
 
@@ -133,7 +133,7 @@ pub(super) struct ActiveRequest {
     pub(super) has_effect: bool,
     pub(super) saga: Saga,
     /// Its strands, some of which may have ended.
-    pub(super) strands: Vec<u64>,
+    pub(super) strands: StrandNumbers,
 }
 
 /// The timers of a handler.
@@ -271,14 +271,14 @@ impl HandlerNode {
             line.settle(permit, feedback, now);
         }
         if self.has_claims {
-            job.strands.iter().for_each(|&strand| self.give_lease_back(strand, cx));
-            job.strands.iter().rev().for_each(|&strand| self.unlock((strand, job.span), usize::MAX, cx));
+            job.strands.iter().for_each(|strand| self.give_lease_back(strand, cx));
+            job.strands.iter().rev().for_each(|strand| self.unlock((strand, job.span), usize::MAX, cx));
         }
-        if let [strand] = job.strands[..] {
+        if let Some(strand) = job.strands.only() {
             self.strands.remove(strand);
             return;
         }
-        let left = job.strands.iter().filter_map(|&strand| Some((strand, self.strands.remove(strand)?)));
+        let left = job.strands.iter().filter_map(|strand| Some((strand, self.strands.remove(strand)?)));
         let left: Vec<_> = left.collect();
         cx.internals()
             .end_branches(left.iter().filter(|(_, strand)| strand.parent.is_some_and(Parent::is_strand)).count());
@@ -349,7 +349,7 @@ impl Node for HandlerNode {
             return cx.reply(id, Reply::NotDone(NotDone::Failed));
         }
         let trail = Trail { hops: passed.hops + 1, ..passed };
-        let job = ActiveRequest {
+        let job = Box::new(ActiveRequest {
             origin,
             span: id.into(),
             request,
@@ -362,10 +362,10 @@ impl Node for HandlerNode {
             permits: Vec::new(),
             has_effect: false,
             saga: Saga::default(),
-            strands: Vec::with_capacity(1),
-        };
+            strands: StrandNumbers::default(),
+        });
         match probe {
-            Some(is_liveness) => self.accept_probe(job, is_liveness, cx),
+            Some(is_liveness) => self.accept_probe(*job, is_liveness, cx),
             None => self.accept(job, cx),
         }
     }

@@ -14,7 +14,7 @@ use partita_host::{Context, Request};
 
 use super::node::{ActiveRequest, HandlerNode, Origin};
 use super::side_call::{OutgoingRequest, outgoing, repetitions};
-use super::strand::Parent;
+use super::strand::{Parent, StrandNumbers};
 
 /// The names of the counts of compensations that were begun, and of those that have failed.
 pub(super) const COMPENSATIONS: &str = "compensations";
@@ -61,7 +61,7 @@ impl HandlerNode {
             span: job.span.incidental(),
             expires: u64::MAX,
             permits: Vec::new(),
-            strands: Vec::new(),
+            strands: StrandNumbers::default(),
             saga: Saga { calls, has_begun: false },
             ..job.clone()
         })

@@ -69,6 +69,31 @@ impl Strand {
     }
 }
 
+/// The strands of a request, in the order in which they began. Most requests have only one, which needs no allocation.
+#[derive(Clone, Debug, Default)]
+pub(super) struct StrandNumbers {
+    first: Option<u64>,
+    later: Vec<u64>,
+}
+
+impl StrandNumbers {
+    fn push(&mut self, number: u64) {
+        match self.first {
+            None => self.first = Some(number),
+            Some(_) => self.later.push(number),
+        }
+    }
+
+    pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = u64> {
+        self.first.into_iter().chain(self.later.iter().copied())
+    }
+
+    /// Returns the strand, if there is exactly one.
+    pub(super) fn only(&self) -> Option<u64> {
+        self.first.filter(|_| self.later.is_empty())
+    }
+}
+
 /// The strand that goes on when a strand and its siblings have ended.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Parent {
@@ -302,7 +327,7 @@ impl HandlerNode {
         let (span, key) = (job.span, job.terms.idempotency);
         // A strand has a higher number than its parent, so the list stays sorted.
         let mut below = vec![parent];
-        for &strand in &job.strands {
+        for strand in job.strands.iter() {
             if let Some(Parent::Fork(above, _) | Parent::Series(above)) =
                 self.strands.get(strand).and_then(|it| it.parent)
                 && below.binary_search(&above).is_ok()
@@ -360,7 +385,7 @@ impl HandlerNode {
             return;
         };
         // Parallel calls may still have an effect.
-        let may_change = strands.iter().any(|&strand| self.changing_call(strand, active).is_some());
+        let may_change = strands.iter().any(|strand| self.changing_call(strand, active).is_some());
         let (reason, kind) = failure;
         let (reply, usual) = match *has_effect || may_change {
             true => (Reply::Unknown(reason.to_owned()), FailureKind::Lost),

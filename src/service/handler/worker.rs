@@ -8,6 +8,7 @@ use partita_kernel::{Span, SplitMix64, Time};
 
 use super::Work;
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};
+use super::strand::StrandNumbers;
 
 /// How long a poll waits for a message, and the pause before a worker retries a queue that it cannot reach.
 const LONG_POLL: Span = Span::from_secs(20);
@@ -135,7 +136,7 @@ impl HandlerNode {
         }
         let heartbeats = receipt.and_then(|receipt| self.begin_heartbeats(node, receipt, cx));
         let origin = Origin::Queue { node, receipt, heartbeats };
-        self.accept(ActiveRequest::of_message(origin, cx.span(), (delivery.clone(), headers)), cx);
+        self.accept(Box::new(ActiveRequest::of_message(origin, cx.span(), (delivery.clone(), headers))), cx);
     }
 
     /// Whether the worker has already processed this message. If so, counts the duplicate.
@@ -165,7 +166,7 @@ impl ActiveRequest {
             permits: Vec::new(),
             has_effect: false,
             saga: super::saga::Saga::default(),
-            strands: Vec::new(),
+            strands: StrandNumbers::default(),
         }
     }
 }

@@ -308,7 +308,7 @@ impl<R: LogRecord> Log<R> {
             return;
         }
         let (mut data, mut last) = (Vec::with_capacity(group * RECORD_BYTES), self.last);
-        for record in self.pending.range(..group) {
+        for record in self.pending.iter().take(group) {
             last = write_record(record, last, &mut data);
         }
         self.under_way = group;
@@ -371,7 +371,8 @@ impl<R: LogRecord> Log<R> {
         if let Some((before, _)) = &mut self.replacement {
             *before -= group;
         }
-        let accepted = number(&mut self.accepted, self.pending.drain(..group));
+        let accepted =
+            number(&mut self.accepted, (0..group).map(|_| self.pending.pop_front().expect("the group is pending")));
         if accepted.is_empty() { LogEvent::Nothing } else { LogEvent::Accepted(accepted) }
     }
 

@@ -14,14 +14,23 @@ pub(super) struct LogOrder {
     applied: Vec<Request>,
 }
 
-impl Watch<RaftNode> for LogOrder {
+impl LogOrder {
     /// The first replica to learn that an entry is committed still has it in its log.
-    fn look(&mut self, _: NodeId, replica: &RaftNode) -> Vec<Breach> {
+    #[cold]
+    fn catch_up(&mut self, replica: &RaftNode) {
         while self.committed < replica.commit
             && let Some(entry) = replica.log.get(self.committed + 1)
         {
             self.committed += 1;
             self.applied.extend(entry.command.request());
+        }
+    }
+}
+
+impl Watch<RaftNode> for LogOrder {
+    fn look(&mut self, _: NodeId, replica: &RaftNode) -> Vec<Breach> {
+        if self.committed < replica.commit {
+            self.catch_up(replica);
         }
         Vec::new()
     }

@@ -43,8 +43,8 @@ impl Rounds {
 
     /// Records that a majority has answered a round, which also confirms earlier ones. Returns the reads that waited for them.
     fn confirm(&mut self, round: u64) -> Vec<WaitingRead> {
-        let confirmed = self.open.iter().take_while(|(number, _)| *number <= round).count();
-        if let Some((_, began)) = self.open.drain(..confirmed).next_back() {
+        while let Some(&(_, began)) = self.open.front().filter(|(number, _)| *number <= round) {
+            self.open.pop_front();
             self.confirmed_at = Some(began);
         }
         self.waiting.take_if(|(number, _)| *number <= round).map(|(_, reads)| reads).unwrap_or_default()
@@ -122,10 +122,12 @@ impl RaftNode {
     /// Closes the rounds that a majority has answered by now.
     pub(super) fn close_rounds(&mut self, cx: &mut Cx<'_>) {
         let Role::Leader(leadership) = &mut self.role else { return };
-        if leadership.rounds.open.is_empty() {
+        let Some(&(oldest, _)) = leadership.rounds.open.front() else { return };
+        let (me, majority, members) = (cx.me(), self.members.majority(), self.members.current());
+        // Most calls end here, without a search of the members.
+        if leadership.peers.iter().filter(|peer| peer.round >= oldest).count() + 1 < majority {
             return;
         }
-        let (me, majority, members) = (cx.me(), self.members.majority(), self.members.current());
         let answered = |round: u64| {
             let others = leadership.peers.iter().filter(|peer| peer.round >= round && members.contains(&peer.id));
             others.count() + usize::from(members.contains(&me))

@@ -16,13 +16,9 @@ impl ServiceEvidence<'_> {
         if let Some(consumers) = &self.of_consumers
             && let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes")
         {
-            lost.quantity = consumers.lost_writes();
+            lost.quantity = Quantity::Count(consumers.missing_writes().lost.len() as u64);
         }
         figures
-    }
-
-    fn lost_writes(&self) -> Quantity {
-        Quantity::Count(self.missing_writes().lost.len() as u64)
     }
 
     fn own_figures(
@@ -31,25 +27,8 @@ impl ServiceEvidence<'_> {
         warm_up: Option<Time>,
     ) -> Vec<Figure> {
         let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
-        let mut figures = service_figures_since(
-            self.name,
-            self.history(),
-            &self.replicas,
-            converged(&self.replicas, agree),
-            warm_up,
-        );
-        // Services in front of stores may hold writes back, or spread them over several stores.
-        let is_exact = |lost: &Figure| {
-            let may_discard = self.scenario.services[self.scope.holder].what.declaration().discards_writes();
-            lost.quantity == Quantity::Count(0)
-                && self.has_one_store()
-                && !may_discard
-                && self.dropped_writes().lost.is_empty()
-        };
-        if let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes" && !is_exact(figure)) {
-            lost.quantity = self.lost_writes();
-        }
-        figures
+        let (lost, converged) = (self.missing_writes().lost.len(), converged(&self.replicas, agree));
+        service_figures_since(self.name, self.history(), lost, converged, warm_up)
     }
 
     fn figures_of_parts(&self) -> Vec<Figure> {

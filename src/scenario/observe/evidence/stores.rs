@@ -155,7 +155,7 @@ impl<'a> ServiceEvidence<'a> {
         let (mut missing, mut unseen) = (MissingWrites::default(), BTreeSet::new());
         for evidence in stores {
             let (absent, compared) = evidence.lost(&evidence.history, self);
-            let mut compared: BTreeSet<_> = compared.into_iter().gather();
+            let mut compared: BTreeSet<_> = compared.into_iter().collect();
             let due = evidence.history.operations.iter().enumerate().filter(|(_, it)| is_acknowledged_write(it));
             unseen.extend(due.map(|(write, _)| write).filter(|write| !compared.contains(write)));
             missing.compared.append(&mut compared);
