@@ -57,7 +57,7 @@ pub(super) fn objects_by(history: &History, object: impl Fn(&Request) -> Option<
     let mut objects: BTreeMap<Key, Vec<usize>> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {
         if let Some(key) = object(&operation.request) {
-            objects.entry(key).or_default().push(index);
+            objects.entry(key).or_insert_with(|| Vec::with_capacity(4)).push(index);
         }
     }
     if !history.operations.is_sorted_by_key(|operation| operation.invoked) {

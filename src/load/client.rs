@@ -272,6 +272,9 @@ impl Client {
         }
         let shard = self.targets.shard_for(&request);
         let asks = self.targets.if_listed(shard, planned.asks);
+        if let Some(guarded) = &mut self.guarded {
+            guarded.begin(place, (&request, reads), timeout, asks.or(prefer), now);
+        }
         let session = self.session(place, Some(shard));
         session.began += 1;
         let attempt = if is_spread {
@@ -280,7 +283,7 @@ impl Client {
             asks.into_iter().for_each(|target| session.driver.turn_to(target));
             session.driver.begin(&request, timeout)
         };
-        let step = OperationStep { request: request.clone(), began: now, seen: None };
+        let step = OperationStep { request, began: now, seen: None };
         session.running = Some(RunningOperation {
             planned,
             invoked: now,
@@ -290,9 +293,7 @@ impl Client {
             step,
             span,
         });
-        let Some(guarded) = &mut self.guarded else { return Some(attempt) };
-        guarded.begin(place, (&request, reads), timeout, asks.or(prefer), now);
-        None
+        self.guarded.is_none().then_some(attempt)
     }
 
     /// Notes that the session's operation is sent to a node, and returns the request and its terms.

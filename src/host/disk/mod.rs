@@ -290,7 +290,7 @@ impl Disk {
     fn change(&mut self, change: DiskChange) {
         self.cached.apply(&change);
         let unsynced = match change.file() {
-            Some(file) => self.unsynced_contents.entry(file).or_default(),
+            Some(file) => self.unsynced_contents.entry(file).or_insert_with(|| Vec::with_capacity(4)),
             None => &mut self.unsynced_names,
         };
         unsynced.push((self.next, change));
@@ -300,7 +300,8 @@ impl Disk {
     fn sync(&mut self, file: FileId) {
         let of_names = std::mem::take(&mut self.unsynced_names);
         // Keep the allocation for the file's next writes.
-        let of_content = self.unsynced_contents.entry(file).or_default();
+        let mut none = Vec::new();
+        let of_content = self.unsynced_contents.get_mut(&file).unwrap_or(&mut none);
         // In this order a file's creation comes before its content. The file has a name now, so none of the changes
         // of names removes it.
         for (_, change) in of_names.iter().chain(of_content.iter()) {

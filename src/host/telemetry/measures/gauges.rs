@@ -33,21 +33,16 @@ impl Core {
     }
 
     pub(crate) fn set_gauge(&mut self, node: NodeId, name: &'static str, value: u64) {
-        let gauges = &mut self.measures.node_mut(node).0.gauges;
-        let place = match place_of(gauges, name) {
-            Some(place) if gauges[place].1.level.value() == value => return,
-            Some(place) => place,
-            None => add_gauge(gauges, name),
-        };
         self.period();
         let now = self.now();
         let (accumulators, periods) = self.measures.node_mut(node);
+        let place = place_of(&accumulators.gauges, name).unwrap_or_else(|| add_gauge(&mut accumulators.gauges, name));
         let (name, NodeGauge { ref mut level, is_line, is_backlog }) = accumulators.gauges[place];
         let before = level.value();
-        level.set(value, now, periods);
         if before == value {
             return;
         }
+        level.set(value, now, periods);
         let changed = |sum: u64| sum.saturating_sub(before).saturating_add(value);
         if is_line {
             accumulators.line.set(changed(accumulators.line.value()), now, periods);
