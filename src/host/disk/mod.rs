@@ -299,8 +299,8 @@ impl Disk {
 
     fn sync(&mut self, file: FileId) {
         let of_names = std::mem::take(&mut self.unsynced_names);
-        // Keep the allocation for the file's next writes.
         let mut none = Vec::new();
+        // Keep the allocation for the file's next writes.
         let of_content = self.unsynced_contents.get_mut(&file).unwrap_or(&mut none);
         // In this order a file's creation comes before its content. The file has a name now, so none of the changes
         // of names removes it.
