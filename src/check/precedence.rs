@@ -57,6 +57,7 @@ pub(super) fn objects_by(history: &History, object: impl Fn(&Request) -> Option<
     let mut objects: BTreeMap<Key, Vec<usize>> = BTreeMap::new();
     for (index, operation) in history.operations.iter().enumerate() {
         if let Some(key) = object(&operation.request) {
+            // Allocating at once takes fewer instructions than the first growth of an empty vector.
             objects.entry(key).or_insert_with(|| Vec::with_capacity(4)).push(index);
         }
     }

@@ -1,25 +1,24 @@
 //! The state of a simulation except the nodes' own values; handlers act on it through their context.
 
+mod open_calls;
+mod outbox;
+
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use partita_kernel::{
-    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, Stream, Streams, Time, Trace, stable_hash,
-    stable_hash_str,
+    Agenda, EventClass, EventId, Fact, FateKey, Full, Purpose, Span, Stream, Streams, Time, Trace, stable_hash_str,
 };
 
-use crate::calls::call::{OpenCall, OpenCalls};
-use crate::calls::call_packet::{CallPacket, Expiry};
+use crate::calls::call::OpenCalls;
+use crate::calls::call_packet::CallPacket;
 use crate::calls::connections::OpenConnections;
 use crate::calls::key_table::KeyTable;
-use crate::clocks::clock_faults::ClockInfluence;
-use crate::event::{Body, Event, Outgoing, Packet, Task, TimerHandle, class};
-use crate::network::{Network, next_ordinal};
+use crate::event::{Body, Event, Outgoing, Task, TimerHandle, class};
+use crate::network::Network;
 use crate::point::Point;
 use crate::pool::Pool;
 use crate::processes::parts::{NodeParts, NodeState};
 use crate::processes::probes::OpenProbes;
-use crate::processes::run_queue::{Job, JobEnd};
 use crate::telemetry::measures::Accumulators;
 use crate::telemetry::readings::Readings;
 use crate::telemetry::record::{Census, Tag};
@@ -27,8 +26,7 @@ use crate::telemetry::sign::TriggerWatches;
 use crate::telemetry::spans::SpanRecorder;
 use crate::telemetry::tally::{Tally, Touch};
 use crate::{
-    Breach, CallError, CallId, Directory, DiskOperation, DropCause, FaultId, GuardAccount, NodeId, Reply, Request,
-    RoleTaken, Stamp, Terms, Violation,
+    Breach, Directory, DiskOperation, DropCause, FaultId, GuardAccount, NodeId, RoleTaken, Stamp, Violation,
 };
 
 /// The cause of an event that has none inside the run.
@@ -313,212 +311,10 @@ impl Core {
         self.trace.keep(fact, Some(cause), &label);
     }
 
-    /// Ends a handler. Its output is sent now, or when its work ends.
-    #[inline]
-    pub(crate) fn finish(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
-        if self.moment.work.is_zero() && self.nodes[node.0 as usize].is_plain {
-            match self.outbox[..] {
-                [] => {}
-                [Outgoing::Send { to, body }] => {
-                    self.outbox.clear();
-                    self.send(node, to, body, bodies);
-                }
-                _ => self.flush(node, bodies),
-            }
-        } else {
-            self.finish_with_care(node, bodies);
-        }
-    }
-
-    #[cold]
-    fn finish_with_care(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
-        if self.falls_ill(node) {
-            let effects = std::mem::take(&mut self.outbox);
-            self.discard(&effects, bodies);
-            return;
-        }
-        let leaves = |effect: &&Outgoing| matches!(effect, Outgoing::Send { to, .. } if *to != node);
-        let sent = self.outbox.iter().filter(leaves).count() as u64;
-        let (work, part) = (self.moment.work, self.part(node));
-        let work = work + part.send_cpu.times(sent);
-        if work.is_zero() && part.cpu.is_zero() {
-            return self.flush(node, bodies);
-        }
-        let slowness = part.ails.slowness_ppb(part.slowness_ppb);
-        let cost = scale(part.cpu, slowness) + scale(work, slowness);
-        self.touch_slowdowns(node);
-        self.begin_work(node, cost);
-    }
-
-    fn begin_work(&mut self, node: NodeId, cost: Span) {
-        let effects = std::mem::take(&mut self.outbox);
-        let ends_at = self.now() + cost;
-        let cause = self.moment.record;
-        let run = &mut self.part(node).run;
-        let job = run.begin(Job { cause, effects, ends: JobEnd::At(ends_at, None) });
-        let event = self.schedule(ends_at, class::WORK, node, Event::WorkDone { node, job });
-        let run = &mut self.part(node).run;
-        if let Some(job) = &mut run.jobs[job as usize] {
-            job.ends = JobEnd::At(ends_at, event);
-        }
-        let is_held = run.is_held();
-        self.state(node).is_held = is_held;
-        self.measure_cores(node);
-    }
-
-    /// Executes everything in the outbox.
-    #[inline(never)]
-    pub(crate) fn flush(&mut self, node: NodeId, bodies: &mut dyn Bodies) {
-        let mut next = 0;
-        while let Some(effect) = self.outbox.get(next) {
-            match *effect {
-                Outgoing::Send { to, body } => self.send(node, to, body, bodies),
-                Outgoing::Disk { operation, slot } => self.start_disk(node, operation, slot),
-                Outgoing::Compute { id, work } => self.compute(node, id, work),
-            }
-            next += 1;
-        }
-        self.outbox.clear();
-    }
-
-    /// Frees the payloads of effects that will not be executed.
-    pub(crate) fn discard(&mut self, effects: &[Outgoing], bodies: &mut dyn Bodies) {
-        for effect in effects {
-            match *effect {
-                Outgoing::Send { body, .. } => self.free(body, bodies),
-                Outgoing::Disk { slot, .. } => drop(self.disk_operations.take(slot)),
-                Outgoing::Compute { .. } => {}
-            }
-        }
-    }
-
-    fn free(&mut self, body: Body, bodies: &mut dyn Bodies) {
-        match body {
-            Body::Message(slot) => bodies.discard(slot),
-            Body::Call(slot) => drop(self.posts.take(slot)),
-        }
-    }
-
-    /// Sends a packet into the network.
-    #[inline(never)]
-    pub(crate) fn send(&mut self, from: NodeId, to: NodeId, body: Body, bodies: &mut dyn Bodies) {
-        self.census.sent += 1;
-        let ordinal = next_ordinal(&mut self.nodes, from, to);
-        match self.network.mere_delay(&self.nodes, (from, to), ordinal) {
-            Some(delay) => {
-                let packet = Packet { from, to, cause: self.moment.record, number: ordinal * 2, body };
-                self.schedule_inline(self.now() + delay, class::DELIVERY, to, Event::Arrive(packet));
-            }
-            None => self.send_by_fate((from, to), ordinal, body, bodies),
-        }
-    }
-
-    /// Drops a packet: counts it, records it, and frees its payload. Returns the trace record.
-    pub(crate) fn drop_packet(&mut self, packet: Packet, cause: DropCause, bodies: &mut dyn Bodies) -> u64 {
-        *self.census.dropped.entry(cause.name()).or_default() += 1;
-        let fault = match cause {
-            // Blame the earliest active crash, as with cuts; none if the node is only not ready yet.
-            DropCause::ReceiverDown | DropCause::Refused(None) => {
-                self.part(packet.to).crashes.first().map(|holder| holder.fault)
-            }
-            cause => cause.fault(),
-        };
-        if let Some(fault) = fault {
-            self.touch(fault, Touch::of(packet.body), 1);
-            *self.killed.entry(fault).or_default() += 1;
-        }
-        if let DropCause::Cut(fault) = cause {
-            self.back_off(packet, fault);
-        }
-        self.span_drop(packet, cause, fault);
-        let (payload, label) = match packet.body {
-            Body::Message(slot) => (bodies.hash(slot), self.trace.is_keeping().then(|| bodies.label(slot))),
-            Body::Call(slot) => {
-                let call = self.posts.get(slot);
-                let label = self.trace.is_keeping().then(|| call.label());
-                (stable_hash(call), label)
-            }
-        };
-        let about = (packet.to, packet.from, packet.number * 16 + cause.number(), payload);
-        let name = fault.and_then(|fault| self.fault_names.get(&fault).filter(|_| label.is_some())).cloned();
-        let label = || format!("{}\t{}", label.unwrap_or_default(), name.unwrap_or_default());
-        let record = self.enter(Tag::Drop, about, packet.cause, label);
-        self.free(packet.body, bodies);
-        record
-    }
-
     /// Records the invariants that a node breaks after the current event.
     pub(crate) fn note_breaches(&mut self, node: NodeId, breaches: Vec<Breach>) {
         let (at, record) = (self.now(), self.moment.record);
         self.violations.extend(breaches.into_iter().map(|breach| Violation { at, record, node, breach }));
-    }
-
-    /// Opens a call from a node or a client, and returns its id and its request packet.
-    pub(crate) fn open_call(
-        &mut self,
-        caller: NodeId,
-        callee: NodeId,
-        request: Arc<(Request, Terms)>,
-        timeout: Span,
-        tag: u64,
-    ) -> (CallId, Body) {
-        self.touch_clocks(caller, ClockInfluence::Rate, Touch::ClockReadings, 1);
-        let now = self.now();
-        let clock = &self.part(caller).clock;
-        let gives_up = clock.monotonic_at(now).saturating_add(timeout.as_nanos());
-        let at = clock.when_monotonic(now, gives_up);
-        let cause = self.moment.record;
-        let call = self.calls.next_id();
-        let deadline = self.schedule_give_up(caller, call, at);
-        let (received, pool, trail) = (false, None, None);
-        self.calls.open(call, OpenCall { caller, callee, cause, tag, gives_up, deadline, received, pool, trail });
-        self.span_call(call, (caller, callee), &request);
-        self.measure_call(call, (caller, callee), &request);
-        self.calls.note_asked((caller, callee), &request, now);
-        let packet =
-            CallPacket::Request { call, request, expires: Expiry::In(timeout), headers: crate::Headers::default() };
-        (call, Body::Call(self.posts.put(packet)))
-    }
-
-    /// Converts the time left of an arriving request to a deadline on the callee's clock, so that waiting there counts.
-    pub(crate) fn stamp(&mut self, callee: NodeId, body: Body) {
-        let now = self.now();
-        if let Body::Call(slot) = body
-            && let CallPacket::Request { expires, .. } = self.posts.get_mut(slot)
-            && let Expiry::In(left) = *expires
-        {
-            let clock = &self.parts[callee.0 as usize].clock;
-            *expires = Expiry::At(clock.monotonic_at(now).saturating_add(left.as_nanos()));
-        }
-    }
-
-    /// Schedules the timeout of a call, and returns its time and its event.
-    fn schedule_give_up(&mut self, caller: NodeId, call: CallId, at: Time) -> Option<(Time, EventId)> {
-        Some((at, self.schedule(at, class::TIMER, caller, Event::CallTimeout { call })?))
-    }
-
-    /// Reschedules the timeouts of a caller's calls after its clock has changed, and returns how many moved.
-    pub(crate) fn reschedule_calls(&mut self, caller: NodeId) -> u64 {
-        let moved = self.calls.moved(caller, &self.parts[caller.0 as usize].clock, self.agenda.now());
-        for &(call, event, at) in &moved {
-            self.agenda.cancel(event);
-            let deadline = self.schedule_give_up(caller, call, at);
-            self.calls.get_mut(call).into_iter().for_each(|open| open.deadline = deadline);
-        }
-        moved.len() as u64
-    }
-
-    /// Sends the answer to a call: a reply, or an error from the host.
-    pub(crate) fn answer_call(
-        &mut self,
-        from: NodeId,
-        to: NodeId,
-        call: CallId,
-        result: Result<Reply, CallError>,
-        bodies: &mut dyn Bodies,
-    ) {
-        let body = Body::Call(self.posts.put(CallPacket::Answer { call, result, seen: None }));
-        self.send(from, to, body, bodies);
     }
 
     /// Cancels the pending operations of a node's drive in a crash.

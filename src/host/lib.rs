@@ -18,9 +18,9 @@
 //! # The path of a message
 //!
 //! 1. `context.rs`: `Context::send` stores the message in its service's pool (`pool.rs`) and an effect in the outbox.
-//! 2. `core.rs`: when the handler returns, `Core::finish` sends the outbox. If the handler has cost processor time,
+//! 2. `core/outbox.rs`: when the handler returns, `Core::finish` sends the outbox. If the handler has cost processor time,
 //!    the outbox becomes a job (`run_queue.rs`) and leaves when the job ends.
-//! 3. `core.rs`: `Core::send` asks `Network::mere_delay` for the latency. A message that is only delayed becomes an
+//! 3. `core/outbox.rs`: `Core::send` asks `Network::mere_delay` for the latency. A message that is only delayed becomes an
 //!    `Event::Arrive` at the time of its arrival.
 //! 4. `disturb.rs`: loss, duplication, corruption, and the active faults of the link (`link_faults.rs`).
 //! 5. `simulation.rs`: `Simulation::advance` takes the next event; `arrive` drops the message if its link is cut or
@@ -32,8 +32,9 @@
 //! This layer knows nothing of JSON, scenarios, checkers or stores. Clients are ends of links without a process;
 //! layer 4 decides what they do.
 
-// First, so that the documentation of `Context` begins with its essential methods.
+// First, so that the documentation of `Context` begins with its essential methods, and then the advanced ones.
 mod context;
+mod context_advanced;
 
 mod builder;
 mod calls;

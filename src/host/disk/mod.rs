@@ -290,6 +290,7 @@ impl Disk {
     fn change(&mut self, change: DiskChange) {
         self.cached.apply(&change);
         let unsynced = match change.file() {
+            // Allocating at once takes fewer instructions than the first growth of an empty vector.
             Some(file) => self.unsynced_contents.entry(file).or_insert_with(|| Vec::with_capacity(4)),
             None => &mut self.unsynced_names,
         };

@@ -46,10 +46,16 @@ impl ActiveRequest {
 }
 
 impl HandlerNode {
-    pub(super) fn accept_probe(&mut self, job: ActiveRequest, is_liveness: bool, cx: &mut Context<'_, Self>) {
+    pub(super) fn accept_probe(
+        &mut self,
+        mut job: Box<ActiveRequest>,
+        is_liveness: bool,
+        cx: &mut Context<'_, Self>,
+    ) {
         let number = self.number();
         self.probes.insert(number);
-        self.jobs.insert(number, Box::new(ActiveRequest { request: PROBE_READ, ..job }));
+        job.request = PROBE_READ;
+        self.jobs.insert(number, job);
         let strand = self.begin(number, None, self.program.probe_starts[usize::from(is_liveness)]);
         self.go_on(strand, cx);
     }

@@ -365,7 +365,7 @@ impl Node for HandlerNode {
             strands: StrandNumbers::default(),
         });
         match probe {
-            Some(is_liveness) => self.accept_probe(*job, is_liveness, cx),
+            Some(is_liveness) => self.accept_probe(job, is_liveness, cx),
             None => self.accept(job, cx),
         }
     }
