@@ -345,14 +345,17 @@ fn a_queue_that_overflows_behind_a_pause_is_the_pause_s_doing() {
 
 /// Some bytes that are read have rotted: with a checksum per record, the log is cut there.
 #[test]
-fn what_rots_is_lost_and_the_report_says_that_the_disk_lied() {
+fn what_rots_is_lost_and_the_report_names_the_disk() {
     let rot = r#"{ "id": "rot", "bit_rot": { "where": ["store-0"], "at": "1s", "for": "2s" } },
                  { "id": "again", "restart": { "where": ["store-0"], "at": "2s" } }"#;
     let lost = |faults: &str| {
         let text = scenario(SINGLE, faults).replace(r#""always": ["#, r#""always": ["linearizable", "#);
         let run = run(&read(&text), 7);
         let check = run.checks.iter().find(|check| check.name == "linearizable").expect("judged");
-        (check.verdict.name(), run.notes.iter().any(|note| note.contains("The disk of \"store-0\" lied")))
+        (
+            check.verdict.name(),
+            run.notes.iter().any(|note| note.contains("The disk of \"store-0\" did not keep what was synced")),
+        )
     };
     assert_eq!(lost(rot), ("refuted", true));
     assert_eq!(lost(r#"{ "restart": { "where": ["store-0"], "at": "2s" } }"#), ("holds", false));

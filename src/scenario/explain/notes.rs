@@ -88,7 +88,7 @@ fn disk_notes(simulation: &Simulation) -> Vec<String> {
         let files: Vec<_> = simulation.disk(node).damaged().collect();
         let name = simulation.name(node);
         (!files.is_empty())
-            .then(|| format!("The disk of \"{name}\" lied: it did not keep what was synced to {}.", files.join(", ")))
+            .then(|| format!("The disk of \"{name}\" did not keep what was synced to {}.", files.join(", ")))
     };
     simulation.nodes().filter_map(note).collect()
 }
