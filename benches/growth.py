@@ -119,29 +119,38 @@ def summary(runs: list[tuple[float, float]]) -> str:
 
 
 def job_cost(program: str, job: Job) -> tuple[float, float]:
-    """Returns the least user time of a few runs in seconds, and the peak memory in megabytes."""
-    costs: list[tuple[float, float]] = []
-    while len(costs) < 3 and sum(seconds for seconds, _ in costs) < 1:
-        with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+") as errors:
-            for name, text in (job.files | {"s.json": json.dumps(job.scenario, indent=1)}).items():
-                Path(folder, name).write_text(text)
-            command = [str(Path(program).resolve()), *job.command.split()]
-            with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=errors) as process:
-                _, status, usage = os.wait4(process.pid, 0)
-            # A run may be refuted or inconclusive, but the command must be valid.
-            if os.waitstatus_to_exitcode(status) not in (0, 1, 3):
-                errors.seek(0)
-                sys.exit(f"partita {job.command} failed:\n{errors.read(2000)}")
-        costs.append((max(usage.ru_utime, 0.001), usage.ru_maxrss / 1000))
-    return min(costs)
+    """Runs a job. Returns its user time in seconds, and its peak memory in megabytes."""
+    with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile("w+") as errors:
+        for name, text in (job.files | {"s.json": json.dumps(job.scenario, indent=1)}).items():
+            Path(folder, name).write_text(text)
+        command = [str(Path(program).resolve()), *job.command.split()]
+        with subprocess.Popen(command, cwd=folder, stdout=subprocess.DEVNULL, stderr=errors) as process:
+            _, status, usage = os.wait4(process.pid, 0)
+        # A run may be refuted or inconclusive, but the command must be valid.
+        if os.waitstatus_to_exitcode(status) not in (0, 1, 3):
+            errors.seek(0)
+            sys.exit(f"partita {job.command} failed:\n{errors.read(2000)}")
+    return max(usage.ru_utime, 0.001), usage.ru_maxrss / 1000
+
+
+def compare_sizes(program: str, small: Job, large: Job) -> tuple[float, float, float]:
+    """Returns the seconds of the small job, and the factors of time and of memory.
+
+    The small job runs several times before and after the large one, so that a change in the machine's speed affects both alike.
+    """
+    before = [job_cost(program, small) for _ in range(FACTOR // 2)]
+    large_seconds, large_megabytes = job_cost(program, large)
+    after = [job_cost(program, small) for _ in range(FACTOR // 2)]
+    seconds, megabytes = (statistics.mean(costs) for costs in zip(*before, *after))
+    return seconds, large_seconds / seconds, large_megabytes / megabytes
 
 
 def print_series(program: str, word: str = "") -> None:
     print("| what grows | from | seconds | factor of time | factor of memory |\n|---|---|---|---|---|")
     for series in (series for series in SERIES if word in series.name):
-        small, large = (job_cost(program, series.job(size)) for size in (series.size, FACTOR * series.size))
-        factors = f"{large[0] / small[0]:.1f} | {large[1] / small[1]:.1f}"
-        print(f"| {series.name} | {series.size} | {small[0]:.3f} | {factors} |", flush=True)
+        small, large = series.job(series.size), series.job(FACTOR * series.size)
+        seconds, of_time, of_memory = compare_sizes(program, small, large)
+        print(f"| {series.name} | {series.size} | {seconds:.3f} | {of_time:.1f} | {of_memory:.1f} |", flush=True)
 
 
 def print_bundled(program: str, word: str = "") -> None:

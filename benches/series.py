@@ -176,6 +176,19 @@ def transactions(size: int, replicas: int) -> Job:
     return Job(system({"db": {"transactional": {"replicas": replicas}}}, client))
 
 
+def spread_keys(count: int, db: Json, calls: str, *faults: Json) -> Job:
+    """A store whose keys and load grow with its shards or replicas, and checks of its final state."""
+    client = users(calls, 10 * count, keys={"uniform": {"count": 20 * count}})
+    services = {"db": db} | ({"api": handler(CALL)} if calls == "api" else {})
+    return Job(system(services, client, "lost_writes", "convergence", "resurrected", faults=list(faults)))
+
+
+def sharded(count: int) -> Json:
+    return {"raft": {}, "shards": {"count": count}}
+
+
+SPLIT = {"partition": {"pattern": {"split_one": {"of": "db"}}, "at": "5s"}}
+CRASHED_LEADERS = {"crash": {"where": {"leader": {"of": "db"}}, "at": "5s", "for": "2s"}}
 EVERYONE = {"all": {"of": "db"}}
 ONE = {"one": {"of": "db"}}
 TOPIC = {"topic": {"partitions": 4}}
@@ -204,7 +217,10 @@ SERIES = [
     Series("virtual nodes of `quorum`", 25, lambda n: store("quorum", replicas=10, n=3, virtual_nodes=n)),
     Series("replicas of `transactional`", 10, lambda n: transactions(3, n)),
     Series("operations in a transaction", 1, lambda n: transactions(n, 3)),
-    Series("shards", 20, lambda n: Job(system({"db": {"raft": {}, "shards": {"count": n}}}, users("db", 10 * n), "linearizable"))),
+    Series("shards", 20, lambda n: Job(system({"db": sharded(n)}, users("db", 10 * n), "linearizable"))),
+    Series("shards and keys, with a partition", 30, lambda n: spread_keys(n, sharded(n), "db", SPLIT)),
+    Series("shards and keys, behind a handler", 30, lambda n: spread_keys(n, sharded(n), "api", CRASHED_LEADERS)),
+    Series("replicas and keys of `quorum`", 10, lambda n: spread_keys(n, {"quorum": {"replicas": n, "n": 3}}, "db")),
     Series("restarts of `raft`", 60, lambda n: restarts("raft", n)),
     Series("restarts of `primary_replica`", 60, lambda n: restarts("primary_replica", n)),
     Series("restarts of `quorum`", 60, lambda n: restarts("quorum", n)),
