@@ -1,25 +1,11 @@
 //! Convergence: the comparison of the replicas' final states.
 
-use std::collections::{BTreeMap, BTreeSet};
-
+use super::final_state::{LiveReplicas, ObjectCopy, Replica};
 use super::growing::elements;
 use super::precedence::objects;
 use super::writes::{InferredKind, Kinds};
 use partita_host::{Key, Value};
 use partita_load::History;
-
-/// The final state that one live replica reports.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
-pub struct Replica {
-    /// The name of the replica's node.
-    pub node: String,
-    /// The replica's objects, each with the version by which its store orders values. A missing object was never
-    /// written there, and counts as nil at version 0.
-    pub entries: Vec<(Key, u64, Value)>,
-    /// The objects that are assigned only to other replicas.
-    pub elsewhere: BTreeSet<Key>,
-}
 
 /// An object on whose value the replicas disagree.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -31,44 +17,42 @@ pub struct Divergence {
     pub held: Vec<(String, u64, Value)>,
 }
 
-/// Returns every replica's version and value of each object that any replica has.
-pub(super) fn held(replicas: &[Replica]) -> BTreeMap<Key, Vec<(u64, Value)>> {
-    let nothing = || vec![(0, Value::Nil); replicas.len()];
-    let mut held: BTreeMap<Key, Vec<(u64, Value)>> = BTreeMap::new();
-    for (index, replica) in replicas.iter().enumerate() {
-        for (key, version, value) in &replica.entries {
-            held.entry(*key).or_insert_with(nothing)[index] = (*version, value.clone());
-        }
-    }
-    held
-}
-
 /// Returns the objects on which the replicas of a service disagree, ignoring replicas that an object is not assigned
 /// to. Versions are not compared, because replicas may number the same value differently. An empty log or set equals
 /// nil.
 #[must_use]
 pub fn diverged(replicas: &[Replica]) -> Vec<Divergence> {
-    let is_same = |a: &Value, b: &Value| a == b || (elements(a) == Some(&[]) && elements(b) == Some(&[]));
-    let divergence = |(key, held): (Key, Vec<(u64, Value)>)| {
-        let holders = replicas.iter().zip(&held).filter(|(replica, _)| !replica.elsewhere.contains(&key));
-        let mut values = holders.clone().map(|(_, (_, value))| value);
-        let first = values.next()?;
-        let held = holders.map(|(replica, (version, value))| (replica.node.clone(), *version, value.clone()));
-        values.any(|value| !is_same(first, value)).then(|| Divergence { key, held: held.collect() })
-    };
-    held(replicas).into_iter().filter_map(divergence).collect()
+    LiveReplicas::from_reports(replicas).diverged()
 }
 
-/// As [`diverged`], but infers from the history which objects are counters. A counter at 0 equals a missing one.
-pub fn diverged_as_asked(history: &History, replicas: &[Replica]) -> Vec<Divergence> {
-    let mut diverged = diverged(replicas);
-    if diverged.iter().any(is_without_sum) {
-        let (kinds, objects) = (Kinds::of(history), objects(history));
-        let is_counter =
-            |key: &Key| objects.get(key).and_then(|operations| kinds.kind(operations)) == Some(InferredKind::Counter);
-        diverged.retain(|divergence| !(is_without_sum(divergence) && is_counter(&divergence.key)));
+impl LiveReplicas {
+    /// Returns the objects on which the replicas disagree, as [`diverged`] does.
+    #[must_use]
+    pub fn diverged(&self) -> Vec<Divergence> {
+        let is_same = |a: &Value, b: &Value| a == b || (elements(a) == Some(&[]) && elements(b) == Some(&[]));
+        let divergence = |key: Key| {
+            let mut values = self.assigned(key).map(|copy| copy.value);
+            let first = values.next()?;
+            let held = |copy: ObjectCopy<'_>| (copy.node.to_owned(), copy.version, copy.value.clone());
+            let differs = values.any(|value| !is_same(first, value));
+            differs.then(|| Divergence { key, held: self.assigned(key).map(held).collect() })
+        };
+        self.keys().into_iter().filter_map(divergence).collect()
     }
-    diverged
+
+    /// As [`Self::diverged`], but infers from the history which objects are counters. A counter at 0 equals a missing one.
+    #[must_use]
+    pub fn diverged_as_asked(&self, history: &History) -> Vec<Divergence> {
+        let mut diverged = self.diverged();
+        if diverged.iter().any(is_without_sum) {
+            let (kinds, objects) = (Kinds::of(history), objects(history));
+            let is_counter = |key: &Key| {
+                objects.get(key).and_then(|operations| kinds.kind(operations)) == Some(InferredKind::Counter)
+            };
+            diverged.retain(|divergence| !(is_without_sum(divergence) && is_counter(&divergence.key)));
+        }
+        diverged
+    }
 }
 
 /// Whether every replica holds either nil or 0.
@@ -78,6 +62,8 @@ fn is_without_sum(divergence: &Divergence) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::super::testing::value;
     use super::*;
 

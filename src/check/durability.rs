@@ -5,7 +5,7 @@ mod additions;
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::convergence::{Replica, held};
+use super::final_state::{FinalState, LiveReplicas};
 use super::finding::{Link, Text, text};
 use super::growing::{elements, holds};
 use super::precedence::{objects_by, precedes};
@@ -14,56 +14,6 @@ use super::writes::{Kinds, Writers, Written, is_acknowledged_write, siblings, wr
 use partita_host::{Key, Value};
 use partita_kernel::{Arrange, Gather, Time};
 use partita_load::{History, Operation, Outcome};
-
-/// The state of a service's live replicas at the end of the run.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct FinalState {
-    nodes: Vec<String>,
-    held: BTreeMap<Key, Vec<(u64, Value)>>,
-    /// For each replica, the objects that are assigned only to other replicas.
-    elsewhere: Vec<BTreeSet<Key>>,
-}
-
-impl FinalState {
-    /// Builds the final state from the reports of the live replicas. Without a replica there is no evidence.
-    #[must_use]
-    pub fn new(replicas: &[Replica]) -> Self {
-        let (nodes, elsewhere) = replicas.iter().map(|it| (it.node.clone(), it.elsewhere.clone())).unzip();
-        Self { nodes, held: held(replicas), elsewhere }
-    }
-
-    /// Whether no replica was alive.
-    #[must_use]
-    pub const fn is_empty(&self) -> bool {
-        self.nodes.is_empty()
-    }
-
-    /// Returns the replicas that hold an object or are assigned it, each with its value, which is nil if it was never
-    /// written there.
-    fn holders(&self, key: Key) -> impl Iterator<Item = (&String, &Value)> {
-        let held = self.held.get(&key);
-        self.nodes.iter().zip(&self.elsewhere).enumerate().filter_map(move |(place, (node, elsewhere))| {
-            let value = held.map_or(&Value::Nil, |held| &held[place].1);
-            (*value != Value::Nil || !elsewhere.contains(&key)).then_some((node, value))
-        })
-    }
-
-    /// Returns the values of the [holders](Self::holders) of an object; none if none of them was alive.
-    fn values(&self, key: Key) -> Vec<&Value> {
-        self.holders(key).map(|(_, value)| value).collect()
-    }
-
-    /// Whether a live replica holds the object or is assigned it.
-    pub(super) fn shows(&self, key: Key) -> bool {
-        self.holders(key).next().is_some()
-    }
-
-    /// Describes what the holders of an object hold.
-    fn holdings(&self, key: Key) -> Text {
-        let (nodes, values): (Vec<_>, Vec<_>) = self.holders(key).map(|(node, value)| (node.clone(), value)).unzip();
-        holdings(&nodes, &values, key)
-    }
-}
 
 /// An acknowledged write that is lost.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -132,7 +82,7 @@ pub struct LostWrites {
 /// acknowledged.
 #[must_use]
 pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
-    let WriteAnomalies { found, examined } = lost_writes_describing(history, end, &|_| true);
+    let WriteAnomalies { found, examined } = lost_writes_describing(history, &end.0, &|_| true);
     let printed =
         |it: WriteAnomaly| LostWrite { write: it.write, shown_by: it.read, evidence: it.evidence.to_string() };
     LostWrites { lost: found.into_iter().map(printed).collect(), examined: examined.len() }
@@ -143,7 +93,7 @@ pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
 #[must_use]
 pub fn lost_writes_describing(
     history: &History,
-    end: &FinalState,
+    end: &LiveReplicas,
     selected: &dyn Fn(usize) -> bool,
 ) -> WriteAnomalies {
     lost_writes_at(history, end, &|_| true, selected)
@@ -152,7 +102,7 @@ pub fn lost_writes_describing(
 /// As [`lost_writes_describing`], for some of the objects.
 pub(super) fn lost_writes_at(
     history: &History,
-    end: &FinalState,
+    end: &LiveReplicas,
     is_judged: &dyn Fn(Key) -> bool,
     selected: &dyn Fn(usize) -> bool,
 ) -> WriteAnomalies {
@@ -199,13 +149,13 @@ pub struct Resurrected {
 /// write's outcome. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
 #[must_use]
 pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
-    let WriteAnomalies { found, examined } = resurrected_typed(history, end);
+    let WriteAnomalies { found, examined } = resurrected_typed(history, &end.0);
     let printed =
         |it: WriteAnomaly| Resurrection { write: it.write, seen_by: it.read, evidence: it.evidence.to_string() };
     Resurrected { found: found.into_iter().map(printed).collect(), examined: examined.len() }
 }
 
-pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAnomalies {
+pub(super) fn resurrected_typed(history: &History, end: &LiveReplicas) -> WriteAnomalies {
     let mut answer = WriteAnomalies::default();
     for (key, object) in known_objects(history, &|_| true) {
         let values = end.values(key);
@@ -216,7 +166,7 @@ pub(super) fn resurrected_typed(history: &History, end: &FinalState) -> WriteAno
         let (seen, held) = (object.first_seen(), HeldValues::new(&object, &values));
         for &write in &object.operations {
             let operation = &history.operations[write];
-            let told = |says: Text| text!("{}{}{}.", clause(history, write), says, end.holdings(key));
+            let told = |says: Text| text!("{}{}{}.", clause(history, write), says, holdings(end, key));
             if let Outcome::Fail(_) = operation.outcome {
                 let attempted = Operation { outcome: Outcome::Info(String::new()), ..operation.clone() };
                 let is_there = |value: &Value| match written(&attempted) {
@@ -392,7 +342,7 @@ impl WriteAnomalies {
         &mut self,
         object: &ObjectWrites,
         writes: impl Iterator<Item = usize>,
-        (end, key): (&FinalState, Key),
+        (end, key): (&LiveReplicas, Key),
         selected: &dyn Fn(usize) -> bool,
     ) {
         let values = end.values(key);
@@ -407,7 +357,7 @@ impl WriteAnomalies {
                 let mut lost = WriteAnomaly::new(write, None, Text::default());
                 if selected(write) {
                     let (write, origin) = (clause(object.history, write), object.origin(*newest, write));
-                    lost.final_state = end.holdings(key);
+                    lost.final_state = holdings(end, key);
                     lost.evidence = text!("{}, but at the end {}{}", write, lost.final_state, origin);
                 }
                 self.found.push(lost);
@@ -442,13 +392,13 @@ impl WriteAnomalies {
     }
 }
 
-/// Describes the value on each node: `store-0 and store-1 hold 4 for k1`, `store-0 holds 4, store-1 holds nil for k1`.
-fn holdings(nodes: &[String], values: &[&Value], key: Key) -> Text {
-    let mut holders: BTreeMap<&Value, Vec<&String>> = BTreeMap::new();
-    for (node, value) in nodes.iter().zip(values) {
-        holders.entry(value).or_default().push(node);
+/// Describes the value on each holder of an object: `store-0 and store-1 hold 4 for k1`, `store-0 holds 4, store-1 holds nil for k1`.
+fn holdings(end: &LiveReplicas, key: Key) -> Text {
+    let mut holders: BTreeMap<&Value, Vec<&str>> = BTreeMap::new();
+    for copy in end.holders(key) {
+        holders.entry(copy.value).or_default().push(copy.node);
     }
-    let part = |(value, nodes): (&&Value, &Vec<&String>)| {
+    let part = |(value, nodes): (&&Value, &Vec<&str>)| {
         let verb = if nodes.len() == 1 { "holds" } else { "hold" };
         text!(
             "{} {} {}",

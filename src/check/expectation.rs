@@ -14,7 +14,7 @@ mod versions;
 use super::any_model::AnyModel;
 use super::consistency::Consistency;
 use super::contracts::QueueLimits;
-use super::convergence::Replica;
+use super::final_state::{LiveReplicas, Replica};
 use super::finding::{Finding, Text, UnservedDemand, text};
 use super::linearizable::{Budget, linearizable_as_asked_typed};
 use super::liveness::Recovery;
@@ -302,7 +302,7 @@ impl Expectation {
         Check::from(&Finding::of(self, phase, evidence))
     }
 
-    fn run_checker(&self, phase: Phase, evidence: &Evidence<'_>) -> Finding {
+    fn run_checker(&self, phase: Phase, evidence: &Evidence<'_>, end: &LiveReplicas) -> Finding {
         match *self {
             Self::Availability { at_least } => evidence.availability(phase, at_least, UnservedDemand::default()),
             Self::Latency { quantile, at_most } => {
@@ -315,14 +315,14 @@ impl Expectation {
                 };
                 evidence.linearizable(answer).judging(evidence.answered() as u64)
             }
-            Self::LostWrites { at_most } => evidence.lost_writes(phase, at_most),
+            Self::LostWrites { at_most } => evidence.lost_writes(end, phase, at_most),
             Self::StaleReads { at_most } => evidence.stale_reads(phase, at_most),
             Self::VersionsBehind { at_most } => evidence.versions_behind(phase, at_most),
             Self::Age { at_most, .. } => evidence.age(phase, at_most),
-            Self::Resurrected { at_most } => evidence.resurrected(phase, at_most),
+            Self::Resurrected { at_most } => evidence.resurrected(end, phase, at_most),
             Self::ConflictingReads { at_most } => evidence.conflicting_reads(phase, at_most),
             Self::TVisibility { after, at_least } => evidence.t_visibility(phase, after, at_least),
-            Self::Convergence => evidence.convergence(),
+            Self::Convergence => evidence.convergence(end),
             Self::Invariants => evidence.invariants(),
             Self::Liveness { within } => evidence.liveness(within),
             Self::Consistent(consistency) => match evidence.criterion(consistency) {
@@ -332,14 +332,14 @@ impl Expectation {
                     evidence.consistent(consistency, answer).judging(evidence.answered() as u64)
                 }
             },
-            Self::Queue(limits) => evidence.queue(phase, limits),
+            Self::Queue(limits) => evidence.queue(end, phase, limits),
             Self::CounterBounds { at_least, at_most } => evidence.counter_bounds(phase, (at_least, at_most)),
             Self::MutualExclusion => evidence.mutual_exclusion(phase),
             Self::UniqueIds => evidence.unique_ids(phase),
             Self::OneLeaderPerEpoch => evidence.one_leader_per_epoch(phase),
             Self::InRole(ref limit) => evidence.in_role(phase, limit),
             Self::Isolation { at_least } => evidence.isolation(at_least.into()),
-            Self::Doubled { at_most } => evidence.doubled(at_most),
+            Self::Doubled { at_most } => evidence.doubled(end, at_most),
             Self::Degraded { at_most } => evidence.degraded(phase, at_most),
             Self::Attempts { .. }
             | Self::Busy { .. }
@@ -358,7 +358,18 @@ impl Finding {
     /// Judges an expectation, as [`Expectation::judge`] does.
     #[must_use]
     pub fn of(expectation: &Expectation, phase: Phase, evidence: &Evidence<'_>) -> Self {
-        expectation.run_checker(phase, evidence).of_expectation(expectation, phase)
+        Self::of_final_state(expectation, phase, evidence, &LiveReplicas::from_reports(evidence.replicas))
+    }
+
+    /// As [`Self::of`], with `end` in place of the replicas of `evidence`.
+    #[must_use]
+    pub fn of_final_state(
+        expectation: &Expectation,
+        phase: Phase,
+        evidence: &Evidence<'_>,
+        end: &LiveReplicas,
+    ) -> Self {
+        expectation.run_checker(phase, evidence, end).of_expectation(expectation, phase)
     }
 
     /// Gives the result of a checker the name and the limit of its expectation.

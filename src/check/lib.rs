@@ -17,6 +17,7 @@ mod convergence;
 mod durability;
 mod expectation;
 mod figures;
+mod final_state;
 #[doc(hidden)]
 pub mod finding;
 mod growing;
@@ -48,12 +49,10 @@ pub use contracts::{
     QueueAnomaly, QueueLimits, QueueReport, SetElement, SetReport, UniqueIds, bank, counter_bounds, long_forks,
     mutual_exclusion, queue_contract, set_full, unique_ids,
 };
-#[doc(hidden)]
-pub use convergence::diverged_as_asked;
-pub use convergence::{Divergence, Replica, diverged};
+pub use convergence::{Divergence, diverged};
 #[doc(hidden)]
 pub use durability::lost_writes_describing;
-pub use durability::{FinalState, LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
+pub use durability::{LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 #[doc(hidden)]
 pub use figures::{
@@ -61,6 +60,9 @@ pub use figures::{
     performance_figures, served_by_column, service_figures_since,
 };
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
+#[doc(hidden)]
+pub use final_state::LiveReplicas;
+pub use final_state::{FinalState, Replica};
 pub use growing::{AppendLog, GrowOnlySet};
 pub use linearizable::{
     Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,

@@ -135,6 +135,28 @@ fn every_shard_of_one_replica_is_a_single_point_of_failure() {
     assert_eq!((points("single"), points("raft")), (3, 0));
 }
 
+/// A write-behind cache dies before it sends the write, so no shard knows the key.
+#[test]
+fn a_write_that_reached_no_shard_is_missed_only_on_the_replicas_of_its_own() {
+    let explanation = |faults: Json| {
+        let cache = json!({ "cache": { "of": "db", "ttl": "1s", "writes": { "behind": "1s" } } });
+        let services = json!({ "api": cache, "db": { "single": {}, "shards": { "count": 4 } } });
+        let script = json!([{ "number": 0, "at": "1s", "write": { "key": 1, "value": 2 } }]);
+        let parts = json!({ "clients": { "operations": { "script": script } }, "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        let run = run(&services, &parts);
+        assert_eq!(check(&run, "lost_writes").verdict, Verdict::Refuted(Class::Safety));
+        check(&run, "lost_writes").explanation.clone()
+    };
+    let named =
+        |explanation: &str| -> Vec<_> { (0..4).filter(|it| explanation.contains(&format!("db-{it}"))).collect() };
+    let unsent = explanation(json!([{ "crash": { "where": ["api-0"], "at": "1500ms", "for": "1s" } }]));
+    // If the write does arrive and all disks are wiped, the shard that received it is the one that is named.
+    let wiped = json!([{ "restart": { "where": { "all": { "of": "db" } }, "at": "4s", "disk_keeps": "wiped" } }]);
+    assert!(named(&unsent).len() == 1 && unsent.contains("holds nil for k1"), "{unsent}");
+    let holder = format!("db-{} holds nil for k1", named(&unsent)[0]);
+    assert!(explanation(wiped).contains(&holder), "{unsent}");
+}
+
 #[test]
 fn what_shards_cannot_do_is_refused() {
     let refused = |services: Json, parts: Json, expected: &str| {

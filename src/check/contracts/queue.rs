@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::convergence::Replica;
+use crate::final_state::{LiveReplicas, Replica};
 use crate::finding::{Text, text};
 use crate::precedence::{objects, precedes, series};
 use crate::sentence::{clause, list};
@@ -174,7 +174,7 @@ impl QueueReport {
 /// using their first dequeue.
 #[must_use]
 pub fn queue_contract(history: &History, replicas: &[Replica]) -> QueueReport {
-    queue_account(history, replicas).0
+    queue_account(history, &LiveReplicas::from_reports(replicas)).0
 }
 
 /// The enqueues whose elements are missing but not reported as lost.
@@ -187,13 +187,13 @@ pub(crate) struct MissingElements {
 }
 
 /// As [`queue_contract`], and the missing elements that it does not report as lost.
-pub(crate) fn queue_account(history: &History, replicas: &[Replica]) -> (QueueReport, MissingElements) {
+pub(crate) fn queue_account(history: &History, end: &LiveReplicas) -> (QueueReport, MissingElements) {
     let (mut report, mut missing) = (QueueReport::default(), MissingElements::default());
     for (key, operations) in objects(history) {
         let queue = QueueOperations::new(history, &operations);
         report.deliveries += queue.takings.values().map(|takings| takings.len() as u64).sum::<u64>();
         queue.count_takings(&mut report);
-        queue.find_lost(held(replicas, key), &mut report, &mut missing);
+        queue.find_lost(held(end, key), &mut report, &mut missing);
         queue.find_reordered(&mut report);
     }
     report.anomalies.arrange();
@@ -201,15 +201,14 @@ pub(crate) fn queue_account(history: &History, replicas: &[Replica]) -> (QueueRe
     (report, missing)
 }
 
-/// The elements of a queue that live replicas hold at the end; `None` if there is no such replica.
-fn held(replicas: &[Replica], key: Key) -> Option<BTreeSet<i64>> {
-    let entries = replicas.iter().flat_map(|replica| &replica.entries).filter(|(other, ..)| *other == key);
-    let elements = entries.flat_map(|(_, _, value)| match value {
+/// The elements of a queue that live replicas hold at the end; `None` if none of its replicas is alive.
+fn held(end: &LiveReplicas, key: Key) -> Option<BTreeSet<i64>> {
+    let elements = end.holders(key).flat_map(|copy| match copy.value {
         Value::List(elements) => elements.clone(),
         Value::Int(element) => vec![*element],
         _ => Vec::new(),
     });
-    (!replicas.is_empty()).then(|| elements.gather())
+    end.shows(key).then(|| elements.gather())
 }
 
 /// The maximum number of other operations listed as evidence against a surplus dequeue.

@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::convergence::Replica;
+use crate::final_state::Replica;
 use crate::models::{Counter, QueueModel};
 use crate::precedence::precedes;
 use crate::testing::{brute_force, cases, history};
@@ -10,6 +10,14 @@ use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
 const ALL: fn(usize) -> bool = |_| true;
+
+#[test]
+fn a_replica_that_is_not_assigned_a_queue_shows_no_loss() {
+    let other = Replica { elsewhere: [Key(0)].into(), ..Replica::default() };
+    let observed = |replicas: &[Replica]| queue_contract(&history("1 e1 ok 0 1"), replicas).observed(ALL);
+    assert_eq!(observed(std::slice::from_ref(&other)), "no anomaly");
+    assert_eq!(observed(&[other, Replica::default()]), "1 lost");
+}
 
 #[test]
 fn queues_break_their_contract_in_five_ways() {

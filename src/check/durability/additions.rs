@@ -1,6 +1,7 @@
 //! Lost additions: a counter shows less than was acknowledged.
 
-use super::{FinalState, ObjectWrites, WriteAnomalies};
+use super::{ObjectWrites, WriteAnomalies, holdings};
+use crate::final_state::LiveReplicas;
 use crate::finding::text;
 use crate::sentence::clause;
 use crate::writes::siblings;
@@ -24,7 +25,7 @@ impl WriteAnomalies {
     pub(super) fn by_sum(
         &mut self,
         object: &ObjectWrites<'_>,
-        (end, key): (&FinalState, Key),
+        (end, key): (&LiveReplicas, Key),
         selected: &dyn Fn(usize) -> bool,
     ) {
         let operations = &object.history.operations;
@@ -73,7 +74,7 @@ impl WriteAnomalies {
             self.add((write, shown_by), selected, &|| {
                 let found = match shown_by {
                     Some(read) => text!("in the last read {}", clause(object.history, read)),
-                    None => text!("at the end {}", end.holdings(key)),
+                    None => text!("at the end {}", holdings(end, key)),
                 };
                 text!(
                     "an addition to {}. The acknowledged additions sum to {}, but {}. Additions cannot be told apart, so the last ones are counted as lost.",
@@ -86,8 +87,8 @@ impl WriteAnomalies {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{FinalState, lost_writes};
-    use crate::convergence::Replica;
+    use super::super::lost_writes;
+    use crate::final_state::{FinalState, Replica};
     use crate::testing::history;
     use partita_host::{Key, Value};
 

@@ -1,3 +1,4 @@
+use crate::final_state::Replica;
 use std::slice::from_ref;
 
 use proptest::prelude::*;
@@ -112,7 +113,7 @@ fn the_evidence_of_a_missing_element_is_a_sentence() {
     let expected = "s-1 appends 2 (2s, acknowledged at 3s), but at the end store-0 holds [1] for k0.";
     assert_eq!(lost.evidence, expected);
     let end = end_with(&[Value::List(vec![1])]);
-    let edge = lost_writes_describing(&history, &end, &|_| true).found[0].link(&history);
+    let edge = lost_writes_describing(&history, &end.0, &|_| true).found[0].link(&history);
     assert_eq!((edge.from, edge.to, edge.kind, edge.key), (1, None, "lost", Some(Key(0))));
 }
 

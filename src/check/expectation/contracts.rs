@@ -8,6 +8,7 @@ use super::{Evidence, NAMED};
 use crate::contracts::{
     GENERATE, QueueAnomaly, QueueLimits, judged_sums, mutual_exclusion, on_mixed_counters, queue_account, unique_ids,
 };
+use crate::final_state::LiveReplicas;
 use crate::finding::{Finding, Measure, Omission, Text, text};
 use crate::roles::{InRole, RoleLimit, Together, in_role};
 use crate::verdict::Class;
@@ -18,8 +19,8 @@ const fn may_have_added(operation: &Operation) -> bool {
 }
 
 impl Evidence<'_> {
-    pub(super) fn queue(&self, phase: Phase, limits: QueueLimits) -> Finding {
-        let (report, missing) = queue_account(self.history, self.replicas);
+    pub(super) fn queue(&self, end: &LiveReplicas, phase: Phase, limits: QueueLimits) -> Finding {
+        let (report, missing) = queue_account(self.history, end);
         let counts = |operation: usize| self.counts(phase, operation);
         let (observed, anomalies) = report.summary(counts);
         let [excused, left] =

@@ -1,5 +1,6 @@
 //! Verdicts on degraded answers and on the load of services.
 
+use super::super::final_state::LiveReplicas;
 use super::super::finding::{Finding, Measure, Omission, Text, text};
 use super::super::metrics::{BILLION, share_of};
 use super::super::sentence::{by_number, clause};
@@ -96,15 +97,15 @@ impl Evidence<'_> {
     }
 
     /// Checks for elements that appear more than once in a replica's log, although each was appended by one operation.
-    pub(super) fn doubled(&self, at_most: u64) -> Finding {
+    pub(super) fn doubled(&self, end: &LiveReplicas, at_most: u64) -> Finding {
         let mut doubled: BTreeSet<(Key, i64)> = BTreeSet::new();
         // The number of distinct elements in the longest copy of each log.
         let mut logs: BTreeMap<Key, usize> = BTreeMap::new();
-        for (key, _, value) in self.replicas.iter().flat_map(|replica| &replica.entries) {
+        for (key, value) in end.entries() {
             let Value::List(list) = value else { continue };
             let mut seen = BTreeSet::new();
-            doubled.extend(list.iter().filter(|&&element| !seen.insert(element)).map(|&element| (*key, element)));
-            logs.entry(*key).and_modify(|longest| *longest = seen.len().max(*longest)).or_insert(seen.len());
+            doubled.extend(list.iter().filter(|&&element| !seen.insert(element)).map(|&element| (key, element)));
+            logs.entry(key).and_modify(|longest| *longest = seen.len().max(*longest)).or_insert(seen.len());
         }
         let elements: usize = logs.values().sum();
         let is_doubled = |&index: &usize| matches!(self.history.operations[index].request, Request::Append { key, element } if doubled.contains(&(key, element)));
@@ -119,7 +120,8 @@ impl Evidence<'_> {
             (None, None) => "Every element appears once.".into(),
         };
         let finding = Finding::new(count_verdict(doubled.len(), at_most), observed, story).counting(doubled.len());
-        let is_unseen = |request: &Request| matches!(request, Request::Append { key, .. } if self.replicas.iter().all(|it| it.elsewhere.contains(key)));
+        let is_unseen =
+            |request: &Request| matches!(request, Request::Append { key, .. } if end.assigned(*key).next().is_none());
         let unseen = self.succeeded(Phase::Always, is_unseen).count();
         let omission = Omission {
             reason: "no_evidence",

@@ -1,10 +1,9 @@
 //! Verdicts on the state of replicas: invariants, lost writes, convergence, and recovery after healing.
 
-use std::collections::BTreeSet;
-
 use super::{Evidence, Finding, NAMED, count_verdict};
-use crate::convergence::{Divergence, diverged_as_asked};
-use crate::durability::{FinalState, lost_writes_at, lost_writes_describing};
+use crate::convergence::Divergence;
+use crate::durability::{lost_writes_at, lost_writes_describing};
+use crate::final_state::LiveReplicas;
 use crate::finding::{Measure, Omission, Text, text};
 use crate::liveness::Liveness;
 use crate::sentence::by_number;
@@ -12,7 +11,7 @@ use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
 use crate::writes::can_be_lost;
 use partita_host::Value;
-use partita_kernel::{Gather, Span};
+use partita_kernel::Span;
 
 /// The largest number of replicas whose values an explanation shows.
 const SHOWN_REPLICAS: usize = 5;
@@ -34,9 +33,8 @@ impl Evidence<'_> {
         }
     }
 
-    pub(super) fn lost_writes(&self, phase: Phase, at_most: u64) -> Finding {
-        let end = FinalState::new(self.replicas);
-        let mut answer = lost_writes_describing(self.history, &end, &|_| false);
+    pub(super) fn lost_writes(&self, end: &LiveReplicas, phase: Phase, at_most: u64) -> Finding {
+        let mut answer = lost_writes_describing(self.history, end, &|_| false);
         answer.found.retain(|lost| self.counts(phase, lost.write));
         // Only the first ones are described, in a second pass over their objects.
         let named: Vec<_> = answer.found.iter().take(NAMED).map(|lost| lost.write).collect();
@@ -44,7 +42,7 @@ impl Evidence<'_> {
             let is_judged =
                 |key| named.iter().any(|&write| self.history.operations[write].request.key() == Some(key));
             let is_named = |write| named.contains(&write);
-            let described = lost_writes_at(self.history, &end, &is_judged, &is_named).found;
+            let described = lost_writes_at(self.history, end, &is_judged, &is_named).found;
             let described = described.into_iter().filter(|lost| is_named(lost.write));
             answer.found.iter_mut().zip(described).for_each(|(lost, described)| *lost = described);
         }
@@ -79,22 +77,20 @@ impl Evidence<'_> {
             .with_links(answer.found.iter().take(NAMED).map(|lost| lost.link(self.history)))
     }
 
-    pub(super) fn convergence(&self) -> Finding {
-        let keys: BTreeSet<_> = self.replicas.iter().flat_map(|it| &it.entries).map(|entry| entry.0).gather();
-        let has_copies = |key| self.replicas.iter().filter(|it| !it.elsewhere.contains(key)).nth(1).is_some();
-        let compared = keys.iter().filter(|&key| has_copies(key)).count();
+    pub(super) fn convergence(&self, end: &LiveReplicas) -> Finding {
+        let (all, compared) = (end.keys().len(), end.replicated_objects());
         let single = Omission {
             reason: "no_second_replica",
-            count: (keys.len() - compared) as u64,
-            words: text!("{} without a second live replica", Text::count(keys.len() - compared, "object")),
+            count: (all - compared) as u64,
+            words: text!("{} without a second live replica", Text::count(all - compared, "object")),
             could_change_verdict: false,
         };
-        self.compare_replicas(compared, keys.len()).judging(compared as u64).omitting([single])
+        self.compare_replicas(end, compared, all).judging(compared as u64).omitting([single])
     }
 
     /// Compares the live replicas. They hold `all` objects, of which `compared` have more than one copy.
-    fn compare_replicas(&self, compared: usize, all: usize) -> Finding {
-        let diverged = diverged_as_asked(self.history, self.replicas);
+    fn compare_replicas(&self, end: &LiveReplicas, compared: usize, all: usize) -> Finding {
+        let diverged = end.diverged_as_asked(self.history);
         if let Some(Divergence { key, held }) = diverged.first() {
             let says = |(node, version, value): &(String, u64, Value)| {
                 text!("{} holds {} (version {})", Text::node(node), value, version)
@@ -111,15 +107,15 @@ impl Evidence<'_> {
                     .then(difference);
             return Finding::refuted(Class::Safety, observed, explanation).counting(diverged.len());
         }
-        let objects = if self.replicas.len() < 2 { all } else { compared };
+        let objects = if end.len() < 2 { all } else { compared };
         if objects == 0 && all > 0 {
             return Finding::inconclusive(
                 "nothing to compare",
                 "No object has two live replicas: nothing could differ.",
             );
         }
-        let replicas = Text::count(self.replicas.len(), "live replica");
-        if self.replicas.len() < 2 || objects == 0 {
+        let replicas = Text::count(end.len(), "live replica");
+        if end.len() < 2 || objects == 0 {
             let why = text!("{} and {}: nothing could differ.", replicas, Text::count(objects, "object"));
             return Finding::inconclusive("nothing to compare", why);
         }

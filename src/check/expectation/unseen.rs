@@ -2,7 +2,8 @@
 //! state is inferred from the reads of clients.
 
 use super::{Evidence, Expectation};
-use crate::durability::{FinalState, lost_writes_describing};
+use crate::durability::lost_writes_describing;
+use crate::final_state::LiveReplicas;
 use crate::finding::{Finding, Text, text};
 use crate::sentence::by_number;
 use crate::verdict::Verdict;
@@ -41,7 +42,7 @@ impl Evidence<'_> {
     /// Says how many acknowledged writes were not read later; `None` if all were.
     fn unread_writes(&self) -> Option<Text> {
         let all = self.history.operations.iter().filter(|operation| can_be_lost(operation)).count();
-        let unread = all - lost_writes_describing(self.history, &FinalState::default(), &|_| false).examined.len();
+        let unread = all - lost_writes_describing(self.history, &LiveReplicas::default(), &|_| false).examined.len();
         let were = by_number(unread, "was", "were");
         (unread > 0)
             .then(|| text!("{} of {} {} not read later", unread, Text::count(all, "acknowledged write"), were))

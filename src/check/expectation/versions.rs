@@ -5,7 +5,8 @@ use std::cmp::Reverse;
 use super::account::{TWO_KINDS, of_other_kinds};
 use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, count_verdict, share_finding};
 use crate::conflicts::conflicting_reads;
-use crate::durability::{FinalState, resurrected_typed};
+use crate::durability::resurrected_typed;
+use crate::final_state::LiveReplicas;
 use crate::finding::{Measure, Omission, Text, text};
 use crate::metrics::{Reached, reaches, share_of};
 use crate::precedence::objects;
@@ -144,9 +145,8 @@ impl Evidence<'_> {
         finding.of_population((reads.len(), READ), phase, omitted)
     }
 
-    pub(super) fn resurrected(&self, phase: Phase, at_most: u64) -> Finding {
-        let end = FinalState::new(self.replicas);
-        let answer = resurrected_typed(self.history, &end);
+    pub(super) fn resurrected(&self, end: &LiveReplicas, phase: Phase, at_most: u64) -> Finding {
+        let answer = resurrected_typed(self.history, end);
         let found: Vec<_> = answer.found.iter().filter(|found| self.counts(phase, found.write)).collect();
         let examined = answer.examined.iter().filter(|&&write| self.counts(phase, write)).count();
         let observed = text!("{} resurrected", found.len());
@@ -167,7 +167,7 @@ impl Evidence<'_> {
             }
         };
         let exceeds = |more: usize| finding.verdict == Verdict::Holds && (found.len() + more) as u64 > at_most;
-        let (mixed, unseen) = self.writes_without_evidence(phase, &end);
+        let (mixed, unseen) = self.writes_without_evidence(phase, end);
         let omitted = [
             of_other_kinds(mixed, "write", TWO_KINDS, exceeds(mixed)),
             Omission {
@@ -177,7 +177,7 @@ impl Evidence<'_> {
                 could_change_verdict: exceeds(unseen),
             },
             self.omitted_transactions(phase, |split| {
-                let all = resurrected_typed(&split.history, &end).found;
+                let all = resurrected_typed(&split.history, end).found;
                 all.iter().filter(|it| self.counts(phase, split.origin(it.write))).count() as u64 > at_most
             }),
             self.earlier_resurrections(phase, &answer.found, exceeds),
@@ -189,7 +189,7 @@ impl Evidence<'_> {
 
     /// Counts the writes of a phase that cannot be judged: those to objects used as two kinds, and those to objects
     /// without a live replica.
-    fn writes_without_evidence(&self, phase: Phase, end: &FinalState) -> (usize, usize) {
+    fn writes_without_evidence(&self, phase: Phase, end: &LiveReplicas) -> (usize, usize) {
         let (kinds, mut mixed, mut unseen) = (Kinds::of(self.history), 0, 0);
         for (key, operations) in objects(self.history) {
             let is_write =

@@ -7,7 +7,7 @@ use partita_load::Operation;
 
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
-use crate::run::replicas::live_replicas;
+use crate::run::replicas::live_entries;
 
 /// A write that a store holds more than once.
 #[derive(Clone, Debug)]
@@ -69,10 +69,11 @@ impl ServiceEvidence<'_> {
         let is_doubled = |(held, _, value): &(_, _, Value)| {
             held == key && matches!(value, Value::List(list) if list.iter().filter(|it| *it == element).count() > 1)
         };
-        let store = scenario.routes.stores(self.service).into_iter().find(|&store| {
-            let replicas = live_replicas(scenario, store, self.simulation).unwrap_or_default();
-            replicas.iter().flat_map(|replica| &replica.entries).any(is_doubled)
-        })?;
+        let store = scenario
+            .routes
+            .stores(self.service)
+            .into_iter()
+            .find(|&store| live_entries(scenario, store, self.simulation).iter().flatten().any(is_doubled))?;
         Some(Duplication { source: self.copy_source(write, store)?, store: self.name_of(store) })
     }
 

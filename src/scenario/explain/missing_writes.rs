@@ -1,6 +1,6 @@
 //! Why a write is lost or late, as far as its deliveries show it.
 
-use partita_check::{LEADER, Replica};
+use partita_check::{LEADER, LiveReplicas};
 use partita_host::{NodeId, Reply, Request, Value};
 use partita_kernel::{Time, stable_hash};
 use partita_load::Operation;
@@ -97,7 +97,7 @@ impl ServiceEvidence<'_> {
         &self,
         write: &Operation,
         store: Option<usize>,
-        replicas: Option<&[Replica]>,
+        replicas: Option<&LiveReplicas>,
     ) -> Option<WriteLoss> {
         let (scenario, way) = (self.scenario, self.way(&write.request, store));
         if let Some(store) =
@@ -115,7 +115,7 @@ impl ServiceEvidence<'_> {
         if stored.is_none() && store != Some(self.service) {
             return self.why_undelivered(&write.request, &way, store);
         }
-        let is_blank = |replicas: &[Replica]| !replicas.is_empty() && replicas.iter().all(|it| it.entries.is_empty());
+        let is_blank = |replicas: &LiveReplicas| !replicas.is_empty() && replicas.entries().next().is_none();
         let has_faults =
             scenario.unmuted_faults().next().is_some() || !scenario.nemeses.is_empty() || scenario.chaos.is_some();
         if replicas.is_some_and(is_blank) && !has_faults {
@@ -154,10 +154,10 @@ impl ServiceEvidence<'_> {
     }
 
     /// Finds the service that sent the older value, which the store now holds, after this write.
-    fn overtaken(&self, write: &Operation, stored: &WriteDelivery<'_>, replicas: &[Replica]) -> Option<WriteLoss> {
+    fn overtaken(&self, write: &Operation, stored: &WriteDelivery<'_>, replicas: &LiveReplicas) -> Option<WriteLoss> {
         let key = write.request.key()?;
-        let held = replicas.iter().flat_map(|replica| &replica.entries).filter(|entry| entry.0 == key);
-        let older = held.map(|(_, _, value): &(_, _, Value)| Request::Write { key, value: value.clone() });
+        let held = replicas.entries().filter(|entry| entry.0 == key);
+        let older = held.map(|(_, value): (_, &Value)| Request::Write { key, value: value.clone() });
         let deliveries = older.flat_map(|older| self.deliveries().of(&older));
         let mut later =
             deliveries.filter(|it| it.to == stored.to && it.may_count() && it.call.made >= stored.call.made);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::finding::{Finding, Text, text};
-use partita_check::{Expectation, Phase, RoleLimit, Together, diverged_as_asked, stale_reads};
+use partita_check::{Expectation, Phase, RoleLimit, Together, stale_reads};
 use partita_host::{Key, NodeId, Request, RequestSpan, RoleTaken, SpanKind, SpanOutcome, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::{History, Operation, Outcome};
@@ -203,7 +203,7 @@ impl Account<'_, '_> {
     fn divergence(&self, service: &ServiceEvidence<'_>) -> Option<Text> {
         let (explainer, history) = (self.explainer, service.history());
         let divergence =
-            diverged_as_asked(history, &service.replicas).into_iter().next().filter(|_| service.has_one_store())?;
+            service.replicas.diverged_as_asked(history).into_iter().next().filter(|_| service.has_one_store())?;
         let (key, (.., newest)) = (divergence.key, divergence.held.iter().max_by_key(|(_, version, _)| *version)?);
         let (behind, _, held) = divergence.held.iter().find(|(.., value)| value != newest)?;
         let write = missing_write(history, key, newest, held)?;

@@ -16,7 +16,7 @@ use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::element_of;
 use crate::observe::evidence::stores::captured_at;
-use crate::run::replicas::live_replicas;
+use crate::run::replicas::live_entries;
 
 /// The compared stores at the end of a run.
 pub(crate) struct FinalStates<'a> {
@@ -41,16 +41,13 @@ impl FinalStore {
         let groups = simulation.groups_of(&scenario.services[place].name);
         let is_down = |group: &String| !simulation.replicas(group).any(|node| simulation.is_up(node));
         let has_dead_shard = groups.len() > 1 && groups.iter().any(is_down);
-        let values = live_replicas(scenario, place, simulation)
-            .filter(|replicas| !replicas.is_empty() && !has_dead_shard)
-            .map(|replicas| {
-                let mut entries: Vec<_> = replicas.into_iter().flat_map(|replica| replica.entries).collect();
-                entries.sort_unstable();
-                // The last entry of a key has the highest version.
-                let mut values = BTreeMap::new();
-                values.extend(entries.into_iter().map(|(key, _, value)| (key, value)));
-                values
-            });
+        let values = live_entries(scenario, place, simulation).filter(|_| !has_dead_shard).map(|mut entries| {
+            entries.sort_unstable();
+            // The last entry of a key has the highest version.
+            let mut values = BTreeMap::new();
+            values.extend(entries.into_iter().map(|(key, _, value)| (key, value)));
+            values
+        });
         Self { place, name: Text::service(&scenario.services[place].name), values, has_dead_shard }
     }
 

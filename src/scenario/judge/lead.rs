@@ -1,7 +1,7 @@
 //! The input that judges pass to the explanations: each finding with a lead, which says where to look for the cause.
 
 use partita_check::finding::Finding;
-use partita_check::{Expectation, Replica};
+use partita_check::{Expectation, LiveReplicas};
 use partita_host::{Key, NodeId, Request, Value};
 use partita_kernel::{Span, Time};
 use partita_load::History;
@@ -86,7 +86,7 @@ pub(crate) struct LostWrite {
     /// The store that lost the write, or `None` if no particular store had to receive it.
     pub(crate) store: Option<usize>,
     /// The live replicas of the store; `None` if they hide their objects.
-    pub(crate) replicas: Option<Vec<Replica>>,
+    pub(crate) replicas: Option<LiveReplicas>,
 }
 
 /// Acknowledged writes that are still pending upstream of one store.

@@ -17,7 +17,7 @@ impl ServiceEvidence<'_> {
         match expectation {
             Expectation::Invariants => self.violations.is_some(),
             Expectation::Convergence if self.is_called => !self.hides_objects,
-            Expectation::Convergence => self.replicas.iter().any(|replica| !replica.entries.is_empty()),
+            Expectation::Convergence => self.replicas.entries().next().is_some(),
             _ => expectation.role().is_some_and(|role| {
                 self.declares.contains(&role) || self.roles.iter().any(|declared| declared.role == role)
             }),
@@ -43,7 +43,7 @@ impl ServiceEvidence<'_> {
         let evidence = Evidence {
             history: self.history(),
             windows,
-            replicas: &self.replicas,
+            replicas: &[],
             violations,
             roles: &self.roles,
             applied: &self.applied,
@@ -59,7 +59,7 @@ impl ServiceEvidence<'_> {
             | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
             _ => self
                 .judge_shards(phase, expectation, &evidence)
-                .unwrap_or_else(|| Finding::of(expectation, phase, &evidence))
+                .unwrap_or_else(|| Finding::of_final_state(expectation, phase, &evidence, &self.replicas))
                 .into(),
         };
         let lacks_operations = finding.verdict == Verdict::Inconclusive

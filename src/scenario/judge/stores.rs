@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use partita_check::finding::{Finding, Measure, Text, Witness, text};
-use partita_check::{Class, Evidence, Expectation, Phase, Verdict};
+use partita_check::{Class, Evidence, Expectation, LiveReplicas, Phase, Verdict};
 
 use crate::judge::discarded::{naming, with_discarded};
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
@@ -56,17 +56,18 @@ impl ServiceEvidence<'_> {
         evidence: &Evidence<'_>,
     ) -> Finding {
         let replicas = store.replicas.as_deref();
-        let evidence = Evidence { history: &store.history, replicas: replicas.unwrap_or_default(), ..*evidence };
+        let evidence = Evidence { history: &store.history, ..*evidence };
         let advice = || self.scenario.without_store(self.service);
         let finding = match replicas {
             None => Finding::of_hidden_objects(expectation, phase, &evidence, advice()),
-            Some(_) => Finding::of(expectation, phase, &evidence),
+            Some(end) => Finding::of_final_state(expectation, phase, &evidence, end),
         };
         match (finding.verdict, expectation) {
             (Verdict::Inconclusive, _) => {
                 let is_of_writes =
                     matches!(expectation, Expectation::LostWrites { .. } | Expectation::Doubled { .. });
-                let has_no_evidence = evidence.replicas.is_empty() && store.store != Some(self.scope.holder);
+                let has_no_evidence =
+                    replicas.is_none_or(LiveReplicas::is_empty) && store.store != Some(self.scope.holder);
                 let no_evidence = || {
                     let name = self.quoted(self.service);
                     text!("No live replica shows its objects, and the reads of {} may come from another store.", name)
@@ -125,7 +126,7 @@ impl ServiceEvidence<'_> {
                 finding = Finding::inconclusive("unknown", why);
             }
             let first = finding.witness.operations.first().filter(|_| is_lost && finding.is_refuted());
-            let replicas = || store.replicas.as_deref().map(<[_]>::to_vec);
+            let replicas = || store.replicas.as_deref().cloned();
             let lost = first.map(|&write| LostWrite { write, store: store.store, replicas: replicas() });
             StoreFinding { store: store.store, finding, lost }
         };

@@ -292,13 +292,17 @@ impl<P: Protocol> Deployable for Deployment<P> {
     fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
         let Some(count) = self.shards else { return self.protocol.holders(keys, replicas) };
         let mut holders = vec![NodeSet::default(); keys.len()];
-        for (shard, replicas) in (0..).zip(replicas.chunks(self.replicas as usize)) {
-            let (places, keys): (Vec<_>, Vec<_>) =
-                keys.iter().copied().enumerate().filter(|&(_, key)| shard_of_key(key, count) == shard).unzip();
-            places
+        let mut by_shard = vec![Vec::new(); count as usize];
+        for (index, &key) in keys.iter().enumerate() {
+            by_shard[shard_of_key(key, count) as usize].push(index);
+        }
+        let shards = by_shard.into_iter().zip(replicas.chunks(self.replicas as usize));
+        for (indices, replicas) in shards.filter(|(indices, _)| !indices.is_empty()) {
+            let keys: Vec<_> = indices.iter().map(|&index| keys[index]).collect();
+            indices
                 .into_iter()
                 .zip(self.protocol.holders(&keys, replicas))
-                .for_each(|(place, it)| holders[place] = it);
+                .for_each(|(index, it)| holders[index] = it);
         }
         holders
     }

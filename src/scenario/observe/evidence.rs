@@ -16,8 +16,8 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use partita_check::{AnyModel, Declared, Evidence, Expectation, JudgedIsolation, Recovery, Replica, Windows};
-use partita_host::{Request, RoleTaken, Simulation, Violation};
+use partita_check::{AnyModel, Declared, Evidence, Expectation, JudgedIsolation, LiveReplicas, Recovery, Windows};
+use partita_host::{NodeSet, Request, RoleTaken, Simulation, Violation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Recording};
 
@@ -57,8 +57,8 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) recording: &'a Recording,
     /// The service's own history. It is built lazily, because most checks and figures need only the services that clients call.
     pub(crate) own: OnceCell<OwnHistory<'a>>,
-    /// The contents of the live replicas. The list is empty if the replicas do not expose their objects.
-    pub(crate) replicas: Vec<Replica>,
+    /// The contents of the live replicas. It is empty if the replicas do not expose their objects.
+    pub(crate) replicas: LiveReplicas,
     pub(crate) hides_objects: bool,
     pub(crate) violations: Option<Vec<(&'static str, String)>>,
     pub(crate) roles: Vec<Declared>,
@@ -290,8 +290,8 @@ fn selected(history: &History, places: &[usize]) -> History {
 
 /// The roles that the replicas of a service took on.
 pub(crate) fn roles(simulation: &Simulation, service: &str) -> Vec<Declared> {
-    let replicas: Vec<_> = simulation.replicas(service).collect();
-    let of_service = simulation.roles().iter().filter(|taken| replicas.contains(&taken.node));
+    let replicas: NodeSet = simulation.replicas(service).collect();
+    let of_service = simulation.roles().iter().filter(|taken| replicas.contains(taken.node));
     let declared = of_service.map(|&RoleTaken { at, node, role, epoch, until }| {
         let node = simulation.name(node).to_owned();
         Declared { at, until, node, role, epoch }

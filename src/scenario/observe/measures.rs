@@ -6,13 +6,12 @@ use std::ops::Range;
 
 use partita_check::{BILLION, CountedBy, Figure, FigureSpec, Quantity, Strain, Subject};
 use partita_host::{
-    CACHE_HITS, CACHE_MISSES, CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, WAITED,
-    shard_name,
+    CACHE_HITS, CACHE_MISSES, CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, Request,
+    WAITED, shard_name,
 };
 use partita_kernel::{Arrange, Span, Time};
 
 use crate::observe::demand;
-use crate::observe::endpoints::CallerFilter;
 use crate::observe::finished::FinishedRun;
 use crate::observe::guard_uses::GuardUse;
 use crate::observe::load::{LoadWindow, Named};
@@ -40,9 +39,10 @@ pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure>
         counts.extend(of(&subject, node_counts(load, Named::Service(place), &service.name, &replicas, guards)));
         if has_load {
             let loads = load.loads(&replicas);
+            let direct = direct_operations(load, place, 1, |_| 0)[0];
             figures.extend(of(
                 &subject,
-                [of_callers(load, place, None), of_notices(load, place), of_load(&loads)].concat(),
+                [of_callers(load, (place, None), direct), of_notices(load, place), of_load(&loads)].concat(),
             ));
             counts.extend(of(&subject, of_waits(&loads)));
             let lag = load.largest_lag(place).map(|lag| (GROUP_LAG, Quantity::Count(lag)));
@@ -57,20 +57,21 @@ pub(crate) fn figures(load: &LoadWindow<'_>, guards: &[GuardUse]) -> Vec<Figure>
     for (place, service) in load.run.scenario.services.iter().enumerate() {
         let Some(shards) = service.what.shards() else { continue };
         let all = load.received(&load.nodes(Some(Named::Service(place)))).operations;
-        for shard in 0..shards {
+        let direct = direct_operations(load, place, shards, |request| service.shard_for(request));
+        for (shard, direct) in (0..).zip(direct) {
             let subject = Subject::Service(shard_name(&service.name, shard));
-            counts.extend(of(&subject, of_shard(load, (place, shard), all)));
+            counts.extend(of(&subject, of_shard(load, (place, shard), direct, all)));
         }
     }
     [figures, counts].concat()
 }
 
 /// Returns the figures of one shard. `all` is the number of requests that the whole service received.
-fn of_shard(load: &LoadWindow<'_>, (service, shard): (usize, u32), all: u64) -> NamedQuantities {
+fn of_shard(load: &LoadWindow<'_>, (service, shard): (usize, u32), direct: Served, all: u64) -> NamedQuantities {
     let replicas = load.nodes(Some(Named::Shard(service, shard)));
     let (requests, loads) = (load.received(&replicas).operations, load.loads(&replicas));
     let traffic = vec![("requests", Quantity::Count(requests)), (SHARE_OF_REQUESTS, ratio(requests, all))];
-    [traffic, of_callers(load, service, Some(shard)), of_load(&loads), of_waits(&loads)].concat()
+    [traffic, of_callers(load, (service, Some(shard)), direct), of_load(&loads), of_waits(&loads)].concat()
 }
 
 /// Whether a run has load figures. They are omitted if clients call only stores that take no processing time, which keeps the
@@ -93,28 +94,47 @@ fn of_client(load: &LoadWindow<'_>, client: u32) -> NamedQuantities {
     vec![("attempts_per_operation", ratio(sent, operations)), ("degraded", ratio(degraded, answered))]
 }
 
-/// Returns the availability and the share of wasted work for the callers of a service, or of one of its shards.
-fn of_callers(load: &LoadWindow<'_>, service: usize, shard: Option<u32>) -> NamedQuantities {
-    let LoadWindow { run: FinishedRun { scenario, recording, simulation, .. }, intervals } = *load;
-    let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
-    let callers = CallerFilter { named: Some(Named::Service(service)), endpoint: None, shard };
-    let replicas = load.nodes(callers.loaded()).into_iter();
-    let calls: CallCounts = replicas.map(|node| simulation.calls_received(node, &window)).sum();
-    let (mut asked, mut answered) = match scenario.services[service].what.applies_once() {
-        true => (calls.inner_operations, calls.inner_operations_answered),
-        false => (calls.inner_calls, calls.inner_calls_answered),
-    };
+/// The numbers of requested and of answered operations.
+#[derive(Clone, Copy, Default)]
+struct Served {
+    asked: u64,
+    answered: u64,
+}
+
+/// Counts the operations of the clients that call a service directly, in one pass for all `parts` of the service.
+fn direct_operations(
+    load: &LoadWindow<'_>,
+    service: usize,
+    parts: u32,
+    part_of: impl Fn(&Request) -> u32,
+) -> Vec<Served> {
+    let FinishedRun { scenario, recording, .. } = load.run;
+    let mut served = vec![Served::default(); parts as usize];
     // Final reads come after the window.
     let clients = (0..).zip(&scenario.clients).filter(|(_, client)| client.service == service);
     for (index, operation) in clients.flat_map(|(client, _)| recording.operations_of(client)) {
-        let is_meant = callers.contains(scenario, recording, operation) && load.counts(operation.intended);
-        if is_meant && demand::own_limit_of(recording, index).is_none() {
-            asked += 1;
-            answered += u64::from(operation.outcome.is_answered());
+        if load.counts(operation.intended) && demand::own_limit_of(recording, index).is_none() {
+            let part = &mut served[part_of(&operation.request) as usize];
+            part.asked += 1;
+            part.answered += u64::from(operation.outcome.is_answered());
         }
     }
-    let mut quantities = vec![("availability", ratio(answered, asked))];
-    if let Strain::Wasted { too_late, twice, unanswered, answers } = load.wasted(callers.loaded()) {
+    served
+}
+
+/// Returns the availability and the share of wasted work for the callers of a service, or of one of its shards. `direct` counts the
+/// operations of its clients.
+fn of_callers(load: &LoadWindow<'_>, (service, shard): (usize, Option<u32>), direct: Served) -> NamedQuantities {
+    let LoadWindow { run: FinishedRun { scenario, simulation, .. }, intervals } = *load;
+    let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
+    let named = Some(shard.map_or(Named::Service(service), |shard| Named::Shard(service, shard)));
+    let calls: CallCounts = load.nodes(named).into_iter().map(|node| simulation.calls_received(node, &window)).sum();
+    let (asked, answered) = match scenario.services[service].what.applies_once() {
+        true => (calls.inner_operations, calls.inner_operations_answered),
+        false => (calls.inner_calls, calls.inner_calls_answered),
+    };
+    let mut quantities = vec![("availability", ratio(answered + direct.answered, asked + direct.asked))];
+    if let Strain::Wasted { too_late, twice, unanswered, answers } = load.wasted(named) {
         quantities.push(("wasted", ratio(too_late + twice + unanswered, answers + unanswered)));
     }
     quantities

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::{Quantity, Replica, diverged};
+use partita_check::{LiveReplicas, Quantity};
 use partita_host::{Key, NodeId, Request, Simulation, Value};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
 use crate::model::scenario::{ClientSpec, Scenario};
 use crate::run::clients::{client_settings, later_load};
-use crate::run::replicas::live_replicas;
+use crate::run::replicas::{live_entries, live_replicas};
 
 /// The number of times that the replicas are compared while the run settles.
 const LOOKS: u64 = 100;
@@ -97,10 +97,8 @@ impl Settling {
 
     /// Returns how long the replicas of a service took to converge permanently. `place` is the service's index among the called
     /// services, `agree` says whether its replicas agree now, and `end` is the end of the run.
-    pub(crate) fn converged(&self, place: usize, (replicas, agree): (&[Replica], bool), end: Time) -> Quantity {
-        let has_copy =
-            |key: &Key| replicas.iter().filter(|replica| !replica.elsewhere.contains(key)).nth(1).is_some();
-        if !replicas.iter().flat_map(|replica| &replica.entries).any(|entry| has_copy(&entry.0)) {
+    pub(crate) fn converged(&self, place: usize, (replicas, agree): (&LiveReplicas, bool), end: Time) -> Quantity {
+        if replicas.replicated_objects() == 0 {
             return Quantity::Nothing;
         }
         if !agree {
@@ -150,8 +148,7 @@ impl Settling {
         for &store in stores.iter().skip(self.earlier_reads.len() + usize::from(self.reads.is_some())) {
             self.earlier_reads.extend(self.reads.take().map(|reads| reads.load.finish(simulation.now())));
             let mut keys = self.requested.get_or_insert_with(|| requested_keys(load, |_| true)).clone();
-            let replicas = live_replicas(scenario, store, simulation).unwrap_or_default();
-            keys.extend(replicas.iter().flat_map(|replica| &replica.entries).map(|entry| entry.0));
+            keys.extend(live_entries(scenario, store, simulation).into_iter().flatten().map(|(key, ..)| key));
             let at = start_of_reads(scenario, simulation);
             let clients = reader(scenario, (client, store), keys, (simulation, at)).into_iter().collect();
             // Each store gets a new load number, so that late answers from the previous store are not mistaken for answers from
@@ -205,7 +202,7 @@ fn agree(scenario: &Scenario, (service, holder): (usize, usize), simulation: &Si
     let holder = &scenario.services[holder];
     let nodes: Vec<_> = simulation.replicas(&holder.name).collect();
     holder.groups(&nodes).all(|group| show_the_same(group, simulation))
-        || live_replicas(scenario, service, simulation).is_none_or(|replicas| diverged(&replicas).is_empty())
+        || live_replicas(scenario, service, simulation).is_none_or(|replicas| replicas.diverged().is_empty())
 }
 
 /// Whether the live ones among these nodes report the same keys and values.

@@ -15,7 +15,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::evidence::dropped::{Doubt, DroppedWrites};
 use crate::observe::evidence::stores::{captured, required_by_all};
-use crate::run::replicas::live_replicas;
+use crate::run::replicas::live_entries;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Applied {
@@ -135,7 +135,7 @@ impl ServiceEvidence<'_> {
                 request => applied.extend([stable_hash(request)]),
             }
         }
-        let entries = live_replicas(scenario, store, simulation).into_iter().flatten().flat_map(|it| it.entries);
+        let entries = live_entries(scenario, store, simulation).into_iter().flatten();
         applied.extend(entries.map(|(key, _, value)| stable_hash(&Request::Write { key, value })));
         StoreRecord {
             store,

@@ -1,13 +1,13 @@
 //! The figures of the data of a service, such as lost writes and stale reads.
 
 use crate::observe::evidence::ServiceEvidence;
-use partita_check::{Figure, FigureSpec, Quantity, Replica, diverged_as_asked, service_figures_since};
+use partita_check::{Figure, FigureSpec, LiveReplicas, Quantity, service_figures_since};
 use partita_kernel::Time;
 
 impl ServiceEvidence<'_> {
     /// Returns the figures of this service's data. The `converged` callback receives the replicas and whether they agree, and
     /// returns the time to convergence.
-    pub(crate) fn figures(&self, converged: impl FnOnce(&[Replica], bool) -> Quantity) -> Vec<Figure> {
+    pub(crate) fn figures(&self, converged: impl FnOnce(&LiveReplicas, bool) -> Quantity) -> Vec<Figure> {
         let mut figures = if self.parts.is_empty() {
             self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
         } else {
@@ -23,10 +23,10 @@ impl ServiceEvidence<'_> {
 
     fn own_figures(
         &self,
-        converged: impl FnOnce(&[Replica], bool) -> Quantity,
+        converged: impl FnOnce(&LiveReplicas, bool) -> Quantity,
         warm_up: Option<Time>,
     ) -> Vec<Figure> {
-        let agree = diverged_as_asked(self.history(), &self.replicas).is_empty();
+        let agree = self.replicas.diverged_as_asked(self.history()).is_empty();
         let (lost, converged) = (self.missing_writes().lost.len(), converged(&self.replicas, agree));
         service_figures_since(self.name, self.history(), lost, converged, warm_up)
     }

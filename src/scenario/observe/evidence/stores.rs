@@ -5,7 +5,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::Deliveries;
 use crate::observe::evidence::missing::MissingWrites;
 use crate::run::replicas::live_replicas;
-use partita_check::{FinalState, Replica, lost_writes_describing};
+use partita_check::{LiveReplicas, lost_writes_describing};
 use partita_host::{DiscardedWrite, Request, Simulation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome};
@@ -21,7 +21,7 @@ pub(crate) struct StoreEvidence<'e> {
     /// outcome.
     pub(crate) history: Cow<'e, History>,
     /// The store's live replicas, or `None` if they do not expose their objects.
-    pub(crate) replicas: Option<Cow<'e, [Replica]>>,
+    pub(crate) replicas: Option<Cow<'e, LiveReplicas>>,
     /// Whether identical requests took different routes, so that it is unknown which of them had to reach the store.
     pub(crate) is_ambiguous: bool,
 }
@@ -73,8 +73,8 @@ pub(crate) fn captured_at(
 impl StoreEvidence<'_> {
     /// Returns the writes that the store lacks, and all writes for which there is evidence.
     fn lost(&self, history: &History, service: &ServiceEvidence<'_>) -> (BTreeSet<usize>, Vec<usize>) {
-        let end = FinalState::new(self.replicas.as_deref().unwrap_or_default());
-        let answer = lost_writes_describing(history, &end, &|_| false);
+        let none = LiveReplicas::default();
+        let answer = lost_writes_describing(history, self.replicas.as_deref().unwrap_or(&none), &|_| false);
         let absent = answer.found.into_iter().map(|lost| lost.write);
         (absent.chain(service.discarded_writes(history, self.store)).gather(), answer.examined)
     }
@@ -125,7 +125,7 @@ impl<'a> ServiceEvidence<'a> {
             Some(StoreEvidence {
                 store,
                 history: Cow::Owned(without_answers(history, is_left_out)),
-                replicas: replicas.map(|replicas| Cow::Owned(replicas.concat())),
+                replicas: replicas.map(|replicas| Cow::Owned(LiveReplicas::of_stores(replicas))),
                 is_ambiguous: due.any(is_unclear),
             })
         };
@@ -155,6 +155,7 @@ impl<'a> ServiceEvidence<'a> {
         let (mut missing, mut unseen) = (MissingWrites::default(), BTreeSet::new());
         for evidence in stores {
             let (absent, compared) = evidence.lost(&evidence.history, self);
+            // For this many elements, `collect` takes fewer instructions than `gather`.
             let mut compared: BTreeSet<_> = compared.into_iter().collect();
             let due = evidence.history.operations.iter().enumerate().filter(|(_, it)| is_acknowledged_write(it));
             unseen.extend(due.map(|(write, _)| write).filter(|write| !compared.contains(write)));
