@@ -104,9 +104,12 @@ impl NodeSet {
     /// The nodes in ascending order.
     pub fn iter(&self) -> impl Iterator<Item = NodeId> + '_ {
         (0u32..).zip(self.words()).flat_map(|(word, &bits)| {
-            (0..u64::BITS - bits.leading_zeros())
-                .filter(move |bit| bits >> bit & 1 == 1)
-                .map(move |bit| NodeId(word * 64 + bit))
+            let mut left = bits;
+            std::iter::from_fn(move || {
+                let bit = (left != 0).then(|| left.trailing_zeros())?;
+                left &= left - 1;
+                Some(NodeId(word * 64 + bit))
+            })
         })
     }
 }

@@ -13,9 +13,11 @@ pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Si
     let (live, entries): (Vec<_>, Vec<_>) = reports(service, simulation)?.into_iter().unzip();
     // A shard without live replicas reports no keys, but its keys are still needed to show that the other shards need not hold
     // them.
-    let mut keys = simulation.keys_of_shards(&service.name);
-    keys.extend(entries.iter().flatten().map(|(key, ..)| *key));
-    let (keys, nodes): (Vec<_>, Vec<_>) = (keys.into_iter().collect(), simulation.replicas(&service.name).collect());
+    let reported = entries.iter().flatten().map(|(key, ..)| *key);
+    let mut keys: Vec<_> = reported.chain(simulation.keys_of_shards(&service.name)).collect();
+    keys.sort_unstable();
+    keys.dedup();
+    let nodes: Vec<_> = simulation.replicas(&service.name).collect();
     let indices = |holders: NodeSet| holders.iter().filter_map(|node| live.binary_search(&node).ok()).collect();
     let assigned = keys.iter().copied().zip(service.what.holders(&keys, &nodes).into_iter().map(indices)).collect();
     let of_shard = |group: &[NodeId]| {
