@@ -220,7 +220,7 @@ SERIES = [
     Series("shards", 20, lambda n: Job(system({"db": sharded(n)}, users("db", 10 * n), "linearizable"))),
     Series("shards and keys, with a partition", 30, lambda n: spread_keys(n, sharded(n), "db", SPLIT)),
     Series("shards and keys, behind a handler", 30, lambda n: spread_keys(n, sharded(n), "api", CRASHED_LEADERS)),
-    Series("replicas and keys of `quorum`", 30, lambda n: spread_keys(n, {"quorum": {"replicas": n, "n": 3}}, "db")),
+    Series("replicas and keys of `quorum`", 10, lambda n: spread_keys(n, {"quorum": {"replicas": n, "n": 3}}, "db")),
     Series("restarts of `raft`", 60, lambda n: restarts("raft", n)),
     Series("restarts of `primary_replica`", 60, lambda n: restarts("primary_replica", n)),
     Series("restarts of `quorum`", 60, lambda n: restarts("quorum", n)),

@@ -1,9 +1,8 @@
 //! The final state: what the live replicas hold at the end of a run, indexed by object.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
 
-use partita_host::{Key, Value, shard_of_key};
+use partita_host::{Key, Value};
 use partita_kernel::Gather;
 
 /// The final state that one live replica reports.
@@ -47,10 +46,11 @@ pub struct LiveReplicas {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct StoreState {
+    /// The names of the live replicas, followed by those of the dead ones.
     nodes: Vec<String>,
-    /// The indices in `nodes` of each shard's replicas. The list is empty without shards.
-    shards: Vec<Range<usize>>,
-    /// For each object, the replicas that report it or are assigned it, in ascending order.
+    live: usize,
+    /// For each object, the replicas that report it or are assigned it, in ascending order. An object that is not listed is
+    /// assigned to all live replicas.
     objects: BTreeMap<Key, Vec<StoredCopy>>,
 }
 
@@ -73,20 +73,20 @@ pub(crate) struct ObjectCopy<'a> {
 }
 
 impl LiveReplicas {
-    /// Indexes the entries of one store's live replicas, ignoring [`Replica::elsewhere`]. `assigned` has at least their keys, each
-    /// with the ascending indices of the replicas that are assigned it. `shards` has the indices of each shard's replicas, and is
-    /// empty without shards.
+    /// Indexes the entries of one store's `live` replicas, ignoring [`Replica::elsewhere`]. `assigned` has at least their keys, each
+    /// with the ascending indices of the replicas that are assigned it. The indices of the `dead` replicas follow those of the live
+    /// ones; list such a replica only for an object that it certainly never stored.
     #[must_use]
-    pub fn new(replicas: Vec<Replica>, assigned: Vec<(Key, Vec<usize>)>, shards: Vec<Range<usize>>) -> Self {
-        if replicas.is_empty() {
+    pub fn new(live: Vec<Replica>, dead: Vec<String>, assigned: Vec<(Key, Vec<usize>)>) -> Self {
+        if live.is_empty() {
             return Self::default();
         }
         let blank = |is_assigned, replica| StoredCopy { replica, is_assigned, entry: None };
         let copies = |replicas: Vec<usize>| replicas.into_iter().map(|replica| blank(true, replica)).collect();
         let mut objects: BTreeMap<Key, Vec<StoredCopy>> =
             assigned.into_iter().map(|(key, replicas)| (key, copies(replicas))).collect();
-        let mut nodes = Vec::with_capacity(replicas.len());
-        for (replica, Replica { node, entries, .. }) in replicas.into_iter().enumerate() {
+        let mut nodes = Vec::with_capacity(live.len() + dead.len());
+        for (replica, Replica { node, entries, .. }) in live.into_iter().enumerate() {
             nodes.push(node);
             for (key, version, value) in entries {
                 let copies = objects.entry(key).or_default();
@@ -97,14 +97,16 @@ impl LiveReplicas {
                 copies[index].entry = Some((version, value));
             }
         }
-        Self { stores: vec![StoreState { nodes, shards, objects }] }
+        let live = nodes.len();
+        nodes.extend(dead);
+        Self { stores: vec![StoreState { nodes, live, objects }] }
     }
 
     pub(crate) fn from_reports(replicas: &[Replica]) -> Self {
         let mut keys: BTreeSet<Key> = replicas.iter().flat_map(|it| &it.entries).map(|entry| entry.0).gather();
         keys.extend(replicas.iter().flat_map(|it| &it.elsewhere));
         let assigned = |key| (0..replicas.len()).filter(|&it| !replicas[it].elsewhere.contains(&key)).collect();
-        Self::new(replicas.to_vec(), keys.into_iter().map(|key| (key, assigned(key))).collect(), Vec::new())
+        Self::new(replicas.to_vec(), Vec::new(), keys.into_iter().map(|key| (key, assigned(key))).collect())
     }
 
     /// Returns the replicas of several stores together.
@@ -119,9 +121,9 @@ impl LiveReplicas {
         self.stores.is_empty()
     }
 
-    /// Returns the number of replicas.
+    /// Returns the number of live replicas.
     pub(crate) fn len(&self) -> usize {
-        self.stores.iter().map(|store| store.nodes.len()).sum()
+        self.stores.iter().map(|store| store.live).sum()
     }
 
     /// Returns every value that a replica reports, with its key.
@@ -175,19 +177,12 @@ impl StoreState {
     fn copies(&self, key: Key) -> impl Iterator<Item = ObjectCopy<'_>> {
         let (stored, blank) = match self.objects.get(&key) {
             Some(copies) => (copies.as_slice(), 0..0),
-            None => (&[][..], self.witnesses_of_absence(key)),
+            None => (&[][..], 0..self.live),
         };
         let stored = stored.iter().map(|copy| (copy.replica, copy.is_assigned, copy.entry.as_ref()));
         stored.chain(blank.map(|replica| (replica, true, None))).map(|(replica, is_assigned, entry)| {
             let (version, value) = entry.map_or((0, &Value::Nil), |(version, value)| (*version, value));
             ObjectCopy { node: &self.nodes[replica], is_assigned, version, value }
         })
-    }
-
-    /// Returns the replicas that show that an unlisted object is nil: those of its shard, or all if none of those is alive. No
-    /// shard was asked to change such an object, so it is nil on a dead shard too.
-    fn witnesses_of_absence(&self, key: Key) -> Range<usize> {
-        let shard = self.shards.get(shard_of_key(key, self.shards.len() as u32) as usize);
-        shard.filter(|replicas| !replicas.is_empty()).cloned().unwrap_or(0..self.nodes.len())
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use partita::check::{Class, Verdict};
 use partita::report::{Audience, outcome};
-use partita::scenario::{Registry, Run};
+use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, of_service, run, scenario, share, unanswered};
@@ -133,6 +133,47 @@ fn the_report_names_the_hot_shard() {
 fn every_shard_of_one_replica_is_a_single_point_of_failure() {
     let points = |kind| scenario(&Registry::standard(), &sharded(kind, 3), &json!({})).topology().single_points.len();
     assert_eq!((points("single"), points("raft")), (3, 0));
+}
+
+/// With one copy of each object, the other replicas of a `quorum` say nothing about the objects of one that is down.
+#[test]
+fn the_objects_of_a_quorum_replica_that_is_down_at_the_end_are_not_lost() {
+    let verdicts = |fault: Json| {
+        let mut parts = writes(&json!([fault]), &json!(["lost_writes"]));
+        parts["heal"] = json!("nothing");
+        let run = run(&json!({ "api": { "quorum": { "replicas": 4, "n": 1, "r": 1, "w": 1 } } }), &parts);
+        (check(&run, "lost_writes").verdict, check(&run, "lost_writes").explanation.clone())
+    };
+    assert_eq!(verdicts(json!({ "crash": { "where": ["api-1"], "at": "4s" } })).0, Verdict::Holds);
+    let (verdict, explanation) =
+        verdicts(json!({ "restart": { "where": ["api-1"], "at": "4s", "after": "10ms", "disk_keeps": "wiped" } }));
+    assert_eq!(verdict, Verdict::Refuted(Class::Safety));
+    assert!(explanation.contains("at the end api-1 holds nil"), "{explanation}");
+}
+
+/// The cache keeps the nil that it read before the write. Only a wiped disk loses the write.
+#[test]
+fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
+    let verdict = |fault: Json| {
+        let services = json!({ "api": { "cache": { "of": "db", "ttl": "1min" } }, "db": { "single": {} } });
+        let read = |number: u64, at: &str| json!({ "number": number, "at": at, "read": { "key": 0 } });
+        let write = json!([{ "number": 0, "at": "2s", "write": { "key": 0, "value": 1 } }]);
+        let file = json!({
+            "version": 1, "title": "A test", "duration": "5s", "services": services, "heal": "nothing", "faults": [fault],
+            "clients": {
+                "reader": { "calls": "api", "operations": { "script": [read(0, "1s"), read(1, "3s")] } },
+                "writer": { "calls": "db", "operations": { "script": write } }
+            },
+            "hypothesis": { "always": [{ "of": "api", "lost_writes": {} }] }
+        });
+        let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
+        let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
+        let check = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run").checks.remove(0);
+        (check.verdict, check.explanation.contains("may come from a cache"))
+    };
+    assert_eq!(verdict(json!({ "crash": { "where": ["db-0"], "at": "4s" } })), (Verdict::Inconclusive, true));
+    let wiped = json!({ "restart": { "where": ["db-0"], "at": "4s", "after": "10ms", "disk_keeps": "wiped" } });
+    assert_eq!(verdict(wiped), (Verdict::Refuted(Class::Safety), false));
 }
 
 /// A write-behind cache dies before it sends the write, so no shard knows the key.

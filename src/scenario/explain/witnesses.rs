@@ -203,7 +203,7 @@ impl Account<'_, '_> {
     fn divergence(&self, service: &ServiceEvidence<'_>) -> Option<Text> {
         let (explainer, history) = (self.explainer, service.history());
         let divergence =
-            service.replicas.diverged_as_asked(history).into_iter().next().filter(|_| service.has_one_store())?;
+            service.replicas()?.diverged_as_asked(history).into_iter().next().filter(|_| service.has_one_store())?;
         let (key, (.., newest)) = (divergence.key, divergence.held.iter().max_by_key(|(_, version, _)| *version)?);
         let (behind, _, held) = divergence.held.iter().find(|(.., value)| value != newest)?;
         let write = missing_write(history, key, newest, held)?;

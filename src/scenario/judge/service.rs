@@ -3,21 +3,26 @@
 use std::collections::BTreeSet;
 
 use partita_check::finding::{Finding, FindingSubject, Text};
-use partita_check::{Evidence, Expectation, Linearizability, Phase, Verdict, Windows, linearizable_as_asked};
+use partita_check::{
+    Evidence, Expectation, Linearizability, LiveReplicas, Phase, Verdict, Windows, linearizable_as_asked,
+};
 use partita_host::Key;
 use partita_kernel::{Span, Time};
 
 use crate::judge::lead::{ServiceFinding, ServiceTrail};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::hops;
+use crate::run::replicas::live_entries;
 
 impl ServiceEvidence<'_> {
     /// Whether the service exposes the state that an expectation about replicas needs: invariants, objects or roles.
     pub(crate) fn shows(&self, expectation: &Expectation) -> bool {
         match expectation {
             Expectation::Invariants => self.violations.is_some(),
-            Expectation::Convergence if self.is_called => !self.hides_objects,
-            Expectation::Convergence => self.replicas.entries().next().is_some(),
+            Expectation::Convergence if self.is_called => self.replicas().is_some(),
+            Expectation::Convergence => {
+                live_entries(self.scenario, self.scope.holder, self.simulation).is_some_and(|it| !it.is_empty())
+            }
             _ => expectation.role().is_some_and(|role| {
                 self.declares.contains(&role) || self.roles.iter().any(|declared| declared.role == role)
             }),
@@ -57,9 +62,13 @@ impl ServiceEvidence<'_> {
             | Expectation::Doubled { .. }
             | Expectation::Resurrected { .. }
             | Expectation::Convergence => self.judge_state(phase, expectation, &evidence),
+            Expectation::Queue(_) => {
+                let none = LiveReplicas::default();
+                Finding::of_final_state(expectation, phase, &evidence, self.replicas().unwrap_or(&none)).into()
+            }
             _ => self
                 .judge_shards(phase, expectation, &evidence)
-                .unwrap_or_else(|| Finding::of_final_state(expectation, phase, &evidence, &self.replicas))
+                .unwrap_or_else(|| Finding::of(expectation, phase, &evidence))
                 .into(),
         };
         let lacks_operations = finding.verdict == Verdict::Inconclusive

@@ -12,7 +12,7 @@ use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::judge::omissions::{measured_count, with_earlier_losses};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::missing::MissingWrites;
-use crate::observe::evidence::stores::StoreEvidence;
+use crate::observe::evidence::stores::{StoreEvidence, is_acknowledged_write};
 
 /// The finding on one of the stores of a service.
 struct StoreFinding {
@@ -29,10 +29,10 @@ impl ServiceEvidence<'_> {
         expectation: &Expectation,
         evidence: &Evidence<'_>,
     ) -> ServiceFinding {
-        let stores = self.stores();
         if let Expectation::LostWrites { at_most } = *expectation {
-            return self.judge_lost_writes(phase, at_most, &stores, evidence);
+            return self.judge_lost_writes(phase, at_most, &self.stores_for_losses(), evidence);
         }
+        let stores = self.stores();
         let is_judged = |it: &&StoreEvidence<'_>| it.store.is_some() || stores.len() == 1;
         let judge = |it: &StoreEvidence<'_>| StoreFinding {
             store: it.store,
@@ -72,7 +72,20 @@ impl ServiceEvidence<'_> {
                     let name = self.quoted(self.service);
                     text!("No live replica shows its objects, and the reads of {} may come from another store.", name)
                 };
-                match advice().filter(|_| is_of_writes).or_else(|| has_no_evidence.then(no_evidence)) {
+                let counts = |time| phase == Phase::Always || evidence.windows.contains(phase, time);
+                let has_only_cached_reads = matches!(expectation, Expectation::LostWrites { .. })
+                    && replicas.is_some()
+                    && self.has_cache_before_dead_replica()
+                    && store.history.operations.iter().any(|it| is_acknowledged_write(it) && counts(it.intended));
+                let only_cached_reads = || {
+                    let name = self.quoted(self.service);
+                    text!(
+                        "No replica of the written objects was alive at the end, and the reads of {} may come from a cache.",
+                        name
+                    )
+                };
+                let why = advice().filter(|_| is_of_writes).or_else(|| has_no_evidence.then(no_evidence));
+                match why.or_else(|| has_only_cached_reads.then(only_cached_reads)) {
                     Some(explanation) => Finding { explanation, ..finding },
                     None => finding,
                 }

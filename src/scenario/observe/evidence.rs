@@ -57,9 +57,8 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) recording: &'a Recording,
     /// The service's own history. It is built lazily, because most checks and figures need only the services that clients call.
     pub(crate) own: OnceCell<OwnHistory<'a>>,
-    /// The contents of the live replicas. It is empty if the replicas do not expose their objects.
-    pub(crate) replicas: LiveReplicas,
-    pub(crate) hides_objects: bool,
+    /// The contents of the live replicas. They are indexed lazily, together with the keys of the history.
+    replicas: OnceCell<Option<LiveReplicas>>,
     pub(crate) violations: Option<Vec<(&'static str, String)>>,
     pub(crate) roles: Vec<Declared>,
     /// The roles that the service's kind declares, if any.
@@ -156,6 +155,16 @@ impl<'a> ServiceEvidence<'a> {
         &self.own().history
     }
 
+    /// Returns the live replicas that hold the service's objects; `None` if they do not expose them.
+    pub(crate) fn replicas(&self) -> Option<&LiveReplicas> {
+        self.replicas.get_or_init(|| self.replicas_of(self.scope.holder)).as_ref()
+    }
+
+    /// As [`Self::replicas`], for any store behind the service.
+    fn replicas_of(&self, store: usize) -> Option<LiveReplicas> {
+        live_replicas(self.scenario, store, self.simulation, self.history().operations.iter().map(|it| &it.request))
+    }
+
     /// Returns the operations at the given indices in the run's history.
     pub(crate) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
         places.iter().map(|&place| &self.recording.history.operations[place]).collect()
@@ -172,8 +181,6 @@ impl<'a> ServiceEvidence<'a> {
             let violations = has_invariants.then(|| violations(simulation, name));
             let is_called = called.contains(&service);
             let is_named = if is_called { called.len() > 1 } else { scenario.services.len() > 1 };
-            let replicas = live_replicas(scenario, scope.holder, simulation);
-            let (hides_objects, replicas) = (replicas.is_none(), replicas.unwrap_or_default());
             let holder = &scenario.services[scope.holder];
             let (roles, declares) = (roles(simulation, name), what.roles());
             let (applied, model) = (simulation.applied(&holder.name), holder.what.model());
@@ -193,8 +200,7 @@ impl<'a> ServiceEvidence<'a> {
                 of_consumers: None,
                 recording,
                 own: OnceCell::new(),
-                replicas,
-                hides_objects,
+                replicas: OnceCell::new(),
                 violations,
                 roles,
                 declares,
@@ -253,7 +259,7 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Whether the service receives operations on objects, or its replicas expose their objects.
     pub(crate) fn has_data(&self) -> bool {
-        !self.hides_objects || !self.history().operations.is_empty()
+        !self.history().operations.is_empty() || self.replicas().is_some()
     }
 
     /// Whether the only store behind the service is the store that supplies all its answers.

@@ -1,33 +1,55 @@
 //! The objects that the live replicas of a service hold.
 
+use std::cell::LazyCell;
+
 use partita_check::{LiveReplicas, Replica};
-use partita_host::{Key, NodeId, NodeSet, Simulation, Value};
+use partita_host::{Key, NodeId, NodeSet, Request, Simulation, Value};
 
 use crate::model::scenario::{Scenario, ServiceSpec};
 
 type Entries = Vec<(Key, u64, Value)>;
 
-/// Returns the objects on the live replicas of a service; `None` if the replicas do not show their objects.
-pub(crate) fn live_replicas(scenario: &Scenario, service: usize, simulation: &Simulation) -> Option<LiveReplicas> {
+/// Returns the objects on the live replicas of a service; `None` if the replicas do not show their objects. The result also tells
+/// which replicas are assigned the keys of `requests`, since an object that no live replica reports may be on one that is down.
+pub(crate) fn live_replicas<'r>(
+    scenario: &Scenario,
+    service: usize,
+    simulation: &Simulation,
+    requests: impl Iterator<Item = &'r Request>,
+) -> Option<LiveReplicas> {
     let service = &scenario.services[scenario.holder(service)];
-    let (live, entries): (Vec<_>, Vec<_>) = reports(service, simulation)?.into_iter().unzip();
-    // A shard without live replicas reports no keys, but its keys are still needed to show that the other shards need not hold
-    // them.
-    let reported = entries.iter().flatten().map(|(key, ..)| *key);
-    let mut keys: Vec<_> = reported.chain(simulation.keys_of_shards(&service.name)).collect();
+    let reports = reports(service, simulation)?;
+    let mut keys: Vec<_> = reports.iter().flat_map(|(_, entries)| entries).map(|(key, ..)| *key).collect();
+    requests.for_each(|request| add_keys(request, &mut keys));
     keys.sort_unstable();
     keys.dedup();
+    Some(index(service, simulation, reports, &keys))
+}
+
+fn index(
+    service: &ServiceSpec,
+    simulation: &Simulation,
+    reports: Vec<(NodeId, Entries)>,
+    keys: &[Key],
+) -> LiveReplicas {
     let nodes: Vec<_> = simulation.replicas(&service.name).collect();
-    let indices = |holders: NodeSet| holders.iter().filter_map(|node| live.binary_search(&node).ok()).collect();
-    let assigned = keys.iter().copied().zip(service.what.holders(&keys, &nodes).into_iter().map(indices)).collect();
-    let of_shard = |group: &[NodeId]| {
-        live.partition_point(|node| Some(node) < group.first())
-            ..live.partition_point(|node| Some(node) <= group.last())
+    let live: Vec<_> = reports.iter().map(|&(node, _)| node).collect();
+    let dead: Vec<_> = with_data(service, simulation).filter(|&node| !simulation.is_up(node)).collect();
+    let changed = LazyCell::new(|| simulation.keys_of_shards(&service.name));
+    let assigned = |(&key, holders): (&Key, NodeSet)| {
+        let among = |nodes: &[NodeId], first: usize| -> Vec<usize> {
+            holders.iter().filter_map(|node| Some(first + nodes.binary_search(&node).ok()?)).collect()
+        };
+        let of_live = among(&live, 0);
+        // An object that its shard was never asked to change is nil there, even if the shard is down.
+        let is_blank = of_live.is_empty() && service.what.shards().is_some() && !changed.contains(&key);
+        (key, if is_blank { among(&dead, live.len()) } else { of_live })
     };
-    let shards = service.what.shards().map_or_else(Vec::new, |_| service.groups(&nodes).map(of_shard).collect());
-    let replica =
-        |(&node, entries)| Replica { node: simulation.name(node).to_owned(), entries, ..Replica::default() };
-    Some(LiveReplicas::new(live.iter().zip(entries).map(replica).collect(), assigned, shards))
+    let assigned = keys.iter().zip(service.what.holders(keys, &nodes)).map(assigned).collect();
+    let name = |node| simulation.name(node).to_owned();
+    let replicas =
+        reports.into_iter().map(|(node, entries)| Replica { node: name(node), entries, ..Replica::default() });
+    LiveReplicas::new(replicas.collect(), dead.iter().copied().map(name).collect(), assigned)
 }
 
 /// Returns the entries of all live replicas of a service; `None` if none is alive, or if they do not show their objects.
@@ -38,12 +60,24 @@ pub(crate) fn live_entries(scenario: &Scenario, service: usize, simulation: &Sim
 
 /// Returns the entries of each live replica that stores data, in the order of the nodes.
 fn reports(service: &ServiceSpec, simulation: &Simulation) -> Option<Vec<(NodeId, Entries)>> {
-    let nodes = simulation.replicas(&service.name).enumerate();
-    let with_data = nodes.filter(|(number, _)| !service.what.declaration().is_witness(*number));
-    let live = with_data.map(|(_, node)| node).filter(|&node| simulation.is_up(node));
+    let live = with_data(service, simulation).filter(|&node| simulation.is_up(node));
     let report = |node| {
         let view = simulation.inspect(node);
         (!view.hides_objects).then_some((node, view.entries))
     };
     live.map(report).collect()
+}
+
+/// Returns the replicas that are not witnesses.
+fn with_data(service: &ServiceSpec, simulation: &Simulation) -> impl Iterator<Item = NodeId> {
+    let nodes = simulation.replicas(&service.name).enumerate();
+    nodes.filter(|(number, _)| !service.what.declaration().is_witness(*number)).map(|(_, node)| node)
+}
+
+/// Adds the keys that a request addresses to `keys`.
+pub(crate) fn add_keys(request: &Request, keys: &mut impl Extend<Key>) {
+    match request {
+        Request::Transaction(parts) => parts.iter().for_each(|part| add_keys(part, keys)),
+        request => keys.extend(request.key()),
+    }
 }

@@ -9,7 +9,7 @@ use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload}
 
 use crate::model::scenario::{ClientSpec, Scenario};
 use crate::run::clients::{client_settings, later_load};
-use crate::run::replicas::{live_entries, live_replicas};
+use crate::run::replicas::{add_keys, live_entries, live_replicas};
 
 /// The number of times that the replicas are compared while the run settles.
 const LOOKS: u64 = 100;
@@ -202,7 +202,8 @@ fn agree(scenario: &Scenario, (service, holder): (usize, usize), simulation: &Si
     let holder = &scenario.services[holder];
     let nodes: Vec<_> = simulation.replicas(&holder.name).collect();
     holder.groups(&nodes).all(|group| show_the_same(group, simulation))
-        || live_replicas(scenario, service, simulation).is_none_or(|replicas| replicas.diverged().is_empty())
+        || live_replicas(scenario, service, simulation, std::iter::empty())
+            .is_none_or(|replicas| replicas.diverged().is_empty())
 }
 
 /// Whether the live ones among these nodes report the same keys and values.
@@ -260,12 +261,4 @@ fn reader(
     let name = format!("final-reads:{}", scenario.services[service].name);
     let workload = Workload::Scripted(operations);
     Some((node, ClientSettings { name, targets, prefer: None, stop: Time::MAX, workload, ..settings }))
-}
-
-/// Adds the keys that a request addresses to `keys`.
-fn add_keys(request: &Request, keys: &mut BTreeSet<Key>) {
-    match request {
-        Request::Transaction(parts) => parts.iter().for_each(|part| add_keys(part, keys)),
-        request => keys.extend(request.key()),
-    }
 }

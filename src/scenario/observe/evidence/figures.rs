@@ -26,8 +26,10 @@ impl ServiceEvidence<'_> {
         converged: impl FnOnce(&LiveReplicas, bool) -> Quantity,
         warm_up: Option<Time>,
     ) -> Vec<Figure> {
-        let agree = self.replicas.diverged_as_asked(self.history()).is_empty();
-        let (lost, converged) = (self.missing_writes().lost.len(), converged(&self.replicas, agree));
+        let converged =
+            |replicas: &LiveReplicas| converged(replicas, replicas.diverged_as_asked(self.history()).is_empty());
+        let (lost, converged) =
+            (self.missing_writes().lost.len(), self.replicas().map_or(Quantity::Nothing, converged));
         service_figures_since(self.name, self.history(), lost, converged, warm_up)
     }
 

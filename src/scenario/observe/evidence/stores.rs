@@ -4,9 +4,8 @@ use crate::model::scenario::Scenario;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::Deliveries;
 use crate::observe::evidence::missing::MissingWrites;
-use crate::run::replicas::live_replicas;
 use partita_check::{LiveReplicas, lost_writes_describing};
-use partita_host::{DiscardedWrite, Request, Simulation};
+use partita_host::{CACHE_HITS, DiscardedWrite, Request, Simulation};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome};
 use std::borrow::Cow;
@@ -31,7 +30,7 @@ pub(super) fn required_by_all(required: &[BTreeSet<usize>], services: &[usize]) 
     services.iter().map(|&it| required[it].clone()).reduce(|one, other| &one & &other).unwrap_or_default()
 }
 
-fn is_acknowledged_write(operation: &Operation) -> bool {
+pub(crate) fn is_acknowledged_write(operation: &Operation) -> bool {
     !operation.request.is_read() && matches!(operation.outcome, Outcome::Ok(_))
 }
 
@@ -83,13 +82,13 @@ impl StoreEvidence<'_> {
 impl<'a> ServiceEvidence<'a> {
     /// Returns the evidence for each store that had to receive a write, or for the only store.
     pub(crate) fn stores(&self) -> Vec<StoreEvidence<'_>> {
-        let Self { scenario, simulation, .. } = *self;
+        let scenario = self.scenario;
         let (stores, history) = (self.scope.stores.iter().copied().collect::<Vec<_>>(), self.history());
         let holder = self.scope.holder;
         let as_one = || StoreEvidence {
             store: Some(holder),
             history: Cow::Borrowed(history),
-            replicas: (!self.hides_objects).then_some(Cow::Borrowed(&self.replicas)),
+            replicas: self.replicas().map(Cow::Borrowed),
             is_ambiguous: false,
         };
         if self.has_one_store() {
@@ -121,7 +120,7 @@ impl<'a> ServiceEvidence<'a> {
             let mut due = writes.values().filter(|(.., due)| is_due(due)).peekable();
             due.peek()?;
             let shown = stores.iter().filter(|&&it| store.is_none_or(|store| store == it));
-            let replicas: Option<Vec<_>> = shown.map(|&store| live_replicas(scenario, store, simulation)).collect();
+            let replicas: Option<Vec<_>> = shown.map(|&store| self.replicas_of(store)).collect();
             Some(StoreEvidence {
                 store,
                 history: Cow::Owned(without_answers(history, is_left_out)),
@@ -133,9 +132,30 @@ impl<'a> ServiceEvidence<'a> {
         if !written.is_empty() {
             return written;
         }
-        let replicas = live_replicas(scenario, stores[0], simulation).map(Cow::Owned);
+        let replicas = self.replicas_of(stores[0]).map(Cow::Owned);
         let history = Cow::Owned(without_answers(history, |operation| operation.request.is_read()));
         vec![StoreEvidence { store: Some(stores[0]), history, replicas, is_ambiguous: false }]
+    }
+
+    /// As [`Self::stores`], without the reads that could mistake a stale cache for a loss. Reads matter only for the objects of
+    /// replicas that are down.
+    pub(crate) fn stores_for_losses(&self) -> Vec<StoreEvidence<'_>> {
+        let mut stores = self.stores();
+        if self.has_cache_before_dead_replica() {
+            for store in stores.iter_mut().filter(|store| store.replicas.is_some()) {
+                store.history = Cow::Owned(without_answers(&store.history, |it| it.request.is_read()));
+            }
+        }
+        stores
+    }
+
+    /// Whether a replica of the service's store is down at the end, and a cache may have answered reads in its place.
+    pub(crate) fn has_cache_before_dead_replica(&self) -> bool {
+        let (services, holder) = (&self.scenario.services, self.scope.holder);
+        let is_cache =
+            |service: usize| services[service].what.declaration().counts().iter().any(|it| it == CACHE_HITS);
+        self.simulation.replicas(&services[holder].name).any(|node| !self.simulation.is_up(node))
+            && self.behind().into_iter().any(|service| service != holder && is_cache(service))
     }
 
     /// Returns the store's history with the writes that are still pending upstream treated as unacknowledged, or `None` if no
@@ -148,7 +168,7 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Returns the acknowledged writes that a store lacks. A figure and a check share the result.
     pub(crate) fn missing_writes(&self) -> &MissingWrites {
-        self.missing.get_or_init(|| self.find_missing_writes(&self.stores()))
+        self.missing.get_or_init(|| self.find_missing_writes(&self.stores_for_losses()))
     }
 
     fn find_missing_writes(&self, stores: &[StoreEvidence<'_>]) -> MissingWrites {
