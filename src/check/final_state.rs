@@ -164,7 +164,8 @@ impl LiveReplicas {
     }
 
     /// Whether a live replica holds the object or is assigned it.
-    pub(crate) fn shows(&self, key: Key) -> bool {
+    #[must_use]
+    pub fn shows(&self, key: Key) -> bool {
         self.holders(key).next().is_some()
     }
 

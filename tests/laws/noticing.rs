@@ -23,12 +23,13 @@ const EXCLUSIONS: [(&str, &[&str]); 7] = [
 ];
 
 /// The reasons that leave nothing out, and name a fact that the measured value hides.
-const HIDDEN_FACTS: [&str; 11] = [
+const HIDDEN_FACTS: [&str; 12] = [
     "busy_replica",
     "degraded",
     "failing_writes",
     "outdated_by_clock",
     "overwritten_after_crash",
+    "read_before_outage",
     "repeated_addition",
     "side_store",
     "suppressed",

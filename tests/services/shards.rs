@@ -154,12 +154,12 @@ fn the_objects_of_a_quorum_replica_that_is_down_at_the_end_are_not_lost() {
 /// The cache keeps the nil that it read before the write. Only a wiped disk loses the write.
 #[test]
 fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
-    let verdict = |fault: Json| {
-        let services = json!({ "api": { "cache": { "of": "db", "ttl": "1min" } }, "db": { "single": {} } });
+    let verdict = |ttl: &str, faults: Json| {
+        let services = json!({ "api": { "cache": { "of": "db", "ttl": ttl } }, "db": { "single": {} } });
         let read = |number: u64, at: &str| json!({ "number": number, "at": at, "read": { "key": 0 } });
         let write = json!([{ "number": 0, "at": "2s", "write": { "key": 0, "value": 1 } }]);
         let file = json!({
-            "version": 1, "title": "A test", "duration": "5s", "services": services, "heal": "nothing", "faults": [fault],
+            "version": 1, "title": "A test", "duration": "5s", "services": services, "heal": "nothing", "faults": faults,
             "clients": {
                 "reader": { "calls": "api", "operations": { "script": [read(0, "1s"), read(1, "3s")] } },
                 "writer": { "calls": "db", "operations": { "script": write } }
@@ -171,9 +171,27 @@ fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
         let check = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run").checks.remove(0);
         (check.verdict, check.explanation.contains("may come from a cache"))
     };
-    assert_eq!(verdict(json!({ "crash": { "where": ["db-0"], "at": "4s" } })), (Verdict::Inconclusive, true));
-    let wiped = json!({ "restart": { "where": ["db-0"], "at": "4s", "after": "10ms", "disk_keeps": "wiped" } });
-    assert_eq!(verdict(wiped), (Verdict::Refuted(Class::Safety), false));
+    let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
+    let wiped = json!({ "restart": { "where": ["db-0"], "at": "2500ms", "after": "10ms", "disk_keeps": "wiped" } });
+    assert_eq!(verdict("1min", json!([down])), (Verdict::Inconclusive, true));
+    assert_eq!(verdict("1min", json!([wiped])), (Verdict::Refuted(Class::Safety), false));
+    // After the entry has expired, the store itself answers the second read.
+    assert_eq!(verdict("1s", json!([wiped, down])), (Verdict::Refuted(Class::Safety), false));
+    assert_eq!(verdict("1s", json!([down])), (Verdict::Holds, false));
+}
+
+#[test]
+fn a_read_before_its_replicas_went_down_does_not_hide_that_a_write_may_be_lost() {
+    let left_out = |faults: Json| {
+        let script = json!([{ "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } }, { "number": 1, "at": "2s", "read": { "key": 0 } }]);
+        let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        let run = run(&sharded("single", 2), &parts);
+        let omissions = run.details().finding(&run.checks[0]).finding.not_judged.clone();
+        omissions.iter().map(|it| (it.reason, it.count, it.could_change_verdict)).collect::<Vec<_>>()
+    };
+    assert_eq!(left_out(json!([])), []);
+    let wiped = json!([{ "crash": { "where": { "all": { "of": "api" } }, "at": "3s", "disk_keeps": "wiped" } }]);
+    assert_eq!(left_out(wiped), [("read_before_outage", 1, true)]);
 }
 
 /// A write-behind cache dies before it sends the write, so no shard knows the key.

@@ -152,7 +152,7 @@ impl Evidence<'_> {
         let observed = text!("{} resurrected", found.len());
         let finding = match found.first() {
             None if answer.examined.is_empty() => {
-                let why = "No write failed and none was read, or no replica was alive at the end: nothing could be resurrected.";
+                let why = "No write failed and none was read, or no replica of those objects was alive at the end: nothing could be resurrected.";
                 Finding::inconclusive(observed, why)
             }
             None => {

@@ -12,6 +12,8 @@ use partita_store::Crashes;
 
 use crate::format::faults::{Harm, harm};
 use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::missing::MissingWrites;
+use crate::observe::evidence::stores::is_acknowledged_write;
 use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
 
@@ -51,7 +53,17 @@ pub(crate) fn with_hidden_harm(
             );
             let unread =
                 Omission { reason: "unread_after_crash", count, words, could_change_verdict: count > at_most };
-            finding.omitting([overwritten, unread])
+            let count = read_before_outage(service).filter(|write| counts(write.intended)).count() as u64;
+            let (was, its) = (by_number(count, "was", "were"), by_number(count, "its", "their"));
+            let words = text!(
+                "{} that {} last read before all {} replicas went down",
+                Text::count(count, "acknowledged write"),
+                was,
+                its
+            );
+            let unseen =
+                Omission { reason: "read_before_outage", count, words, could_change_verdict: count > at_most };
+            finding.omitting([overwritten, unread, unseen])
         }
         Expectation::Doubled { at_most } => {
             let stores = service.behind().into_iter().filter(|&it| run.scenario.routes.is_store(it));
@@ -97,6 +109,23 @@ fn forgetful_crashes(run: &FinishedRun<'_>, service: &ServiceEvidence<'_>) -> Ve
     };
     let kills = run.faults.iter().zip(run.injector.resolved().faults).filter(|(report, _)| is_kill(report));
     kills.filter(forgets).filter_map(|(report, _)| report.start).collect()
+}
+
+/// Returns the acknowledged writes that only a read has confirmed, because all replicas of their objects are down at the end. The
+/// replicas may have lost them since.
+fn read_before_outage<'a>(service: &'a ServiceEvidence<'_>) -> impl Iterator<Item = &'a Operation> {
+    let mut writes = BTreeSet::new();
+    if service.scope.stores.iter().any(|&store| service.has_dead_replica(store)) {
+        let MissingWrites { compared, lost, .. } = service.missing_writes();
+        for store in service.stores() {
+            let Some(replicas) = &store.replicas else { continue };
+            let is_down = |it: &Operation| {
+                is_acknowledged_write(it) && it.request.key().is_some_and(|key| !replicas.shows(key))
+            };
+            writes.extend(compared.difference(lost).filter(|&&write| is_down(&store.history.operations[write])));
+        }
+    }
+    writes.into_iter().map(|write: usize| &service.history().operations[write])
 }
 
 /// Returns the acknowledged writes before the last crash of a store that hides its objects, if no read after it shows their object.

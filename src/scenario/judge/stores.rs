@@ -80,7 +80,7 @@ impl ServiceEvidence<'_> {
                 let only_cached_reads = || {
                     let name = self.quoted(self.service);
                     text!(
-                        "No replica of the written objects was alive at the end, and the reads of {} may come from a cache.",
+                        "No replica of the written objects was alive at the end, and any later read of {} may come from a cache.",
                         name
                     )
                 };
