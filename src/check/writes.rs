@@ -1,5 +1,7 @@
 //! The writers of each value, and the kind of object that the writes imply.
 
+use std::cell::OnceCell;
+
 use super::model::{StateEffect, register_effect};
 use partita_host::{Request, Value};
 use partita_load::{History, Operation, Outcome};
@@ -101,14 +103,13 @@ impl InferredKind {
 /// Infers the kinds of the objects of a history from their requests.
 pub(super) struct Kinds<'h> {
     history: &'h History,
-    /// The kinds that the history's requests imply, as a set of bits. Reads imply none.
-    asked: u8,
+    /// The kinds that the history's requests imply, as a set of bits. Reads imply none. Few objects need them.
+    asked: OnceCell<u8>,
 }
 
 impl<'h> Kinds<'h> {
-    pub(super) fn of(history: &'h History) -> Self {
-        let kinds = history.operations.iter().filter_map(asked);
-        Self { history, asked: kinds.fold(0, |all, kind| all | kind.bit()) }
+    pub(super) const fn of(history: &'h History) -> Self {
+        Self { history, asked: OnceCell::new() }
     }
 
     /// Returns the kind of the object of these operations, or `None` if it was used as two kinds. Failed operations
@@ -134,7 +135,9 @@ impl<'h> Kinds<'h> {
         };
         let first = found.next();
         let is_alike = found.all(|value| Some(value) == first);
-        let kind = kinds.iter().copied().find(|kind| self.asked == 0 || self.asked & kind.bit() != 0);
+        let all = || self.history.operations.iter().filter_map(asked).fold(0, |all, kind| all | kind.bit());
+        let asked = *self.asked.get_or_init(all);
+        let kind = kinds.iter().copied().find(|kind| asked == 0 || asked & kind.bit() != 0);
         kind.filter(|_| is_alike).unwrap_or(InferredKind::Register)
     }
 }

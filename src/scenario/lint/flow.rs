@@ -114,8 +114,8 @@ impl<'a> Flow<'a> {
         for (service, deployed) in self.written {
             let (name, Some((what, ..))) = (&service.value, deployed) else { continue };
             // A dead-letter queue often has no workers, because a person inspects its messages.
-            let holds_dead_letters = self.known.keys().any(|queue| self.dead_letters_to(queue) == Some(name));
-            if what.declaration().is_queue() && !holds_dead_letters && self.workers(name).next().is_none() {
+            let holds_dead_letters = || self.known.keys().any(|queue| self.dead_letters_to(queue) == Some(name));
+            if what.declaration().is_queue() && !holds_dead_letters() && self.workers(name).next().is_none() {
                 let name = quoted(name);
                 let (says, from) = match what.declaration().group_source() {
                     None => (format!("no handler consumes the queue {name}"), name),

@@ -95,9 +95,12 @@ impl Scenario {
     /// Whether requests that bypass a service may reach a store that provides its answers. Side calls and other endpoints count
     /// as such requests.
     pub(crate) fn shares_stores(&self, service: usize) -> bool {
+        if self.routes.is_store(service) {
+            return false;
+        }
         let reached = self.routes.bypassing(service, &self.called());
         let is_shared = |store: &usize| reached.contains(store) || self.routes_by_request();
-        !self.routes.is_store(service) && self.routes.answering_stores(service).iter().any(is_shared)
+        self.routes.answering_stores(service).iter().any(is_shared)
     }
 
     /// Whether the clients' history may omit requests that their stores received. This is the case if the scenario has side calls

@@ -249,8 +249,10 @@ impl Scenario {
 
     /// The services with callers, as indices.
     pub(crate) fn called(&self) -> Vec<usize> {
-        let is_called = |&service: &usize| self.clients.iter().any(|client| client.service == service);
-        (0..self.services.len()).filter(is_called).collect()
+        let mut called: Vec<_> = self.clients.iter().map(|client| client.service).collect();
+        called.sort_unstable();
+        called.dedup();
+        called
     }
 
     /// Returns the services that receive the final reads. An endpoint or a side call may do anything in response to a read, so in

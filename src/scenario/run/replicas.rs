@@ -1,6 +1,7 @@
 //! The objects that the live replicas of a service hold.
 
 use std::cell::LazyCell;
+use std::collections::BTreeSet;
 
 use partita_check::{LiveReplicas, Replica};
 use partita_host::{Key, NodeId, NodeSet, Request, Simulation, Value};
@@ -8,6 +9,7 @@ use partita_host::{Key, NodeId, NodeSet, Request, Simulation, Value};
 use crate::model::scenario::{Scenario, ServiceSpec};
 
 type Entries = Vec<(Key, u64, Value)>;
+type Reports = Vec<(NodeId, Entries)>;
 
 /// Returns the objects on the live replicas of a service; `None` if the replicas do not show their objects. The result also tells
 /// which replicas are assigned the keys of `requests`, since an object that no live replica reports may be on one that is down.
@@ -19,19 +21,43 @@ pub(crate) fn live_replicas<'r>(
 ) -> Option<LiveReplicas> {
     let service = &scenario.services[scenario.holder(service)];
     let reports = reports(service, simulation)?;
-    let mut keys: Vec<_> = reports.iter().flat_map(|(_, entries)| entries).map(|(key, ..)| *key).collect();
-    requests.for_each(|request| add_keys(request, &mut keys));
-    keys.sort_unstable();
-    keys.dedup();
+    let mut keys = reported_keys(&reports);
+    let mut unreported = BTreeSet::new();
+    for request in requests.filter(|request| request.key().is_none_or(|key| keys.binary_search(&key).is_err())) {
+        add_keys(request, &mut unreported);
+    }
+    keys.extend(unreported);
     Some(index(service, simulation, reports, &keys))
 }
 
-fn index(
-    service: &ServiceSpec,
-    simulation: &Simulation,
-    reports: Vec<(NodeId, Entries)>,
-    keys: &[Key],
-) -> LiveReplicas {
+/// The result of the last comparison of a service's live replicas, and the reports that it was made from.
+#[derive(Clone, Default)]
+pub(crate) struct LastComparison {
+    reports: Reports,
+    have_diverged: bool,
+}
+
+impl LastComparison {
+    /// Returns whether the live replicas of a service agree. It compares them again only if their reports have changed.
+    pub(crate) fn agree(&mut self, service: &ServiceSpec, simulation: &Simulation) -> bool {
+        let Some(reports) = reports(service, simulation) else { return true };
+        if reports != self.reports {
+            let replicas = index(service, simulation, reports.clone(), &reported_keys(&reports));
+            *self = Self { reports, have_diverged: !replicas.diverged().is_empty() };
+        }
+        !self.have_diverged
+    }
+}
+
+/// Returns the keys in the reports, in ascending order.
+fn reported_keys(reports: &Reports) -> Vec<Key> {
+    let mut keys: Vec<_> = reports.iter().flat_map(|(_, entries)| entries).map(|(key, ..)| *key).collect();
+    keys.sort_unstable();
+    keys.dedup();
+    keys
+}
+
+fn index(service: &ServiceSpec, simulation: &Simulation, reports: Reports, keys: &[Key]) -> LiveReplicas {
     let nodes: Vec<_> = simulation.replicas(&service.name).collect();
     let live: Vec<_> = reports.iter().map(|&(node, _)| node).collect();
     let dead: Vec<_> = with_data(service, simulation).filter(|&node| !simulation.is_up(node)).collect();
@@ -59,7 +85,7 @@ pub(crate) fn live_entries(scenario: &Scenario, service: usize, simulation: &Sim
 }
 
 /// Returns the entries of each live replica that stores data, in the order of the nodes.
-fn reports(service: &ServiceSpec, simulation: &Simulation) -> Option<Vec<(NodeId, Entries)>> {
+fn reports(service: &ServiceSpec, simulation: &Simulation) -> Option<Reports> {
     let live = with_data(service, simulation).filter(|&node| simulation.is_up(node));
     let report = |node| {
         let view = simulation.inspect(node);
@@ -75,7 +101,7 @@ fn with_data(service: &ServiceSpec, simulation: &Simulation) -> impl Iterator<It
 }
 
 /// Adds the keys that a request addresses to `keys`.
-pub(crate) fn add_keys(request: &Request, keys: &mut impl Extend<Key>) {
+pub(crate) fn add_keys(request: &Request, keys: &mut BTreeSet<Key>) {
     match request {
         Request::Transaction(parts) => parts.iter().for_each(|part| add_keys(part, keys)),
         request => keys.extend(request.key()),

@@ -7,9 +7,9 @@ use partita_host::{Key, NodeId, Request, Simulation, Value};
 use partita_kernel::{Span, Time};
 use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
 
-use crate::model::scenario::{ClientSpec, Scenario};
+use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 use crate::run::clients::{client_settings, later_load};
-use crate::run::replicas::{add_keys, live_entries, live_replicas};
+use crate::run::replicas::{LastComparison, add_keys, live_entries};
 
 /// The number of times that the replicas are compared while the run settles.
 const LOOKS: u64 = 100;
@@ -34,8 +34,8 @@ pub(crate) struct Settling {
     next_look: Time,
     /// The run's event count at the last comparison.
     seen: Option<u64>,
-    /// The services that clients call, each with the service that holds its objects.
-    called: Vec<(usize, usize)>,
+    /// For each service that clients call, the service that holds its objects.
+    holders: Vec<(usize, LastComparison)>,
     /// For each called service, the time since which its live replicas have agreed.
     agreed: Vec<Option<Time>>,
     reads: Option<FinalReads>,
@@ -60,15 +60,15 @@ impl Settling {
     /// Starts the settling stage of a run whose faults healed at `healed`.
     pub(crate) fn new(scenario: &Scenario, healed: Time) -> Self {
         let apart = Span::from_nanos(scenario.settle.as_nanos() / LOOKS).max(LOOKS_APART);
-        let called: Vec<_> =
-            scenario.called().into_iter().map(|service| (service, scenario.holder(service))).collect();
-        let agreed = vec![None; called.len()];
+        let holder = |service| (scenario.holder(service), LastComparison::default());
+        let holders: Vec<_> = scenario.called().into_iter().map(holder).collect();
+        let agreed = vec![None; holders.len()];
         Self {
             healed,
             apart,
             next_look: healed,
             seen: None,
-            called,
+            holders,
             agreed,
             reads: None,
             earlier_reads: Vec::new(),
@@ -90,8 +90,8 @@ impl Settling {
         if std::mem::replace(&mut self.seen, events) == events {
             return;
         }
-        for (agreed, &service) in self.agreed.iter_mut().zip(&self.called) {
-            *agreed = agree(scenario, service, simulation).then(|| agreed.unwrap_or(at));
+        for (agreed, (holder, last)) in self.agreed.iter_mut().zip(&mut self.holders) {
+            *agreed = agree(&scenario.services[*holder], last, simulation).then(|| agreed.unwrap_or(at));
         }
     }
 
@@ -198,12 +198,9 @@ impl Settling {
 
 /// Whether the live replicas of a service agree. Usually those of each shard report the same entries, which avoids computing which
 /// replica is responsible for which key.
-fn agree(scenario: &Scenario, (service, holder): (usize, usize), simulation: &Simulation) -> bool {
-    let holder = &scenario.services[holder];
+fn agree(holder: &ServiceSpec, last: &mut LastComparison, simulation: &Simulation) -> bool {
     let nodes: Vec<_> = simulation.replicas(&holder.name).collect();
-    holder.groups(&nodes).all(|group| show_the_same(group, simulation))
-        || live_replicas(scenario, service, simulation, std::iter::empty())
-            .is_none_or(|replicas| replicas.diverged().is_empty())
+    holder.groups(&nodes).all(|group| show_the_same(group, simulation)) || last.agree(holder, simulation)
 }
 
 /// Whether the live ones among these nodes report the same keys and values.
