@@ -189,7 +189,7 @@ fn writes_without_evidence_are_listed() {
     });
     let run = run(&json!({ "api": { "single": {} } }), &parts);
     assert_eq!(result(&run), (Verdict::Holds, "0 lost writes", Some(1)));
-    assert_eq!(left_out(&run), [("no_evidence", 1, true)]);
+    assert_eq!(left_out(&run), [("no_evidence", 1, true), ("read_before_outage", 1, true)]);
 }
 
 #[test]
