@@ -1,6 +1,7 @@
 //! Ctrl-C, and time limits: what is done is kept and told, and the exit code of what was interrupted is 130.
 
 use std::process::{Child, Command, Stdio};
+use std::time::Duration;
 
 use partita::explore::CorpusEntry;
 use partita::scenario::{Registry, RunOptions, Scenario};
@@ -174,7 +175,16 @@ fn an_interrupted_search_is_marked() {
 fn interrupted_shrinking_writes_the_best_so_far() {
     let folder = Folder::new("interrupted-shrink");
     folder.write("lost.json", REFUTED);
-    let printed = interrupted(&folder, "shrink lost.json --seed 3 --out smaller.json", hears);
+    // Nothing shows from outside that the first run has ended, so an interruption that came too early is repeated later.
+    let after = |milliseconds: u64| {
+        let is_time = |process: &Child| {
+            std::thread::sleep(Duration::from_millis(milliseconds));
+            hears(process)
+        };
+        interrupted(&folder, "shrink lost.json --seed 3 --out smaller.json", is_time)
+    };
+    let mut attempts = (0..16).map(|doublings| after(1 << doublings));
+    let printed = attempts.find(|it| !it.stderr.contains("before the first run")).expect("the first run ends");
     assert!(printed.stderr.contains("interrupted: the result so far is in smaller.json"), "{}", printed.stderr);
     assert!(printed.stdout.contains("again:    partita run smaller.json"), "{}", printed.stdout);
     folder.run("run smaller.json", 1);
