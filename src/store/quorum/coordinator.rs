@@ -8,13 +8,14 @@
 //! An operation continues after its client is answered. A read waits for more answers to find stale replicas, and a write until
 //! each of the N nodes has a copy or a hint is kept for it.
 
-use std::collections::VecDeque;
+use std::ops::Range;
 
 use partita_host::{Context, Key, NodeId, NodeSet, NotDone, Reply, Request, RequestId, Value};
 
 use super::message::{Errand, QuorumMessage as Message};
 use super::past::{Dot, Past};
 use super::points;
+use super::ring::Ring;
 use super::version::{Version, VersionClock, Versions};
 use super::{QuorumNode, QuorumSafeguard as Safeguard, QuorumTimer as Timer, TooFew, Versioning};
 
@@ -29,8 +30,8 @@ pub(super) struct QuorumOperation {
     needed: usize,
     /// The key's preference list.
     preferred: Vec<NodeId>,
-    /// The unused stand-ins, in the order of the ring.
-    spare: VecDeque<NodeId>,
+    /// The positions of the unused stand-ins in the key's walk around the ring. Few operations need one, so they are found on demand.
+    spare: Range<usize>,
     /// The nodes that stand in, each with the one that it replaces.
     standing_in: Vec<(NodeId, NodeId)>,
     /// The nodes whose answers count towards the quorum.
@@ -67,13 +68,12 @@ impl QuorumNode {
         if needed > preferred.len() {
             return cx.reply(id, Reply::NotDone(NotDone::Unsupported));
         }
-        let spare: VecDeque<_> = if self.settings.is_sloppy() {
-            self.ring.walk(key).skip(preferred.len()).collect()
-        } else {
-            VecDeque::new()
-        };
+        let candidates = if self.settings.is_sloppy() { self.ring.replicas() } else { preferred.len() };
+        let spare = preferred.len()..candidates;
         let number = self.next_operation();
-        let alive = preferred.iter().chain(&spare).filter(|node| !self.suspects(**node, cx)).count();
+        let stand_ins = std::iter::once_with(|| self.ring.walk(key).take(spare.end).skip(spare.start)).flatten();
+        let nodes = preferred.iter().copied().chain(stand_ins);
+        let alive = nodes.filter(|&node| !self.suspects(node, cx)).take(needed).count();
         if self.settings.too_few == TooFew::Fail && alive < needed {
             // Probe the owners anyway. Without other traffic, this node would not notice that they are back.
             preferred.iter().for_each(|&node| cx.send(node, Message::Query { operation: number, key }));
@@ -91,7 +91,7 @@ impl QuorumNode {
             operation.needed += 1;
         }
         let suspected: Vec<_> = operation.preferred.iter().copied().filter(|node| self.suspects(*node, cx)).collect();
-        suspected.into_iter().for_each(|owner| operation.find_stand_in(owner));
+        suspected.into_iter().for_each(|owner| operation.find_stand_in(owner, &self.ring));
         if operation.standing_in.is_empty() {
             self.stand_in_early(&mut operation, cx);
         }
@@ -108,7 +108,11 @@ impl QuorumNode {
             && cx.maybe(points::STAND_IN_EARLY.name)
             && let Some(owner) = operation.preferred.iter().copied().find(|&owner| owner != self.me)
         {
-            if may_be_kept { operation.find_keeper(owner, self.me) } else { operation.find_stand_in(owner) }
+            if may_be_kept {
+                operation.find_keeper(owner, self.me, &self.ring)
+            } else {
+                operation.find_stand_in(owner, &self.ring)
+            }
         }
     }
 
@@ -164,12 +168,12 @@ impl QuorumNode {
             }
             QuorumGoal::Write { .. } if !self.settings.is_without(Safeguard::HintedHandoff) => {
                 let me = self.me;
-                operation.unprovided().into_iter().for_each(|owner| operation.find_keeper(owner, me));
+                operation.unprovided().into_iter().for_each(|owner| operation.find_keeper(owner, me, &self.ring));
             }
             QuorumGoal::Read { .. } | QuorumGoal::Write { .. } => {
                 let silent = |node: &NodeId| !operation.answered.contains(*node);
                 let owners: Vec<_> = operation.preferred.iter().copied().filter(silent).collect();
-                owners.into_iter().for_each(|owner| operation.find_stand_in(owner));
+                owners.into_iter().for_each(|owner| operation.find_stand_in(owner, &self.ring));
             }
         }
         self.ask(number, cx);
@@ -305,8 +309,8 @@ impl QuorumOperation {
     }
 
     /// Adds the next node on the ring as a stand-in for `owner`. A read simply asks that node too.
-    fn find_stand_in(&mut self, owner: NodeId) {
-        if let Some(node) = self.spare.pop_front() {
+    fn find_stand_in(&mut self, owner: NodeId, ring: &Ring) {
+        if let Some(node) = self.spare.next().and_then(|position| ring.walk(self.key).nth(position)) {
             self.standing_in.push((node, owner));
         }
     }
@@ -318,9 +322,9 @@ impl QuorumOperation {
     }
 
     /// Chooses a node to keep a hint for `owner`: the next one on the ring, or the coordinator if none is left.
-    fn find_keeper(&mut self, owner: NodeId, coordinator: NodeId) {
+    fn find_keeper(&mut self, owner: NodeId, coordinator: NodeId, ring: &Ring) {
         let asked = self.standing_in.len();
-        self.find_stand_in(owner);
+        self.find_stand_in(owner, ring);
         if self.standing_in.len() == asked
             && owner != coordinator
             && !self.standing_in.contains(&(coordinator, owner))

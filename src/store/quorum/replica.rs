@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use crate::log::{Acceptance, Log, LogEvent, LogFailure};
-use partita_host::{Context, DiskId, DiskResult, Key, NodeId, NodeSet, View};
+use partita_host::{Context, DiskId, DiskResult, Key, NodeId, NodeSet, Value, View};
 use partita_kernel::stable_hash;
 
 use super::hints::Hints;
@@ -39,6 +39,8 @@ pub(super) struct StoredObject {
     pub(super) hash: u64,
     /// The object's preference list. It is cached on first use, because each exchange of anti-entropy needs it for every object.
     pub(super) holders: OnceLock<NodeSet>,
+    /// The age and the value of `versions`. They are cached on first use, because a run that settles inspects each replica repeatedly.
+    observed: OnceLock<(u64, Value)>,
 }
 
 type Cx<'a> = Context<'a, QuorumNode>;
@@ -153,6 +155,7 @@ impl QuorumStorage {
                 let object = self.held.entry(key).or_default();
                 object.versions.merge(&versions);
                 object.hash = stable_hash(&object.versions);
+                object.observed.take();
                 if let Some(at) = object.versions.forgotten_at() {
                     cx.set_wall_timer(Timer::Bury(key), at);
                 }
@@ -175,8 +178,9 @@ impl QuorumStorage {
     }
 
     pub(super) fn observe(&self, view: &mut View) {
-        for (key, StoredObject { versions, .. }) in &self.held {
-            view.entry(*key, versions.age(), versions.value());
+        for (key, StoredObject { versions, observed, .. }) in &self.held {
+            let (age, value) = observed.get_or_init(|| (versions.age(), versions.value()));
+            view.entry(*key, *age, value.clone());
         }
         view.waits_for.extend(self.log.waits_for().map(str::to_owned));
     }

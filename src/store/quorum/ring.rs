@@ -46,6 +46,10 @@ impl Ring {
         walk.into_iter().map(|(_, node)| node)
     }
 
+    pub(super) const fn replicas(&self) -> usize {
+        self.replicas
+    }
+
     /// All replicas in the order in which they are to store the key: its preference list, then those that stand in.
     pub(super) fn walk(&self, key: Key) -> impl Iterator<Item = NodeId> {
         let start = self.places.partition_point(|(place, _)| *place < stable_hash(&key));
