@@ -275,7 +275,7 @@ impl GroupCoordinator {
             self.next_full_report = now + REPORT_AGAIN_AFTER;
         }
         for (group, stored) in self.groups.iter_mut().zip(state.groups()) {
-            let measures = state.measures(stored);
+            let measures = stored.measures();
             if group.reported.replace(measures) != Some(measures) || is_full {
                 measures.report(&stored.name, cx);
             }

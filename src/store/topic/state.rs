@@ -69,6 +69,8 @@ pub(crate) struct StoredGroup {
     /// The number of generations that had members.
     assignments: u64,
     expired: u64,
+    /// The number of stored messages beyond `offsets`. It is kept up to date, because the coordinator reads it after each request.
+    lag: u64,
 }
 
 /// What the host measures of a group.
@@ -104,6 +106,15 @@ impl StoredGroup {
         let place = self.members.iter().position(|known| known.id == member)?;
         Some((0..).zip(self.offsets.iter().copied()).skip(place).step_by(self.members.len()).collect())
     }
+
+    pub(super) const fn measures(&self) -> GroupMeasures {
+        GroupMeasures { lag: self.lag, rebalances: self.assignments.saturating_sub(1), expired: self.expired }
+    }
+
+    fn update_lag(&mut self, partitions: &[TopicPartition]) {
+        let behind = |(partition, &offset): (&TopicPartition, _)| partition.end() - partition.start.max(offset);
+        self.lag = partitions.iter().zip(&self.offsets).map(behind).sum();
+    }
 }
 
 impl TopicState {
@@ -116,6 +127,7 @@ impl TopicState {
             offsets: vec![0; settings.partitions as usize],
             assignments: 0,
             expired: 0,
+            lag: 0,
         };
         Self {
             partitions: vec![TopicPartition::default(); settings.partitions as usize],
@@ -144,9 +156,8 @@ impl TopicState {
         self.partitions.iter().map(TopicPartition::end).sum()
     }
 
-    fn lag(&self, group: &StoredGroup) -> u64 {
-        let behind = |(partition, &offset): (&TopicPartition, _)| partition.end() - partition.start.max(offset);
-        self.partitions.iter().zip(&group.offsets).map(behind).sum()
+    fn update_lags(&mut self) {
+        self.groups.iter_mut().for_each(|group| group.update_lag(&self.partitions));
     }
 
     /// Applies the entry of this index, which its leader made at `at`.
@@ -201,6 +212,7 @@ impl TopicState {
         self.recognised.add(item.idempotency, Known::new(0, 0, self.now));
         let partition = (choice % u64::from(self.settings.partitions)) as usize;
         self.partitions[partition].messages.push_back(StoredMessage { index, at: self.now, item });
+        self.groups.iter_mut().for_each(|group| group.lag += 1);
     }
 
     fn commit(
@@ -235,6 +247,7 @@ impl TopicState {
                 partition.start = after;
             }
         }
+        self.groups[group].update_lag(&self.partitions);
         Reply::Ok(Value::Nil)
     }
 
@@ -258,6 +271,7 @@ impl TopicState {
                 tell(TopicEvent::Message(index, MessageEvent::Removed));
             }
         }
+        self.update_lags();
     }
 
     /// Returns the oldest messages from these offsets on. A deleted offset is read as the first one that still exists.
@@ -281,21 +295,12 @@ impl TopicState {
         messages
     }
 
-    #[inline]
-    pub(super) fn measures(&self, group: &StoredGroup) -> GroupMeasures {
-        GroupMeasures {
-            lag: self.lag(group),
-            rebalances: group.assignments.saturating_sub(1),
-            expired: group.expired,
-        }
-    }
-
     pub(crate) fn observe(&self, view: &mut View) {
         let listed = |offsets: Vec<u64>| offsets.iter().map(u64::to_string).collect::<Vec<_>>().join(" ");
-        for group in self.groups.iter().filter(|group| self.lag(group) > 0) {
+        for group in self.groups.iter().filter(|group| group.lag > 0) {
             let pending = self.partitions.iter().zip(&group.offsets).flat_map(|(it, &offset)| it.since(offset));
             pending.for_each(|(_, message)| view.captured_for(&group.name, message.item.request.clone()));
-            view.waits_for(format!("the group {} to work off a lag of {}", group.name, self.lag(group)));
+            view.waits_for(format!("the group {} to work off a lag of {}", group.name, group.lag));
         }
         if !view.is_for_checks {
             view.fact("end offsets", listed(self.partitions.iter().map(TopicPartition::end).collect()));
@@ -346,6 +351,7 @@ impl TopicState {
                 *offset = fields.number()?;
             }
         }
+        state.update_lags();
         for _ in 0..fields.number()? {
             let key = IdempotencyKey { session: fields.number()?, number: fields.number()? };
             state.recognised.add(Some(key), Known::new(0, 0, Time::from_nanos(fields.number()?)));
