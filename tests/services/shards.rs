@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use partita::check::{Class, Verdict};
+use partita::check::{Class, Quantity, Verdict};
 use partita::report::{Audience, outcome};
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
-use super::{check, errors, of_service, run, scenario, share, unanswered};
+use super::{check, errors, of_service, run, scenario, share, traced, unanswered};
 
 fn sharded(kind: &str, count: u32) -> Json {
     json!({ "api": { kind: {}, "shards": { "count": count } } })
@@ -169,7 +169,7 @@ fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
         let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
         let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
         let check = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run").checks.remove(0);
-        (check.verdict, check.explanation.contains("may come from a cache"))
+        (check.verdict, check.explanation.contains("may have been stale"))
     };
     let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
     let wiped = json!({ "restart": { "where": ["db-0"], "at": "2500ms", "after": "10ms", "disk_keeps": "wiped" } });
@@ -178,6 +178,78 @@ fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
     // After the entry has expired, the store itself answers the second read.
     assert_eq!(verdict("1s", json!([wiped, down])), (Verdict::Refuted(Class::Safety), false));
     assert_eq!(verdict("1s", json!([down])), (Verdict::Holds, false));
+}
+
+/// The worker needs 500 ms for each write, so the store has the write of 1 s only from about 1.5 s on.
+#[test]
+fn a_read_that_overtakes_a_queued_write_shows_no_loss_in_a_store_that_is_down() {
+    let verdict = |write: Json, read_at: &str, faults: Json| {
+        let by_request = json!({ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "call": "q" }] } });
+        let services = json!({
+            "api": { "handler": { "steps": [by_request] } }, "q": { "queue": {} }, "db": { "single": {} },
+            "worker": { "handler": { "from": { "queue": "q" }, "steps": [{ "wait": "500ms" }, { "call": "db" }] } }
+        });
+        let script = json!([write, { "number": 1, "at": read_at, "read": { "key": 0 } }]);
+        let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        check(&run(&services, &parts), "lost_writes").verdict
+    };
+    let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
+    let wiped = json!({ "restart": { "where": ["db-0"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } });
+    let write = json!({ "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } });
+    for write in [write, json!({ "number": 0, "at": "1s", "add": { "key": 0, "delta": 1 } })] {
+        assert_eq!(verdict(write.clone(), "1200ms", json!([down])), Verdict::Inconclusive);
+        assert_eq!(verdict(write.clone(), "3s", json!([down])), Verdict::Holds);
+        assert_eq!(verdict(write, "3s", json!([wiped, down])), Verdict::Refuted(Class::Safety));
+    }
+}
+
+/// No check asks for the calls, and yet the figure needs them to know that the store answered the read.
+#[test]
+fn the_lost_writes_of_a_store_that_is_down_do_not_depend_on_the_trace() {
+    let services = json!({ "api": { "cache": { "of": "db", "ttl": "100ms" } }, "db": { "single": {} } });
+    let write = json!({ "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } });
+    let script = json!([write, { "number": 1, "at": "3s", "read": { "key": 0 } }]);
+    let faults = json!([
+        { "restart": { "where": ["db-0"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } },
+        { "crash": { "where": ["db-0"], "at": "4s" } }
+    ]);
+    let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults });
+    for run in [run(&services, &parts), traced(&services, &parts)] {
+        let lost = run.figures.iter().find(|figure| figure.name == "lost_writes").expect("a figure");
+        assert_eq!(lost.quantity, Quantity::Count(1));
+    }
+}
+
+/// The partition keeps the write from the replica. Only wiped disks lose it.
+#[test]
+fn a_read_from_a_lagging_replica_shows_no_loss_in_a_store_that_is_down() {
+    let verdict = |(reads, replica): (&str, &str), mut faults: Vec<Json>| {
+        let write = json!({ "number": 0, "at": "1100ms", "write": { "key": 0, "value": 1 }, "asks": "api-0" });
+        let script = json!([write, { "number": 1, "at": "1300ms", "read": { "key": 0 }, "asks": replica }]);
+        faults.push(json!({ "partition": { "groups": [["api-0"], ["api-1"]], "at": "1s", "for": "500ms" } }));
+        faults.push(json!({ "crash": { "where": ["api-0", "api-1"], "at": "4s" } }));
+        let clients = json!({ "operations": { "script": script }, "reads": reads });
+        let parts = json!({ "clients": clients, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        check(&run(&json!({ "api": { "primary_replica": { "replicas": 2 } } }), &parts), "lost_writes").verdict
+    };
+    assert_eq!(verdict(("replicas", "api-1"), vec![]), Verdict::Inconclusive);
+    assert_eq!(verdict(("primary", "api-0"), vec![]), Verdict::Holds);
+    let wiped = json!({ "restart": { "where": ["api-0"], "at": "1200ms", "after": "10ms", "disk_keeps": "wiped" } });
+    assert_eq!(verdict(("replicas", "api-1"), vec![wiped]), Verdict::Refuted(Class::Safety));
+}
+
+#[test]
+fn lost_additions_are_explained_by_a_crash_in_their_own_shard() {
+    let explanation = |wiped: Json| {
+        let script = json!([{ "number": 0, "at": "1s", "add": { "key": 0, "delta": 1 } }]);
+        let faults = json!([{ "restart": { "where": wiped, "at": "2s", "after": "10ms", "disk_keeps": "wiped" } }]);
+        let parts = json!({ "clients": { "operations": { "script": script } }, "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        check(&run(&sharded("single", 2), &parts), "lost_writes").explanation.clone()
+    };
+    // Wiping shard 0 alone loses nothing, so the counter is in shard 1.
+    assert!(!explanation(json!(["api-0"])).contains("to be lost"));
+    let both = explanation(json!(["api-0", "api-1"]));
+    assert!(both.contains("api-1 (shard 1) had been killed") && !both.contains("api-0"), "{both}");
 }
 
 #[test]

@@ -56,7 +56,7 @@ impl Evidence<'_> {
                 .counting(answer.found.len());
         }
         if verdict == Verdict::Holds && answer.examined.is_empty() {
-            let why = "No replica of the written objects was alive at the end, and no read began after a write was acknowledged.";
+            let why = "No replica of the written objects was alive at the end, and no later read counts: there was none, or it may have been stale.";
             return Finding::inconclusive(observed, why).counting(answer.found.len());
         }
         let explanation = match answer.found.first() {

@@ -146,8 +146,7 @@ fn consistency_is_judged_and_never_vacuously() {
 
     let none = Expectation::LostWrites { at_most: 0 };
     check(&none, "2 r ok0 4 5", &[0], Verdict::Inconclusive, "No write was acknowledged, so none could be lost.");
-    let story =
-        "No replica of the written objects was alive at the end, and no read began after a write was acknowledged.";
+    let story = "No replica of the written objects was alive at the end, and no later read counts: there was none, or it may have been stale.";
     check(&none, "1 w1 ok 2 3", &[], Verdict::Inconclusive, story);
     let story = "Each of 1 acknowledged write was still there or had been overwritten.";
     check(&none, "1 w1 ok 2 3", &[1], Verdict::Holds, story);

@@ -57,7 +57,7 @@ impl Account<'_, '_> {
                 let is_earlier =
                     |it: &&Operation| it.request.key() == seen.request.key() && it.invoked <= seen.completed;
                 let repeated = self.repeated_write(history, history.operations.iter().filter(is_earlier));
-                repeated.or_else(|| self.restarted_store(service.scope.holder, seen.completed))
+                repeated.or_else(|| self.restarted_store(service.scope.holder, seen, seen.completed))
             }
             _ => None,
         }
@@ -125,7 +125,7 @@ impl Account<'_, '_> {
         let explainer = self.explainer;
         match loss {
             // The witness only stands for the lost additions, so its own tree shows nothing.
-            None if matches!(write.request, Request::Add { .. }) => self.restarted_store(store?, Time::MAX),
+            None if matches!(write.request, Request::Add { .. }) => self.restarted_store(store?, write, Time::MAX),
             Some(WriteLoss::Discarded(failover)) => {
                 let [old, new] = [&failover.old.0, &failover.new.0].map(|name| explainer.node_named(name));
                 let root = explainer.root_of_operation(history, write)?;
@@ -155,10 +155,12 @@ impl Account<'_, '_> {
         }
     }
 
-    /// Names the faults that killed a replica of a store before some time.
-    fn restarted_store(&self, store: usize, until: Time) -> Option<Text> {
+    /// Names the faults that killed a replica of an operation's object before some time.
+    fn restarted_store(&self, store: usize, operation: &Operation, until: Time) -> Option<Text> {
         let explainer = self.explainer;
-        explainer.run.reach.replicas(store).iter().find_map(|&node| {
+        let (what, replicas) = (&explainer.run.scenario.services[store].what, explainer.run.reach.replicas(store));
+        let holders = operation.request.key().and_then(|key| what.holders(&[key], replicas).pop());
+        replicas.iter().filter(|&&node| holders.as_ref().is_none_or(|it| it.contains(node))).find_map(|&node| {
             let mut kills = explainer.kills(node, (Time::ZERO, until));
             kills.retain(|kill| explainer.is_suspect(kill));
             Some(text!("{} had been killed by {}.", explainer.who(&[node]), named(&kills)?))

@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::finding::{Finding, FindingSubject, Omission, Text, text};
-use partita_check::{Class, Phase, Windows};
+use partita_check::{Class, Windows};
 use partita_host::{EndpointId, Headers, Key, Request, Simulation, Value};
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome, Recording};
 use partita_store::{CallSelection, RoutedRequest};
 
+use crate::judge::is_judged_in;
 use crate::judge::lead::{Disagreement, Judged, Lead};
 use crate::model::descriptor::StoreComparison;
 use crate::model::hypothesis::Clause;
@@ -189,7 +190,7 @@ impl<'a> FinalStates<'a> {
             let is_concerned = *concerned.entry((*client, endpoint, request.kind())).or_insert_with(|| {
                 self.concerns_stores(spec.service, &RoutedRequest { request: request.clone(), endpoint })
             });
-            let is_due = clause.phase == Phase::Always || windows.contains(clause.phase, *intended);
+            let is_due = is_judged_in(clause.phase, windows, *intended);
             if !is_concerned
                 || !is_due && Some(*intended) >= end
                 || wanted.is_some_and(|wanted| endpoint != Some(wanted))

@@ -11,6 +11,7 @@ use partita_load::{History, Operation, Outcome};
 use partita_store::Crashes;
 
 use crate::format::faults::{Harm, harm};
+use crate::judge::is_judged_in;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::missing::MissingWrites;
 use crate::observe::evidence::stores::is_acknowledged_write;
@@ -24,8 +25,7 @@ pub(crate) fn with_hidden_harm(
     service: &ServiceEvidence<'_>,
     (phase, expectation): (Phase, &Expectation),
 ) -> Finding {
-    let (service, counts) =
-        (service.for_expectation(expectation), |at| phase == Phase::Always || run.windows.contains(phase, at));
+    let (service, counts) = (service.for_expectation(expectation), |at| is_judged_in(phase, &run.windows, at));
     match *expectation {
         _ if finding.verdict != Verdict::Holds => finding,
         Expectation::LostWrites { at_most } => {

@@ -20,3 +20,11 @@ pub(crate) mod service;
 pub(crate) mod shards;
 pub(crate) mod stalls;
 pub(crate) mod stores;
+
+use partita_check::{Phase, Windows};
+use partita_kernel::Time;
+
+/// Whether a check of objects in this phase covers an operation that was due at `time`. Unlike its window, `always` includes the warm-up.
+fn is_judged_in(phase: Phase, windows: &Windows, time: Time) -> bool {
+    phase == Phase::Always || windows.contains(phase, time)
+}

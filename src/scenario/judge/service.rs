@@ -9,6 +9,7 @@ use partita_check::{
 use partita_host::Key;
 use partita_kernel::{Span, Time};
 
+use crate::judge::is_judged_in;
 use crate::judge::lead::{ServiceFinding, ServiceTrail};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::hops;
@@ -33,7 +34,7 @@ impl ServiceEvidence<'_> {
     pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, windows: &Windows) -> ServiceFinding {
         let evidence = self.for_expectation(expectation);
         let ServiceFinding { finding, trail } = evidence.judge_scope(phase, expectation, windows);
-        let counts = |time| phase == Phase::Always || windows.contains(phase, time);
+        let counts = |time| is_judged_in(phase, windows, time);
         let left_out =
             matches!(expectation, Expectation::LostWrites { .. }).then(|| evidence.writes_without_store(counts));
         ServiceFinding { finding: finding.omitting(left_out), trail }

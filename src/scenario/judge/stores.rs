@@ -8,11 +8,12 @@ use partita_check::finding::{Finding, Measure, Text, Witness, text};
 use partita_check::{Class, Evidence, Expectation, LiveReplicas, Phase, Verdict};
 
 use crate::judge::discarded::{naming, with_discarded};
+use crate::judge::is_judged_in;
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::judge::omissions::{measured_count, with_earlier_losses};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::missing::MissingWrites;
-use crate::observe::evidence::stores::{StoreEvidence, is_acknowledged_write};
+use crate::observe::evidence::stores::StoreEvidence;
 
 /// The finding on one of the stores of a service.
 struct StoreFinding {
@@ -72,20 +73,7 @@ impl ServiceEvidence<'_> {
                     let name = self.quoted(self.service);
                     text!("No live replica shows its objects, and the reads of {} may come from another store.", name)
                 };
-                let counts = |time| phase == Phase::Always || evidence.windows.contains(phase, time);
-                let has_only_cached_reads = matches!(expectation, Expectation::LostWrites { .. })
-                    && replicas.is_some()
-                    && self.has_cache_before_dead_replica()
-                    && store.history.operations.iter().any(|it| is_acknowledged_write(it) && counts(it.intended));
-                let only_cached_reads = || {
-                    let name = self.quoted(self.service);
-                    text!(
-                        "No replica of the written objects was alive at the end, and any later read of {} may come from a cache.",
-                        name
-                    )
-                };
-                let why = advice().filter(|_| is_of_writes).or_else(|| has_no_evidence.then(no_evidence));
-                match why.or_else(|| has_only_cached_reads.then(only_cached_reads)) {
+                match advice().filter(|_| is_of_writes).or_else(|| has_no_evidence.then(no_evidence)) {
                     Some(explanation) => Finding { explanation, ..finding },
                     None => finding,
                 }
@@ -113,7 +101,7 @@ impl ServiceEvidence<'_> {
         evidence: &Evidence<'_>,
     ) -> ServiceFinding {
         let operations = &self.history().operations;
-        let counts = |time| phase == Phase::Always || evidence.windows.contains(phase, time);
+        let counts = |time| is_judged_in(phase, evidence.windows, time);
         let mut missing = self.missing_writes().clone();
         let end = evidence.windows.of(phase).last().map(|interval| interval.end);
         let due = missing.lost.iter().map(|&write| operations[write].intended);

@@ -10,6 +10,7 @@ use partita_store::SideCalls;
 
 use crate::model::deployable::Deployable;
 use crate::model::descriptor::JudgedBy;
+use crate::model::faults::Heal;
 use crate::model::routes::{any_write, keeps_messages};
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
@@ -136,8 +137,10 @@ impl Scenario {
             !self.consumers_of(&self.routes.behind(client.service)).is_empty()
                 && client.examples().iter().any(|it| matches!(it.request, Request::Write { .. }))
         };
+        // If a store stays down, only the calls show which reads it has answered.
         self.has_calls_between_services()
-            && (self.called().into_iter().chain(named).any(is_entangled)
+            && (self.heal != Heal::Everything
+                || self.called().into_iter().chain(named).any(is_entangled)
                 || self.clients.iter().any(queues_writes)
                 || self.hypothesis.expectations.iter().any(looks_behind))
     }

@@ -5,6 +5,7 @@ pub(crate) mod deliveries;
 mod drop_search;
 pub(crate) mod dropped;
 mod figures;
+mod last_reads;
 pub(crate) mod missing;
 pub(crate) mod repeats;
 pub(crate) mod stores;

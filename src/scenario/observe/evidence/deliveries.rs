@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{CallError, Exchange, NodeId, Reply, Request, Simulation};
-use partita_kernel::{Gather, stable_hash};
+use partita_kernel::{Gather, Time, stable_hash};
 
 use crate::model::scenario::Scenario;
 use crate::observe::hops::{insert_behind, merged_inserts};
@@ -27,6 +27,10 @@ impl WriteDelivery<'_> {
     /// Whether the sender was told that the write is done.
     pub(crate) fn is_acknowledged(&self) -> bool {
         matches!(self.result(), Some(Ok(Reply::Ok(_))))
+    }
+
+    pub(crate) fn acknowledged_at(&self) -> Option<Time> {
+        self.call.ended.as_ref().filter(|_| self.is_acknowledged()).map(|&(at, _)| at)
     }
 
     /// Whether the delivery may have taken effect.

@@ -4,10 +4,9 @@ use crate::model::scenario::Scenario;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::Deliveries;
 use crate::observe::evidence::missing::MissingWrites;
-use crate::observe::hops;
 use partita_check::{LiveReplicas, lost_writes_describing};
-use partita_host::{CACHE_HITS, DiscardedWrite, Request, Simulation};
-use partita_kernel::{Gather, Time, stable_hash};
+use partita_host::{DiscardedWrite, Request, Simulation};
+use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -136,50 +135,6 @@ impl<'a> ServiceEvidence<'a> {
         let replicas = self.replicas_of(stores[0]).map(Cow::Owned);
         let history = Cow::Owned(without_answers(history, |operation| operation.request.is_read()));
         vec![StoreEvidence { store: Some(stores[0]), history, replicas, is_ambiguous: false }]
-    }
-
-    /// As [`Self::stores`], without the reads that could mistake a stale cache for a loss. Reads matter only for the objects of
-    /// replicas that are down.
-    pub(crate) fn stores_for_losses(&self) -> Vec<StoreEvidence<'_>> {
-        let mut stores = self.stores();
-        if self.has_cache_before_dead_replica() {
-            let is_cached = self.cached_reads();
-            for store in stores.iter_mut().filter(|store| store.replicas.is_some()) {
-                store.history = Cow::Owned(without_answers(&store.history, &is_cached));
-            }
-        }
-        stores
-    }
-
-    /// Returns a test for the reads that a cache may have answered: the store gave nobody that answer while they ran.
-    fn cached_reads(&self) -> impl Fn(&Operation) -> bool {
-        let mut answers = BTreeMap::<_, BTreeSet<Time>>::new();
-        let answer = |read: &Operation| match &read.outcome {
-            Outcome::Ok(value) => Some((read.request.key(), stable_hash(value))),
-            _ => None,
-        };
-        let of_store =
-            hops::history(self.scenario, self.scope.holder, self.simulation, |request, _| request.is_read());
-        for read in &of_store.operations {
-            answers.entry(answer(read)).or_default().insert(read.invoked);
-        }
-        move |read| {
-            let next = answers.get(&answer(read)).and_then(|times| times.range(read.invoked..).next());
-            read.request.is_read() && next.is_none_or(|&asked| asked > read.completed)
-        }
-    }
-
-    /// Whether a replica of the service's store is down at the end, and a cache may have answered reads in its place.
-    pub(crate) fn has_cache_before_dead_replica(&self) -> bool {
-        let (services, holder) = (&self.scenario.services, self.scope.holder);
-        let is_cache =
-            |service: usize| services[service].what.declaration().counts().iter().any(|it| it == CACHE_HITS);
-        self.has_dead_replica(holder)
-            && self.behind().into_iter().any(|service| service != holder && is_cache(service))
-    }
-
-    pub(crate) fn has_dead_replica(&self, service: usize) -> bool {
-        self.simulation.replicas(&self.scenario.services[service].name).any(|node| !self.simulation.is_up(node))
     }
 
     /// Returns the store's history with the writes that are still pending upstream treated as unacknowledged, or `None` if no

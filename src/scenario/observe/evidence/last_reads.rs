@@ -1,0 +1,137 @@
+//! The reads that stand in for the final state of an object whose replicas are all down.
+//!
+//! A read that misses an acknowledged write shows a loss only if it cannot be stale. So it counts only if the store answered it, the
+//! store's reads are fresh, and no acknowledged write of the object was still on its way to the store.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{Key, Request};
+use partita_kernel::{Time, stable_hash};
+use partita_load::{History, Operation, Outcome};
+use partita_store::Promise;
+
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::deliveries::WriteDelivery;
+use crate::observe::evidence::stores::{StoreEvidence, is_acknowledged_write};
+use crate::observe::hops;
+
+impl ServiceEvidence<'_> {
+    /// As [`Self::stores`], but the answers about objects without a live replica have an unknown outcome if they may be stale.
+    pub(crate) fn stores_for_losses(&self) -> Vec<StoreEvidence<'_>> {
+        let (mut stores, holder) = (self.stores(), self.scope.holder);
+        if !self.has_dead_replica(holder) {
+            return stores;
+        }
+        let has_fresh_reads = self.has_fresh_reads();
+        // A trace keeps the calls of further runs, but must not change their results.
+        let is_behind = holder != self.service && self.scenario.keeps_calls(false);
+        let at_store = is_behind.then(|| (StoreAnswers::of(self), WritesInTransit::of(self)));
+        let is_current = |read: &Operation| {
+            let agrees =
+                |(answers, writes): &(StoreAnswers, WritesInTransit)| answers.contain(read) && !writes.overlap(read);
+            has_fresh_reads && at_store.as_ref().is_none_or(agrees)
+        };
+        for StoreEvidence { history, replicas, .. } in &mut stores {
+            let Some(replicas) = replicas else { continue };
+            for index in 0..history.operations.len() {
+                let read = &history.operations[index];
+                if answer(read).is_some_and(|(key, _)| !replicas.shows(key)) && !is_current(read) {
+                    history.to_mut().operations[index].outcome = Outcome::Info("it may be stale".to_owned());
+                }
+            }
+        }
+        stores
+    }
+
+    pub(crate) fn has_dead_replica(&self, service: usize) -> bool {
+        self.simulation.replicas(&self.scenario.services[service].name).any(|node| !self.simulation.is_up(node))
+    }
+
+    /// Whether the store answers a read with every acknowledged write that it has not lost.
+    fn has_fresh_reads(&self) -> bool {
+        let (scenario, holder) = (self.scenario, self.scope.holder);
+        let store = &scenario.services[holder];
+        if store.group_size() == 1 {
+            true
+        } else if store.what.declaration().serves_replica_reads() {
+            !scenario.has_reads_at_replicas(holder)
+        } else {
+            store.what.promises().iter().any(|it| matches!(it, Promise::Linearizable | Promise::Fresh))
+        }
+    }
+}
+
+/// Returns the key and the hash of the value that an operation found: a read, or a compare-and-set that found another value.
+fn answer(operation: &Operation) -> Option<(Key, u64)> {
+    let value = match &operation.outcome {
+        Outcome::Ok(value) if operation.request.is_read() => value,
+        Outcome::No(value) => value,
+        _ => return None,
+    };
+    Some((operation.request.key()?, stable_hash(value)))
+}
+
+/// For each [`answer`] that a store gave to other services, the times at which they asked.
+struct StoreAnswers(BTreeMap<(Key, u64), BTreeSet<Time>>);
+
+impl StoreAnswers {
+    fn of(service: &ServiceEvidence<'_>) -> Self {
+        let History { operations, .. } =
+            hops::history(service.scenario, service.scope.holder, service.simulation, |_, _| true);
+        let mut answers = BTreeMap::<_, BTreeSet<Time>>::new();
+        for (answer, asked) in operations.iter().filter_map(|it| Some((answer(it)?, it.invoked))) {
+            answers.entry(answer).or_default().insert(asked);
+        }
+        Self(answers)
+    }
+
+    /// Whether the store gave the answer of a read while the read ran. If not, a cache or a fallback gave it.
+    fn contain(&self, read: &Operation) -> bool {
+        let times = answer(read).and_then(|answer| self.0.get(&answer));
+        times.and_then(|times| times.range(read.invoked..).next()).is_some_and(|&asked| asked <= read.completed)
+    }
+}
+
+/// The periods between the acknowledgement of a write to its client and its acknowledgement by the store. For each object, they are
+/// sorted by their start, and each end is the latest one so far.
+struct WritesInTransit(BTreeMap<Key, Vec<(Time, Time)>>);
+
+impl WritesInTransit {
+    fn of(service: &ServiceEvidence<'_>) -> Self {
+        let mut acknowledged = BTreeMap::<u64, (&Request, Vec<Time>)>::new();
+        for write in service.history().operations.iter().filter(|it| is_acknowledged_write(it)) {
+            let (_, times) = acknowledged.entry(stable_hash(&write.request)).or_insert((&write.request, Vec::new()));
+            times.push(write.completed);
+        }
+        let mut periods = BTreeMap::<Key, Vec<(Time, Time)>>::new();
+        for (request, mut starts) in acknowledged.into_values() {
+            let Some(key) = request.key() else { continue };
+            let deliveries = service.deliveries().of(request).iter();
+            let to_store = deliveries.filter(|it| it.to == service.scope.holder && it.may_count());
+            // A delivery with an unknown outcome may take effect at any time.
+            let stored_at = |it: &WriteDelivery<'_>| it.acknowledged_at().unwrap_or(Time::MAX);
+            let mut ends: Vec<_> = to_store.map(stored_at).collect();
+            // Equal requests cannot be told apart, so they are paired in the order of time. A write that was never delivered has no
+            // period: it is late or lost.
+            starts.sort_unstable();
+            ends.sort_unstable();
+            periods.entry(key).or_default().extend(starts.into_iter().zip(ends));
+        }
+        for periods in periods.values_mut() {
+            periods.sort_unstable();
+            let mut latest = Time::ZERO;
+            for (_, end) in periods {
+                latest = latest.max(*end);
+                *end = latest;
+            }
+        }
+        Self(periods)
+    }
+
+    /// Whether a write of the read's object was in transit when the read began.
+    fn overlap(&self, read: &Operation) -> bool {
+        let periods = read.request.key().and_then(|key| self.0.get(&key)).map_or(&[][..], Vec::as_slice);
+        let begun = &periods[..periods.partition_point(|&(start, _)| start <= read.invoked)];
+        begun.last().is_some_and(|&(_, end)| read.invoked < end)
+    }
+}
