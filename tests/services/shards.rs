@@ -238,6 +238,25 @@ fn a_read_from_a_lagging_replica_shows_no_loss_in_a_store_that_is_down() {
     assert_eq!(verdict(("replicas", "api-1"), vec![wiped]), Verdict::Refuted(Class::Safety));
 }
 
+/// A write and a read of one copy each can miss each other, whatever the store's own quorums are.
+#[test]
+fn a_read_with_a_small_quorum_shows_no_loss_in_a_store_that_is_down() {
+    let verdict = |answers: Json| {
+        let write = json!({ "number": 0, "at": "1100ms", "write": { "key": 0, "value": 1 }, "asks": "api-0" });
+        let mut read = json!({ "number": 1, "at": "1300ms", "read": { "key": 0 } });
+        read.as_object_mut().expect("an object").extend(answers.as_object().cloned().expect("an object"));
+        let faults = json!([
+            { "partition": { "groups": [["api-0", "api-1"], ["api-2"]], "at": "1s", "for": "500ms" } },
+            { "crash": { "where": { "all": { "of": "api" } }, "at": "4s" } }
+        ]);
+        let parts = json!({ "clients": { "operations": { "script": [write, read] } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        let store = json!({ "api": { "quorum": { "replicas": 3, "n": 3, "r": 2, "w": 2, "sloppy": false } } });
+        check(&run(&store, &parts), "lost_writes").verdict
+    };
+    assert_eq!(verdict(json!({ "asks": "api-1" })), Verdict::Holds);
+    assert_eq!(verdict(json!({ "asks": "api-2", "answers": 1 })), Verdict::Inconclusive);
+}
+
 #[test]
 fn lost_additions_are_explained_by_a_crash_in_their_own_shard() {
     let explanation = |wiped: Json| {

@@ -32,6 +32,14 @@ pub(crate) struct WrittenClient {
     pub(crate) guarded: Option<Guarded>,
 }
 
+impl WrittenClient {
+    /// Whether any of its operations overrides the size of a store's quorum.
+    pub(crate) fn has_own_quorums(&self) -> bool {
+        self.answers.read.or(self.answers.write).is_some()
+            || matches!(&self.workload, Workload::Scripted(script) if script.iter().any(|it| it.answers.is_some()))
+    }
+}
+
 /// The guards of a client's calls, and the choice of replicas.
 pub(crate) type Guarded = (Arc<[Guard]>, BalanceSpec);
 

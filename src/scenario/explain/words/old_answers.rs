@@ -102,8 +102,7 @@ impl Account<'_, '_> {
         let (explainer, scenario, key) = (self.explainer, self.explainer.run.scenario, write.request.key()?);
         let service = explainer.service(node)?;
         let what = &scenario.services[service].what;
-        let has_own_quorums =
-            scenario.clients.iter().any(|it| it.written.answers.read.or(it.written.answers.write).is_some());
+        let has_own_quorums = scenario.clients.iter().any(|it| it.written.has_own_quorums());
         if has_own_quorums || !scenario.services[service].others.is_empty() || !what.declaration().has_quorums() {
             return None;
         }

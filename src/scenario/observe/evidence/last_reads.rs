@@ -51,13 +51,12 @@ impl ServiceEvidence<'_> {
     fn has_fresh_reads(&self) -> bool {
         let (scenario, holder) = (self.scenario, self.scope.holder);
         let store = &scenario.services[holder];
-        if store.group_size() == 1 {
-            true
-        } else if store.what.declaration().serves_replica_reads() {
-            !scenario.has_reads_at_replicas(holder)
-        } else {
-            store.what.promises().iter().any(|it| matches!(it, Promise::Linearizable | Promise::Fresh))
-        }
+        let is_fresh = |promise: &Promise| matches!(promise, Promise::Linearizable | Promise::Fresh);
+        let has_own_quorums = store.what.declaration().has_quorums()
+            && scenario.clients.iter().any(|client| client.written.has_own_quorums());
+        let callers_keep_the_promise = !has_own_quorums && !scenario.has_reads_at_replicas(holder);
+        store.group_size() == 1
+            || callers_keep_the_promise && store.versions().all(|what| what.promises().iter().any(is_fresh))
     }
 }
 
