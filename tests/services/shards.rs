@@ -203,6 +203,44 @@ fn a_read_that_overtakes_a_queued_write_shows_no_loss_in_a_store_that_is_down() 
     }
 }
 
+/// The cache sends only the second write, at about 1.5 s. The reader bypasses the cache.
+#[test]
+fn a_write_that_a_cache_replaced_is_in_transit_until_its_successor_is_stored() {
+    let finding = |read_at: &str, faults: Json| {
+        let by_request = json!({ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "call": "cache" }] } });
+        let cache = json!({ "cache": { "of": "db", "ttl": "1min", "writes": { "behind": "500ms" } } });
+        let services =
+            json!({ "api": { "handler": { "steps": [by_request] } }, "cache": cache, "db": { "single": {} } });
+        let write =
+            |number: u64, at: &str| json!({ "number": number, "at": at, "write": { "key": 0, "value": number } });
+        let script =
+            json!([write(1, "1s"), write(2, "1200ms"), { "number": 3, "at": read_at, "read": { "key": 0 } }]);
+        let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        check(&run(&services, &parts), "lost_writes").clone()
+    };
+    let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
+    let wiped = json!({ "restart": { "where": ["db-0"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } });
+    assert_eq!(finding("1100ms", json!([down])).verdict, Verdict::Inconclusive);
+    assert_eq!(finding("3s", json!([down])).verdict, Verdict::Holds);
+    assert_eq!(finding("3s", json!([wiped, down])).verdict, Verdict::Refuted(Class::Safety));
+}
+
+#[test]
+fn a_crash_after_the_read_that_shows_a_loss_is_not_blamed() {
+    for write in [json!({ "write": { "key": 0, "value": 1 } }), json!({ "add": { "key": 0, "delta": 1 } })] {
+        let mut script = json!([write, { "number": 1, "at": "3s", "read": { "key": 0 } }]);
+        (script[0]["number"], script[0]["at"]) = (json!(0), json!("1s"));
+        let faults = json!([
+            { "restart": { "where": ["api-0"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } },
+            { "crash": { "where": ["api-0"], "at": "4s" } }
+        ]);
+        let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        let run = run(&json!({ "api": { "single": {} } }), &parts);
+        let explanation = &check(&run, "lost_writes").explanation;
+        assert!(explanation.contains("(restart)") && !explanation.contains("(crash)"), "{explanation}");
+    }
+}
+
 /// No check asks for the calls, and yet the figure needs them to know that the store answered the read.
 #[test]
 fn the_lost_writes_of_a_store_that_is_down_do_not_depend_on_the_trace() {

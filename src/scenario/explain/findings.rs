@@ -185,7 +185,7 @@ fn partial_operation(run: &FinishedRun<'_>, disagreement: &Disagreement, account
             WriteFate::NeverSent(_) | WriteFate::Unacknowledged | WriteFate::Lost if !is_traced => {
                 let record = match disagreement.is_unfinished {
                     true => account.late_write(root, Some(store), Time::MAX),
-                    false => account.lost_write(root, Some(store)),
+                    false => account.lost_write(root, Some(store), Time::MAX),
                 };
                 is_traced = record.is_some();
                 record

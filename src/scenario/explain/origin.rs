@@ -33,11 +33,12 @@ pub(crate) fn own_causes(
     let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
     let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
     let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
-        let LostWrite { write, store, replicas } = lost.as_ref()?;
+        let LostWrite { write, store, replicas, lost_by } = lost.as_ref()?;
         let loss = part.why_lost(&operations[*write], *store, replicas.as_ref());
         // If clocks have put an older write first, a later crash is not to blame.
         let account = account.filter(|_| loss.is_some() || inversions.is_none());
-        let record = account.and_then(|it| it.of_loss(history, (&operations[*write], *store), loss.as_ref()));
+        let record =
+            account.and_then(|it| it.of_loss(history, (&operations[*write], *store), loss.as_ref(), *lost_by));
         (loss.is_some() || record.is_some()).then_some(Cause::LostWrite { explanation, loss, record })
     });
     let mut causes: Vec<_> = lost.collect();

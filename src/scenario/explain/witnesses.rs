@@ -121,11 +121,12 @@ impl Account<'_, '_> {
         history: &History,
         (write, store): (&Operation, Option<usize>),
         loss: Option<&WriteLoss>,
+        lost_by: Time,
     ) -> Option<Text> {
         let explainer = self.explainer;
         match loss {
             // The witness only stands for the lost additions, so its own tree shows nothing.
-            None if matches!(write.request, Request::Add { .. }) => self.restarted_store(store?, write, Time::MAX),
+            None if matches!(write.request, Request::Add { .. }) => self.restarted_store(store?, write, lost_by),
             Some(WriteLoss::Discarded(failover)) => {
                 let [old, new] = [&failover.old.0, &failover.new.0].map(|name| explainer.node_named(name));
                 let root = explainer.root_of_operation(history, write)?;
@@ -149,7 +150,7 @@ impl Account<'_, '_> {
                 self.failed_write(explainer.root_of_operation(history, write)?, store)
             }
             None | Some(WriteLoss::Undelivered(..)) => {
-                self.lost_write(explainer.root_of_operation(history, write)?, store)
+                self.lost_write(explainer.root_of_operation(history, write)?, store, lost_by)
             }
             Some(_) => None,
         }
@@ -258,8 +259,9 @@ impl Account<'_, '_> {
                 .then(self.parallel_deliveries([explainer.root_of_operation(history, older)?, root])),
             );
         }
-        let reason =
-            self.lost_write(root, Some(lacking)).or_else(|| self.late_write(root, Some(lacking), Time::MAX))?;
+        let reason = self
+            .lost_write(root, Some(lacking), Time::MAX)
+            .or_else(|| self.late_write(root, Some(lacking), Time::MAX))?;
         Some(text!("{} lacks the write {}.", store, history.id(write)).then(reason))
     }
 

@@ -87,6 +87,8 @@ pub(crate) struct LostWrite {
     pub(crate) store: Option<usize>,
     /// The live replicas of the store; `None` if they hide their objects.
     pub(crate) replicas: Option<LiveReplicas>,
+    /// The end of the read that shows the loss, or [`Time::MAX`] if the final state does. No later fault is to blame.
+    pub(crate) lost_by: Time,
 }
 
 /// Acknowledged writes that are still pending upstream of one store.

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use partita_check::finding::{Finding, Measure, Text, Witness, text};
 use partita_check::{Class, Evidence, Expectation, LiveReplicas, Phase, Verdict};
+use partita_kernel::Time;
 
 use crate::judge::discarded::{naming, with_discarded};
 use crate::judge::is_judged_in;
@@ -128,7 +129,11 @@ impl ServiceEvidence<'_> {
             }
             let first = finding.witness.operations.first().filter(|_| is_lost && finding.is_refuted());
             let replicas = || store.replicas.as_deref().cloned();
-            let lost = first.map(|&write| LostWrite { write, store: store.store, replicas: replicas() });
+            let lost = first.map(|&write| {
+                let read = finding.witness.links.iter().find(|link| link.from == write).and_then(|link| link.to);
+                let lost_by = read.map_or(Time::MAX, |read| operations[read].completed);
+                LostWrite { write, store: store.store, replicas: replicas(), lost_by }
+            });
             StoreFinding { store: store.store, finding, lost }
         };
         let of_stores = self.gravest(stores.iter().map(judge).collect());
@@ -162,7 +167,7 @@ impl ServiceEvidence<'_> {
             _ => return of_stores,
         };
         let fate = |(write, store)| (write, text!("{} never applied it", self.quoted(store)));
-        let lost = is_refuted.then_some(LostWrite { write, store: Some(store), replicas: None });
+        let lost = is_refuted.then_some(LostWrite { write, store: Some(store), replicas: None, lost_by: Time::MAX });
         ServiceFinding {
             finding: naming(finding, self.history(), missing.lost.iter().filter_map(overwritten).map(fate)),
             trail: ServiceTrail { lost: vec![lost], ..ServiceTrail::default() },

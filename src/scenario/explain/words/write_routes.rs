@@ -10,15 +10,15 @@ use crate::explain::words::names::{named, rounded};
 use crate::explain::words::sentences::Account;
 
 impl Account<'_, '_> {
-    /// Says why the write with this root is missing from a store for good.
-    pub(crate) fn lost_write(&self, root: usize, store: Option<usize>) -> Option<Text> {
+    /// Says why the write with this root is missing from a store for good. Only the crashes until `lost_by` can be the cause.
+    pub(crate) fn lost_write(&self, root: usize, store: Option<usize>, lost_by: Time) -> Option<Text> {
         match self.explainer.write_stop(root, store, Time::MAX)? {
             WriteStop::Failed(cause) => Some(self.about("Its last attempt", cause)),
             WriteStop::Held(serve) => {
                 let span = &self.explainer.trees.all()[serve];
                 let is_unsynced = self.explainer.loses_only_unsynced_writes(span.node, span.end);
                 let unsynced = is_unsynced.then_some("The write had not been synced to a disk yet.");
-                self.kills(span.node, (span.end, Time::MAX)).map(|kills| kills.then(unsynced))
+                self.kills(span.node, (span.end, lost_by)).map(|kills| kills.then(unsynced))
             }
         }
     }

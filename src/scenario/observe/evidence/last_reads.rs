@@ -11,7 +11,6 @@ use partita_load::{History, Operation, Outcome};
 use partita_store::Promise;
 
 use crate::observe::evidence::ServiceEvidence;
-use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::evidence::stores::{StoreEvidence, is_acknowledged_write};
 use crate::observe::hops;
 
@@ -102,29 +101,22 @@ impl WritesInTransit {
             let (_, times) = acknowledged.entry(stable_hash(&write.request)).or_insert((&write.request, Vec::new()));
             times.push(write.completed);
         }
-        let mut periods = BTreeMap::<Key, Vec<(Time, Time)>>::new();
+        let mut writes = BTreeMap::<Key, Vec<(Time, Arrival)>>::new();
         for (request, mut starts) in acknowledged.into_values() {
             let Some(key) = request.key() else { continue };
             let deliveries = service.deliveries().of(request).iter();
             let to_store = deliveries.filter(|it| it.to == service.scope.holder && it.may_count());
             // A delivery with an unknown outcome may take effect at any time.
-            let stored_at = |it: &WriteDelivery<'_>| it.acknowledged_at().unwrap_or(Time::MAX);
-            let mut ends: Vec<_> = to_store.map(stored_at).collect();
-            // Equal requests cannot be told apart, so they are paired in the order of time. A write that was never delivered has no
-            // period: it is late or lost.
+            let mut ends: Vec<_> = to_store.map(|it| it.acknowledged_at().unwrap_or(Time::MAX)).collect();
+            // Equal requests cannot be told apart, so they are paired in the order of time.
             starts.sort_unstable();
             ends.sort_unstable();
-            periods.entry(key).or_default().extend(starts.into_iter().zip(ends));
+            let undelivered =
+                if matches!(request, Request::Write { .. }) { Arrival::Replaceable } else { Arrival::Never };
+            let arrivals = ends.into_iter().map(Arrival::At).chain(std::iter::repeat(undelivered));
+            writes.entry(key).or_default().extend(starts.into_iter().zip(arrivals));
         }
-        for periods in periods.values_mut() {
-            periods.sort_unstable();
-            let mut latest = Time::ZERO;
-            for (_, end) in periods {
-                latest = latest.max(*end);
-                *end = latest;
-            }
-        }
-        Self(periods)
+        Self(writes.into_iter().map(|(key, writes)| (key, periods(writes))).collect())
     }
 
     /// Whether a write of the read's object was in transit when the read began.
@@ -133,4 +125,35 @@ impl WritesInTransit {
         let begun = &periods[..periods.partition_point(|&(start, _)| start <= read.invoked)];
         begun.last().is_some_and(|&(_, end)| read.invoked < end)
     }
+}
+
+/// When an acknowledged write reached the store.
+#[derive(Clone, Copy)]
+enum Arrival {
+    At(Time),
+    /// It was never delivered, but a write-behind cache may send a later write of the register in its place.
+    Replaceable,
+    Never,
+}
+
+/// Returns the periods of [`WritesInTransit`] for one object. A write that neither arrives nor is replaced has none: it is late or lost.
+fn periods(mut writes: Vec<(Time, Arrival)>) -> Vec<(Time, Time)> {
+    writes.sort_by_key(|&(start, _)| start);
+    let (mut periods, mut next_arrival) = (Vec::new(), None);
+    for (start, arrival) in writes.into_iter().rev() {
+        let end = match arrival {
+            Arrival::At(at) => Some(at),
+            Arrival::Replaceable => next_arrival,
+            Arrival::Never => None,
+        };
+        periods.extend(end.map(|end| (start, end)));
+        next_arrival = Some(end.unwrap_or(Time::MAX));
+    }
+    periods.reverse();
+    let mut latest = Time::ZERO;
+    for (_, end) in &mut periods {
+        latest = latest.max(*end);
+        *end = latest;
+    }
+    periods
 }
