@@ -76,7 +76,7 @@ impl<'a> FinishedRun<'a> {
         let mut settling = if let RunStage::Settling(settling) = active.stage { Some(settling) } else { None };
         let mut recording = load.finish(now);
         let load_operations = recording.history.operations.len();
-        for reads in settling.iter_mut().flat_map(|settling| settling.finish(now)) {
+        if let Some(reads) = settling.as_mut().and_then(|settling| settling.finish(now)) {
             recording.append(reads);
         }
 

@@ -190,10 +190,21 @@ impl Settling {
         ended
     }
 
-    /// Returns the recordings of the final reads.
-    pub(crate) fn finish(&mut self, now: Time) -> Vec<Recording> {
-        self.earlier_reads.drain(..).chain(self.reads.take().map(|reads| reads.load.finish(now))).collect()
+    /// Returns the recording of the final reads, if there were any.
+    pub(crate) fn finish(&mut self, now: Time) -> Option<Recording> {
+        joined(self.earlier_reads.drain(..).chain(self.reads.take().map(|reads| reads.load.finish(now))).collect())
     }
+}
+
+/// Joins recordings in their order. It joins halves, because each `append` reads all earlier operations.
+fn joined(mut recordings: Vec<Recording>) -> Option<Recording> {
+    if recordings.len() < 2 {
+        return recordings.pop();
+    }
+    let later = joined(recordings.split_off(recordings.len() / 2))?;
+    let mut earlier = joined(recordings)?;
+    earlier.append(later);
+    Some(earlier)
 }
 
 /// Whether the live replicas of a service agree. Usually those of each shard report the same entries, which avoids computing which

@@ -43,8 +43,8 @@ pub(crate) struct SpanRecorder {
     queues: BTreeSet<u32>,
     /// The time in the queue of the message that answers a poll.
     deliveries: Table<CallId, u32>,
-    /// For each node that has crashed, the number of spans at that time.
-    last_crashes: BTreeMap<NodeId, usize>,
+    /// The number of spans at the last crash, and the indices of those that had not ended then.
+    at_last_crash: (usize, Vec<usize>),
 }
 
 /// A change feed derives the key for each repeat of a write from this place, plus the number of earlier changes with that key.
@@ -554,10 +554,15 @@ impl Core {
         let now = self.now();
         let Some(spans) = &mut self.spans else { return };
         let name = self.fault_names.get(&fault).map_or(NONE, |name| spans.name(name));
-        let first = spans.last_crashes.insert(node, spans.spans.len()).unwrap_or(0);
-        for span in spans.spans[first..].iter_mut().filter(|span| span.node == node && span.end > now) {
-            (span.outcome, span.end, span.name) = (SpanOutcome::Crashed, now, name);
-        }
+        let (known, unfinished) = &mut spans.at_last_crash;
+        unfinished.extend(std::mem::replace(known, spans.spans.len())..spans.spans.len());
+        unfinished.retain(|&index| {
+            let span = &mut spans.spans[index];
+            if span.node == node && span.end > now {
+                (span.outcome, span.end, span.name) = (SpanOutcome::Crashed, now, name);
+            }
+            span.end > now
+        });
         spans.computations(node).clear();
     }
 }
