@@ -241,6 +241,21 @@ fn a_crash_after_the_read_that_shows_a_loss_is_not_blamed() {
     }
 }
 
+/// The store has two nodes and does not promise fresh reads, but only the second node holds this object.
+#[test]
+fn the_last_read_of_an_object_with_one_copy_shows_its_loss() {
+    let verdict = |faults: Json| {
+        let script = json!([{ "number": 0, "at": "1s", "write": { "key": 1, "value": 1 } }, { "number": 1, "at": "3s", "read": { "key": 1 } }]);
+        let clients = json!({ "operations": { "script": script }, "attempts": 3 });
+        let parts = json!({ "clients": clients, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
+        check(&run(&json!({ "api": { "transactional": {} } }), &parts), "lost_writes").verdict
+    };
+    let down = json!({ "crash": { "where": ["api-1"], "at": "4s" } });
+    let wiped = json!({ "restart": { "where": ["api-1"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } });
+    assert_eq!(verdict(json!([down])), Verdict::Holds);
+    assert_eq!(verdict(json!([wiped, down])), Verdict::Refuted(Class::Safety));
+}
+
 /// No check asks for the calls, and yet the figure needs them to know that the store answered the read.
 #[test]
 fn the_lost_writes_of_a_store_that_is_down_do_not_depend_on_the_trace() {

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{Key, Request};
-use partita_kernel::{Time, stable_hash};
+use partita_kernel::{Gather, Time, stable_hash};
 use partita_load::{History, Operation, Outcome};
 use partita_store::Promise;
 
@@ -21,14 +21,15 @@ impl ServiceEvidence<'_> {
         if !self.has_dead_replica(holder) {
             return stores;
         }
-        let has_fresh_reads = self.has_fresh_reads();
+        let (promises_fresh_reads, unreplicated) = (self.promises_fresh_reads(), self.unreplicated_keys());
         // A trace keeps the calls of further runs, but must not change their results.
         let is_behind = holder != self.service && self.scenario.keeps_calls(false);
         let at_store = is_behind.then(|| (StoreAnswers::of(self), WritesInTransit::of(self)));
         let is_current = |read: &Operation| {
             let agrees =
                 |(answers, writes): &(StoreAnswers, WritesInTransit)| answers.contain(read) && !writes.overlap(read);
-            has_fresh_reads && at_store.as_ref().is_none_or(agrees)
+            let is_fresh = promises_fresh_reads || read.request.key().is_some_and(|key| unreplicated.contains(&key));
+            is_fresh && at_store.as_ref().is_none_or(agrees)
         };
         for StoreEvidence { history, replicas, .. } in &mut stores {
             let Some(replicas) = replicas else { continue };
@@ -47,15 +48,28 @@ impl ServiceEvidence<'_> {
     }
 
     /// Whether the store answers a read with every acknowledged write that it has not lost.
-    fn has_fresh_reads(&self) -> bool {
+    fn promises_fresh_reads(&self) -> bool {
         let (scenario, holder) = (self.scenario, self.scope.holder);
         let store = &scenario.services[holder];
         let is_fresh = |promise: &Promise| matches!(promise, Promise::Linearizable | Promise::Fresh);
         let has_own_quorums = store.what.declaration().has_quorums()
             && scenario.clients.iter().any(|client| client.written.has_own_quorums());
-        let callers_keep_the_promise = !has_own_quorums && !scenario.has_reads_at_replicas(holder);
-        store.group_size() == 1
-            || callers_keep_the_promise && store.versions().all(|what| what.promises().iter().any(is_fresh))
+        !has_own_quorums
+            && !scenario.has_reads_at_replicas(holder)
+            && store.versions().all(|what| what.promises().iter().any(is_fresh))
+    }
+
+    /// Returns the keys of the objects that have a single copy, which cannot lag behind. In a quorum, a stand-in may answer for it.
+    fn unreplicated_keys(&self) -> BTreeSet<Key> {
+        let store = &self.scenario.services[self.scope.holder];
+        if store.what.declaration().has_quorums() {
+            return BTreeSet::new();
+        }
+        let keys: BTreeSet<_> = self.history().operations.iter().filter_map(|it| it.request.key()).gather();
+        let (keys, replicas): (Vec<_>, Vec<_>) =
+            (keys.into_iter().collect(), self.simulation.replicas(&store.name).collect());
+        let holders = store.what.holders(&keys, &replicas);
+        keys.into_iter().zip(holders).filter(|(_, holders)| holders.len() == 1).map(|(key, _)| key).gather()
     }
 }
 
