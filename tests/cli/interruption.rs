@@ -1,7 +1,6 @@
 //! Ctrl-C, and time limits: what is done is kept and told, and the exit code of what was interrupted is 130.
 
 use std::process::{Child, Command, Stdio};
-use std::time::Duration;
 
 use partita::explore::CorpusEntry;
 use partita::scenario::{Registry, RunOptions, Scenario};
@@ -133,6 +132,12 @@ fn hears(process: &Child) -> bool {
     caught.is_some_and(|mask| u64::from_str_radix(mask.trim(), 16).is_ok_and(|mask| mask & 2 != 0))
 }
 
+/// Returns the processor time of a process in clock ticks: the twelfth field after its name.
+fn user_ticks(process: &Child) -> u64 {
+    let stat = std::fs::read_to_string(format!("/proc/{}/stat", process.id())).unwrap_or_default();
+    stat.rsplit(')').next().and_then(|fields| fields.split_whitespace().nth(11)?.parse().ok()).unwrap_or(0)
+}
+
 #[test]
 fn an_interrupted_sweep_keeps_its_rows() {
     let folder = Folder::new("interrupted-sweep");
@@ -176,14 +181,11 @@ fn interrupted_shrinking_writes_the_best_so_far() {
     let folder = Folder::new("interrupted-shrink");
     folder.write("lost.json", REFUTED);
     // Nothing shows from outside that the first run has ended, so an interruption that came too early is repeated later.
-    let after = |milliseconds: u64| {
-        let is_time = |process: &Child| {
-            std::thread::sleep(Duration::from_millis(milliseconds));
-            hears(process)
-        };
+    let after = |ticks: u64| {
+        let is_time = |process: &Child| hears(process) && user_ticks(process) >= ticks;
         interrupted(&folder, "shrink lost.json --seed 3 --out smaller.json", is_time)
     };
-    let mut attempts = (0..16).map(|doublings| after(1 << doublings));
+    let mut attempts = (0..12).map(|doublings| after(1 << doublings));
     let printed = attempts.find(|it| !it.stderr.contains("before the first run")).expect("the first run ends");
     assert!(printed.stderr.contains("interrupted: the result so far is in smaller.json"), "{}", printed.stderr);
     assert!(printed.stdout.contains("again:    partita run smaller.json"), "{}", printed.stdout);
