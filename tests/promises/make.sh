@@ -4,6 +4,7 @@
 #   make.sh partita-5a99935 stored commands.txt
 #   make.sh partita-2db0a8a stored-2db0a8a commands.txt commands-2db0a8a.txt
 #   make.sh partita-a3aadc6a stored-a3aadc6a commands.txt commands-2db0a8a.txt commands-a3aadc6a.txt
+#   make.sh partita-cc420d80 stored-cc420d80 commands.txt commands-2db0a8a.txt commands-a3aadc6a.txt commands-cc420d80.txt
 #
 # FOLDER/regressions is not made here: the property tests of the release wrote it.
 set -euo pipefail
@@ -14,7 +15,7 @@ commands=$(cat "${@:3}")
 mkdir -p "$folder"
 find "$folder" -mindepth 1 -maxdepth 1 ! -name regressions -exec rm -r {} +
 mkdir "$folder/scratch"
-cp inputs/*.json "$folder"
+cp inputs/* "$folder"
 cd "$folder"
 while read -r code line; do
     arguments=${line%% > *}
