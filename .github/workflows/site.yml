@@ -18,17 +18,19 @@ defaults:
 
 jobs:
   build:
+    # A new repository or a fork has no site yet, and its pushes should not fail for that.
+    if: github.event.repository.has_pages || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     permissions:
       contents: read
       pages: read
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
-      - uses: actions/configure-pages@v5
+      - uses: actions/configure-pages@v6
       - run: rustup toolchain install stable --profile minimal --no-self-update && rustup default stable
       # The book gets a folder, because it has a page that is also named playground.html.
       - name: Build the book and the playground
@@ -38,7 +40,7 @@ jobs:
           mv target/book _site/docs
           echo '<!doctype html><meta http-equiv="refresh" content="0; url=docs/"><a href="docs/">The manual</a>' > _site/index.html
           src/playground/build _site/playground.html
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
 
   deploy:
     needs: build
@@ -51,4 +53,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}playground.html
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

@@ -52,6 +52,6 @@ impl PrimaryReplicaNode {
         if !passes {
             cx.count(REFUSED_BY_FENCE);
         }
-        passes.then_some(LoggedToken(Some(token).filter(|_| is_durable)))
+        passes.then_some(LoggedToken(is_durable.then_some(token)))
     }
 }

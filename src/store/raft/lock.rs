@@ -247,9 +247,8 @@ impl Protocol for LockService {
     }
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self)
-            .with_lease(Some(self.lease).filter(|_| !self.without.contains(&LockSafeguard::Expiry)))
-            .counting([LEASES_EXPIRED])
+        let expires = !self.without.contains(&LockSafeguard::Expiry);
+        Declaration::of(self).with_lease(expires.then_some(self.lease)).counting([LEASES_EXPIRED])
     }
 
     fn understands(&self, request: &Request) -> bool {
