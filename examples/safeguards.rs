@@ -1,7 +1,8 @@
 //! Generates `docs/safeguards.md`: how quickly random faults find the removal of each safeguard.
 //!
-//!     cargo run --profile ci --example safeguards > docs/safeguards.md     # the whole table: ten minutes of one core
-//!     cargo run --profile ci --example safeguards -- sample                # what CI runs: a minute of one core
+//!     cargo run --profile ci --example safeguards -- renew                 # the whole page, as `.ci/renew` does
+//!     cargo run --profile ci --example safeguards -- sample                # what `.ci/run full` runs
+//!     cargo run --profile ci --example safeguards -- replay                # the same without shrinking, for `.ci/run`
 //!     cargo run --profile ci --example safeguards -- 100 raft              # 100 seeds, one store
 //!     cargo run --profile ci --example safeguards -- renew raft-leases     # writes the rows of one profile into the page
 //!
@@ -21,7 +22,7 @@ use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use partita::check::Verdict;
-use partita::explore::{Shrunk, Size, shrink};
+use partita::explore::{Failure, Shrunk, Size, shrink};
 use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
 use partita::store::{
     MajorityRegisterSafeguard, PrimaryReplicaSafeguard, QuorumSafeguard, RaftSafeguard, SingleSafeguard,
@@ -223,9 +224,12 @@ fn main() -> ExitCode {
         .map(String::as_str)
         .filter(|name| name.parse::<u64>().is_err() && *name != "renew")
         .collect();
-    let outcome = match says("sample") {
-        true => sample(),
-        false => table(seeds, &names, says("renew")),
+    let outcome = if says("sample") {
+        sample(shrunk_problem)
+    } else if says("replay") {
+        sample(replayed_problem)
+    } else {
+        table(seeds, &names, says("renew"))
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,
@@ -527,15 +531,15 @@ fn parameters(profile: &str) -> Outcome<String> {
     Ok(format!("- [`{profile}`](../examples/safeguards/{profile}.json): {}.\n", said.join(", ")))
 }
 
-/// Whether the table still says what is.
-fn sample() -> Outcome<()> {
+/// Checks the page against a few runs. `row_problem` returns what is wrong with the row of a safeguard.
+fn sample(row_problem: fn(&RecordedFailure<'_>) -> Outcome<Option<String>>) -> Outcome<()> {
     let page = std::fs::read_to_string(path("docs/safeguards.md"))?;
     let rows: Vec<Vec<&str>> =
         page.lines().map(|line| line.split('|').map(|cell| cell.trim().trim_matches('`')).collect()).collect();
     let stores = stores();
     let problems = in_parallel(&tasks(&stores), |&(store, what, is_safeguards)| {
         let problem = match is_safeguards {
-            true => sampled(store, what, &rows),
+            true => RecordedFailure::find(store.kind, what, &rows).and_then(|row| row_problem(&row)),
             false => Intact::of(what, store.kind, SAMPLE).map(|intact| intact.problem(what, SAMPLE)),
         };
         problem.map_err(|error| format!("{} {what}: {error}", store.kind))
@@ -544,22 +548,44 @@ fn sample() -> Outcome<()> {
     if problems.is_empty() { Ok(()) } else { Err(problems.join("\n").into()) }
 }
 
-/// What is wrong with a safeguard's row, if something is.
-fn sampled(store: &Store, safeguard: &str, rows: &[Vec<&str>]) -> Outcome<Option<String>> {
-    let kind = store.kind;
-    let row = rows.iter().find(|row| row.len() > 6 && row[1] == kind && row[2] == safeguard);
-    let row = row.ok_or_else(|| format!("docs/safeguards.md lacks {kind} without {safeguard}"))?;
-    let (profile, seed, check) = (row[3], row[5], row[6]);
-    let Shrunk { failure, after, runs, .. } =
-        shrink(&scenario(profile, kind, Some(safeguard))?, seed.parse()?, &Registry::standard(), BUDGET)?;
+/// The failure that the page records for a removed safeguard.
+struct RecordedFailure<'a> {
+    kind: &'a str,
+    safeguard: &'a str,
+    scenario: Scenario,
+    seed: u64,
+    check: &'a str,
+}
+
+impl<'a> RecordedFailure<'a> {
+    fn find(kind: &'a str, safeguard: &'a str, rows: &[Vec<&'a str>]) -> Outcome<Self> {
+        let row = rows.iter().find(|row| row.len() > 6 && row[1] == kind && row[2] == safeguard);
+        let row = row.ok_or_else(|| format!("docs/safeguards.md lacks {kind} without {safeguard}"))?;
+        let scenario = scenario(row[3], kind, Some(safeguard))?;
+        Ok(Self { kind, safeguard, scenario, seed: row[5].parse()?, check: row[6] })
+    }
+
+    fn mismatch(&self, found: &Failure) -> Option<String> {
+        let Self { kind, safeguard, check, .. } = self;
+        (found.check != *check)
+            .then(|| format!("{kind} without {safeguard}: the page says {check}, found {}", found.check))
+    }
+}
+
+fn replayed_problem(row: &RecordedFailure<'_>) -> Outcome<Option<String>> {
+    let run = row.scenario.run(RunOptions { seed: row.seed, keep_trace: false })?;
+    let failure = Failure::of_run(&run).filter(|_| matches!(run.verdict, Verdict::Refuted(_)));
+    Ok(row.mismatch(&failure.ok_or("its seed is not refuted")?))
+}
+
+fn shrunk_problem(row: &RecordedFailure<'_>) -> Outcome<Option<String>> {
+    let RecordedFailure { kind, safeguard, scenario, seed, .. } = row;
+    let Shrunk { failure, after, runs, .. } = shrink(scenario, *seed, &Registry::standard(), BUDGET)?;
     println!(
         "{kind} without {safeguard}: seed {seed} is refuted by {}, shrunk in {runs} runs to {after}",
         failure.check
     );
-    Ok(match failure.check == check {
-        true => too_large(kind, safeguard, after),
-        false => Some(format!("{kind} without {safeguard}: the page says {check}, found {}", failure.check)),
-    })
+    Ok(row.mismatch(&failure).or_else(|| too_large(kind, safeguard, after)))
 }
 
 /// What is wrong with the size of a shrunk failure, if something is.
@@ -584,8 +610,8 @@ Each built-in store can run without one of its safeguards (`\"without\"`), and e
 seeds it takes to find the resulting failure with random faults, and how far that failure shrinks. Generating it takes several
 minutes on two cores:
 
-    cargo run --profile ci --example safeguards > docs/safeguards.md
-    cargo run --profile ci --example safeguards -- renew raft-leases    # only the rows of a store, a profile or a safeguard
+    .ci/renew
+    .ci/renew raft-leases    # only the rows of a store, a profile or a safeguard
 
 A profile is a scenario in `examples/safeguards/`. It is run unchanged except for the removal of one safeguard. The general profile of
 a store is a harsh swarm: each fault family that the store tolerates, and each [point](points.md) in its code, is enabled with
@@ -633,5 +659,6 @@ between the calm and harsh values in [chaos](chaos-families.md#families), on a l
 
 PROFILES
 
-CI runs 20 seeds of every profile with all safeguards, and shrinks the seed of every row above: `cargo run --profile ci --example safeguards -- sample`.
+CI runs 20 seeds of every profile with all safeguards, and the seed of every row above: `cargo run --profile ci --example safeguards -- replay`.
+With `sample` in place of `replay`, as in the weekly run, it also shrinks these seeds.
 ";

@@ -4,15 +4,16 @@ on:
   push:
     branches: [main]
   pull_request:
-  # A scheduled run has no CI_BASE, so it skips nothing.
+  # A scheduled run is the full tier, and so is one that is started by hand.
   schedule:
     - cron: "47 3 * * 1"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 concurrency:
-  group: test-${{ github.ref }}
+  group: test-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 defaults:
@@ -24,25 +25,26 @@ env:
   PROPTEST_RNG_SEED: 20261123
 
 jobs:
-  # Formatting, lints, all tests, the documentation, the playground in a browser, and a sweep on Slurm.
+  # Formatting, lints, tests, the documentation, and the playground in a browser.
   linux:
     runs-on: ubuntu-latest
     # The script installs Debian's packages as root.
     container:
-      image: rust:1-trixie
+      # The compiler is pinned, because a new lint would fail an unrelated change. weekly.yml tries the newest.
+      image: rust:1.95-trixie
       # tests/slurm/run needs a host name that resolves to loopback, and the container lacks the privilege to change its name.
       options: --hostname localhost
-    timeout-minutes: 90
+    timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 22
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: rustup component add clippy rustfmt
-      - run: .ci/run
+      - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}
         env:
           CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
 
@@ -55,16 +57,17 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile minimal --no-self-update
-      - run: cargo +stable test --locked --profile ci --test heavy 'scenarios::'
+      # The manual quotes output with the paths of Unix.
+      - run: cargo +stable test --locked --profile ci --test integration -- --skip what_the_pages_quote
       - run: cargo +stable test --locked --all-features --no-fail-fast
         if: ${{ !cancelled() }}
 
   minimum-rust:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: |
           version=$(sed -n 's/^rust-version = "\(.*\)"$/\1/p' Cargo.toml)
           rustup toolchain install "$version" --profile minimal --no-self-update
@@ -73,6 +76,6 @@ jobs:
   licences:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: cargo install --locked cargo-deny --version '^0.20'
       - run: cargo deny --all-features --config .ci/deny.toml check licenses

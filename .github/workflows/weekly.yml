@@ -9,21 +9,23 @@ permissions:
   contents: read
 
 jobs:
-  # The ignored tests: harsh swarms over many seeds. Property tests try new cases each time.
-  long-tests:
+  # The lints of the newest compiler. The property tests try new cases here, unlike in test.yml, which runs the full tier weekly.
+  newest-rust:
     runs-on: ubuntu-latest
-    timeout-minutes: 300
+    timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
-      - run: rustup toolchain install stable --profile minimal --no-self-update
-      - run: cargo +stable test --locked --profile ci --no-fail-fast --lib --test '*' -- --ignored
+      - uses: actions/checkout@v7
+      - run: rustup toolchain install stable --profile minimal --component clippy --no-self-update
+      - run: cargo +stable test --locked --all-features --no-fail-fast
+      - run: cargo +stable clippy --locked --workspace --all-targets --all-features -- -D warnings
+        if: ${{ !cancelled() }}
 
   # partita-tokio and its examples, with the newest tokio: its unstable interfaces may change.
   async:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile default --no-self-update && rustup default stable
       - run: cargo update --manifest-path examples/async/Cargo.toml tokio
       - run: PARTITA_CASES=500 examples/async/check
@@ -36,5 +38,5 @@ jobs:
       image: debian:bookworm
       options: --privileged --shm-size=2g
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: tests/real/run measure --jobs 2

@@ -14,7 +14,7 @@
 #![expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a bench measures the wall clock")]
 
 mod histories;
-#[path = "../../tests/isolation/snapshots.rs"]
+#[path = "../../tests/checks/isolation/snapshots.rs"]
 mod snapshots;
 
 use std::time::{Duration, Instant};

@@ -207,12 +207,6 @@ mod tests {
     use crate::scenario::Registry;
 
     #[test]
-    fn the_committed_course_is_what_is_printed() {
-        let stale = "stale: partita learn --markdown > docs/workshop.md";
-        assert!(include_str!("../../docs/workshop.md") == markdown(&halves()), "{stale}");
-    }
-
-    #[test]
     fn each_half_takes_45_minutes_and_each_number_names_one_lesson() {
         let course = halves();
         assert_eq!(course.each_ref().map(Half::minutes), [45, 45]);

@@ -15,7 +15,7 @@ const RESAMPLES: usize = 400;
 /// operations in a few bursts, and a sample without a large burst looks precise but is too low.
 const LEAST_EVIDENCE: f64 = 20.0;
 
-/// With this much evidence the error is doubled, for the same reason. `tests/intervals.rs` measures the coverage.
+/// With this much evidence the error is doubled, for the same reason. `tests/explore/intervals.rs` measures the coverage.
 const DOUBLING_EVIDENCE: f64 = 12.0;
 
 /// The histograms keep three digits.

@@ -20,7 +20,7 @@ export const ROOT = resolve(import.meta.dirname, '../..');
 
 /** Verdict and digest of each bundled scenario, from the table that the native program is held to. */
 export const GOLDEN = new Map(
-    [...readFileSync(join(ROOT, 'tests/scenarios.rs'), 'utf8').matchAll(/^([\w-]+\/[\w-]+) +(\w+) .* ([0-9a-f]{16})$/gm)].map(([, name, verdict, digest]) => [name, { verdict, digest }]),
+    [...readFileSync(join(ROOT, 'tests/scenarios/digests.txt'), 'utf8').matchAll(/^([\w-]+\/[\w-]+) +(\w+) .* ([0-9a-f]{16})$/gm)].map(([, name, verdict, digest]) => [name, { verdict, digest }]),
 );
 
 const pages = new Map();

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 /// A run with a warm-up, in which a crash keeps some from being answered.
 const WARM: &str = r#"{
@@ -43,6 +43,7 @@ fn percentage(text: &str, words: &str) -> f64 {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_run_says_one_number_everywhere() {
     let folder = Folder::new("agreement");
     folder.write("warm.json", WARM);
@@ -88,6 +89,7 @@ fn a_run_says_one_number_everywhere() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_histogram_has_a_tag_where_there_are_several() {
     let folder = Folder::new("histogram-tags");
     folder.write("warm.json", WARM);

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 const ANSWER: &str = "Everything is answered.";
 

@@ -1,6 +1,6 @@
 //! Files that are wrong: each is refused with its place and a way out, and nothing panics.
 
-use super::harness::{Folder, SMALL};
+use crate::support::program::{Folder, SMALL};
 
 #[test]
 fn a_misspelt_field_has_a_caret_and_a_suggestion() {
@@ -115,6 +115,7 @@ fn keys_that_occur_twice_are_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn absurd_numbers_are_refused() {
     let folder = Folder::new("numbers");
     let check = |from: &str, to: &str, says: &str| check_changed(&folder, from, to, says);

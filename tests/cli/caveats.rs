@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 const LEFT_OUT: &str = "but a check left out something that could have changed the verdict";
 
@@ -21,6 +21,7 @@ fn folder(name: &str) -> Folder {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_command_reports_runs_that_hold_with_an_omission() {
     let folder = folder("caveats-omissions");
     let tolerate = "tolerate FILE --vary /settle=1s..2s --steps 1 --holding 0.9 --margin 0.8";
@@ -112,6 +113,7 @@ fn a_suite_says_when_a_scenario_passes_for_the_wrong_reason() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_share_of_a_tolerated_value_is_one_of_its_conclusive_runs() {
     let folder = folder("caveats-tolerate");
     // A short pause meets a request in only some of the runs.

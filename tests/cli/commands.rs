@@ -2,9 +2,10 @@
 
 use serde_json::Value;
 
-use super::harness::{APOSTROPHE, Folder, REFUTED, SMALL};
+use crate::support::program::{APOSTROPHE, Folder, REFUTED, SMALL};
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_scenario_is_run_by_file_and_by_name() {
     let folder = Folder::new("by-name");
     folder.write("small.json", SMALL).write("lost.json", REFUTED);

@@ -1,6 +1,7 @@
 //! Runs that are kept, and run again.
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support;
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 /// A corpus of one run that is refuted and one that holds.
 fn kept(folder: &Folder) -> Vec<String> {
@@ -112,9 +113,10 @@ fn wrong_lines_are_refused_with_their_place() {
 
 /// What CI replays has a canary: a run that must be refuted, so that a Partita which refutes nothing is found out.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_corpus_of_this_repository_is_as_it_was_kept() {
     let folder = Folder::new("corpus-own");
-    let corpus = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/corpus.jsonl");
+    let corpus = support::root().join("tests/scenarios/corpus.jsonl");
     let document = folder.document(&format!("corpus run {}", corpus.display()), 0);
     let runs = document["runs"].as_array().expect("runs");
     assert!(runs.iter().any(|run| run["found"]["failure"]["class"] == "safety"));

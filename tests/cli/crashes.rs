@@ -1,6 +1,6 @@
 //! Crashes at each step of one request.
 
-use super::harness::{Folder, REFUTED};
+use crate::support::program::{Folder, REFUTED};
 
 /// One write at 900 ms. It reaches the handler at 960 ms and the store at 1020 ms.
 const LATE: &str = r#"{

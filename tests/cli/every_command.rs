@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::process::Stdio;
 
-use super::harness::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of};
+use crate::support::program::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of};
 
 struct Row {
     command: &'static str,
@@ -232,6 +232,7 @@ fn each_verdict(folder: &Folder, check: impl Fn(&str, i32)) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_exit_code_is_the_verdict_whatever_happens_to_standard_output() {
     let folder = prepared("every-verdict");
     each_verdict(&folder, |arguments, code| {
@@ -276,6 +277,7 @@ fn assert_refused(folder: &Folder, arguments: &str, stdout: Stdio, says: &str) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_bad_output_is_refused_before_the_work() {
     let folder = prepared("every-output");
     for Row { command, work, outputs, .. } in TABLE {

@@ -1,6 +1,6 @@
 //! Exhaustive exploration: what it finds is written as a scenario, and the exit code says how much was looked at.
 
-use super::harness::{Folder, slashed};
+use crate::support::program::{Folder, slashed};
 
 const LATE: &str = "explore schedules/late-store --deliveries 10ms";
 
@@ -29,6 +29,7 @@ fn a_path_is_quoted_once_in_commands_and_not_in_json() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_exit_code_says_how_much_was_looked_at() {
     let folder = Folder::new("explore-codes");
     let intact = format!("{LATE} --set /services/store/majority_register/without=[]");

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 fn client(store: &str, at: &str, kind: &str, request: Value) -> Value {
     json!({ "calls": store, "operations": { "script": [{ "number": 0, "at": at, kind: request }] } })

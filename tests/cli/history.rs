@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, REFUTED, SMALL, slashed};
+use crate::support::program::{Folder, REFUTED, SMALL, slashed};
 
 const FINE: &str = "{:process 0, :type :invoke, :f :write, :value 3}
 {:process 0, :type :ok, :f :write, :value 3}
@@ -154,6 +154,7 @@ fn recorded(operations: &[(u64, &str, &str, &str, &str)]) -> String {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn workloads_of_jepsen_are_judged() {
     let folder = Folder::new("history-workloads");
     type Operations<'a> = &'a [(u64, &'a str, &'a str, &'a str, &'a str)];
@@ -431,6 +432,7 @@ fn bad_usage_is_said() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_long_log_with_unknown_appends_takes_no_search() {
     let folder = Folder::new("history-long-log");
     let mut text = String::new();

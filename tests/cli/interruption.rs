@@ -1,12 +1,15 @@
 //! Ctrl-C, and time limits: what is done is kept and told, and the exit code of what was interrupted is 130.
+//!
+//! The tests that interrupt a short search exist only without optimisation, because optimised code could finish before the signal.
 
 use std::process::{Child, Command, Stdio};
 
 use partita::explore::CorpusEntry;
-use partita::scenario::{Registry, RunOptions, Scenario};
+use partita::scenario::{Registry, Scenario};
 use serde_json::Value;
 
-use super::harness::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of};
+use crate::support;
+use crate::support::program::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of};
 
 /// Enough seeds to leave time for an interruption.
 const MANY: &str = "0..2000000000";
@@ -26,6 +29,7 @@ fn interrupted(folder: &Folder, arguments: &str, is_time: impl Fn(&Child) -> boo
 
 /// No command waits for the end of a run that it has begun.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_run_that_is_under_way_is_given_up() {
     let folder = Folder::new("interrupted-run");
     folder.write("endless.json", ENDLESS).write("small.json", SMALL);
@@ -45,6 +49,7 @@ fn a_run_that_is_under_way_is_given_up() {
 }
 
 #[test]
+#[cfg(debug_assertions)]
 fn an_interrupted_search_for_remedies_prints_what_it_has() {
     let folder = Folder::new("interrupted-why");
     let stdout = folder.path("stdout");
@@ -88,12 +93,13 @@ fn interrupted_repeats_leave_the_report_of_the_run() {
 fn corpus() -> String {
     let read = |text: &str| Scenario::parse("kept", text.as_bytes(), &Registry::standard()).expect("it is right");
     let small = read(SMALL);
-    let run = small.run(RunOptions { seed: 5, keep_trace: false }).expect("a run");
+    let run = support::run(&small, 5);
     let line = |scenario: &Scenario| CorpusEntry::of_run("kept", scenario, &run).line() + "\n";
     line(&small) + &line(&read(ENDLESS))
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_time_limit_ends_the_run_that_is_under_way() {
     let folder = Folder::new("time-limit");
     folder.write("endless.json", ENDLESS);
@@ -106,6 +112,7 @@ fn a_time_limit_ends_the_run_that_is_under_way() {
 
 /// The time to read a file counts, and what was judged by then is told.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_time_limit_leaves_behind_what_is_late() {
     let folder = Folder::new("late-history");
     folder.write("fine.edn", "{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value nil}");
@@ -177,6 +184,7 @@ fn an_interrupted_search_is_marked() {
 }
 
 #[test]
+#[cfg(debug_assertions)]
 fn interrupted_shrinking_writes_the_best_so_far() {
     let folder = Folder::new("interrupted-shrink");
     folder.write("lost.json", REFUTED);
@@ -193,6 +201,7 @@ fn interrupted_shrinking_writes_the_best_so_far() {
 }
 
 #[test]
+#[cfg(debug_assertions)]
 fn an_interruption_ends_the_shrinking_of_a_sweep() {
     let folder = Folder::new("interrupted-sweep-shrink");
     folder.write("lost.json", REFUTED);
@@ -218,6 +227,7 @@ fn an_interrupted_run_keeps_its_history() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn partial_results_do_not_replace_whole_ones() {
     let folder = Folder::new("interrupted-again");
     folder.write("endless.json", ENDLESS).write("lost.json", REFUTED);

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 fn folder_with_scenarios(test: &str) -> Folder {
     let folder = Folder::new(test);
@@ -11,6 +11,7 @@ fn folder_with_scenarios(test: &str) -> Folder {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn only_files_that_partita_wrote_are_removed() {
     let folder = folder_with_scenarios("kept-own-files");
     let check = |first: &str, own: &[&str], second: &str| {
@@ -45,6 +46,7 @@ fn only_files_that_partita_wrote_are_removed() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_sweep_that_grows_draws_its_plots_again_and_keeps_its_shrunk_failures() {
     let folder = folder_with_scenarios("kept-growth");
     let sweep = "sweep lost.json --set /hypothesis={\"always\":[\"lost_writes\"]} --set /duration=\"2.2s\"";
@@ -94,8 +96,8 @@ fn parallel_commands_add_to_one_corpus() {
 mod unix {
     use std::process::{Command, Stdio};
 
-    use super::super::harness::Printed;
     use super::*;
+    use crate::support::program::Printed;
 
     /// Runs a line of the shell, in which `$0` is the program.
     fn shell(folder: &Folder, line: &str, code: i32) -> Printed {
@@ -151,6 +153,7 @@ mod unix {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
     fn a_pipe_is_read_once() {
         let folder = folder_with_scenarios("kept-pipe");
         for (arguments, code) in [

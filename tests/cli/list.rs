@@ -1,9 +1,9 @@
 //! `partita list`.
 
 use std::fs;
-use std::path::Path;
 
-use super::harness::Folder;
+use crate::support;
+use crate::support::program::Folder;
 
 fn listed(folder: &Folder, arguments: &str) -> Vec<String> {
     let printed = folder.run(&format!("list {arguments}"), 0);
@@ -15,7 +15,7 @@ fn every_folder_of_scenarios_is_a_topic() {
     let folder = Folder::new("list-topics");
     let printed = folder.check("list", 0, "\n  majority_register ", "partita run first/majority-register");
     let rows: Vec<Vec<_>> = printed.stdout.lines().map(|line| line.split_whitespace().take(2).collect()).collect();
-    let topics = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")).expect("a folder");
+    let topics = fs::read_dir(support::root().join("scenarios")).expect("a folder");
     for topic in topics.map(|entry| entry.expect("an entry")).filter(|entry| entry.path().is_dir()) {
         let files = fs::read_dir(topic.path()).expect("a folder").map(|entry| entry.expect("an entry").path());
         let count = files.filter(|file| file.extension().is_some_and(|extension| extension == "json")).count();
@@ -40,12 +40,4 @@ fn a_search_needs_all_words_and_sees_guards_and_faults() {
     let in_topic = listed(&folder, "--topic cap partition");
     assert!(in_topic.len() > 1 && in_topic.iter().all(|name| name.starts_with("cap/")), "{in_topic:?}");
     folder.check("list xyzzy", 0, "", "no scenario matches");
-}
-
-#[test]
-fn the_catalogue_is_current() {
-    let page =
-        fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/catalogue.md")).unwrap_or_default();
-    let printed = Folder::new("list-catalogue").run("list --markdown", 0);
-    assert!(page == printed.stdout, "stale: partita list --markdown > docs/catalogue.md");
 }

@@ -2,12 +2,12 @@
 
 use serde_json::json;
 
-use super::harness::{Folder, Printed};
+use crate::support::program::{Folder, Printed};
 
 const REPEATING: &str = "repeating the run";
 
 /// Runs 2,000 requests through two handlers. Their history is estimated at 1.2 MB, and their record at 0.2 MB more.
-fn run(test: &str, step: &str, memory: &str, code: i32) -> Printed {
+fn run_with_limit(test: &str, step: &str, memory: &str, code: i32) -> Printed {
     let step = if step == "fail" { json!("fail") } else { json!({ "work": step }) };
     let scenario = json!({
         "version": 1, "title": "Two handlers", "duration": "20s", "network": {}, "limits": { "memory": memory },
@@ -20,14 +20,16 @@ fn run(test: &str, step: &str, memory: &str, code: i32) -> Printed {
 
 #[test]
 fn a_run_that_holds_is_not_repeated() {
-    let (long, short) = (run("long-holds", "1ms", "4MB", 0), run("long-holds", "1ms", "8GB", 0));
+    let (long, short) =
+        (run_with_limit("long-holds", "1ms", "4MB", 0), run_with_limit("long-holds", "1ms", "8GB", 0));
     assert_eq!(long.stdout, short.stdout);
     assert!(!long.stderr.contains(REPEATING), "{}", long.stderr);
 }
 
 #[test]
 fn a_refuted_run_is_repeated_for_its_causes() {
-    let (long, short) = (run("long-refuted", "fail", "4MB", 1), run("long-refuted", "fail", "8GB", 1));
+    let (long, short) =
+        (run_with_limit("long-refuted", "fail", "4MB", 1), run_with_limit("long-refuted", "fail", "8GB", 1));
     assert_eq!(long.stdout, short.stdout);
     assert!(long.stdout.contains("`fail`"), "{}", long.stdout);
     assert!(long.stderr.contains(REPEATING) && !short.stderr.contains(REPEATING), "{}", long.stderr);
@@ -35,7 +37,7 @@ fn a_refuted_run_is_repeated_for_its_causes() {
 
 #[test]
 fn the_verdict_stands_if_the_record_does_not_fit() {
-    let printed = run("long-tight", "fail", "1300kB", 1);
+    let printed = run_with_limit("long-tight", "fail", "1300kB", 1);
     assert!(
         printed.stderr.contains("no causes are given") && !printed.stdout.contains("`fail`"),
         "{}",

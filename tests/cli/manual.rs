@@ -1,6 +1,6 @@
 //! Examples in `--help`, shell completions and manual pages.
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 #[test]
 fn help_ends_with_examples() {

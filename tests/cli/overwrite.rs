@@ -4,7 +4,7 @@ use std::fs::File;
 
 use serde_json::json;
 
-use super::harness::{Folder, Printed, REFUTED, SMALL};
+use crate::support::program::{Folder, Printed, REFUTED, SMALL};
 
 #[test]
 fn inputs_and_scenarios_are_not_replaced() {

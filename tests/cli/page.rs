@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 /// The document in a page.
 fn data(page: &str) -> Value {
@@ -36,6 +36,7 @@ fn a_folder_of_results_is_run_again() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_page_shows_two_runs() {
     let folder = Folder::new("page-of-two");
     folder.write("small.json", SMALL).write("lost.json", REFUTED);

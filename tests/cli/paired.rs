@@ -2,9 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_differs_is_measured_seed_by_seed() {
     let folder = Folder::new("paired");
     folder.write("small.json", SMALL).write("slow.json", SMALL.replace("\"2ms\"", "\"3ms\""));

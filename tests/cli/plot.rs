@@ -1,6 +1,6 @@
 //! Plots of sweeps.
 
-use super::harness::{Folder, SMALL};
+use crate::support::program::{Folder, SMALL};
 
 /// How often a class of shape stands in a drawing.
 fn count(svg: &str, class: &str) -> usize {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 struct Recorded {
     folder: Folder,

@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::harness::{Folder, SMALL};
+use crate::support::program::{Folder, SMALL};
 
 /// An operation of a process that ends well, as two events in EDN.
 fn done(process: u64, function: &str, asked: &str, found: &str) -> String {

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 const FILES: [&str; 6] =
     ["history.edn", "history.jsonl", "manifest.json", "results.csv", "scenario.json", "timing.json"];
@@ -34,6 +34,7 @@ fn a_folder_of_results_is_complete() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn nothing_of_an_earlier_command_passes_for_the_next_ones() {
     let folder = Folder::new("leftovers");
     folder.write("small.json", SMALL).write("lost.json", REFUTED);
@@ -77,6 +78,7 @@ fn two_runs_leave_the_same_files() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_resolved_scenario_is_the_same_run() {
     let folder = Folder::new("resolved");
     folder.write("lost.json", REFUTED);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, Printed, REFUTED, SMALL};
+use crate::support::program::{Folder, Printed, REFUTED, SMALL};
 
 /// Writes are lost, in few runs.
 fn lost() -> String {
@@ -29,6 +29,7 @@ fn what_is_left_fails_alike() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_budget_counts_runs_or_time() {
     let folder = Folder::new("shrink-budget");
     folder.write("lost.json", lost());
@@ -79,6 +80,7 @@ fn a_place_that_cannot_be_written_is_found_before_the_first_run() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_story_accounts_for_dropped_settings_and_an_early_healing() {
     let file = json!({
         "version": 1, "title": "Down", "duration": "10s", "network": { "latency": "1ms" },

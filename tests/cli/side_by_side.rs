@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 #[test]
 fn two_scenarios_are_shown_beside_each_other() {

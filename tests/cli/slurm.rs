@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Stdio;
 
-use super::harness::{Folder, Printed, SMALL, end_of};
+use crate::support::program::{Folder, Printed, SMALL, end_of};
 
 /// Records its call. The first `$REFUSED` calls fail with `$MESSAGE`, and with `$ACCEPTED` their jobs exist nonetheless. A job has the
 /// shards 1 and 2, on the cluster `$CLUSTER`.
@@ -59,6 +59,7 @@ fn sweep(folder: &Folder, options: &str, variables: &[(&str, &str)], code: i32) 
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_job_on_another_cluster_is_awaited_there() {
     let folder = cluster("slurm-other-cluster");
     // Only the answer of `sbatch` names the cluster, as in a federation.
@@ -68,6 +69,7 @@ fn a_job_on_another_cluster_is_awaited_there() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_busy_controller_is_asked_again() {
     let folder = cluster("slurm-busy");
     folder.write("busy", "");
@@ -77,6 +79,7 @@ fn a_busy_controller_is_asked_again() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_submission_that_timed_out_but_was_accepted_is_not_repeated() {
     let folder = cluster("slurm-accepted");
     let variables = [("REFUSED", "1"), ("ACCEPTED", "yes"), ("MESSAGE", "Socket timed out"), ("CLUSTER", "far")];

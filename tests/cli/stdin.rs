@@ -4,7 +4,7 @@ use std::fs::File;
 
 use serde_json::Value;
 
-use super::harness::{Folder, Printed, SMALL};
+use crate::support::program::{Folder, Printed, SMALL};
 
 fn piped(folder: &Folder, file: &str, arguments: &str, code: i32) -> Printed {
     let input = File::open(folder.path(file)).expect("the input");

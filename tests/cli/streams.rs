@@ -3,7 +3,7 @@
 use std::io::Read;
 use std::process::Stdio;
 
-use super::harness::{Folder, Printed, REFUTED, SMALL};
+use crate::support::program::{Folder, Printed, REFUTED, SMALL};
 
 #[test]
 fn colours_are_for_those_who_want_them() {

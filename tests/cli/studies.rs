@@ -1,6 +1,6 @@
 //! Studies: parameters, sweeps that grow, plans for schedulers, and loads from files.
 
-use super::harness::Folder;
+use crate::support::program::Folder;
 
 const STUDY: &str = r#"{
   "version": 1, "title": "A queue", "duration": "1s", "only_measures": true,

@@ -1,9 +1,9 @@
 //! Suggested commands work when they are pasted, and replace no file.
 
 use std::fs::{self, File};
-use std::path::Path;
 
-use super::harness::{Folder, Printed, REFUTED};
+use crate::support;
+use crate::support::program::{Folder, Printed, REFUTED};
 
 #[test]
 fn suggested_files_are_new_and_distinct() {
@@ -38,7 +38,7 @@ fn odd_names_can_be_pasted() {
 fn the_explorations_of_answers_and_of_the_help_find_a_failure() {
     let folder = Folder::new("suggested-explorations");
     let mut texts = vec![folder.run("help explore", 0).stdout];
-    let topics = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")).expect("a folder");
+    let topics = fs::read_dir(support::root().join("scenarios")).expect("a folder");
     let files = topics.flatten().filter_map(|topic| fs::read_dir(topic.path()).ok()).flatten().flatten();
     texts.extend(files.filter_map(|file| fs::read_to_string(file.path()).ok()));
     let parts = texts.iter().flat_map(|text| text.split(['`', '\n']));

@@ -3,7 +3,7 @@
 use quick_xml::events::Event;
 use serde_json::{Value, json};
 
-use super::harness::{Folder, REFUTED, SMALL, slashed};
+use crate::support::program::{Folder, REFUTED, SMALL, slashed};
 
 fn with(scenario: &str, field: &str, value: Value) -> String {
     let mut scenario: Value = serde_json::from_str(scenario).expect("JSON");
@@ -32,6 +32,7 @@ fn elements(xml: &str) -> Vec<(String, Value)> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_scenario_passes_only_with_the_verdict_that_it_expects() {
     let folder = Folder::new("suite-verdicts");
     let idle = with(SMALL, "hypothesis", json!({}));
@@ -115,6 +116,7 @@ fn the_junit_report_is_well_formed_and_counts_every_scenario() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_hide_no_scenario_that_lies_among_them() {
     let folder = Folder::new("suite-among-results");
     folder.write("all/sub/good.json", SMALL).write("all/sub/deep/bad.json", REFUTED).write("all/.off.json", SMALL);
@@ -138,6 +140,7 @@ fn a_suite_does_not_read_its_own_output() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_results_of_all_commands_are_skipped() {
     let folder = Folder::new("suite-all-results");
     folder.write("t/small.json", SMALL).write("lost.json", REFUTED);

@@ -2,7 +2,8 @@
 
 use std::process::Stdio;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::by_tier;
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 /// All files of a sweep of one point but `timing.json`.
 const RESULTS: [&str; 8] = [
@@ -47,6 +48,7 @@ fn a_sweep_has_a_page() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn threads_and_shards_make_no_difference() {
     let folder = Folder::new("sweep");
     folder.write("small.json", SMALL);
@@ -94,10 +96,13 @@ fn an_interrupted_sweep_goes_on() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_killed_sweep_goes_on() {
     let folder = Folder::new("sweep-killed");
     folder.write("small.json", SMALL);
-    let sweep = format!("sweep small.json --seeds 0..60 --jobs 1 {ALL}");
+    // Optimised code needs more seeds to be still at work when it is killed.
+    let seeds = by_tier(60, 400, 400);
+    let sweep = format!("sweep small.json --seeds 0..{seeds} --jobs 1 {ALL}");
     folder.run(&format!("{sweep} --out whole"), 0);
     let mut running =
         folder.command(&format!("{sweep} --out killed")).stdout(Stdio::null()).spawn().expect("it runs");
@@ -190,6 +195,7 @@ fn a_sweep_stops_when_it_knows_enough() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_sweep_stops_when_nothing_new_is_covered() {
     let folder = Folder::new("sweep-plateau");
     let faults = r#""nemesis": { "storm": { "crash": { "where": { "one": { "of": "store" } } }, "every": "300ms", "for": "200ms" } }, "#;
@@ -242,6 +248,7 @@ fn wrong_sweeps_are_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_file_has_a_grid_of_its_own() {
     let folder = Folder::new("sweep-grid");
     let grid =

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, SMALL};
+use crate::support::program::{Folder, SMALL};
 
 /// A row of a folder, by its place, with something changed.
 fn tampered(folder: &Folder, file: &str, place: u64, change: impl Fn(&mut Value)) -> String {
@@ -94,6 +94,7 @@ fn a_sweep_of_another_version_goes_on_if_its_runs_are_the_same() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_early_stop_is_part_of_a_sweep() {
     let folder = Folder::new("sweep-until");
     folder.write("small.json", SMALL);

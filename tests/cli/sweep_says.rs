@@ -2,9 +2,10 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{APOSTROPHE, Folder, Printed, REFUTED, SMALL};
+use crate::support::program::{APOSTROPHE, Folder, Printed, REFUTED, SMALL};
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_sweep_makes_some_runs_twice_and_says_how_many() {
     let folder = Folder::new("sweep-rechecked");
     folder.write("small.json", SMALL);

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::harness::{Folder, SMALL};
+use crate::support::program::{Folder, SMALL};
 
 /// Three replicas of which some crash: two leave no majority.
 fn crashing() -> String {
@@ -18,6 +18,7 @@ fn crashing() -> String {
 const WHERE: &str = "/faults/0/crash/where/count/n";
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_cliff_is_found_and_explained() {
     let folder = Folder::new("tolerate");
     folder.write("crash.json", crashing());
@@ -51,6 +52,7 @@ fn the_cliff_is_found_and_explained() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_was_not_put_to_the_test_is_not_called_tolerated() {
     let folder = Folder::new("tolerate-untested");
     folder.write("crash.json", crashing()).write("small.json", SMALL);

@@ -2,11 +2,12 @@
 
 use serde_json::Value;
 
-use super::harness::{Folder, REFUTED, SMALL};
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 const FORMS: [&str; 5] = ["jsonl", "chrome", "otlp", "shiviz", "dot"];
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_saved_trace_converts_to_what_the_run_would_have_written() {
     let folder = Folder::new("trace-forms");
     folder.write("lost.json", REFUTED);
@@ -34,6 +35,7 @@ fn two_runs_of_a_scenario_share_no_trace_of_an_operation() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn messages_keep_their_text_when_types_are_renamed() {
     let folder = Folder::new("trace-texts");
     for (scenario, text) in [
@@ -91,6 +93,7 @@ fn the_id_of_a_call_between_services_can_be_looked_up() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_part_is_the_same_from_a_run_and_from_a_saved_trace() {
     let folder = Folder::new("trace-parts");
     folder.write("lost.json", REFUTED);

@@ -4,8 +4,8 @@ use partita::prelude::*;
 use partita::scenario::input::{boolean, count};
 use serde_json::{Value as Json, json};
 
-use super::harness::{Folder, REFUTED, SMALL};
-use crate::own_kind::run_with;
+use crate::support::program::run_in_process;
+use crate::support::program::{Folder, REFUTED, SMALL};
 
 /// Returns the search of a scenario that consists of these fields.
 fn search(test: &str, mut file: Json, options: &str) -> Json {
@@ -59,6 +59,7 @@ fn overload() -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_report_has_the_needed_fault_and_a_remedy_that_can_be_pasted() {
     let folder = Folder::new("why-report");
     folder.write("lost.json", lost().to_string()).write("small.json", SMALL);
@@ -73,6 +74,7 @@ fn the_report_has_the_needed_fault_and_a_remedy_that_can_be_pasted() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_fallback_has_its_degraded_answers_as_its_price() {
     let found = search("fallback", outage(json!([{ "availability": { "at_least": "90%" } }])), "");
     let [remedy] = rows(&found["remedies"]) else { panic!("{found:#}") };
@@ -87,6 +89,7 @@ fn a_fallback_has_its_degraded_answers_as_its_price() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_change_that_breaks_another_expectation_only_comes_close() {
     let hypothesis = json!([{ "availability": { "at_least": "90%" } }, { "degraded": { "at_most": "10%" } }]);
     let found = search("breaks", outage(hypothesis), "");
@@ -99,6 +102,7 @@ fn a_change_that_breaks_another_expectation_only_comes_close() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn replicas_are_added_only_if_no_fault_names_some() {
     let mut file = overload();
     file["services"]["api"]["handler"] = json!({ "replicas": 2, "steps": [] });
@@ -113,6 +117,7 @@ fn replicas_are_added_only_if_no_fault_names_some() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_change_is_a_remedy_only_if_the_faults_that_it_escapes_are_not_needed() {
     // The client has twenty operations, so only with retries is there a 25th request for the second fault to drop.
     let mut file = outage(json!([{ "attempts": { "at_most": 1 }, "of": "users" }]));
@@ -144,6 +149,7 @@ fn parameters_stay_and_a_removal_on_the_command_line_is_kept() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn generated_faults_are_met_by_a_remedy_too() {
     let mut file = lost();
     let nemesis = json!({ "power": { "every": "1s", "for": "100ms", "crash": { "where": ["store-0"], "disk_keeps": "nothing" } } });
@@ -211,6 +217,7 @@ impl Protocol for Flaky {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_own_kind_has_candidates_and_a_rare_failure_is_not_mended_by_luck() {
     let registry = Registry::standard().with("flaky", "It forgets requests.", 1..=1, |fields| {
         let is_careful = fields.optional("careful", "Whether it answers all.", boolean(), false);
@@ -227,7 +234,7 @@ fn an_own_kind_has_candidates_and_a_rare_failure_is_not_mended_by_luck() {
         "hypothesis": { "always": [{ "availability": { "at_least": 1 } }, { "attempts": { "at_most": 1 }, "of": "users" }] },
     });
     let path = folder.write("a.json", file.to_string()).path("a.json").display().to_string();
-    let why = |seed: u64| run_with(&registry, &["why", &path, "--format", "json", "--seed", &seed.to_string()]);
+    let why = |seed: u64| run_in_process(&registry, &["why", &path, "--format", "json", "--seed", &seed.to_string()]);
     let (_, printed, _) = (0..100).map(why).find(|(code, ..)| *code == 1).expect("a failing seed");
     let found = serde_json::from_str::<Json>(&printed).expect("JSON")["search"].take();
     assert_eq!(edits(&found["remedies"]), ["/services/store/flaky/careful=true", "/services/store/flaky/slots=8"]);

@@ -7,7 +7,7 @@ use partita::scenario::scripted;
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;
-use super::{for_all, members, run, traced};
+use super::{for_all, members, run, shared};
 
 const ENDPOINTS: [&str; 2] = ["one", "two"];
 
@@ -90,7 +90,7 @@ fn a_request_that_is_not_done_has_changed_no_store() {
         if !generates_requests(file) {
             return false;
         }
-        let run = traced(file);
+        let run = shared(file);
         let trees = run.details().spans.as_ref().expect("spans");
         // A cache may fetch for a reader after it has answered, or for several readers at once.
         let has_caches = file.to_string().contains("\"ttl\":");
@@ -120,7 +120,7 @@ fn a_script_repeats_the_endpoints_and_the_side_calls() {
         if !generates_requests(file) && !has_endpoints(file) {
             return false;
         }
-        let first = run(file);
+        let first = shared(file);
         let again = run(&scripted(&first));
         let is_unguarded = !file["clients"].to_string().contains("\"guards\":");
         // A script names each first target, which takes draws and turns away from a client's `balance`.

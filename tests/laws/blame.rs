@@ -6,18 +6,14 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use partita::check::{Phase, Verdict};
 use partita::explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit, named_faults};
 use partita::report::{Audience, needed_sentences, outcome_with_needed};
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::harms::{self, Cause, HARMFUL_FAULT, Planted};
-use super::{cases_of_rows, for_all, run};
+use super::{cases_of_rows, for_all, run, shared};
+use crate::support::{self, read_with};
 
 type Faults = BTreeSet<usize>;
-
-fn read(file: &Json, registry: &Registry) -> Scenario {
-    let document = Document::from_value("test", file).expect("not too deep");
-    Scenario::read(&document, registry).unwrap_or_else(|problems| panic!("{problems}"))
-}
 
 fn search(run: &Run, registry: &Registry) -> FaultSearch {
     let mut search = FaultSearch::new(run, RepeatLimit::default());
@@ -49,7 +45,7 @@ impl<'a> Repeats<'a> {
         let run = self.runs.entry(muted).or_insert_with_key(|muted| {
             let mut file = self.original.resolved.clone();
             muted.iter().for_each(|&place| file["faults"][place]["muted"] = json!(true));
-            read(&file, self.registry).measure(self.original.seed).expect("a run")
+            read_with(&file, self.registry).measure(self.original.seed).expect("a run")
         });
         assert_eq!(run.checks[check].name, self.original.checks[check].name);
         run.checks[check].verdict.name()
@@ -103,7 +99,7 @@ fn every_sentence_about_a_repeated_run_is_true() {
     let registry = Registry::standard();
     for_all(|file| {
         // A limit just above what the run achieves depends on some faults in most cases.
-        let unjudged = run(file);
+        let unjudged = shared(file);
         let Some(availability) = unjudged.availability(Phase::Always) else { return false };
         let at_least = (availability as f64 / 1e7).floor().min(96.0) + 2.0;
         let mut file = file.clone();
@@ -135,8 +131,8 @@ fn only_the_harm_is_blamed(file: &Json, harmful: Option<&str>, registry: &Regist
     ];
     faults.extend(file["faults"].as_array().into_iter().flatten().cloned());
     file["faults"] = faults.into();
-    let scenario = read(&file, registry);
-    let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }).expect("a run");
+    let scenario = read_with(&file, registry);
+    let run = support::run(&scenario, scenario.seed);
     let (check, mut repeats) = (0, Repeats::new(&run, registry));
     let culprits: Faults = run.faults.iter().position(|fault| Some(&*fault.id) == harmful).into_iter().collect();
     let is_decided = matches!(run.checks[check].verdict, Verdict::Refuted(_))
@@ -169,6 +165,7 @@ fn only_the_harm_is_blamed(file: &Json, harmful: Option<&str>, registry: &Regist
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_report_blames_the_planted_harm_for_every_expectation() {
     let (table, registry) = (harms::table(), harms::registry());
     let (cases, mut tested, mut failed) = (cases_of_rows(table.len()), BTreeMap::new(), Vec::new());

@@ -5,7 +5,7 @@ use partita::host::{CallLoss, SpanKind};
 use partita::kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
-use super::{assert_alike, each_with, for_all, members, read, remove, run, traced};
+use super::{assert_alike, each_with, for_all, members, read, remove, run, shared};
 
 /// Adds `host.work`, `speed`, `max_connections`, pools and upgrades of machines to a generated scenario.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -52,7 +52,7 @@ fn limits_of_connections_that_are_never_reached_change_nothing() {
 #[test]
 fn a_replica_refuses_connections_only_at_its_limit_and_counts_them() {
     for_all(|file| {
-        let (run, scenario, mut is_limited) = (traced(file), read(file), false);
+        let (run, scenario, mut is_limited) = (shared(file), read(file), false);
         let (warm_up, duration) = (scenario.warm_up.as_nanos(), scenario.duration.as_nanos());
         let spans = run.details().spans.as_ref().expect("spans").all();
         for (name, service) in file["services"].as_object().expect("services") {

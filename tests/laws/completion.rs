@@ -6,7 +6,7 @@ use partita::load::Outcome;
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;
-use super::{each_with, for_all, remove, run, traced};
+use super::{each_with, for_all, remove, shared, traced};
 
 /// The same scenario without the settings that acknowledge a write early on purpose.
 fn without_early_answers(file: &Json) -> Json {
@@ -68,7 +68,7 @@ fn nothing_is_reported_as_done_that_was_not() {
 #[test]
 fn built_in_kinds_get_no_note_on_mistakes() {
     for_all(|file| {
-        assert_eq!(run(file).details().mistakes, [""; 0]);
+        assert_eq!(shared(file).details().mistakes, [""; 0]);
         true
     });
 }

@@ -13,6 +13,9 @@ use serde_json::{Map, Value as Json, json};
 /// The kinds that hold objects.
 pub const STORES: [&str; 6] = ["single", "majority_register", "raft", "quorum", "transactional", "primary_replica"];
 
+/// From this case on, nearly all scenarios last only a few seconds.
+pub const FIRST_SHORT_CASE: u64 = 200;
+
 /// The name of the switch in `if` steps.
 const SWITCH: &str = "feature";
 
@@ -93,7 +96,7 @@ impl Generator {
     fn file(&mut self, case: u64) -> Json {
         // A replica that drains stops after half a minute, so some runs are longer than that. They take most of the time, so
         // they are rarer among the further cases.
-        let long_runs = if case < super::CASES_IN_CI { 15 } else { 2 };
+        let long_runs = if case < FIRST_SHORT_CASE { 15 } else { 2 };
         self.seconds = if self.percent(long_runs) { self.between(40, 70) } else { self.between(3, 6) };
         for _ in 0..self.between(1, 2) {
             self.store();

@@ -14,10 +14,11 @@ mod volatile;
 
 use std::collections::BTreeSet;
 
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::{Registry, Run, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::generator::surroundings::Surroundings;
+use crate::support;
 
 /// The id of the harmful fault.
 pub const HARMFUL_FAULT: &str = "harm";
@@ -116,9 +117,8 @@ pub fn registry() -> Registry {
 
 /// Runs a scenario of the table with its trace, which tallies need.
 pub fn run(file: &Json) -> Run {
-    let document = Document::from_value("planted", file).expect("not too deep");
-    let scenario = Scenario::read(&document, &registry()).unwrap_or_else(|problems| panic!("{problems}"));
-    scenario.run(RunOptions { seed: scenario.seed, keep_trace: true }).expect("a run")
+    let scenario = support::read_with(file, &registry());
+    support::run_traced(&scenario, scenario.seed)
 }
 
 /// A fault that takes replicas down for half of the load.

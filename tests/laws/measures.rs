@@ -6,7 +6,7 @@ use partita::kernel::{Span, Time};
 use partita::scenario::Run;
 use serde_json::json;
 
-use super::{each_with, for_all, healthy, members, read, run, traced};
+use super::{each_with, for_all, healthy, members, read, run, shared, traced};
 
 fn figure(run: &Run, name: &str, subject: &Subject) -> Quantity {
     let found = run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject);
@@ -108,8 +108,8 @@ fn figures_do_not_depend_on_what_a_run_keeps_and_no_share_exceeds_one() {
 #[test]
 fn every_figure_and_every_declared_count_has_a_row_in_the_catalogue() {
     for_all(|file| {
-        for figure in run(file).figures {
-            assert!(FigureSpec::all().any(|row| row.describes(&figure)), "no row describes {figure:?}");
+        for figure in &shared(file).figures {
+            assert!(FigureSpec::all().any(|row| row.describes(figure)), "no row describes {figure:?}");
         }
         for count in read(file).services().flat_map(|(_, service)| service.declaration().counts()) {
             assert!(FigureSpec::named(count).is_some(), "{count} has no row");
@@ -154,7 +154,7 @@ fn busy_time_equals_the_work_that_was_done() {
 #[test]
 fn the_integral_of_a_line_equals_the_sum_of_its_waits() {
     for_all(|file| {
-        let (run, mut has_waited) = (traced(file), false);
+        let (run, mut has_waited) = (shared(file), false);
         for service in file["services"].as_object().expect("services").keys() {
             let lines = ["waiting", "waiting_for_core", "waiting_for_processor", "waiting_for_place", "messages"];
             let mut integral = 0;

@@ -5,7 +5,7 @@ use partita::kernel::{Draw, SplitMix64};
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
-use super::{for_all, run};
+use super::{for_all, run, shared};
 
 /// Adds a muted copy of a fault to some generated scenarios.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -30,7 +30,7 @@ fn phases(run: &Run) -> [Vec<(u64, u64)>; 3] {
 #[test]
 fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
     for_all(|file| {
-        let with = run(file);
+        let with = shared(file);
         let Some(place) = (with.seed as usize).checked_rem(with.faults.len()) else { return false };
         let (mut muted, mut without) = (with.resolved.clone(), with.resolved.clone());
         muted["faults"][place]["muted"] = json!(true);

@@ -1,17 +1,14 @@
 //! Every row of `partita why` is true when its command is run, and no remedy makes the world kinder.
 
-use std::path::Path;
-
-use partita::scenario::{Document, Scenario};
+use partita::scenario::Scenario;
 use serde_json::{Value as Json, json};
 
 use super::harms::{self, Harm};
-use super::{CASES_IN_CI, cases, each_with, generator, remove};
+use super::{cases_of_harms, each_with, generator, remove};
+use crate::support::{self, by_tier, scratch};
 
 /// A search costs as much as dozens of runs, so only one case in this many is used.
 const ONE_IN: usize = 10;
-/// The budget of events of each search.
-const EVENTS: u64 = if cfg!(debug_assertions) { 100_000 } else { 400_000 };
 
 /// Runs a printed command with JSON output.
 fn output_of(command: &str) -> Json {
@@ -87,7 +84,7 @@ fn check_remedy(file: &Json, search: &Json, remedy: &Json) {
         .iter()
         .map(|it| (it["pointer"].as_str().expect("a pointer"), it["value"].to_string()))
         .collect();
-    let document = Document::from_value("generated", file).expect("not too deep");
+    let document = support::document(file);
     let changed = document.set_all(edits.iter().map(|(pointer, json)| (*pointer, json.as_str()))).expect("edits");
     let world_of = |document| world(Scenario::read(document, &harms::registry()).expect("a scenario").resolved);
     assert_eq!(world_of(&changed), world_of(&document), "{remedy}");
@@ -103,7 +100,7 @@ fn scenario(number: u64, table: &[Harm]) -> Json {
         // The factor spreads few searches over the table.
         _ => return table[(number * 17) as usize % table.len()].plant(number).harmed,
     };
-    let mut file = generator::scenario(number + CASES_IN_CI);
+    let mut file = generator::scenario(number + generator::FIRST_SHORT_CASE);
     file["hypothesis"] = json!({ "always": [expectation] });
     file
 }
@@ -111,14 +108,14 @@ fn scenario(number: u64, table: &[Harm]) -> Json {
 #[test]
 fn every_row_of_why_is_true_when_its_command_is_run() {
     let (mut all, mut remedies, table) = (0, 0, harms::table());
-    for case in cases().step_by(ONE_IN) {
+    let events = by_tier(100_000, 400_000, 400_000);
+    for case in cases_of_harms().step_by(ONE_IN) {
         let file = scenario(case / ONE_IN as u64, &table);
-        let path =
-            Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("why-{}-{case}.json", env!("CARGO_CRATE_NAME")));
+        let path = scratch(format!("why-{case}.json"));
         std::fs::write(&path, file.to_string()).expect("a file");
         println!("case {case}: {}", path.display());
         let search =
-            output_of(&format!("partita why '{}' --runs 90 --events {EVENTS} --jobs 1", path.display()))["search"]
+            output_of(&format!("partita why '{}' --runs 90 --events {events} --jobs 1", path.display()))["search"]
                 .take();
         rows(&search["remedies"]).iter().for_each(|remedy| check_remedy(&file, &search, remedy));
         for near in rows(&search["closest"]) {

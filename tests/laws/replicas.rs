@@ -3,7 +3,7 @@
 use partita::host::{CallError, Request};
 use serde_json::json;
 
-use super::{assert_alike, each_with, for_all, healthy, members, remove, run, traced};
+use super::{assert_alike, each_with, for_all, healthy, members, remove, run, shared, traced};
 
 #[test]
 fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
@@ -57,7 +57,7 @@ fn without_faults_scaling_breaks_no_call() {
 #[test]
 fn a_script_of_the_run_replays_it() {
     for_all(|file| {
-        let original = run(file);
+        let original = shared(file);
         assert_alike(&run(&partita::scenario::scripted(&original)), &original, &[]);
         true
     });

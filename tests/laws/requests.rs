@@ -9,12 +9,12 @@ use partita::load::Operation;
 use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
-use super::{each_with, for_all, healthy, read, remove, run, traced};
+use super::{each_with, for_all, healthy, read, remove, run, shared};
 
 #[test]
 fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
     for_all(|file| {
-        let run = traced(file);
+        let run = shared(file);
         let (trees, history) = (run.details().spans.as_ref().expect("spans"), run.history());
         let spans = trees.all();
         let calls: Vec<_> = (0..spans.len()).filter(|&index| spans[index].kind == SpanKind::Call).collect();
@@ -211,6 +211,7 @@ fn a_planted_cause_is_named_and_no_other() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
     for_all(|file| {
         let mut file = file.clone();

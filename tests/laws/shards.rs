@@ -6,7 +6,7 @@ use partita::kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;
-use super::{assert_alike, each_with, for_all, members, remove, run, traced};
+use super::{assert_alike, each_with, for_all, members, remove, run, shared};
 
 /// Gives a quarter of the stores shards, and some of these a fault in one shard. It has draws of its own, so the rest of a case stays as it is.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -57,7 +57,7 @@ fn all_calls_for_a_key_go_to_one_shard() {
         let services = file["services"].as_object().expect("services");
         let sharded: Vec<_> =
             services.iter().filter_map(|(name, it)| Some((name, it["shards"]["count"].as_u64()?))).collect();
-        let Some(run) = (!sharded.is_empty()).then(|| traced(file)) else { return false };
+        let Some(run) = (!sharded.is_empty()).then(|| shared(file)) else { return false };
         for (name, count) in sharded {
             let homes = (0..).zip(&run.homes).filter(|(_, home)| home.service.as_ref() == Some(name));
             let replicas: Vec<u32> = homes.map(|(node, _)| node).collect();

@@ -6,10 +6,11 @@ use partita::check::{Class, Verdict};
 use partita::explore::{Shrunk, shrink};
 use partita::kernel::{Draw, SplitMix64};
 use partita::property::Property;
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::Registry;
 use serde_json::{Value as Json, json};
 
 use super::{for_all_from, members, remove};
+use crate::support::{self, read_with, run};
 
 /// Systems with a planted bug. `repair` has the settings that switch it off, `faults` are those that can expose it, and
 /// `expectations` those that can notice it.
@@ -64,25 +65,20 @@ fn fill_in(object: &mut Json, defaults: &Json) {
 
 /// Returns the file with each value of `repair` at its pointer, as `--set` does.
 fn repaired(file: &Json, repair: &Json) -> Json {
-    let mut document = Document::from_value("repaired", file).expect("not too deep");
+    let mut document = support::document(file);
     for (pointer, value) in repair.as_object().expect("an object") {
         document = document.set(pointer, &value.to_string()).unwrap_or_else(|says| panic!("{says}: {file}"));
     }
     document.tree().to_value()
 }
 
-fn read(file: &Json, registry: &Registry) -> Scenario {
-    let document = Document::from_value("planted", file).expect("not too deep");
-    Scenario::read(&document, registry).unwrap_or_else(|problems| panic!("{problems}"))
-}
-
-fn run(file: &Json, registry: &Registry) -> Run {
-    let scenario = read(file, registry);
-    scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }).expect("a run")
+fn verdict(file: &Json, registry: &Registry) -> Verdict {
+    let scenario = read_with(file, registry);
+    run(&scenario, scenario.seed).verdict
 }
 
 fn shrunk(file: &Json, registry: &Registry) -> Shrunk {
-    let scenario = read(file, registry);
+    let scenario = read_with(file, registry);
     shrink(&scenario, scenario.seed, registry, BUDGET).expect("it fails")
 }
 
@@ -91,8 +87,8 @@ fn a_shrunk_scenario_does_not_refute_the_repaired_system() {
     let registry = rumour::registry(true);
     for_all_from(planted, |file| {
         let repair: Json = serde_json::from_str(file["note"].as_str().expect("a note")).expect("JSON");
-        let with_repair = |file: &Json| run(&repaired(file, &repair), &registry).verdict;
-        let is_refuted = matches!(run(file, &registry).verdict, Verdict::Refuted(Class::Safety | Class::Liveness));
+        let with_repair = |file: &Json| verdict(&repaired(file, &repair), &registry);
+        let is_refuted = matches!(verdict(file, &registry), Verdict::Refuted(Class::Safety | Class::Liveness));
         if !is_refuted || with_repair(file) != Verdict::Holds {
             return false;
         }
@@ -120,11 +116,14 @@ fn given_up_rumour() -> Json {
 fn a_failure_to_converge_keeps_its_time_to_settle_its_partition_and_its_bug() {
     let registry = rumour::registry(true);
     let Shrunk { scenario, after, irrelevant, .. } = shrunk(&given_up_rumour(), &registry);
-    assert_eq!(read(&scenario, &registry).settle.to_string(), read(&given_up_rumour(), &registry).settle.to_string());
+    assert_eq!(
+        read_with(&scenario, &registry).settle.to_string(),
+        read_with(&given_up_rumour(), &registry).settle.to_string()
+    );
     assert_eq!((after.faults, &scenario["services"]["store"]["rumour"]["bug"]), (1, &json!(true)), "{scenario}");
     assert_eq!(irrelevant, [""; 0]);
     let switched_off = repaired(&scenario, &json!({ "/services/store/rumour/bug": false }));
-    assert_eq!(run(&switched_off, &registry).verdict, Verdict::Holds);
+    assert_eq!(verdict(&switched_off, &registry), Verdict::Holds);
 }
 
 #[test]

@@ -6,14 +6,12 @@ use std::fs;
 use serde_json::Value;
 
 use super::{RELEASES, copy, files, promises};
+use crate::support::{by_tier, in_parallel};
 
 #[test]
 fn commands_end_and_write_as_they_did() {
-    std::thread::scope(|scope| {
-        for (stored, lists) in RELEASES {
-            scope.spawn(move || check(stored, lists));
-        }
-    });
+    let releases = by_tier(&RELEASES[..1], &RELEASES, &RELEASES);
+    in_parallel(releases, |(stored, lists)| check(stored, lists));
 }
 
 fn check(stored: &str, lists: &[&str]) {

@@ -25,6 +25,8 @@ use partita::scenario::input::{Fields, boolean, one_of};
 use partita::scenario::{Dimension, Document, Grid, RunOptions, Scenario};
 use serde_json::json;
 
+use crate::support::scratch;
+
 /// What replicas of a tally say to each other.
 #[derive(Clone, Debug, Hash)]
 enum Word {
@@ -436,7 +438,7 @@ fn a_simulation_is_driven_by_hand() {
 
 #[test]
 fn a_property_is_tested() {
-    let folder = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("promises-property");
+    let folder = scratch("promises-property");
     std::fs::create_dir_all(&folder).expect("a folder");
     let file = folder.join("sums.json");
     std::fs::write(&file, scenario("nothing").resolved.to_string()).expect("a file");

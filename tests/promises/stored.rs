@@ -1,42 +1,33 @@
 //! What was stored opens, and comes to what it came to.
 
 use std::path::Path;
-use std::sync::atomic::{AtomicUsize, Ordering};
 
 use partita::property::Property;
-use partita::scenario::{Registry, RunOptions, Scenario};
+use partita::scenario::{Registry, Scenario};
 use serde_json::Value;
 
 use super::{copies, copy, files, promises};
-use crate::cli::harness::Folder;
+use crate::support::program::Folder;
+use crate::support::{by_tier, in_parallel, run};
 
 /// Scenarios that together use each field, kind and word of format 1, one a line behind the digest of its run.
 /// A digest may change where the run itself was wrong: then here too, with a line in the changelog.
 #[test]
 fn scenarios_replay_to_the_same_digests() {
     let text = std::fs::read_to_string(promises("scenarios.txt")).expect("the scenarios");
-    let lines: Vec<_> = text.lines().collect();
-    assert!(lines.len() > 100);
-    let (next, registry) = (AtomicUsize::new(0), Registry::standard());
-    let play = || {
-        let mut others = Vec::new();
-        loop {
-            let place = next.fetch_add(1, Ordering::Relaxed);
-            let Some((digest, scenario)) = lines.get(place).and_then(|line| line.split_once(' ')) else { break };
-            let name = format!("scenarios.txt:{}", place + 1);
-            let scenario = Scenario::parse(&name, scenario.as_bytes(), &registry);
-            let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
-            let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false });
-            let run = run.unwrap_or_else(|error| panic!("{name}: {error}"));
-            let found = format!("{:016x}", run.digest().value());
-            others.extend((found != digest).then(|| format!("{name}: {found}, not {digest}")));
-        }
-        others
-    };
-    let others = std::thread::scope(|scope| {
-        let threads = [scope.spawn(play), scope.spawn(play)];
-        threads.map(|thread| thread.join().expect("no panic")).concat()
+    assert!(text.lines().count() > 100);
+    let lines: Vec<_> = (1..).zip(text.lines()).step_by(by_tier(7, 1, 1)).collect();
+
+    let differences = in_parallel(&lines, |(number, line)| {
+        let name = format!("scenarios.txt:{number}");
+        let (digest, scenario) = line.split_once(' ').expect("a digest and a scenario");
+        let scenario = Scenario::parse(&name, scenario.as_bytes(), &Registry::standard());
+        let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
+        let found = format!("{:016x}", run(&scenario, scenario.seed).digest().value());
+        (found != digest).then(|| format!("{name}: {found}, not {digest}"))
     });
+
+    let others: Vec<_> = differences.into_iter().flatten().collect();
     assert!(others.is_empty(), "{} of {} runs are others:\n{}", others.len(), lines.len(), others.join("\n"));
 }
 
@@ -47,6 +38,7 @@ fn kept(folder: &Folder, results: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_replay_and_their_histories_are_judged() {
     for folder in copies("results") {
         for results in ["held", "lost", "words", "lists", "log", "set"] {
@@ -81,6 +73,7 @@ fn traces_are_read_and_are_those_of_today() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn sweeps_are_drawn_collected_and_resumed() {
     for folder in copies("sweeps") {
         folder.run("plot sweep", 0);
@@ -143,7 +136,7 @@ fn regressions_of_property_tests_are_replayed() {
 
 #[test]
 fn results_of_services_replay() {
-    for stored in ["stored-2db0a8a", "stored-a3aadc6a"] {
+    for stored in ["stored-2db0a8a", "stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("services-{stored}"), stored);
         assert_eq!(folder.digest("run services/scenario.json"), kept(&folder, "services"));
         folder.run("run services.json --trace binary=now.trace", 0);
@@ -156,30 +149,46 @@ fn results_of_services_replay() {
 /// The scenario has parameters, variants, endpoints, shards, a lock, a `primary_replica` with a change feed, and a topic.
 #[test]
 fn results_of_a_pipeline_replay() {
-    let folder = copy("pipeline", "stored-a3aadc6a");
-    assert_eq!(folder.digest("run pipeline/scenario.json"), kept(&folder, "pipeline"));
-    folder.run("run pipeline.json --set variant=far --set shards=3 --trace binary=now.trace", 0);
-    folder.check("diff pipeline.trace now.trace", 0, "The traces agree in all ", "");
-    folder.check("trace pipeline.trace --as otlp", 0, "resourceSpans", "");
-    for file in ["api@orders.jsonl", "api@orders.edn"] {
-        folder.run(&format!("history pipeline/objects/{file} --model set"), 0);
+    for stored in ["stored-a3aadc6a", "stored-cc420d80"] {
+        let folder = copy(&format!("pipeline-{stored}"), stored);
+        assert_eq!(folder.digest("run pipeline/scenario.json"), kept(&folder, "pipeline"));
+        folder.run("run pipeline.json --set variant=far --set shards=3 --trace binary=now.trace", 0);
+        folder.check("diff pipeline.trace now.trace", 0, "The traces agree in all ", "");
+        folder.check("trace pipeline.trace --as otlp", 0, "resourceSpans", "");
+        for file in ["api@orders.jsonl", "api@orders.edn"] {
+            folder.run(&format!("history pipeline/objects/{file} --model set"), 0);
+        }
+        folder.run("sweep pipeline.json --seeds 0..2 --out variants --resume", 0);
+        folder.run("plot variants", 0);
     }
-    folder.run("sweep pipeline.json --seeds 0..2 --out variants --resume", 0);
-    folder.run("plot variants", 0);
+}
+
+/// The scenarios have the settings of the products' templates, a muted fault, and chaos with a target and a time factor.
+#[test]
+fn results_with_the_settings_of_products_replay() {
+    let folder = copy("products", "stored-cc420d80");
+    for results in ["products", "chaos"] {
+        assert_eq!(folder.digest(&format!("run {results}/scenario.json")), kept(&folder, results), "{results}");
+    }
+
+    folder.run("run products.json --trace binary=now.trace", 0);
+    folder.check("diff products.trace now.trace", 0, "The traces agree in all ", "");
 }
 
 #[test]
 fn a_planned_sweep_is_finished_and_collected() {
-    let folder = copy("planned", "stored-a3aadc6a");
-    folder.run("collect planned", 2);
-    folder.run("shard planned 2", 0);
-    folder.run("collect planned", 0);
-    folder.run("sweep small.json --seeds 0..4 --out now", 0);
-    let (collected, now) = (folder.read("planned/results.csv"), folder.read("now/results.csv"));
-    assert_eq!(collected.lines().count(), 1 + 4);
-    // Stored rows lack the later figures, whose columns stand at the end.
-    for (collected, now) in collected.lines().zip(now.lines()) {
-        assert!(now.starts_with(collected.trim_end_matches(',')), "{collected}\n{now}");
+    for stored in ["stored-a3aadc6a", "stored-cc420d80"] {
+        let folder = copy(&format!("planned-{stored}"), stored);
+        folder.run("collect planned", 2);
+        folder.run("shard planned 2", 0);
+        folder.run("collect planned", 0);
+        folder.run("sweep small.json --seeds 0..4 --out now", 0);
+        let (collected, now) = (folder.read("planned/results.csv"), folder.read("now/results.csv"));
+        assert_eq!(collected.lines().count(), 1 + 4);
+        // Stored rows lack the later figures, whose columns stand at the end.
+        for (collected, now) in collected.lines().zip(now.lines()) {
+            assert!(now.starts_with(collected.trim_end_matches(',')), "{collected}\n{now}");
+        }
     }
 }
 

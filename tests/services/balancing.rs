@@ -22,6 +22,7 @@ fn fault(family: &str, node: &str, at: &str) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_share_of_a_crashed_replica_is_spread_by_the_rule() {
     for rule in RULES {
         let parts = json!({ "duration": "5s", "clients": client(400, json!(rule)), "faults": [fault("crash", "api-1", "0s")] });
@@ -32,6 +33,7 @@ fn the_share_of_a_crashed_replica_is_spread_by_the_rule() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn failover_leaves_out_an_ejected_replica() {
     for rule in RULES {
         let clients = client(100, json!({ "by": rule, "outlier_detection": {} }));
@@ -104,6 +106,7 @@ fn a_call_fails_if_every_replica_is_ejected_and_panic_is_off() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn slow_start_is_a_weight_under_every_rule() {
     for rule in &RULES[..4] {
         let clients =

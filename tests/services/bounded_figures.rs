@@ -1,10 +1,11 @@
 //! The expectation `figure`.
 
 use partita::check::{Check, Class, Verdict};
-use partita::scenario::{Document, Registry, Scenario};
+use partita::scenario::{Registry, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{run, script};
+use crate::support;
 
 const REFUTED: Verdict = Verdict::Refuted(Class::Availability);
 
@@ -117,7 +118,7 @@ fn bounds_that_cannot_be_judged_are_errors() {
             "version": 1, "title": "Bounds", "duration": "1s", "services": { "api": { "single": {} } },
             "hypothesis": { phase: [expectation] },
         });
-        let document = Document::from_value("test", &file).expect("not too deep");
+        let document = support::document(&file);
         let problems = Scenario::read(&document, &Registry::standard()).err().expect("an error").to_string();
         assert!(problems.contains(says), "{problems}");
     };

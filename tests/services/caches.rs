@@ -26,6 +26,7 @@ fn aside(cache: &Json, store: &Json, parts: &Json) -> Run {
 /// A reader finds nothing and asks the store; then a writer changes the object and lets the cache forget it; then the reader fills the
 /// cache with the old value.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn without_leases_an_old_value_comes_back() {
     let hypothesis =
         json!({ "always": [{ "age": { "at_most": "500ms" } }, { "of": "cache", "hits": { "at_least": 0.1 } }] });
@@ -39,6 +40,7 @@ fn without_leases_an_old_value_comes_back() {
 
 /// A caller that finds the cache down asks the store, and no caller finds an old value in it afterwards.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn without_its_cache_a_store_answers_alone() {
     let crash = json!([{ "id": "crash", "crash": { "where": ["cache-0"], "at": "5s", "for": "5s" } }]);
     let hypothesis =
@@ -50,6 +52,7 @@ fn without_its_cache_a_store_answers_alone() {
 /// Leases spared the databases of Facebook a factor of 13 (Nishtala et al., NSDI 2013, section 3.2.1). Here it is the number of readers
 /// who miss an object before the first of them has filled the cache: 20 per change, of 5 objects with 400 reads a second and 250 ms each.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn leases_end_the_herd_on_a_changed_object() {
     let busy = |together: bool| {
         let store = json!({ "handler": { "replicas": 1, "steps": [{ "work": "1ms" }, { "wait": "250ms" }] }, "host": { "cores": 8 } });

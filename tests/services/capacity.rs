@@ -3,11 +3,12 @@
 use partita::check::Quantity;
 use partita::host::{Birth, Context, Node, Reply, Request, RequestId, Value};
 use partita::kernel::Span;
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::{Document, Registry, Run, Scenario};
 use partita::store::Protocol;
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, milliseconds, of_service, run, scenario, script, share, warnings};
+use crate::support;
 
 fn store(host: Json) -> Json {
     json!({ "api": { "single": {}, "host": host } })
@@ -35,7 +36,7 @@ fn the_utilisation_of_a_store_follows_from_its_mix_of_requests() {
         let file = file.set("/clients/users/operations", mix).expect("a mix");
         let file = file.set("/clients/users/keys", r#"{ "uniform": { "count": 1000 } }"#).expect("keys");
         let scenario = Scenario::read(&file, &Registry::standard()).expect("valid");
-        let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+        let run = support::run(&scenario, 1);
         let (busy, expected) = (share(&run, "busy", &of_service("db")), 500.0 * (0.001 + 0.003 * writes) / 2.0);
         // The standard error of 5,000 requests is 2.6% of the mean.
         assert!((busy / expected - 1.0).abs() < 0.08, "{busy}, not {expected}");
@@ -86,7 +87,7 @@ fn a_kind_of_a_user_shares_its_cores_with_the_work_of_the_host() {
     let services = json!({ "api": { "slow": {}, "host": { "work": { "read": "10ms" }, "max_connections": 2 } } });
     let scenario = scenario(&registry, &services, &reads(&[100; 3], json!([])));
     // The host's work for both requests comes first, and the third request is refused.
-    assert_eq!(latencies(&scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run")), [25.0, 30.0]);
+    assert_eq!(latencies(&support::run(&scenario, 1)), [25.0, 30.0]);
 }
 
 #[test]

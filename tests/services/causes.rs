@@ -1,23 +1,21 @@
 //! Explanations of refuted availability and latency: each begins with the cause that the run shows.
 
 use partita::check::Verdict;
-use partita::scenario::{Document, Registry, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{run, script};
+use crate::support::{self, bundled};
 
 /// The explanation of the first refuted expectation of a bundled scenario.
 fn explanation(name: &str) -> String {
-    let path = format!("{}/scenarios/{name}.json", env!("CARGO_MANIFEST_DIR"));
-    let document = Document::parse(name, &std::fs::read(path).expect("a bundled scenario")).expect("JSON");
-    let scenario = Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
-    let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }).expect("a run");
+    let scenario = bundled(name, &[]);
+    let run = support::run(&scenario, scenario.seed);
     let refuted = run.checks.into_iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
     refuted.unwrap_or_else(|| panic!("{name} is refuted")).explanation
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_refusal_is_explained_by_its_cause() {
     let check = |name: &str, cause: &str| {
         let found = explanation(name);

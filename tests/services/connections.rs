@@ -3,10 +3,11 @@
 use partita::check::Quantity;
 use partita::kernel::Time;
 use partita::load::Outcome;
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::{Registry, Run, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, milliseconds, of_service, run, script, share, traced, unanswered};
+use crate::support;
 
 /// Replicas of an api with a pool each, and a database with this limit whose reads take 10 ms.
 fn pooled(replicas: u32, pool: u32, limit: u32) -> Json {
@@ -148,9 +149,9 @@ fn final_reads_are_not_among_the_refused_connections() {
         "version": 1, "title": "A full pool", "duration": "1s", "services": pooled(1, 2, 2), "final_reads": true,
         "clients": { "c": { "calls": "api", "arrivals": { "constant": "20/s" }, "endpoints": { "put": { "write": 1 } } } },
     });
-    let document = Document::from_value("test", &file).expect("not too deep");
+    let document = support::document(&file);
     let scenario = Scenario::read(&document, &Registry::standard()).expect("valid");
-    let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = support::run(&scenario, 1);
     assert!(run.final_reads > 0);
     assert_eq!(count(&run, "refused_connections"), 0);
 }

@@ -110,6 +110,7 @@ fn a_dead_letter_reaches_its_store_within_the_tree_of_its_request() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_crash_loses_a_dead_letter() {
     for replicas in [1, 3] {
         // The messages become dead letters at about 2.2 s.

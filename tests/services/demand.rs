@@ -3,10 +3,11 @@
 use partita::check::{Class, Quantity, Subject, Verdict};
 use partita::explore::{Detail, Row};
 use partita::report::{Audience, document, outcome};
-use partita::scenario::{Registry, Run, RunOptions};
+use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_client, of_service, run, scenario, share};
+use crate::support;
 
 /// The parts of a scenario with 1,000 reads, one every 10 ms, and these further settings of the client.
 fn parts(client: &Json, faults: &Json, hypothesis: &Json) -> Json {
@@ -44,7 +45,7 @@ fn account(run: &Run) -> (u64, Vec<(String, u64, bool)>) {
 
 fn report(services: &Json, parts: &Json) -> String {
     let scenario = scenario(&Registry::standard(), services, parts);
-    let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = support::run(&scenario, 1);
     outcome(&scenario, &run, &Audience { program: "partita", scenario: "a", width: 400, colour: false, options: &[] })
 }
 
@@ -54,6 +55,7 @@ fn assert_says(report: &str, expected: &str) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_guard_hides_a_service_that_is_down_for_half_of_the_run() {
     let breaker = json!({ "circuit_breaker": { "window": 5, "min_calls": 5, "open_for": "1s" } });
     let probed =
@@ -202,6 +204,7 @@ fn failures_between_faults_have_a_column() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn failures_of_the_first_election_name_the_warm_up() {
     let services = calling(&json!({ "raft": { "replicas": 3 } }), &json!([]));
     let fault = |node| json!([{ "pause": { "where": [node], "at": "5s", "for": "3s" } }]);

@@ -1,10 +1,11 @@
 //! Endpoints: their way through services and queues, their figures, and the checks of their objects.
 
 use partita::check::{Quantity, Subject, Verdict};
-use partita::scenario::{Document, Registry, RunOptions, Scenario, scripted};
+use partita::scenario::{Registry, scripted};
 use serde_json::{Value as Json, json};
 
 use super::{asked, check, figure, located_errors, run, scenario, traced};
+use crate::support;
 
 fn by_endpoint(branches: Json) -> Json {
     json!({ "handler": { "steps": [{ "by_endpoint": branches }] } })
@@ -107,9 +108,8 @@ fn endpoints_with_different_stores_have_different_objects() {
 fn a_script_carries_the_endpoints() {
     let (services, endpoints) = shop();
     let first = run(&services, &load(endpoints, json!([])));
-    let document = Document::from_value("script", &scripted(&first)).expect("JSON");
-    let scenario = Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
-    let again = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let scenario = support::read(&scripted(&first));
+    let again = support::run(&scenario, 1);
     assert_eq!(again.digest().value(), first.digest().value());
     assert_eq!(operations(&again, "checkout"), operations(&first, "checkout"));
 }

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use partita::check::Verdict;
 use partita::load::Outcome;
 use partita::prelude::*;
-use partita::scenario::{Document, RunOptions, Scenario};
+use partita::scenario::{Document, Scenario};
 use partita::store::Dependency;
 use serde_json::{Value as Json, json};
 
 use super::{check, of_client, of_service, run, scenario, share};
+use crate::support;
 
 /// A cache that never forgets: it answers reads with what it once found.
 #[derive(Clone, Default)]
@@ -82,7 +83,7 @@ fn a_cache_that_lies_is_named() {
         "clients": { "operations": { "read": 1, "write": 1 }, "keys": { "uniform": { "count": 20 } } },
         "hypothesis": { "always": ["linearizable", { "of": "store", "linearizable": {} }] },
     });
-    let run = scenario(&registry, &services, &parts).run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = support::run(&scenario(&registry, &services, &parts), 1);
     let whole = check(&run, "linearizable");
     assert_eq!(whole.verdict.name(), "refuted");
     let says = "It began in \"cache\": the answers that came from \"store\" were correct.";
@@ -103,7 +104,7 @@ fn what_is_forwarded_keeps_its_context() {
         "clients": { "arrivals": { "constant": "50/s" }, "operations": { "read": 1, "write": 1 }, "keys": "single", "sessions": 1 },
         "hypothesis": { "always": ["conflicting_reads"] },
     });
-    let run = scenario(&registry, &services, &parts).run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = support::run(&scenario(&registry, &services, &parts), 1);
     let siblings =
         run.history().operations.iter().filter(|it| matches!(&it.outcome, Outcome::Ok(Value::Siblings(_))));
     assert_eq!(siblings.count(), 0);

@@ -3,10 +3,11 @@
 use partita::check::Quantity;
 use partita::kernel::Span;
 use partita::report::{Audience, details, document, story};
-use partita::scenario::{Registry, Run, RunOptions};
+use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_client, of_service, run, scenario, script, share, traced, warnings};
+use crate::support;
 
 fn of_api(run: &Run, name: &str) -> Quantity {
     figure(run, name, &of_service("api")).unwrap_or_else(|| panic!("{name}: {:?}", run.figures))
@@ -31,7 +32,7 @@ fn handler(steps: &Json) -> Json {
 /// The short report and the details, each on one line.
 fn reports(services: &Json, parts: &Json) -> [String; 2] {
     let scenario = scenario(&Registry::standard(), services, parts);
-    let run = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
+    let run = support::run(&scenario, 1);
     let audience = Audience { program: "partita", scenario: "test", options: &[], colour: false, width: 100 };
     [story, details].map(|report| report(&scenario, &run, &audience).split_whitespace().collect::<Vec<_>>().join(" "))
 }

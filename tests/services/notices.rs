@@ -34,6 +34,7 @@ fn never(run: &Run) -> Quantity {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn clients_are_told_when_their_work_is_done() {
     let crash = json!([{ "id": "crash", "crash": { "where": ["inbox-0"], "at": "5s", "for": "1s" } }]);
     for (queue, faults) in [(json!({}), json!([])), (json!({ "replicas": 3 }), json!([])), (json!({}), crash)] {

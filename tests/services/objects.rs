@@ -203,6 +203,7 @@ fn the_top_of_a_diamond_doubles_a_write() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_handler_is_not_blamed_for_the_local_reads_of_its_store() {
     let steps = json!([{ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "call": "db" }] } }]);
     let services = json!({ "db": { "raft": { "reads": "local" } }, "api": handler(steps) });

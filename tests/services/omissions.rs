@@ -2,17 +2,18 @@
 
 use partita::check::Verdict;
 use partita::check::finding::Finding;
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::Run;
 use serde_json::{Value as Json, json};
+
+use crate::support;
 
 /// Runs these services and clients for 4 s, with further parts of a scenario.
 pub fn run(services: &Json, clients: &Json, parts: Json) -> Run {
     let mut file =
         json!({ "version": 1, "title": "A test", "duration": "4s", "services": services, "clients": clients });
     file.as_object_mut().expect("an object").extend(parts.as_object().expect("an object").clone());
-    let document = Document::from_value("test", &file).expect("not too deep");
-    let scenario = Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
-    scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run")
+    let scenario = support::read(&file);
+    support::run(&scenario, 1)
 }
 
 /// A client with 50 operations per second, which takes four objects in turn.

@@ -32,7 +32,7 @@ fn recovers(run: &Run) -> bool {
 /// Bronson et al., Metastable Failures in Distributed Systems (2021), section 2.1: stable up to 150 requests a second, since each comes
 /// twice once answers are late.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn retries_keep_an_overload_alive_above_the_border() {
     assert!(recovers(&after_a_cut(120, 2)), "2 * 120 < 300");
     assert!(!recovers(&after_a_cut(180, 2)), "2 * 180 > 300");
@@ -42,6 +42,7 @@ fn retries_keep_an_overload_alive_above_the_border() {
 
 /// The state of a circuit breaker is the role of the replica that calls: expectations, triggers and the page know it.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_open_circuit_is_a_role() {
     let breaker = json!({ "circuit_breaker": { "window": 10, "open_for": "1s" } });
     let services = json!({

@@ -7,9 +7,11 @@ use partita::check::{Class, Verdict};
 use partita::host::QueuedRequest;
 use partita::prelude::*;
 use partita::scenario::input::{boolean, count, one_of, service_name};
-use partita::scenario::{Document, RunOptions, Scenario};
+use partita::scenario::{RunOptions, Scenario};
 use partita::store::QueueReplies;
 use serde_json::{Value as Json, json};
+
+use crate::support;
 
 const TIMEOUT: Span = Span::from_secs(60);
 
@@ -212,7 +214,7 @@ fn file(services: Json, operation: &str) -> Json {
 }
 
 fn read(file: &Json) -> Result<Scenario, Vec<String>> {
-    let document = Document::from_value("test", file).expect("not too deep");
+    let document = support::document(file);
     Scenario::read(&document, &registry()).map_err(|all| all.iter().map(|problem| problem.says.clone()).collect())
 }
 
@@ -397,7 +399,7 @@ fn other_fields_of_a_service_are_not_its_kind() {
     file["chaos"] = json!("harsh");
     let scenario = read(&file).expect("valid");
     assert_eq!(scenario.kind_of("api"), Some("raft"));
-    scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("chaos can give it other settings");
+    support::run(&scenario, 1);
 }
 
 /// Answers a read with the number of its peers.
@@ -430,8 +432,8 @@ fn an_own_store_sees_only_its_shard_and_never_the_keys_of_another() {
             "read",
         );
         file["clients"]["c"]["keys"] = json!({ "sequential": { "count": 20 } });
-        let scenario = Scenario::read(&Document::from_value("test", &file).expect("JSON"), &registry).expect("valid");
-        let run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");
+        let scenario = Scenario::read(&support::document(&file), &registry).expect("valid");
+        let run = support::run_traced(&scenario, 1);
         let at_first_shard =
             run.exchanges.iter().filter(|call| ["db-0", "db-1"].contains(&run.name(call.callee))).count();
         let is_two =

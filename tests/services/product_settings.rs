@@ -224,6 +224,7 @@ fn behind_proxy(app: Json, call: Json, faults: Json) -> Run {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn without_redispatch_refusals_and_retries_stay_with_their_replica() {
     let run = |redispatch: bool| {
         let retry = json!({ "retry": { "attempts": 3, "backoff": { "initial": "1ms", "jitter": "none" } } });
@@ -254,6 +255,7 @@ fn an_ejected_replica_gets_one_trial_per_ejection() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn counted_failures_add_up_unless_they_are_far_apart() {
     let ejections = |apart_ms: u64| {
         let fault = |number: u64| json!({ "errors": { "where": ["app-0"], "at": format!("{}ms", 1_000 + number * apart_ms), "for": "30ms" } });
@@ -264,6 +266,7 @@ fn counted_failures_add_up_unless_they_are_far_apart() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_period_from_the_end_adds_the_timeout_to_each_round() {
     let calls_in_vain = |from: &str| {
         let probe = json!({ "period": "2s", "timeout": "1s", "failure_threshold": 3, "period_from": from });
@@ -329,6 +332,7 @@ fn a_holder_that_cannot_renew_stops_before_the_next_one_begins() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_upgrade_waits_for_readiness_and_stalls_without_it() {
     let version = |probe_steps: Json| {
         let probe = json!({ "period": "1s", "initial_delay": "2s", "steps": probe_steps });

@@ -2,10 +2,11 @@
 //! estimated from the means of 20 parts of the run, and are small.
 
 use partita::load::Outcome;
-use partita::scenario::{Registry, Run, RunOptions};
+use partita::scenario::{Registry, Run};
 use serde_json::{Value as Json, json};
 
 use super::{milliseconds, of_client, of_service, run, scenario, share};
+use crate::support;
 
 /// A service that does these steps on as many cores.
 fn api(steps: &Json, cores: u32, limits: &Json) -> Json {
@@ -50,6 +51,7 @@ fn with_constant_work_every_time_in_the_system_is_exact() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn waiting_is_that_of_the_closed_forms() {
     let mean = |work: Json, cores: u32| {
         let services = json!({ "api": api(&json!([{ "work": work }]), cores, &json!({})) });
@@ -70,6 +72,7 @@ fn waiting_is_that_of_the_closed_forms() {
 
 /// M/M/1/4 at 100%: all five states are equally likely, and one request in five finds the service full.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_full_line_refuses_as_the_closed_form_says() {
     let limits = json!({ "max_concurrent": 1, "max_waiting": 3 });
     let services = json!({ "api": api(&json!([{ "work": { "exponential": { "mean": "2ms" } } }]), 1, &limits) });
@@ -82,7 +85,7 @@ fn a_full_line_refuses_as_the_closed_form_says() {
 /// Little's law for messages: their number, over time, is the time that all of them stay. The one worker takes 2 ms for messages besides
 /// its work, so the mean is that of M/G/1.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn messages_wait_as_long_as_the_closed_form_says() {
     let work = json!([{ "work": { "exponential": { "mean": "5ms" } } }]);
     let services = json!({
@@ -92,7 +95,7 @@ fn messages_wait_as_long_as_the_closed_form_says() {
     let client = json!({ "arrivals": { "poisson": "100/s" }, "operations": { "append": 1 }, "timeout": "10s" });
     let parts = json!({ "duration": "100s", "settle": "5s", "clients": client });
     let scenario = scenario(&Registry::standard(), &services, &parts);
-    let run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");
+    let run = support::run_traced(&scenario, 1);
     let stays = waits(&run);
     let messages = run.gauges.iter().find(|gauge| gauge.name == "messages").expect("a queue");
     let area = messages.steps.windows(2).map(|pair| pair[0].1 as f64 * pair[1].0.since(pair[0].0).as_nanos() as f64);
@@ -130,7 +133,7 @@ fn answered(run: &Run) -> Vec<f64> {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn availability_multiplies_in_series_and_adds_up_in_parallel() {
     let series = broken(&json!([{ "call": "one" }, { "call": "other" }]), 0.1, "api-0", &json!({}));
     expect_mean("in series", &answered(&series), 0.81);
@@ -141,7 +144,7 @@ fn availability_multiplies_in_series_and_adds_up_in_parallel() {
 
 /// With three retries of what fails with a probability f, there are (1 - f^4) / (1 - f) attempts.
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn retries_multiply_the_load() {
     let retry = json!({ "retry": { "attempts": 4, "backoff": { "initial": "1ms" } } });
     let by_service = broken(&json!([{ "call": "one", "guards": [retry] }]), 0.5, "api-0", &json!({}));
@@ -158,6 +161,7 @@ fn retries_multiply_the_load() {
 
 /// The slowest of two attempts, the second d later: P(T > t) = P(L > t) P(L > t - d).
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hedge_shortens_the_tail_as_its_closed_form_says() {
     let steps = json!([{ "wait": { "uniform": { "low": "0ms", "high": "100ms" } } }]);
     let services = json!({ "api": { "handler": { "replicas": 4, "steps": steps } } });
@@ -170,7 +174,7 @@ fn a_hedge_shortens_the_tail_as_its_closed_form_says() {
 
 /// The better of two random queues: in the limit of many servers the mean time is the sum of rho^(2^i - 2) (Mitzenmacher 2001).
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn two_choices_shorten_queues_to_the_fixed_point() {
     let mean = |balance: &str| {
         let work = json!([{ "work": { "exponential": { "mean": "20ms" } } }]);
@@ -190,10 +194,11 @@ fn two_choices_shorten_queues_to_the_fixed_point() {
 
 /// Jackson's theorem: each station is an M/M/1 queue with the flow that reaches it. A visit takes 1 / (mu - lambda), and 2 ms on the network.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_network_routed_by_chance_is_a_jackson_network() {
     let text = include_bytes!("../../scenarios/systems/jackson-network.json");
     let scenario = partita::scenario::Scenario::parse("jackson", text, &Registry::standard()).expect("a scenario");
-    let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }).expect("a run");
+    let run = support::run(&scenario, scenario.seed);
     // The share of the requests that visit each station, and its mean work in milliseconds, at 0.2 requests a millisecond.
     let stations = [("web", 1.0, 2.0), ("search", 0.4, 5.0), ("disk", 0.4 * 0.5 + 0.6 * 0.5, 5.0)];
     let mut expected = -2.0;

@@ -80,6 +80,7 @@ fn versions_and_notices_pass_through_a_cache() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn replicas_are_not_blamed_for_differing_while_workers_still_write() {
     // The worker needs 8 s or more for the messages, and one replica gets each write 300 ms late.
     let mut services = services(

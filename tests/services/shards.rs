@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use partita::check::{Class, Quantity, Verdict};
 use partita::report::{Audience, outcome};
-use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita::scenario::{Document, Registry, Run, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, of_service, run, scenario, share, traced, unanswered};
+use crate::support;
 
 fn sharded(kind: &str, count: u32) -> Json {
     json!({ "api": { kind: {}, "shards": { "count": count } } })
@@ -29,6 +30,7 @@ fn shards_hit(run: &Run) -> Vec<u32> {
 
 /// A replica does 100 writes a second. With 64 callers and 4 shards, mean value analysis gives 64 / 67 of four times that.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn four_shards_serve_nearly_four_times_the_writes_unless_there_is_one_key() {
     let served = |count: u32, keys: u64| {
         let mut services = sharded("raft", count);
@@ -168,7 +170,7 @@ fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
         });
         let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
         let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
-        let check = scenario.run(RunOptions { seed: 1, keep_trace: false }).expect("a run").checks.remove(0);
+        let check = support::run(&scenario, 1).checks.remove(0);
         (check.verdict, check.explanation.contains("may have been stale"))
     };
     let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });

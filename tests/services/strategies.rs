@@ -85,7 +85,7 @@ fn with(guards: &[Guard], failing: f64) -> (f64, f64) {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "needs --profile ci")]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn retry_strategies_fare_as_published() {
     let retries = |budget| Guard::Retry(Retry { attempts: 4, budget, ..Retry::default() });
     let budget = RetryBudget::new(100_000_000, 0, Span::from_secs(10));

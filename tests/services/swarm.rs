@@ -3,8 +3,9 @@
 use std::ops::Range;
 
 use partita::check::Verdict;
-use partita::scenario::{Document, Registry, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
+
+use crate::support::{self, by_tier};
 
 /// Each store, and what it promises.
 const STORES: [(&str, &str); 6] = [
@@ -58,10 +59,9 @@ fn unblamed(parts: Json, seeds: Range<u64>) -> usize {
         "network": { "latency": { "exponential": { "mean": "2ms" } } }
     });
     file.as_object_mut().expect("an object").extend(parts.as_object().expect("an object").clone());
-    let document = Document::from_value("a swarm", &file).expect("JSON");
-    let scenario = Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"));
+    let scenario = support::read(&file);
     let holds = |&seed: &u64| {
-        let run = scenario.run(RunOptions { seed, keep_trace: false }).expect("a run");
+        let run = support::run(&scenario, seed);
         let refuted = run.checks.iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
         assert!(refuted.is_none(), "seed {seed} of {file}: {refuted:#?}");
         !run.faults.is_empty() && run.checks.iter().any(|check| check.verdict == Verdict::Holds)
@@ -81,11 +81,11 @@ fn blame_no_correct_store(seeds: u64) {
 
 #[test]
 fn correct_stores_are_never_blamed() {
-    blame_no_correct_store(if cfg!(debug_assertions) { 3 } else { 300 });
+    blame_no_correct_store(by_tier(1, 60, 300));
 }
 
 #[test]
-#[ignore = "takes minutes"]
+#[ignore = "takes minutes: use .ci/run full"]
 fn thousands_of_seeds_blame_no_correct_store() {
     blame_no_correct_store(2_000);
 }

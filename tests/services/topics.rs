@@ -169,6 +169,7 @@ fn two_groups_have_keys_and_branches_of_their_own() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn messages_and_offsets_survive_the_loss_of_the_leader_and_a_restart_from_a_snapshot() {
     let restart = json!({ "restart": { "where": { "all": { "of": "api" } }, "at": "4s", "after": "100ms" } });
     let leader =

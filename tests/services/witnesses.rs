@@ -1,16 +1,12 @@
 //! Refuted scenarios with a planted cause, in `witnesses/`. Each explanation names that cause, no false one, and is short.
 
 use partita::check::Verdict;
-use partita::scenario::{Document, Registry, RunOptions, Scenario};
+use partita::scenario::{Registry, RunOptions, Scenario};
+
+use crate::support::read_path;
 
 /// Ten lines of a report.
 const LONGEST: usize = 1_060;
-
-fn read(path: &str) -> Scenario {
-    let path = format!("{}/{path}.json", env!("CARGO_MANIFEST_DIR"));
-    let document = Document::parse(&path, &std::fs::read(&path).expect("a file")).expect("JSON");
-    Scenario::read(&document, &Registry::standard()).unwrap_or_else(|problems| panic!("{problems}"))
-}
 
 fn explanation_of(scenario: &Scenario, options: RunOptions) -> String {
     let checks = scenario.run(options).expect("a run").checks;
@@ -18,7 +14,10 @@ fn explanation_of(scenario: &Scenario, options: RunOptions) -> String {
 }
 
 fn explanation(name: &str, seed: u64) -> String {
-    explanation_of(&read(&format!("tests/services/witnesses/{name}")), RunOptions { seed, keep_trace: false })
+    explanation_of(
+        &read_path(&format!("tests/services/witnesses/{name}.json")),
+        RunOptions { seed, keep_trace: false },
+    )
 }
 
 /// Asserts that an explanation has each of the `true_parts` exactly once, and none of the `false_parts`.
@@ -46,6 +45,7 @@ fn assert_about(found: &str, prefix: &str, expected: f64) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_breaker_without_slow_after_is_opened_by_failures() {
     for seed in 1..=4 {
         let found = explanation("breaker-over-standbys", seed);
@@ -89,8 +89,10 @@ fn a_doubled_write_is_explained_by_the_attempt_that_was_repeated() {
     check("doubled-retry", &["The attempt that api-0 repeated timed out", "\"gc\" (pause)"], &[]);
     check("doubled-visibility", &["the `visibility_timeout` is 300ms", "in a `wait` of w-0"], &[]);
     check("doubled-commit", &["w-0 had done the work", "killed by the fault \"oom\""], &[]);
-    let forgotten =
-        explanation_of(&read("scenarios/patterns/key-forgotten"), RunOptions { seed: 1, keep_trace: false });
+    let forgotten = explanation_of(
+        &read_path("scenarios/patterns/key-forgotten.json"),
+        RunOptions { seed: 1, keep_trace: false },
+    );
     assert_parts(&forgotten, &["\"no-answers\" (partition)", "\"inbox\" no longer knew its idempotency key"], &[]);
 }
 
@@ -137,6 +139,7 @@ fn a_backlog_is_explained_by_its_oldest_message() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_overload_within_a_calm_phase_is_found() {
     let surge =
         check("short-surge", &["could not keep up from 5", "the capacity 200.", "\"sale\" (surge)"], &["retries"]);
@@ -153,6 +156,7 @@ fn an_overload_within_a_calm_phase_is_found() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn work_is_attributed_to_its_senders() {
     // Each of 150 requests per second is tried three times.
     let storm = check("retry-storm", &["for retries by \"api\"", "outlived its trigger"], &["hedges"]);
@@ -176,7 +180,7 @@ fn misses_are_split_by_their_reason() {
 #[test]
 fn a_trace_changes_no_explanation() {
     for name in ["hits-writes", "doubled-retry", "replica-cut", "notified-dead"] {
-        let scenario = read(&format!("tests/services/witnesses/{name}"));
+        let scenario = read_path(&format!("tests/services/witnesses/{name}.json"));
         let [with, without] =
             [true, false].map(|keep_trace| explanation_of(&scenario, RunOptions { seed: 1, keep_trace }));
         assert_eq!(with, without);
@@ -184,6 +188,7 @@ fn a_trace_changes_no_explanation() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_setting_that_prolongs_the_harm_is_named() {
     check("busy-replica", &["could not keep up"], &["jitter"]);
     check("rare-commits", &["`commit_every`"], &["gc", "jitter"]);
@@ -193,6 +198,7 @@ fn a_setting_that_prolongs_the_harm_is_named() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_limit_that_is_too_tight_is_named() {
     check("distant-voters", &["takes about 400ms", "`election_timeout` is at most 300ms"], &[]);
     check("fallback-to-async", &["\"tor\"", "`else_after`"], &[]);
@@ -207,6 +213,7 @@ fn a_limit_that_is_too_tight_is_named() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_lag_of_one_consumer_is_explained_by_its_partitions() {
     check("hot-partition", &["one member alone reads each partition"], &[]);
     check("uncommitted-at-a-crash", &["\"oom\"", "`session_timeout`"], &[]);
@@ -222,7 +229,8 @@ fn a_batch_job_is_named_wherever_it_takes_the_room() {
 
 #[test]
 fn no_single_addition_is_called_lost() {
-    let checks = read("tests/services/witnesses/forgotten-additions").run(RunOptions { seed: 1, keep_trace: false });
+    let checks =
+        read_path("tests/services/witnesses/forgotten-additions.json").run(RunOptions { seed: 1, keep_trace: false });
     let checks = checks.expect("a run").checks;
     assert_parts(&checks[0].explanation, &["killed by the fault \"power\""], &["jitter"]);
     assert_parts(&checks[1].explanation, &["cannot be told apart", "killed by the fault \"power\""], &["users-"]);
@@ -235,6 +243,7 @@ fn the_work_of_a_storm_is_split_like_its_arrivals() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_stuck_read_is_followed_to_the_dead_holder_of_its_lock() {
     check("dead-lock-holder", &["for a lock that was held", "was killed by the fault \"oom\""], &["jitter"]);
 }
@@ -265,6 +274,7 @@ fn report(name: &str) -> String {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_fault_that_the_repeats_have_cleared_is_no_trigger() {
     check("storm-beside-a-delay", &["\"rush\" (surge)", "\"jitter\" (latency)"], &[]);
     let found = report("storm-beside-a-delay");

@@ -23,7 +23,7 @@ def typical(figure: str, values: Values) -> float:
 
 
 def is_match(figure: str, real: float, predicted: float) -> bool:
-    """`tests/real.rs` has the same tolerances."""
+    """`tests/real/mod.rs` has the same tolerances."""
     relative = real / 5 if math.isfinite(real) else 0.0
     is_latency = figure.startswith("answered_latency")
     tolerances = {"share": 0.03, "never": 0.25, "count": relative, "time": relative if is_latency else max(relative, 0.3)}

@@ -106,7 +106,7 @@ fn elections_are_split_as_often_as_the_model_says() {
 }
 
 #[test]
-#[ignore = "a minute or more; for the table in docs/validation.md"]
+#[ignore = "takes minutes, for the table in docs/validation.md: use .ci/run full"]
 fn elections_are_split_as_often_as_the_model_says_everywhere() {
     for delta in [0.05, 0.1, 0.2, 0.4, 0.8] {
         for replicas in [3, 5, 7] {

@@ -1,6 +1,10 @@
 //! A validator for the keywords of JSON Schema (draft 2020-12) that our schemas use, and no others: a keyword
 //! that it does not know fails the test. The `jsonschema` crate would add 76 crates and 50 s to a test build.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+
+use regex_lite::Regex;
 use serde_json::Value;
 
 /// Returns the first violation of `schema` by `value`, if any.
@@ -100,5 +104,13 @@ fn has_type(name: &str, value: &Value) -> bool {
 }
 
 fn matches(pattern: &Value, text: &str) -> bool {
-    regex_lite::Regex::new(pattern.as_str().unwrap()).expect("a pattern").is_match(text)
+    thread_local! {
+        /// Compiling a pattern takes far longer than matching it.
+        static COMPILED: RefCell<BTreeMap<String, Regex>> = RefCell::default();
+    }
+
+    COMPILED.with_borrow_mut(|compiled| {
+        let entry = compiled.entry(pattern.as_str().unwrap().to_owned());
+        entry.or_insert_with_key(|pattern| Regex::new(pattern).expect("a pattern")).is_match(text)
+    })
 }

@@ -1,0 +1,7 @@
+//! Checks of whole runs and of large histories. The unit tests of `src/check/` compare the checkers with their definitions.
+
+mod contracts;
+mod isolation;
+mod liveness;
+mod replicas;
+mod roles;

@@ -1,0 +1,7 @@
+//! Users' own kinds, models, expectations and invariants, and wrapped libraries.
+
+mod expectation;
+mod kind;
+mod library;
+mod model;
+mod properties;

@@ -1,0 +1,6 @@
+//! The families of faults, and the generators that draw them.
+
+mod links;
+mod nemesis;
+mod nodes;
+mod touched;

@@ -1,0 +1,82 @@
+//! Laws that hold for every combination of kinds, guards, steps and faults, as properties over one generator of scenarios.
+//! `cases.rs` says how to choose the cases.
+
+mod applications;
+mod blame;
+mod bounds;
+mod capacity;
+mod cases;
+mod completion;
+mod expectations;
+mod generator;
+mod guards;
+mod harms;
+mod loads;
+mod locks;
+mod measures;
+mod muting;
+mod noticing;
+mod objects;
+mod products;
+mod remedies;
+mod replicas;
+mod replication;
+mod requests;
+mod runs;
+mod shards;
+mod shrinking;
+
+use partita::check::{Figure, Quantity};
+use partita::scenario::Run;
+use serde_json::Value as Json;
+
+use self::cases::{cases_of_harms, cases_of_rows, for_all, for_all_from};
+use self::runs::{run, shared, traced};
+use crate::support::read;
+
+/// The same scenario without faults and without loss.
+fn healthy(file: &Json) -> Json {
+    let mut file = file.clone();
+    remove(&mut file, &["faults", "swarm"]);
+    remove(&mut file["network"], &["loss"]);
+    file
+}
+
+fn remove(object: &mut Json, names: &[&str]) {
+    object.as_object_mut().expect("an object").retain(|name, _| !names.contains(&name.as_str()));
+}
+
+/// The members of an object, such as the services of a file.
+fn members(object: &mut Json) -> impl Iterator<Item = (&String, &mut Json)> {
+    object.as_object_mut().expect("an object").iter_mut()
+}
+
+/// Calls `visit` for every object within `value` that has the field `name`.
+fn each_with(value: &mut Json, name: &str, visit: &mut impl FnMut(&mut Json)) {
+    if value.get(name).is_some() {
+        visit(value);
+    }
+    match value {
+        Json::Object(members) => members.values_mut().for_each(|member| each_with(member, name, visit)),
+        Json::Array(items) => items.iter_mut().for_each(|item| each_with(item, name, visit)),
+        _ => {}
+    }
+}
+
+/// Asserts that clients see the same in both runs, and that the figures agree, except for those with the given names.
+fn assert_alike(one: &Run, other: &Run, except: &[&str]) {
+    let (ours, theirs) = (&one.history().operations, &other.history().operations);
+    if let Some((ours, theirs)) = ours.iter().zip(theirs).find(|(ours, theirs)| ours != theirs) {
+        panic!("the first operation that differs:\n{ours:?}\n{theirs:?}");
+    }
+    assert_eq!(ours.len(), theirs.len());
+    let only_in = |run: &Run, other: &Run| -> Vec<Figure> {
+        let is_shared = |figure: &&Figure| {
+            // An idle guard has figures of its own, all of them zero.
+            let is_zero = matches!(figure.quantity, Quantity::Count(0) | Quantity::Share(0) | Quantity::Nothing);
+            except.contains(&figure.name) || other.figures.contains(figure) || is_zero
+        };
+        run.figures.iter().filter(|figure| !is_shared(figure)).cloned().collect()
+    };
+    assert_eq!(only_in(one, other), only_in(other, one));
+}

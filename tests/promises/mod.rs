@@ -1,0 +1,56 @@
+//! What users have stored, typed and written since the first release works with this one. `promises/make.sh` made what is stored.
+
+mod api;
+#[cfg(all(feature = "proptest", feature = "playground"))]
+#[rustfmt::skip]
+mod api_cc420d80;
+mod commands;
+#[allow(deprecated, reason = "it has the names of its release")]
+mod program;
+mod stored;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::support::program::Folder;
+use crate::support::{self, files_below, relative_name};
+
+/// The folder of the files that each release stored, and the lists of the commands that wrote them.
+const RELEASES: [(&str, &[&str]); 4] = [
+    ("stored", &["commands.txt"]),
+    ("stored-2db0a8a", &["commands.txt", "commands-2db0a8a.txt"]),
+    ("stored-a3aadc6a", &["commands.txt", "commands-2db0a8a.txt", "commands-a3aadc6a.txt"]),
+    ("stored-cc420d80", &["commands.txt", "commands-2db0a8a.txt", "commands-a3aadc6a.txt", "commands-cc420d80.txt"]),
+];
+
+/// Where the promises are.
+fn promises(name: &str) -> PathBuf {
+    support::root().join("tests/promises").join(name)
+}
+
+/// Returns the names of the files below a folder, relative to it.
+fn files(folder: &Path) -> Vec<String> {
+    files_below(folder).iter().map(|file| relative_name(file, folder)).collect()
+}
+
+/// A folder for a test, with a copy of one of the promises' folders.
+fn copy(test: &str, of: &str) -> Folder {
+    let folder = Folder::new(&format!("promises-{test}"));
+    for name in files(&promises(of)) {
+        folder.write(&name, fs::read(promises(of).join(&name)).expect("a file"));
+    }
+    folder
+}
+
+/// For each release, a folder with a copy of the files that it stored.
+fn copies(test: &str) -> impl Iterator<Item = Folder> {
+    RELEASES.into_iter().map(move |(stored, _)| copy(&format!("{test}-{stored}"), stored))
+}
+
+/// Uses of earlier names that a type alias would break.
+#[allow(dead_code, unused_imports, reason = "it has to compile")]
+fn variants_and_values_are_found_under_earlier_names() {
+    use partita::{check::Effect::Never, explore::Outcome::*, fault::Shape::Groups, scenario::Node::Text};
+
+    let _: partita::check::QueueModel = partita::check::Queue;
+}

@@ -1,0 +1,4 @@
+//! The text reports of runs.
+
+mod findings;
+mod snapshots;

@@ -1,0 +1,307 @@
+//! Dependencies are as `docs/architecture.md` says: a module uses lower layers only, and no run depends on the outside
+//! world.
+
+mod circles;
+mod folders;
+mod hidden;
+mod source;
+
+use std::collections::BTreeSet;
+use std::path::PathBuf;
+use std::sync::LazyLock;
+
+use circles::Files;
+
+use crate::support;
+
+/// The layers from the lowest to the highest, each with its modules.
+const LAYERS: [&[&str]; 10] = [
+    &["kernel"],
+    &["host"],
+    &["fault"],
+    &["store", "call"],
+    &["load", "service"],
+    &["check"],
+    &["scenario", "import"],
+    &["explore"],
+    &["report", "property", "course"],
+    &["cli", "playground", "prelude", "tokio"],
+];
+
+/// Modules that may use a module of their own layer.
+const NEIGHBOURS: [(&str, &str); 1] = [("property", "report")];
+
+/// Modules that may not use a module of a lower layer: clients and checkers know no store, stores know no fault.
+const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
+
+/// The modules that may use a crate; `docs/dependencies.md` has the reasons.
+const CRATES: [(&str, &[&str]); 18] = [
+    ("libm", &["kernel", "call", "service", "explore", "report"]),
+    ("rand_chacha", &["kernel"]),
+    ("petgraph", &["host", "check", "scenario"]),
+    ("serde", &["scenario", "import", "explore", "report", "course", "cli", "playground"]),
+    ("serde_json", &["scenario", "import", "explore", "report", "property", "course", "cli", "playground"]),
+    ("proptest", &["property"]),
+    ("hdrhistogram", &["explore"]),
+    ("strsim", &["scenario"]),
+    ("tempfile", &["property"]),
+    ("clap", &["cli"]),
+    ("clap_complete", &["cli"]),
+    ("clap_mangen", &["cli"]),
+    ("quick_xml", &["cli"]),
+    ("csv", &["cli"]),
+    ("ctrlc", &["cli"]),
+    ("indicatif", &["cli"]),
+    ("annotate_snippets", &["cli"]),
+    ("mimalloc", &[]),
+];
+
+/// The highest layer that takes part in a run: up to here everything depends on the scenario and the seed alone.
+const TOP_OF_RUN: usize = 6;
+
+/// What these layers may not mention.
+const OUTSIDE_WORLD: [&[&str]; 15] = [
+    &["std", "fs"],
+    &["std", "env"],
+    &["std", "net"],
+    &["std", "thread"],
+    &["std", "process"],
+    &["std", "time", "Instant"],
+    &["std", "time", "SystemTime"],
+    &["HashMap"],
+    &["HashSet"],
+    &["RandomState"],
+    &["println", "!"],
+    &["eprintln", "!"],
+    &["print", "!"],
+    &["eprint", "!"],
+    &["dbg", "!"],
+];
+
+fn layer(module: &str) -> Option<usize> {
+    LAYERS.iter().position(|modules| modules.contains(&module))
+}
+
+/// The forbidden dependencies in the code of a source, whose path in the crate is `place`.
+fn violations(place: &[String], code: &str) -> Vec<String> {
+    let module = place[0].as_str();
+    let mine = layer(module).unwrap_or_else(|| panic!("{module} is in no layer"));
+    let mut found = BTreeSet::new();
+    for path in source::paths(code) {
+        let joined = path.join("::");
+        if let Some(other) = module_of(place, &path)
+            && let Some(theirs) = layer(&other)
+        {
+            let pair = (module, other.as_str());
+            let allowed =
+                other == module || theirs < mine && !STRANGERS.contains(&pair) || NEIGHBOURS.contains(&pair);
+            if !allowed {
+                found.insert(format!("{module} uses {other}: {joined}"));
+            }
+        }
+        let outside = |banned: &&[&str]| path.windows(banned.len()).any(|part| *part == **banned);
+        if mine <= TOP_OF_RUN && OUTSIDE_WORLD.iter().any(outside) {
+            found.insert(format!("{module} depends on the outside world: {joined}"));
+        }
+        let in_crate = CRATES.iter().find(|(name, _)| *name == path[0]);
+        if path.len() > 1 && in_crate.is_some_and(|(_, modules)| !modules.contains(&module)) {
+            found.insert(format!("{module} uses the crate {joined}"));
+        }
+    }
+    found.into_iter().collect()
+}
+
+/// The module of a layer to which a path in the source at `place` leads, if any.
+fn module_of(place: &[String], path: &[String]) -> Option<String> {
+    let ups = path.iter().take_while(|part| *part == "super").count();
+    let leads_to_root = path[0] == "crate" || ups > 0 && ups >= place.len();
+    let first = if path[0] == "crate" { 1 } else { ups };
+    path.get(first).filter(|_| leads_to_root).cloned()
+}
+
+/// A source of the library.
+struct Source {
+    file: PathBuf,
+    /// Its path in the crate: `["host", "disk", "image"]`.
+    place: Vec<String>,
+    code: String,
+}
+
+/// Every source of the library, without tests.
+fn sources() -> &'static [Source] {
+    static SOURCES: LazyLock<Vec<Source>> = LazyLock::new(read_sources);
+    &SOURCES
+}
+
+fn read_sources() -> Vec<Source> {
+    let root = support::root().join("src");
+    let mut tests: BTreeSet<Vec<String>> = BTreeSet::new();
+    let mut sources = Vec::new();
+    for file in support::files_with_extension(&root, "rs") {
+        let relative = file.strip_prefix(&root).expect("a file of src").with_extension("");
+        let mut place: Vec<_> = relative.iter().map(|part| part.to_string_lossy().into_owned()).collect();
+        if place.last().is_some_and(|last| last == "mod" || last == "lib") {
+            place.pop();
+        }
+        if place.is_empty() || place == ["main"] {
+            continue;
+        }
+        let text = std::fs::read_to_string(&file).expect("a readable source");
+        let (code, test_modules) = source::without_tests(&source::code(&text));
+        tests.extend(test_modules.into_iter().map(|name| [place.clone(), vec![name]].concat()));
+        let is_package = root.join(&place[0]).join("Cargo.toml").exists();
+        let code = if is_package { in_one_crate(&place[0], &code) } else { code };
+        sources.push(Source { file, place, code });
+    }
+    sources.retain(|source| !(1..=source.place.len()).any(|depth| tests.contains(&source.place[..depth])));
+    sources
+}
+
+/// The code of a package with the paths that it would have as a module of `partita`.
+fn in_one_crate(module: &str, code: &str) -> String {
+    code.replace("crate::", &format!("crate::{module}::")).replace("partita_", "crate::")
+}
+
+#[test]
+fn modules_use_lower_layers_only() {
+    let sources = sources();
+    let modules: BTreeSet<_> = sources.iter().map(|source| source.place[0].as_str()).collect();
+    assert!(sources.len() > 80 && modules.len() >= 10, "these sources are not the library: {modules:?}");
+    let wrong: Vec<_> = sources
+        .iter()
+        .flat_map(|source| violations(&source.place, &source.code).into_iter().map(|what| (&source.file, what)))
+        .map(|(file, what)| format!("{}: {what}", file.display()))
+        .collect();
+    assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
+}
+
+/// The modules whose files use each other in one direction only.
+const IN_ONE_DIRECTION: [&str; 7] = ["cli", "explore", "fault", "import", "property", "report", "scenario"];
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn files_use_each_other_in_one_direction() {
+    let sources = sources();
+    let circles = Files::new(sources.iter().map(|source| (&source.place, source.code.as_str()))).circles();
+    let is_ruled = |circle: &&Vec<String>| {
+        circle.iter().any(|file| IN_ONE_DIRECTION.contains(&file.split('/').next().unwrap_or_default()))
+    };
+    let wrong: Vec<_> = circles.iter().filter(is_ruled).map(|circle| circle.join(", ")).collect();
+    assert!(wrong.is_empty(), "these files use each other in a circle:\n{}", wrong.join("\n"));
+}
+
+#[test]
+fn circles_are_found_through_exports() {
+    let check = |files: &[(&str, &str)], expected: &[&str]| {
+        let place = |name: &str| name.split('/').map(str::to_owned).collect::<Vec<_>>();
+        let files: Vec<_> = files.iter().map(|(name, code)| (place(name), *code)).collect();
+        let circles = Files::new(files.iter().map(|(place, code)| (place, *code))).circles();
+        assert_eq!(circles.iter().map(|circle| circle.join(" ")).collect::<Vec<_>>(), expected);
+    };
+    let front = ("a", "mod b; mod c; pub use b::B; use c::f; fn g() {}");
+    check(&[front, ("a/b", "pub struct B;"), ("a/c", "use super::B; pub fn f() {}")], &[]);
+    check(&[front, ("a/b", "pub struct B;"), ("a/c", "use super::g; pub fn f() {}")], &["a a/c"]);
+    check(&[front, ("a/b", "use crate::a::c::f; pub struct B;"), ("a/c", "pub fn f() -> super::B {}")], &["a/b a/c"]);
+}
+
+#[test]
+fn forbidden_dependencies_are_found() {
+    let check = |place: &str, code: &str, expected: &[&str]| {
+        let place: Vec<_> = place.split("::").map(str::to_owned).collect();
+        let (code, _) = source::without_tests(&source::code(code));
+        assert_eq!(violations(&place, &code), expected, "{code}");
+    };
+    check("host::life", "use crate::kernel::Time;", &[]);
+    check("kernel::time", "use crate::host::Node;", &["kernel uses host: crate::host::Node"]);
+    check("kernel", "fn f() -> crate::report::Story { }", &["kernel uses report: crate::report::Story"]);
+    check(
+        "fault",
+        "use crate::{host::Node, load::{Load, Keys}};",
+        &["fault uses load: crate::load::Keys", "fault uses load: crate::load::Load"],
+    );
+    check("store::single", "use super::super::call::Driver;", &["store uses call: super::super::call::Driver"]);
+    check("store::single::log", "use super::super::protocol::Protocol;", &[]);
+    check("store", "use crate::call;", &["store uses call: crate::call"]);
+    check("check", "crate::store::Single::REPLICAS;", &["check uses store: crate::store::Single::REPLICAS"]);
+    check("cli::run", "use crate::explore::sweep; use std::fs; println!()", &[]);
+    check("scenario", "std::env::var()", &["scenario depends on the outside world: std::env::var"]);
+    check(
+        "load",
+        "use std::collections::{BTreeMap, HashMap};",
+        &["load depends on the outside world: std::collections::HashMap"],
+    );
+    check("check", "dbg!(1)", &["check depends on the outside world: dbg::!"]);
+    check("host", "use std::time::{Duration, Instant};", &["host depends on the outside world: std::time::Instant"]);
+    check("check", "serde_json::json!({})", &["check uses the crate serde_json::json::!"]);
+    check("report", "use clap::Parser;", &["report uses the crate clap::Parser"]);
+    check("kernel", "/// See [`crate::host`]\n// std::fs::read\nfn f() { \"std::env::var\"; }", &[]);
+    check("kernel", "#[cfg(test)]\nmod tests { use crate::host::Node; }", &[]);
+}
+
+/// The types whose `Message` leaves its size to the default.
+fn unsized_messages(code: &str) -> Vec<&str> {
+    let impls = code.split("Message for ").skip(1);
+    let without =
+        impls.filter(|text| !text.split("\nimpl").next().is_some_and(|body| body.contains("fn size_bytes")));
+    without.filter_map(|text| text.split_whitespace().next()).collect()
+}
+
+#[test]
+fn messages_have_the_same_size_on_every_platform() {
+    assert_eq!(unsized_messages("impl Message for A { fn kind() {} }\nimpl B { fn size_bytes() {} }"), ["A"]);
+    let sources = sources();
+    assert!(
+        sources.iter().filter(|source| source.code.contains("Message for ")).count() > 4,
+        "no messages are found"
+    );
+    for source in sources {
+        assert_eq!(unsized_messages(&source.code), [""; 0], "{}: state size_bytes", source.file.display());
+    }
+}
+
+/// The lines of a source that name one of these kinds of service, outside comments and the tests at its end.
+fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
+    let lines = text.lines().map(str::trim).take_while(|line| *line != "mod tests {");
+    let names = |line: &&str| {
+        let forms = |kind: &&str| [format!("\"{kind}\""), format!("/{kind}/")];
+        !line.starts_with("//") && kinds.iter().flat_map(forms).any(|form| line.contains(&form))
+    };
+    lines.filter(names).collect()
+}
+
+/// Where such a word has another meaning, or is part of an example.
+const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
+    ("scenario/format/clients", "single"),
+    ("scenario/format/network", "queue"),
+    ("scenario/format/faults/links", "queue"),
+    ("scenario/format/expectations/standard", "queue"),
+    ("scenario/format/chaos/page", "majority_register"),
+    ("import/meaning", "queue"),
+    ("check/expectation", "queue"),
+    ("fault/links", "queue"),
+    ("report/trace/stored_spans", "queue"),
+    ("report/trace/stored_spans", "lock"),
+    ("import/meaning", "lock"),
+    ("scenario/format/machine", "queue"),
+];
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn only_its_own_files_know_the_name_of_a_kind() {
+    let sample = "// \"queue\"\nlet a = resolved[\"queue\"];\npointer(\"/a/cache/ttl\");\nmod tests {\n\"queue\"";
+    assert_eq!(mentions_of_kinds(sample, &["queue", "cache"]).len(), 2);
+    let registry = partita::scenario::Registry::standard();
+    let mut wrong = Vec::new();
+    for source in sources() {
+        let place = source.place.join("/");
+        // The lessons and bundled scenarios are files and commands of a user.
+        if ["store", "service", "course"].contains(&&*source.place[0]) || place.starts_with("scenario/format/kinds") {
+            continue;
+        }
+        let kinds = registry.names().map(|(kind, _)| kind).filter(|kind| !NOT_ABOUT_KINDS.contains(&(&place, kind)));
+        let text = std::fs::read_to_string(&source.file).expect("a readable source");
+        let lines = mentions_of_kinds(&text, &kinds.collect::<Vec<_>>());
+        wrong.extend(lines.into_iter().map(|line| format!("{place}: {line}")));
+    }
+    assert!(wrong.is_empty(), "ask the `Declaration` of the service instead:\n{}", wrong.join("\n"));
+}

@@ -1,0 +1,41 @@
+//! The generated pages of the manual are what the program prints.
+
+use crate::support::assert_current;
+use crate::support::program::Folder;
+
+#[track_caller]
+fn assert_printed(page: &str, command: &str) {
+    let printed = Folder::new(&format!("generated-{page}")).run(command, 0);
+    assert_current(&format!("docs/{page}"), &printed.stdout);
+}
+
+#[test]
+fn the_catalogue_is_current() {
+    assert_printed("catalogue.md", "list --markdown");
+}
+
+#[test]
+fn the_pages_of_faults_are_what_is_printed() {
+    assert_printed("fault-families.md", "list --faults");
+    assert_printed("chaos-families.md", "list --chaos");
+}
+
+#[test]
+fn the_page_of_points_is_what_is_printed() {
+    assert_printed("points.md", "list --points");
+}
+
+#[test]
+fn the_committed_schema_is_what_is_printed() {
+    assert_printed("scenario.schema.json", "schema");
+}
+
+#[test]
+fn the_committed_reference_is_what_is_printed() {
+    assert_printed("scenario-reference.md", "schema --markdown");
+}
+
+#[test]
+fn the_committed_course_is_what_is_printed() {
+    assert_printed("workshop.md", "learn --markdown");
+}

@@ -1,0 +1,10 @@
+//! The repository itself: its layers, its manual, its generated files and its workflows.
+
+mod architecture;
+mod contributing;
+mod generated;
+mod kinds;
+mod manual;
+#[cfg(unix)]
+mod release;
+mod test_layout;

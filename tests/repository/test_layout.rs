@@ -1,0 +1,51 @@
+//! No test is left out by accident.
+
+use std::path::{Path, PathBuf};
+
+use crate::support::{files_with_extension, relative_name, root, text_of};
+
+/// The files whose assertions need all of their many runs.
+const ONLY_SLOW: [&str; 3] = ["tests/faults/touched.rs", "tests/scenarios/papers.rs", "tests/services/strategies.rs"];
+
+/// Returns the file that has to declare the modules in a folder.
+fn parent_module(folder: &Path) -> PathBuf {
+    let candidates = [folder.join("main.rs"), folder.with_extension("rs")];
+    candidates.into_iter().find(|file| file.exists()).unwrap_or_else(|| folder.join("mod.rs"))
+}
+
+#[test]
+fn every_file_of_tests_is_compiled() {
+    let manifest = text_of("Cargo.toml");
+
+    for file in files_with_extension("tests", "rs") {
+        if manifest.contains(&format!("path = \"{}\"", relative_name(&file, root()))) {
+            continue;
+        }
+
+        let module = if file.ends_with("mod.rs") { file.parent().expect("a folder") } else { &file };
+        let declaration = format!("mod {};", module.file_stem().expect("a name").display());
+        let parent = parent_module(module.parent().expect("a folder"));
+        assert!(text_of(&parent).contains(&declaration), "add `{declaration}` to {}", parent.display());
+    }
+}
+
+#[test]
+fn the_quick_tier_omits_no_file_unnoticed() {
+    let mut skipped = Vec::new();
+
+    for file in files_with_extension("tests", "rs") {
+        let text = text_of(&file);
+        let attributes: Vec<_> = text.lines().map(str::trim).filter(|line| line.starts_with("#[")).collect();
+        let tests = attributes.iter().filter(|line| **line == "#[test]").count();
+        let ignored = attributes.iter().filter(|line| line.contains("ignore")).count();
+
+        if tests > 0 && tests == ignored {
+            skipped.push(relative_name(&file, root()));
+        }
+    }
+
+    assert_eq!(
+        skipped, ONLY_SLOW,
+        "`cargo test` should run something of each file; use `by_tier`, or add the file to ONLY_SLOW"
+    );
+}

@@ -1,0 +1,19 @@
+//! What the tests of all subjects share.
+
+mod files;
+mod generated;
+mod parallel;
+pub mod program;
+mod results;
+mod scenarios;
+mod tier;
+
+pub use files::{files_below, files_with_extension, relative_name, root, scratch, text_of};
+pub use generated::assert_current;
+pub use parallel::in_parallel;
+pub use results::{check, figure};
+pub use scenarios::{
+    bundled, bundled_document, bundled_file, bundled_names, document, read, read_document, read_path, read_with, run,
+    run_file, run_file_traced, run_traced, try_read, try_read_with,
+};
+pub use tier::by_tier;

@@ -1,0 +1,17 @@
+//! Looks up the results of a run by name.
+
+use partita::check::{Check, Quantity, Subject};
+use partita::scenario::Run;
+
+#[track_caller]
+pub fn check<'r>(run: &'r Run, name: &str) -> &'r Check {
+    let Some(check) = run.checks.iter().find(|check| check.name == name) else {
+        panic!("there is no check {name} among {:?}", run.checks);
+    };
+    check
+}
+
+/// Returns a figure of a client or service, if the run has it.
+pub fn figure(run: &Run, name: &str, subject: &Subject) -> Option<Quantity> {
+    run.figures.iter().find(|figure| figure.name == name && figure.subject == *subject).map(|figure| figure.quantity)
+}
