@@ -149,3 +149,30 @@ fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
     assert_eq!(judge(json!({ "at_most": "60%", "each": true })).verdict, Verdict::Holds);
     assert_eq!(judge(json!({ "at_most": "50%", "each": false })), mean);
 }
+
+#[test]
+fn a_message_whose_delivery_was_lost_waits_before_its_poll_times_out() {
+    let services = json!({
+        "api": { "queue": {} },
+        "workers": { "handler": { "replicas": 1, "from": { "queue": "api", "at_once": 2 }, "steps": [{ "call": "db" }] } },
+        "db": { "single": {} },
+    });
+    let mut parts = json!({
+        "duration": "15s", "settle": "1s",
+        "clients": { "operations": script("write", &[1_000, 2_000]) },
+        "hypothesis": { "always": [{ "of": "api", "waited": { "at_most": "5s" } }] },
+    });
+    assert_eq!(run(&services, &parts).verdict, Verdict::Holds);
+
+    parts["faults"] = json!([{ "partition": { "groups": [["api-0"], ["workers-0"]], "at": "1s", "for": "150ms" } }]);
+    let cut = run(&services, &parts);
+
+    // The first message is stored just after 1 s, and still waits when the run ends at 16 s.
+    assert!((14.9..=15.0).contains(&waited(&cut)), "{}", waited(&cut));
+    assert!(matches!(cut.verdict, Verdict::Refuted(_)), "{:?}", cut.checks);
+    let explanation = &check(&cut, "waited:api").explanation;
+    assert!(
+        explanation.contains("reached no worker") && explanation.contains("was cut off from api-0"),
+        "{explanation}"
+    );
+}

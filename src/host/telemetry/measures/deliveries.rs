@@ -14,6 +14,8 @@ use crate::{CallError, CallId, NodeId, QueuedRequest, Reply, RequestId};
 pub(super) struct Worker {
     node: NodeId,
     incarnation: u64,
+    /// The call whose reply carries the message.
+    poll: CallId,
     pub(super) receipt: u64,
 }
 
@@ -32,7 +34,8 @@ impl Core {
         let last = messages.last_delivery.take().filter(|last| last.at == now);
         let Some(message) = last.and_then(|last| messages.all.get_mut(&last.message)) else { return };
         let (node, receipt) = (poll.from, delivery.receipt);
-        message.worker = Some(Worker { node, incarnation: self.parts[node.0 as usize].incarnation, receipt });
+        message.worker =
+            Some(Worker { node, incarnation: self.parts[node.0 as usize].incarnation, poll: poll.call, receipt });
         if self.calls.is_open(poll.call) {
             messages.abandoned.remove(&receipt);
             self.measures.deliveries.insert(poll.call, (queue, receipt));
@@ -70,10 +73,14 @@ impl Core {
         }
     }
 
-    /// Whether the worker of a delivery has died, has never got the message, or has given it up.
-    pub(super) fn is_abandoned(&self, queue: NodeId, Worker { node, incarnation, receipt }: Worker) -> bool {
+    /// Whether the worker of a delivery has died, has not got the message, or has given it up.
+    pub(super) fn is_abandoned(&self, queue: NodeId, Worker { node, incarnation, poll, receipt }: Worker) -> bool {
         let messages = self.measures.messages.get(&self.nodes[queue.0 as usize].service);
-        self.parts[node.0 as usize].incarnation != incarnation
+
+        // If the network has lost the reply, the poll stays open until its timeout.
+        let is_undelivered = self.measures.deliveries.get(poll).is_some();
+        is_undelivered
+            || self.parts[node.0 as usize].incarnation != incarnation
             || messages.is_some_and(|messages| messages.abandoned.contains(&receipt))
     }
 }

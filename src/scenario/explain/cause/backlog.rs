@@ -13,6 +13,8 @@ pub(crate) struct Message {
     pub(crate) serve: usize,
     pub(crate) deliveries: Vec<usize>,
     pub(crate) arrived: Time,
+    /// The time at which the source first sent the message to a worker, if no worker got it from that attempt.
+    pub(crate) sent_in_vain: Option<Time>,
     /// The end of the last delivery, or the end of the run if there was none.
     pub(crate) ended: Time,
 }
@@ -72,13 +74,25 @@ impl Explainer<'_> {
                 serve,
                 deliveries,
                 arrived: span.start,
+                sent_in_vain: self.sent_in_vain(serve),
                 ended,
             })
         };
         let mut messages: Vec<_> = (0..spans.len()).filter_map(message).collect();
         // A message that was passed over is a duplicate, has expired, or is for other workers.
         let last = messages.iter().rfind(|it| !it.deliveries.is_empty()).map_or(0, |it| it.serve);
-        messages.retain(|message| !message.deliveries.is_empty() || message.serve >= last);
+        messages.retain(|message| {
+            !message.deliveries.is_empty() || message.sent_in_vain.is_some() || message.serve >= last
+        });
         Backlog { messages, workers, member: None }
+    }
+
+    /// A message's time in the queue ends when the source sends it. A delivery follows only if a worker gets it.
+    fn sent_in_vain(&self, serve: usize) -> Option<Time> {
+        let children = self.trees.children(serve).map(|child| &self.trees.all()[child]);
+        let mut stages = children.filter(|span| matches!(span.kind, SpanKind::Queued | SpanKind::Delivery));
+
+        let queued = stages.next().filter(|span| span.kind == SpanKind::Queued)?;
+        stages.next().is_none_or(|span| span.kind == SpanKind::Queued).then_some(queued.end)
     }
 }

@@ -18,6 +18,7 @@ const FEWEST: usize = 10;
 const ONSET: Span = Span::from_millis(200);
 
 const SILENT_MEMBER: &str = "; a group waits for a silent member until its `session_timeout`";
+const SILENT_WORKER: &str = "; a queue waits for a silent worker until its `visibility_timeout`";
 
 impl Account<'_, '_> {
     /// Explains the message of a source that took these workers longest in the phase.
@@ -108,6 +109,14 @@ impl Account<'_, '_> {
         if let Some(stop) = self.stopped_worker(backlog, message, wait) {
             return Some(stop);
         }
+        if let Some(sent) = message.sent_in_vain.filter(|&sent| first.since(sent).times(2) >= message.age()) {
+            let lost = text!(
+                "A delivery that the queue sent at {} reached no worker{}.",
+                rounded_instant(sent),
+                SILENT_WORKER
+            );
+            return Some(lost.then(self.stopped_worker(backlog, message, (sent, sent))));
+        }
         let during = |(from, to): (Time, Time)| -> Vec<usize> {
             backlog.deliveries().filter(|&it| (from..=to).contains(&spans[it].start)).collect()
         };
@@ -194,7 +203,7 @@ impl Account<'_, '_> {
         };
         let rule = match self.is_of_group(backlog) {
             true => SILENT_MEMBER,
-            false => "; a queue waits for a silent worker until its `visibility_timeout`",
+            false => SILENT_WORKER,
         };
         Some(Text::from(kill).then(text!("The next delivery came {} later{}.", rounded(gap), rule)))
     }
