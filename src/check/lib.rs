@@ -44,6 +44,8 @@ pub use anomaly::may_be_one;
 pub use any_model::AnyModel;
 pub use conflicts::conflicting_reads;
 pub use consistency::{Consistency, Consistent, Guarantees, KAtomic, Recent, least_delay};
+#[doc(hidden)]
+pub use contracts::eventual_counters;
 pub use contracts::{
     BankAnomaly, BankReport, CounterReport, ElementFate, GENERATE, LongForks, MutualExclusion, OutOfBounds,
     QueueAnomaly, QueueLimits, QueueReport, SetElement, SetReport, UniqueIds, bank, counter_bounds, long_forks,

@@ -10,6 +10,7 @@ mod memo;
 mod object;
 mod search;
 mod sequential;
+mod twins;
 mod witness;
 mod zones;
 

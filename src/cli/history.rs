@@ -6,6 +6,7 @@ mod found;
 mod isolation;
 mod judged;
 mod told;
+mod vacuity;
 mod workers;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -52,7 +53,8 @@ pub(super) struct HistoryArguments {
     /// For all objects: linearizable, sequential. For registers also causal, read-atomic, read-committed, session guarantees
     /// (read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads; several with "+"), k-atomic=K,
     /// delta-atomic=DURATION. For registers, sets and logs durable: acknowledged writes are present in the last read. For counters
-    /// bounds: each reading lies between the certain and the possible sum. For locks and mutexes mutual-exclusion: a lock has one
+    /// bounds: each reading lies between the certain and the possible sum; eventual: the final read of each process has all
+    /// acknowledged additions. For locks and mutexes mutual-exclusion: a lock has one
     /// holder at a time, and fencing tokens grow. For transactions an isolation level: serializable, repeatable-read,
     /// snapshot-isolation, read-committed, read-uncommitted; strong-session-LEVEL also keeps the order of sessions, strong-LEVEL
     /// and strict-serializable that of real time; or causal, read-atomic. The models queue, unique-ids, set-full, bank and
@@ -161,7 +163,7 @@ struct NamedModel {
 
 fn goal(text: &str) -> Result<NamedModel, String> {
     let of_transactions = criterion(text);
-    let is_contract = [BOUNDS, DURABLE, MUTUAL_EXCLUSION].contains(&text);
+    let is_contract = [BOUNDS, EVENTUAL, DURABLE, MUTUAL_EXCLUSION].contains(&text);
     let of_operations = match consistency(text) {
         Ok(consistency) => Some(consistency),
         Err(why) if of_transactions.is_none() && !is_contract => return Err(why),
@@ -172,6 +174,8 @@ fn goal(text: &str) -> Result<NamedModel, String> {
 
 /// The --consistency value that checks a counter's bounds instead of linearizability.
 const BOUNDS: &str = "bounds";
+/// The --consistency value that checks only the final reads of a counter.
+const EVENTUAL: &str = "eventual";
 /// The --consistency value that checks registers, sets and logs for lost writes.
 const DURABLE: &str = "durable";
 /// The --consistency value that checks locks for mutual exclusion.
@@ -270,7 +274,7 @@ impl ModelName {
                 "linearizable, sequential, causal, read-atomic, read-committed, read-your-writes, monotonic-reads, \
                  monotonic-writes, writes-follow-reads, k-atomic=K, delta-atomic=DURATION, durable"
             }
-            Self::Counter => "linearizable, sequential, bounds",
+            Self::Counter => "linearizable, sequential, bounds, eventual",
             Self::Set | Self::AppendLog => "linearizable, sequential, durable",
             Self::FifoQueue | Self::Kv | Self::MultiRegister => "linearizable, sequential",
             Self::Lock | Self::Mutex => "linearizable, sequential, mutual-exclusion",
@@ -416,6 +420,7 @@ impl HistoryArguments {
         let contract = match (goal.text.as_str(), objects) {
             // A counter treats nil as 0.
             (BOUNDS, ObjectKind::Counter) => Some(Contract::Bounds(self.initial.parse().unwrap_or(0))),
+            (EVENTUAL, ObjectKind::Counter) => Some(Contract::Eventual(self.initial.parse().unwrap_or(0))),
             (DURABLE, ObjectKind::Register | ObjectKind::Set | ObjectKind::Log) => Some(Contract::Durable),
             (MUTUAL_EXCLUSION, ObjectKind::Lock | ObjectKind::Mutex) => Some(Contract::MutualExclusion),
             _ => None,
@@ -465,8 +470,11 @@ impl HistoryArguments {
                 Said::Transactions(judged.map_err(|error| refused(error.to_string()))?)
             }
         };
-        let vacuous = vacuous(&imported.history, self.model.objects());
+        let vacuous = vacuity::untested_reason(&imported.history, self.model.objects(), &said);
         let mut hints = self.hints(&said, &imported.history);
+        if said.holds() && vacuous.is_none() {
+            hints.extend(vacuity::note_on_missing_writes(&imported.history));
+        }
         let names_durations = matches!(
             task,
             Inquiry::Operations(Consistency::DeltaAtomic(_))
@@ -519,21 +527,6 @@ impl HistoryArguments {
             }
             (_, initial) => of(&Register { initial: initial.clone() }, consistency, history, budget),
         }
-    }
-}
-
-/// Returns the reason why a history tests nothing, if so. A failed export or a service that never answered leaves such a
-/// history.
-fn vacuous(history: &History, kind: ObjectKind) -> Option<String> {
-    let of_model = || history.operations.iter().filter(|operation| kind.has(&operation.request));
-    if history.operations.is_empty() {
-        Some("the file has no operation, so nothing was tested".to_owned())
-    } else if of_model().next().is_none() {
-        Some(format!("none of its operations applies to a {}, so nothing was tested", kind.name()))
-    } else if !of_model().any(|operation| operation.outcome.is_answered()) {
-        Some("no operation was answered, so nothing was tested".to_owned())
-    } else {
-        None
     }
 }
 

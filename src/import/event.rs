@@ -148,6 +148,8 @@ impl ImportedEvent {
         };
         let time = match fields.take("time").map(|form| form.value) {
             Some(Edn::Integer(time)) => u64::try_from(time).ok(),
+            // Some exports write 64-bit integers as strings.
+            Some(Edn::Text(time)) => time.parse::<i64>().ok().and_then(|time| u64::try_from(time).ok()),
             _ => None,
         };
         let reason = fields.take("error").or_else(|| fields.take("exception")).map(|form| match form.value {

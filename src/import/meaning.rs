@@ -64,7 +64,7 @@ impl Meaning {
             (Counter, "add") => Request::Add { key, delta: integer(value)? },
             (Counter, "inc" | "increment") => Request::Add { key, delta: one_or(value)? },
             (Counter, "dec" | "decrement") => Request::Add { key, delta: negated(value)? },
-            (Set, "add" | "insert") => Request::Insert { key, element: self.words.element(value) },
+            (Set, "add" | "insert" | "broadcast") => Request::Insert { key, element: self.words.element(value) },
             (Log | KeyValue, "append") => Request::Append { key, element: self.words.element(value) },
             (KeyValue, "put" | "write" | "w") => Request::Write { key, value: Value::Int(self.words.element(value)) },
             (Queue, "enqueue") if value.value == Edn::Nil => {
@@ -319,7 +319,7 @@ impl ObjectKind {
         match self {
             Self::Register => ":read, :write, :cas",
             Self::Counter => ":read, :add, :inc, :dec",
-            Self::Set => ":read, :add",
+            Self::Set => ":read, :add, :broadcast",
             Self::Log => ":read, :append",
             Self::Queue => ":enqueue, :dequeue, :drain",
             Self::Lock | Self::Mutex => ":acquire, :release",

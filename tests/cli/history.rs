@@ -27,7 +27,7 @@ fn each_file_gets_a_line_and_the_gravest_decides() {
         "stale.edn: refuted (2 operations): On k0: p1-2 reads nil (2ns to 3ns), but 3 was written and acknowledged";
     assert!(printed.stdout.contains(expected), "{}", printed.stdout);
     folder.check("history stale.edn --consistency sequential", 0, "stale.edn: holds", "");
-    folder.check("history stale.edn --nil unknown", 0, "stale.edn: holds", "");
+    folder.check("history stale.edn --nil unknown", 3, "stale.edn: unknown (2 operations): no read was answered", "");
     folder.check(
         "history fine.edn --initial 3 --consistency read-your-writes+monotonic-reads",
         3,
@@ -103,7 +103,7 @@ fn objects_are_what_they_are_said_to_be() {
     check("--model unique-ids", 0, &[("generate", "t7"), ("generate", "t8")], "holds");
     check("--model unique-ids", 1, &[("generate", "t7"), ("generate", "t7")], "got an id that was already issued");
     check("--model counter --consistency bounds --initial 5", 0, &[("add", "1"), ("read", "6")], "holds");
-    check("--model counter --consistency bounds", 1, &[("add", "1"), ("read", "3")], "put the sum between 1 and 1");
+    check("--model counter --consistency bounds", 1, &[("add", "1"), ("read", "3")], "put the sum at 1");
 }
 
 #[test]
@@ -131,6 +131,8 @@ fn a_line_shows_how_far_it_went_well_and_what_cannot_follow() {
     assert_eq!(*prefix, "  Valid prefix: 1 operation, which leaves 3. This cannot follow:");
     assert!(stuck.starts_with("    p1-2 reads nil ("), "{stuck}");
     assert!(nil.ends_with("if nil means an unknown value, as in Knossos, add --nil unknown."), "{nil}");
+    let fresh_read = "\n{:process 2, :type :invoke, :f :read}\n{:process 2, :type :ok, :f :read, :value 3}";
+    folder.write("stale.edn", folder.read("stale.edn") + fresh_read);
     let printed = folder.run("history stale.edn --nil unknown", 0);
     assert!(!printed.stdout.contains("--nil"), "{}", printed.stdout);
 }
@@ -406,7 +408,7 @@ fn bad_usage_is_said() {
     };
     undefined("mutex", "causal", "linearizable, sequential, mutual-exclusion\n");
     undefined("lock", "durable", "linearizable, sequential, mutual-exclusion\n");
-    undefined("counter", "read-your-writes", "linearizable, sequential, bounds\n");
+    undefined("counter", "read-your-writes", "linearizable, sequential, bounds, eventual\n");
     undefined("cas-register", "bounds", "linearizable, sequential, causal, read-atomic, read-committed, read-your");
     undefined("register", "serializable", "linearizable, sequential, causal");
     undefined("set", "mutual-exclusion", "linearizable, sequential, durable\n");

@@ -18,7 +18,10 @@ fn a_folder_that_a_test_or_a_run_left_has_one_history() {
     let test = "etcd/20260101T000000";
     folder
         .write(&format!("{test}/history.edn"), &history)
-        .write(&format!("{test}/history.txt"), "0\t:invoke\t:write\t4\n0\t:ok\t:write\t4\n")
+        .write(
+            &format!("{test}/history.txt"),
+            "0\t:invoke\t:write\t4\n0\t:ok\t:write\t4\n1\t:invoke\t:read\tnil\n1\t:ok\t:read\t4\n",
+        )
         .write(&format!("{test}/results.edn"), "{:linear {:valid? true}, :valid? true}")
         .write(&format!("{test}/independent/7/history.edn"), &history)
         .write(&format!("{test}/n1/etcd.log"), "listening on port 2379\n")
@@ -32,7 +35,7 @@ fn a_folder_that_a_test_or_a_run_left_has_one_history() {
     for other in ["results.edn", "n1/etcd.log"] {
         folder.check(&format!("history {test}/{other}"), 2, "", &right);
     }
-    folder.check(&format!("history {test}/history.txt"), 0, "history.txt: holds (1 operation)\n", "");
+    folder.check(&format!("history {test}/history.txt"), 0, "history.txt: holds (2 operations)\n", "");
     // The folder of a run, in which the history is there twice as well.
     folder.write("small.json", SMALL).run("run small.json --out run", 0);
     folder.check("history run", 0, "run/history.jsonl: holds (", "");
@@ -232,8 +235,9 @@ fn files_are_read_as_editors_save_them() {
     let folder = Folder::new("recordings-encodings");
     let events = done(0, "write", "\"é\"", "nil") + &done(1, "read", "nil", "\"é\"");
     let log = "INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\tnil\n";
-    let lines = r#"{"id":"a-0","session":0,"intended_ns":0,"invoked_ns":0,"completed_ns":5,"operation":"write","key":0,"outcome":"ok","value":"é"}"#;
-    for (text, operations) in [(events.as_str(), 2), (log, 1), (lines, 1)] {
+    let lines = r#"{"id":"a-0","session":0,"intended_ns":0,"invoked_ns":0,"completed_ns":5,"operation":"write","key":0,"outcome":"ok","value":"é"}
+{"id":"a-1","session":0,"intended_ns":6,"invoked_ns":6,"completed_ns":9,"operation":"read","key":0,"outcome":"ok","found":"é"}"#;
+    for (text, operations) in [(events.as_str(), 2), (log, 1), (lines, 2)] {
         let windows = text.replace('\n', "\r\n");
         let utf16 = format!("\u{feff}{windows}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();
         for saved in [format!("\u{feff}{text}\n\n").into_bytes(), windows.into_bytes(), utf16] {
@@ -243,4 +247,76 @@ fn files_are_read_as_editors_save_them() {
     }
     folder.write("h", b"{:process 0, :type :invoke, :f :write, :value \"\xe9\"}");
     folder.check("history h", 2, "", "error: h:1:48: the file is not UTF-8 text: byte ");
+}
+
+#[test]
+fn a_history_without_an_answered_read_tests_nothing() {
+    let folder = Folder::new("recordings-unread");
+    let unanswered = "{:process 2, :type :invoke, :f :read}\n{:process 2, :type :info, :f :read}\n";
+
+    for (model, function) in [("register", "write"), ("counter", "add"), ("set", "add"), ("append-log", "append")] {
+        folder.write("h.edn", done(0, function, "3", "3") + &done(1, function, "4", "4") + unanswered);
+        folder.check(
+            &format!("history h.edn --model {model}"),
+            3,
+            "unknown (3 operations): no read was answered",
+            "",
+        );
+    }
+    folder.write("h.edn", done(0, "txn", "[[:append 1 2]]", "[[:append 1 2]]"));
+    folder.check("history h.edn --model list-append", 3, "no read was answered", "");
+
+    // A compare-and-set reads too.
+    folder.write("h.edn", done(0, "write", "3", "3") + &done(1, "cas", "[3 4]", "[3 4]") + unanswered);
+    folder.check("history h.edn", 0, "holds (3 operations)\n", "");
+}
+
+#[test]
+fn a_history_without_a_write_gets_a_note() {
+    let folder = Folder::new("recordings-unwritten");
+    folder.write("h.edn", done(0, "read", "nil", "nil") + &done(1, "read", "nil", "nil"));
+    folder.check("history h.edn", 0, "holds (2 operations)\n  No write took effect", "");
+}
+
+#[test]
+fn a_broadcast_is_an_insertion() {
+    let folder = Folder::new("recordings-broadcast");
+    let missed = done(0, "broadcast", "1", "1") + &done(1, "read", "nil", "[]");
+    folder.write("lost.edn", &missed).write("late.edn", missed + &done(1, "read", "nil", "[1]"));
+
+    folder.check("history late.edn --model set-full", 0, "1 element present at the end, 1 of them stale", "");
+    folder.run("history lost.edn --model set-full", 1);
+}
+
+#[test]
+fn an_eventual_counter_is_judged_by_its_final_reads() {
+    let folder = Folder::new("recordings-eventual");
+    let additions = done(0, "add", "1", "1") + &done(1, "add", "2", "2");
+    let apart =
+        additions + &done(0, "read", "nil", "1") + &done(1, "read", "nil", "2") + &done(0, "read", "nil", "3");
+    folder.write("apart.edn", &apart).write("merged.edn", apart + &done(1, "read", "nil", "3"));
+
+    let eventual = "--model counter --consistency eventual";
+    folder.check(&format!("history merged.edn {eventual}"), 0, "2 final reads", "");
+    folder.check(&format!("history apart.edn {eventual}"), 1, "the additions put the sum at 3.", "");
+    folder.check(&format!("history merged.edn {eventual} --initial 10"), 1, "the additions put the sum at 13.", "");
+    folder.run("history merged.edn --model counter --consistency bounds", 1);
+
+    folder.write("silent.edn", folder.read("apart.edn") + "{:process 1, :type :invoke, :f :read}");
+    folder.check(
+        &format!("history silent.edn {eventual}"),
+        0,
+        "1 final read compared with the additions; 1 more got no answer",
+        "",
+    );
+}
+
+#[test]
+fn times_may_be_strings() {
+    let folder = Folder::new("recordings-times-as-text");
+    let events = json!([
+        { "process": 0, "type": "invoke", "f": "read", "time": "3000000" },
+        { "process": 0, "type": "ok", "f": "read", "value": 1, "time": "4000000" },
+    ]);
+    folder.write("h.json", events.to_string()).check("history h.json", 1, "(3ms to 4ms)", "");
 }

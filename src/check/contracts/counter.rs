@@ -8,6 +8,8 @@ use partita_host::{Request, Value};
 use partita_kernel::{Arrange, Time};
 use partita_load::{History, Outcome};
 
+pub(super) const IMPOSSIBLE_SUM: &str = "impossible sum";
+
 /// The result of checking the counters of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
@@ -34,7 +36,7 @@ impl OutOfBounds {
     /// Returns the name of the anomaly: the sum is either impossible or only outside the limits.
     #[must_use]
     pub fn anomaly(&self) -> &'static str {
-        if self.is_possible() { "sum beyond its limits" } else { "impossible sum" }
+        if self.is_possible() { "sum beyond its limits" } else { IMPOSSIBLE_SUM }
     }
 
     fn is_possible(&self) -> bool {
@@ -53,6 +55,7 @@ impl OutOfBounds {
         let told = clause(history, self.operation);
         match self.is_possible() {
             true => text!("{}, which is outside the allowed range.", told),
+            false if least == greatest => text!("{}, but the additions put the sum at {}.", told, Text::data(least)),
             false => text!(
                 "{}, but the additions put the sum between {} and {}.",
                 told,
@@ -90,7 +93,7 @@ impl Sums {
 }
 
 /// Whether all operations on an object are reads or additions.
-fn is_counter(history: &History, operations: &[usize]) -> bool {
+pub(super) fn is_counter(history: &History, operations: &[usize]) -> bool {
     let request = |&index: &usize| &history.operations[index].request;
     operations.iter().map(request).all(|request| matches!(request, Request::Read { .. } | Request::Add { .. }))
 }
@@ -109,50 +112,67 @@ pub(crate) fn judged_sums(
 ) -> (CounterReport, Vec<usize>) {
     let (mut report, mut judged) = (CounterReport::default(), Vec::new());
     for operations in objects(history).into_values().filter(|operations| is_counter(history, operations)) {
-        // Certain additions are recorded at their completion time, possible additions at their invocation time.
-        let [mut more, mut less, mut perhaps_more, mut perhaps_less] = [(); 4].map(|()| Sums::default());
-        let mut sums: Vec<(usize, i64, i64)> = Vec::new();
-        // Nil counts as 0, unless the object has only reads and so may be an unwritten register.
-        let is_added_to = operations.iter().any(|&index| !history.operations[index].request.is_read());
-        for &index in &operations {
-            let operation = &history.operations[index];
-            match (&operation.request, &operation.outcome) {
-                (Request::Read { .. }, Outcome::Ok(Value::Int(sum))) => sums.push((index, *sum, 0)),
-                (Request::Read { .. }, Outcome::Ok(Value::Nil)) if is_added_to => sums.push((index, 0, 0)),
-                (Request::Add { delta, .. }, outcome @ (Outcome::Ok(_) | Outcome::Info(_))) => {
-                    let (certainly, perhaps) =
-                        if *delta > 0 { (&mut more, &mut perhaps_more) } else { (&mut less, &mut perhaps_less) };
-                    perhaps.add(operation.invoked, (*delta).into());
-                    if let Outcome::Ok(told) = outcome {
-                        certainly.add(operation.completed, (*delta).into());
-                        if let Value::Int(sum) = told {
-                            sums.push((index, *sum, *delta));
-                        }
-                    }
-                }
-                _ => {}
-            }
-        }
-        [&mut more, &mut less, &mut perhaps_more, &mut perhaps_less].into_iter().for_each(Sums::sum_up);
-        for (index, sum, own) in sums {
-            let operation = &history.operations[index];
-            let (asked, told) = (operation.invoked, operation.completed);
-            // A sum that an addition returns certainly includes that addition.
-            let (own_more, own_less) = (i128::from(own.max(0)), i128::from(own.min(0)));
-            let least = more.until(|at| at < asked) + perhaps_less.until(|at| at <= told) + own_more;
-            let greatest = perhaps_more.until(|at| at <= told) + less.until(|at| at < asked) + own_less;
-            let possible = (least + i128::from(initial), greatest + i128::from(initial));
-            let is_possible = (possible.0..=possible.1).contains(&sum.into());
-            let is_allowed = at_least.is_none_or(|least| least <= sum) && at_most.is_none_or(|most| sum <= most);
+        for found in sums_with_bounds(history, &operations, initial) {
+            let is_allowed =
+                at_least.is_none_or(|least| least <= found.sum) && at_most.is_none_or(|most| found.sum <= most);
             report.sums += 1;
-            judged.push(index);
-            if !(is_possible && is_allowed) {
-                report.out_of_bounds.push(OutOfBounds { operation: index, sum, possible });
+            judged.push(found.operation);
+            if !(found.is_possible() && is_allowed) {
+                report.out_of_bounds.push(found);
             }
         }
     }
     report.out_of_bounds.arrange_by_key(|sum| sum.operation);
     (report, judged)
+}
+
+/// Returns the impossible sum of one counter that was answered first, if there is one.
+pub(crate) fn first_impossible_sum(history: &History, operations: &[usize], initial: i64) -> Option<OutOfBounds> {
+    let impossible = sums_with_bounds(history, operations, initial).into_iter().filter(|sum| !sum.is_possible());
+    impossible.min_by_key(|sum| history.operations[sum.operation].completed)
+}
+
+/// Returns every sum that the operations on one counter returned, whether or not it lies within its bounds.
+fn sums_with_bounds(history: &History, operations: &[usize], initial: i64) -> Vec<OutOfBounds> {
+    // Certain additions are recorded at their completion time, possible additions at their invocation time.
+    let [mut more, mut less, mut perhaps_more, mut perhaps_less] = [(); 4].map(|()| Sums::default());
+    let mut sums: Vec<(usize, i64, i64)> = Vec::new();
+    // Nil counts as 0, unless the object has only reads and so may be an unwritten register.
+    let is_added_to = operations.iter().any(|&index| !history.operations[index].request.is_read());
+
+    for &index in operations {
+        let operation = &history.operations[index];
+        match (&operation.request, &operation.outcome) {
+            (Request::Read { .. }, Outcome::Ok(Value::Int(sum))) => sums.push((index, *sum, 0)),
+            (Request::Read { .. }, Outcome::Ok(Value::Nil)) if is_added_to => sums.push((index, 0, 0)),
+            (Request::Add { delta, .. }, outcome @ (Outcome::Ok(_) | Outcome::Info(_))) => {
+                let (certainly, perhaps) =
+                    if *delta > 0 { (&mut more, &mut perhaps_more) } else { (&mut less, &mut perhaps_less) };
+                perhaps.add(operation.invoked, (*delta).into());
+                if let Outcome::Ok(told) = outcome {
+                    certainly.add(operation.completed, (*delta).into());
+                    if let Value::Int(sum) = told {
+                        sums.push((index, *sum, *delta));
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    [&mut more, &mut less, &mut perhaps_more, &mut perhaps_less].into_iter().for_each(Sums::sum_up);
+
+    let mut bounded = Vec::with_capacity(sums.len());
+    for (index, sum, own) in sums {
+        let operation = &history.operations[index];
+        let (asked, told) = (operation.invoked, operation.completed);
+        // A sum that an addition returns certainly includes that addition.
+        let (own_more, own_less) = (i128::from(own.max(0)), i128::from(own.min(0)));
+        let least = more.until(|at| at < asked) + perhaps_less.until(|at| at <= told) + own_more;
+        let greatest = perhaps_more.until(|at| at <= told) + less.until(|at| at < asked) + own_less;
+        let possible = (least + i128::from(initial), greatest + i128::from(initial));
+        bounded.push(OutOfBounds { operation: index, sum, possible });
+    }
+    bounded
 }
 
 /// Returns the operations on the objects that got additions and also other changes. [`counter_bounds`] skips these objects.

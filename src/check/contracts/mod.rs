@@ -6,6 +6,7 @@
 
 mod bank;
 mod counter;
+mod eventual_counter;
 mod long_fork;
 mod mutual_exclusion;
 mod queue;
@@ -16,7 +17,8 @@ mod unique_ids;
 
 pub use bank::{BankAnomaly, BankReport, bank};
 pub use counter::{CounterReport, OutOfBounds, counter_bounds};
-pub(crate) use counter::{judged_sums, on_mixed_counters};
+pub(crate) use counter::{first_impossible_sum, judged_sums, on_mixed_counters};
+pub use eventual_counter::eventual_counters;
 pub use long_fork::{LongForks, long_forks};
 pub use mutual_exclusion::{MutualExclusion, mutual_exclusion};
 pub(crate) use queue::queue_account;

@@ -109,29 +109,17 @@ fn sums_lie_between_what_was_certainly_added_and_what_may_have_been() {
     check("1 a5 ok 0 3\n2 r ok10 1 2\n2 r ok15 1 2", any, &[]);
     check("1 a5 info 0 1\n2 r ok15 2 3\n2 r ok10 4 5", any, &[]);
     check("1 a-5 ok 0 1\n2 a5 info 0 1\n3 r ok5 2 3\n3 r ok10 4 5", any, &[]);
-    check(
-        "1 a5 ok 0 1\n2 r ok10 2 3",
-        any,
-        &["s-1 reads 10 (2s to 3s), but the additions put the sum between 15 and 15."],
-    );
-    check(
-        "1 a5 fail 0 1\n2 r ok15 2 3",
-        any,
-        &["s-1 reads 15 (2s to 3s), but the additions put the sum between 10 and 10."],
-    );
+    check("1 a5 ok 0 1\n2 r ok10 2 3", any, &["s-1 reads 10 (2s to 3s), but the additions put the sum at 15."]);
+    check("1 a5 fail 0 1\n2 r ok15 2 3", any, &["s-1 reads 15 (2s to 3s), but the additions put the sum at 10."]);
     // Nil counts as 0, except for an object without additions.
-    check(
-        "1 a5 ok 0 1\n2 r ok 2 3",
-        any,
-        &["s-1 reads nil (2s to 3s), but the additions put the sum between 15 and 15."],
-    );
+    check("1 a5 ok 0 1\n2 r ok 2 3", any, &["s-1 reads nil (2s to 3s), but the additions put the sum at 15."]);
     check("2 r ok 2 3", any, &[]);
     // The sum that an addition returns must include that addition.
     check("1 a5 ok15 0 1\n2 a-5 ok10 2 3", any, &[]);
     check(
         "1 a5 ok10 0 1",
         any,
-        &["s-0 add 5 to k0 -> 10 (0s, acknowledged at 1s), but the additions put the sum between 15 and 15."],
+        &["s-0 add 5 to k0 -> 10 (0s, acknowledged at 1s), but the additions put the sum at 15."],
     );
     // Explicit limits, such as those of a stock level.
     let stock = (Some(0), Some(20));

@@ -14,9 +14,9 @@
 //!
 //! 1. *Pure first.* An operation that changes nothing is linearized as soon as it is legal. Moving it there from its
 //!    position in any linearization keeps all operations legal.
-//! 2. *Twins.* Of two operations with the same action, the one with the earlier deadline goes first, since they could
-//!    be swapped. Open ones go in invocation order. This applies only if neither waits for its session's previous
-//!    operation.
+//! 2. *Twins.* Of two operations with the same effect, such as equal additions, the one with the earlier deadline
+//!    goes first, since they could be swapped. Open ones go in invocation order. This applies only if neither waits
+//!    for its session's previous operation.
 //! 3. *Unneeded* (closed form). An open operation that leads to a state that none requires is dropped permanently.
 //!    A bounded `Set` to such a state goes directly before the next `Set`, or at its deadline, or when its own
 //!    session's next operation waits for it.
@@ -30,6 +30,7 @@ use std::collections::BTreeMap;
 use super::Budget;
 use super::memo::{Bits, Memo};
 use super::object::{Action, INITIAL, Object, ObjectEntry, Price};
+use super::twins::twin_classes;
 use crate::model::Model;
 use crate::precedence::predecessors;
 use partita_kernel::{Arrange, Time};
@@ -160,8 +161,12 @@ struct OrderSearch<'s, 'h, M: Model> {
     predecessor: Vec<Option<u32>>,
     /// For each operation, whether it is the predecessor of another.
     precedes: Vec<bool>,
-    /// The previous open operation with the same action.
+    /// The class of each operation. Twins have the same one.
+    classes: Vec<usize>,
+    /// For an open operation, the previous open one of its class.
     twin: Vec<Option<u32>>,
+    /// For each class, the earliest deadline among the choices that are being gathered.
+    earliest_of_class: Vec<Option<Time>>,
     /// The operations not linearized, doubly linked (Knuth's dancing links); the last index is the ring's head.
     next: Vec<u32>,
     previous: Vec<u32>,
@@ -205,11 +210,14 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
         let (slots, width) = assign_slots(entries, &deadlines);
         let mut predecessor = predecessors(entries.iter().map(ObjectEntry::times));
         follow_series(object.history, entries, &mut predecessor);
-        let (mut twins, mut twin) = (BTreeMap::new(), Vec::new());
+
+        let classes = twin_classes(object.history, entries);
+        let mut last_open = BTreeMap::new();
+        let mut twin = Vec::new();
         for (e, entry) in (0..length).zip(entries) {
-            let is_comparable = entry.is_open() && !matches!(entry.action, Action::Step | Action::Look);
-            twin.push(if is_comparable { twins.insert(entry.action, e) } else { None });
+            twin.push(if entry.is_open() { last_open.insert(classes[e as usize], e) } else { None });
         }
+
         let mut precedes = vec![false; entries.len()];
         for &before in predecessor.iter().flatten() {
             precedes[before as usize] = true;
@@ -223,7 +231,9 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
             slots,
             predecessor,
             precedes,
+            classes,
             twin,
+            earliest_of_class: vec![None; entries.len()],
             next: (1..=length).chain([0]).collect(),
             previous: [length].into_iter().chain(0..length).collect(),
             taken: vec![false; entries.len()],
@@ -345,22 +355,42 @@ impl<'s, 'h, M: Model> OrderSearch<'s, 'h, M> {
                 self.choices.push(e);
             }
         }
-        let entries = self.entries;
-        let deadline = |e: u32| entries[e as usize].deadline();
-        let found = &mut self.choices[first..];
-        found.arrange_by_key(|&e| (deadline(e), e));
-        let bounded = found.partition_point(|&e| !entries[e as usize].is_open());
-        let mut kept: Vec<u32> = Vec::with_capacity(found.len());
-        for (index, &e) in found.iter().enumerate() {
-            let action = entries[e as usize].action;
-            let is_twin = |&other: &u32| entries[other as usize].action == action && deadline(other) < deadline(e);
-            if !(self.facts.closed_form && found[..index.min(bounded)].iter().any(is_twin)) {
-                kept.push(e);
-            }
-        }
-        self.choices.truncate(first);
+
+        let mut kept = self.choices.split_off(first);
+        kept.arrange_by_key(|&e| (self.entries[e as usize].deadline(), e));
+        self.remove_later_twins(&mut kept);
         self.choices.extend(kept.iter().rev());
         budget.entries = budget.entries.saturating_sub(kept.len() as u64 / CHOICES_PER_ENTRY);
+    }
+
+    /// Applies rule 2 to choices that are sorted by deadline.
+    fn remove_later_twins(&mut self, choices: &mut Vec<u32>) {
+        choices.retain(|&e| {
+            let class = self.classes[e as usize];
+            match self.earliest_of_class[class] {
+                Some(deadline) => !self.can_follow_twin(e, deadline),
+                None => {
+                    self.earliest_of_class[class] = self.entries[e as usize].end;
+                    true
+                }
+            }
+        });
+
+        for &e in &*choices {
+            self.earliest_of_class[self.classes[e as usize]] = None;
+        }
+    }
+
+    /// Whether everything that must follow an operation must also follow a twin whose deadline is no later.
+    fn can_follow_twin(&self, e: u32, deadline_of_twin: Time) -> bool {
+        if !self.precedes[e as usize] {
+            return true;
+        }
+
+        // The session's next operation begins at this one's deadline. Only the next dequeue of a drain begins earlier.
+        let entry = &self.entries[e as usize];
+        let operation = &self.object.history.operations[entry.operation];
+        deadline_of_twin < entry.deadline() && !operation.is_in_series_with(operation)
     }
 
     fn is_worth_trying(&mut self, e: u32) -> bool {

@@ -1,9 +1,9 @@
 //! A counter.
 
-use crate::contracts::{OutOfBounds, counter_bounds};
-use crate::model::{Model, StateEffect};
+use crate::contracts::{OutOfBounds, counter_bounds, first_impossible_sum};
+use crate::model::{Contradiction, Decision, Model, StateEffect, TypedDecision};
 use partita_host::{Request, Value};
-use partita_load::{History, Outcome};
+use partita_load::{History, Operation, Outcome};
 
 /// A counter that can be added to and read. If an addition returns a number, that is the resulting sum. Nil reads as
 /// 0.
@@ -53,8 +53,31 @@ impl Model for Counter {
         }
     }
 
+    fn decide(&self, history: &History, operations: &[usize]) -> Decision {
+        self.decide_typed(history, operations).printed()
+    }
+
+    /// Tries the bounds first, because a search needs exponential time to refute concurrent additions of different amounts.
+    fn decide_typed(&self, history: &History, operations: &[usize]) -> TypedDecision {
+        let additions = operations.iter().copied().filter(|&index| may_have_added(&history.operations[index]));
+
+        // If every addition returns its sum, the search is fast and finds a smaller witness.
+        if additions.clone().all(|index| matches!(history.operations[index].outcome, Outcome::Ok(Value::Int(_)))) {
+            return TypedDecision::Search;
+        }
+        let Some(sum) = first_impossible_sum(history, operations, self.initial) else { return TypedDecision::Search };
+
+        let answered = history.operations[sum.operation].completed;
+        let core = additions.filter(|&index| history.operations[index].invoked <= answered).chain([sum.operation]);
+        TypedDecision::Refuted(Contradiction::new(sum.anomaly(), core, sum.sentence(history)))
+    }
+
     /// Names a sum that the earlier and concurrent additions cannot have produced.
     fn anomaly(&self, refuted: &History) -> Option<&'static str> {
         counter_bounds(refuted, self.initial, (None, None)).out_of_bounds.first().map(OutOfBounds::anomaly)
     }
+}
+
+const fn may_have_added(operation: &Operation) -> bool {
+    matches!((&operation.request, &operation.outcome), (Request::Add { .. }, Outcome::Ok(_) | Outcome::Info(_)))
 }

@@ -6,7 +6,8 @@ use serde_json::{Value as Json, json};
 
 use crate::check::{
     BankAnomaly, Consistent, ElementFate, FinalState, QueueAnomaly, QueueLimits, SetElement, bank, by_number,
-    counted, counter_bounds, long_forks, lost_writes, mutual_exclusion, queue_contract, set_full, unique_ids,
+    counted, counter_bounds, eventual_counters, long_forks, lost_writes, mutual_exclusion, queue_contract, set_full,
+    unique_ids,
 };
 use crate::host::Request;
 use crate::kernel::Time;
@@ -20,6 +21,8 @@ pub(super) enum Contract {
     /// A counter that starts at this value stays between the sum of the certain additions and the sum of the possible
     /// ones.
     Bounds(i64),
+    /// A counter that starts at this value ends with the sum of its additions.
+    Eventual(i64),
     /// No id is given out twice.
     UniqueIds,
     /// A lock has one holder at a time.
@@ -53,6 +56,7 @@ impl Contract {
         match self {
             Self::Queue(limits) => queue(history, limits),
             Self::Bounds(initial) => bounds(history, initial),
+            Self::Eventual(initial) => eventual_counters(history, initial),
             Self::UniqueIds => ids(history),
             Self::MutualExclusion => exclusion(history),
             Self::Durable => durability(history),
@@ -103,6 +107,7 @@ impl fmt::Display for Contract {
         match self {
             Self::Queue(limits) => limits.fmt(f),
             Self::Bounds(_) => f.write_str("bounds"),
+            Self::Eventual(_) => f.write_str("eventual"),
             Self::UniqueIds => f.write_str("no id twice"),
             Self::MutualExclusion => f.write_str("mutual exclusion"),
             Self::Durable => f.write_str("durable"),

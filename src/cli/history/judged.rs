@@ -50,6 +50,10 @@ impl Said {
         }
     }
 
+    pub(super) fn holds(&self) -> bool {
+        self.word() == "holds"
+    }
+
     /// Whether the single operations of a history are refuted.
     pub(super) const fn is_refuted(&self) -> bool {
         matches!(self, Self::Operations { answer: Consistent::No { .. }, .. })
