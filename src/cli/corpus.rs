@@ -244,7 +244,6 @@ fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<
     let (mut replayed, all) = (Vec::new(), entries.len());
     for (place, entry, scenario) in entries {
         if interrupted().load(Ordering::Relaxed) {
-            output.hint(&format!("interrupted: {} of {} replayed", replayed.len(), counted(all, "run")));
             break;
         }
         match quietly(|| Ok(entry.replay(&scenario.cancelled_by(cancelled()))))?.0 {
@@ -253,7 +252,12 @@ fn run(registry: &Registry, arguments: &CorpusRunArguments, output: &mut Output<
             Err(error) => return Err(cannot_run(&place, &error)),
         }
     }
+
     let is_interrupted = replayed.len() < all;
+    if is_interrupted {
+        output.hint(&format!("interrupted: {} of {} replayed", replayed.len(), counted(all, "run")));
+    }
+
     let verdict = replayed.iter().map(Replayed::verdict).reduce(Verdict::and).unwrap_or(Verdict::Inconclusive);
     match arguments.format {
         OutputFormat::Json => output.say(&format!("{:#}\n", corpus_document(&replayed, verdict))),

@@ -45,6 +45,10 @@ fn a_run_that_is_under_way_is_given_up() {
     check("shrink endless.json --out x.json", "interrupted before the first run of endless.json ended");
     folder.write("corpus.jsonl", corpus());
     check("corpus run corpus.jsonl", " of 2 runs replayed");
+    // After half a second of processor time, the last run of the corpus is under way.
+    let printed =
+        interrupted(&folder, "corpus run corpus.jsonl", |process| hears(process) && user_ticks(process) > 50);
+    assert!(printed.stderr.contains(" of 2 runs replayed"), "{}", printed.stderr);
     assert!(!folder.files(".").contains(&"x.json".to_owned()));
 }
 
