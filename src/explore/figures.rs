@@ -138,4 +138,16 @@ mod tests {
         assert_eq!(found[0].mean, Estimate::without_interval(0.1));
         assert!(found[1].unit == Unit::Count && found[1].mean.low > 2.0, "{found:?}");
     }
+
+    #[test]
+    fn the_wanted_width_of_a_share_is_absolute() {
+        let shares = (0..).zip([400_000_000, 500_000_000, 600_000_000]);
+        let rows: Vec<_> = shares
+            .map(|(seed, share)| row(seed, "holds", vec![("seen".to_owned(), Measure::Share(share))]))
+            .collect();
+
+        // The standard deviation is 0.1, so a width of 0.01 takes about (2 * 1.96 * 0.1 / 0.01)^2 = 1,537 runs.
+        let runs = figure_means(rows.iter(), 0.95)[0].runs_for_width(0.01, 0.95).expect("an estimate");
+        assert!(runs.abs_diff(1_537) <= 5, "{runs}");
+    }
 }

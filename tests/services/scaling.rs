@@ -165,3 +165,11 @@ fn workers_do_not_shrink_while_their_queue_is_down() {
     let run = run(&services, &json!({ "duration": "50s", "clients": clients, "faults": faults }));
     assert_eq!(desired(&run), "Desired replicas of w: 1 at first, 2 from 5s.");
 }
+
+#[test]
+fn a_large_service_at_most_doubles_in_one_step() {
+    // 35 requests are in flight, so each decision asks for more than a step allows.
+    let scale = json!({ "min": 6, "target": { "requests": 1 }, "every": "2s", "ready_after": "0s" });
+    let run = run(&api(30, json!({ "wait": "700ms" }), scale), &json!({ "duration": "7s", "clients": constant(50) }));
+    assert!(desired(&run).ends_with("12 from 2s, 24 from 4s, 30 from 6s."), "{}", desired(&run));
+}

@@ -130,4 +130,16 @@ mod tests {
             [12_600, 60_000, 61_000, 75_000, 187_000, 188_000]
         );
     }
+
+    #[test]
+    fn a_process_that_ends_closes_its_links_in_both_directions() {
+        let links = [(0, 1), (1, 0), (1, 2)].map(|(from, to)| (NodeId(from), NodeId(to)));
+        let mut stalled = StalledLinks::default();
+        for link in links {
+            stalled.note_loss(link, FaultId(0), Span::MAX, Time::ZERO);
+        }
+
+        stalled.close(NodeId(0));
+        assert_eq!(links.map(|link| stalled.contains(link)), [false, false, true]);
+    }
 }
