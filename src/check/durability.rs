@@ -1,10 +1,11 @@
 //! Lost writes: acknowledged writes that are no longer visible.
 
-mod additions;
+mod shortfalls;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use self::shortfalls::Shortfall;
 use super::final_state::{FinalState, LiveReplicas};
 use super::finding::{Link, Text, text};
 use super::growing::{elements, holds};
@@ -45,6 +46,8 @@ pub struct WriteAnomalies {
     pub found: Vec<WriteAnomaly>,
     /// The writes that could have shown an anomaly, in no particular order.
     pub examined: Vec<usize>,
+    /// The groups of writes in which the lost ones only stand for some of the group.
+    pub shortfalls: Vec<Shortfall>,
 }
 
 impl WriteAnomaly {
@@ -53,7 +56,8 @@ impl WriteAnomaly {
     }
 
     /// Links a lost write to the evidence that it is gone.
-    pub(super) fn link(&self, history: &History) -> Link {
+    #[must_use]
+    pub fn link(&self, history: &History) -> Link {
         let key = history.operations[self.write].request.key();
         let (words, final_state) = (self.evidence.clone(), self.final_state.clone());
         Link { from: self.write, to: self.read, kind: "lost", key, words, final_state }
@@ -79,36 +83,28 @@ pub struct LostWrites {
 /// it is the read that was invoked last, unless an overlapping read saw something newer. A write that a newer write replaced is
 /// not lost. If older states appear for a while and the newer state then returns, the reads were stale and nothing is lost. An
 /// object that was used as two kinds of object is not judged. A counter has lost additions if it shows less than was
-/// acknowledged.
+/// acknowledged, and a log has lost appends if it has fewer copies of an element.
 #[must_use]
 pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
-    let WriteAnomalies { found, examined } = lost_writes_describing(history, &end.0, &|_| true);
+    let WriteAnomalies { found, examined, .. } = lost_writes_at(history, &end.0, &|_| true, &|_| false, &|_| true);
     let printed =
         |it: WriteAnomaly| LostWrite { write: it.write, shown_by: it.read, evidence: it.evidence.to_string() };
     LostWrites { lost: found.into_iter().map(printed).collect(), examined: examined.len() }
 }
 
-/// As [`lost_writes`], with evidence only for the selected writes. The sentences cost more than the check.
-#[doc(hidden)]
+/// As [`lost_writes`], for the objects that are judged. If a counter is too low, its suspect additions are the first to count as lost.
+/// Only the selected writes get evidence, because the sentences cost more than the check.
 #[must_use]
-pub fn lost_writes_describing(
-    history: &History,
-    end: &LiveReplicas,
-    selected: &dyn Fn(usize) -> bool,
-) -> WriteAnomalies {
-    lost_writes_at(history, end, &|_| true, selected)
-}
-
-/// As [`lost_writes_describing`], for some of the objects.
-pub(super) fn lost_writes_at(
+pub fn lost_writes_at(
     history: &History,
     end: &LiveReplicas,
     is_judged: &dyn Fn(Key) -> bool,
+    is_suspect: &dyn Fn(usize) -> bool,
     selected: &dyn Fn(usize) -> bool,
 ) -> WriteAnomalies {
     let mut answer = WriteAnomalies::default();
     for (key, object) in known_objects(history, is_judged) {
-        answer.by_sum(&object, (end, key), selected);
+        answer.by_sum(&object, (end, key), is_suspect, selected);
         let is_acknowledged = |&&index: &&usize| is_acknowledged_write(&history.operations[index]);
         let acknowledged = object.operations.iter().filter(is_acknowledged).copied();
         if !end.shows(key) {
@@ -149,7 +145,7 @@ pub struct Resurrected {
 /// write's outcome. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
 #[must_use]
 pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
-    let WriteAnomalies { found, examined } = resurrected_typed(history, &end.0);
+    let WriteAnomalies { found, examined, .. } = resurrected_typed(history, &end.0);
     let printed =
         |it: WriteAnomaly| Resurrection { write: it.write, seen_by: it.read, evidence: it.evidence.to_string() };
     Resurrected { found: found.into_iter().map(printed).collect(), examined: examined.len() }

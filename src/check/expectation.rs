@@ -8,7 +8,6 @@ mod isolation;
 mod limits;
 mod load;
 mod state;
-mod unseen;
 mod versions;
 
 use super::any_model::AnyModel;

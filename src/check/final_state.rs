@@ -46,9 +46,8 @@ pub struct LiveReplicas {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct StoreState {
-    /// The names of the live replicas, followed by those of the dead ones.
+    /// The names of the live replicas.
     nodes: Vec<String>,
-    live: usize,
     /// For each object, the replicas that report it or are assigned it, in ascending order. An object that is not listed is
     /// assigned to all live replicas.
     objects: BTreeMap<Key, Vec<StoredCopy>>,
@@ -74,10 +73,9 @@ pub(crate) struct ObjectCopy<'a> {
 
 impl LiveReplicas {
     /// Indexes the entries of one store's `live` replicas, ignoring [`Replica::elsewhere`]. `assigned` has at least their keys, each
-    /// with the ascending indices of the replicas that are assigned it. The indices of the `dead` replicas follow those of the live
-    /// ones; list such a replica only for an object that it certainly never stored.
+    /// with the ascending indices of the replicas that are assigned it.
     #[must_use]
-    pub fn new(live: Vec<Replica>, dead: Vec<String>, assigned: Vec<(Key, Vec<usize>)>) -> Self {
+    pub fn new(live: Vec<Replica>, assigned: Vec<(Key, Vec<usize>)>) -> Self {
         if live.is_empty() {
             return Self::default();
         }
@@ -85,7 +83,7 @@ impl LiveReplicas {
         let copies = |replicas: Vec<usize>| replicas.into_iter().map(|replica| blank(true, replica)).collect();
         let mut objects: BTreeMap<Key, Vec<StoredCopy>> =
             assigned.into_iter().map(|(key, replicas)| (key, copies(replicas))).collect();
-        let mut nodes = Vec::with_capacity(live.len() + dead.len());
+        let mut nodes = Vec::with_capacity(live.len());
         for (replica, Replica { node, entries, .. }) in live.into_iter().enumerate() {
             nodes.push(node);
             for (key, version, value) in entries {
@@ -97,16 +95,14 @@ impl LiveReplicas {
                 copies[index].entry = Some((version, value));
             }
         }
-        let live = nodes.len();
-        nodes.extend(dead);
-        Self { stores: vec![StoreState { nodes, live, objects }] }
+        Self { stores: vec![StoreState { nodes, objects }] }
     }
 
     pub(crate) fn from_reports(replicas: &[Replica]) -> Self {
         let mut keys: BTreeSet<Key> = replicas.iter().flat_map(|it| &it.entries).map(|entry| entry.0).gather();
         keys.extend(replicas.iter().flat_map(|it| &it.elsewhere));
         let assigned = |key| (0..replicas.len()).filter(|&it| !replicas[it].elsewhere.contains(&key)).collect();
-        Self::new(replicas.to_vec(), Vec::new(), keys.into_iter().map(|key| (key, assigned(key))).collect())
+        Self::new(replicas.to_vec(), keys.into_iter().map(|key| (key, assigned(key))).collect())
     }
 
     /// Returns the replicas of several stores together.
@@ -123,7 +119,7 @@ impl LiveReplicas {
 
     /// Returns the number of live replicas.
     pub(crate) fn len(&self) -> usize {
-        self.stores.iter().map(|store| store.live).sum()
+        self.stores.iter().map(|store| store.nodes.len()).sum()
     }
 
     /// Returns every value that a replica reports, with its key.
@@ -178,7 +174,7 @@ impl StoreState {
     fn copies(&self, key: Key) -> impl Iterator<Item = ObjectCopy<'_>> {
         let (stored, blank) = match self.objects.get(&key) {
             Some(copies) => (copies.as_slice(), 0..0),
-            None => (&[][..], 0..self.live),
+            None => (&[][..], 0..self.nodes.len()),
         };
         let stored = stored.iter().map(|copy| (copy.replica, copy.is_assigned, copy.entry.as_ref()));
         stored.chain(blank.map(|replica| (replica, true, None))).map(|(replica, is_assigned, entry)| {

@@ -7,6 +7,7 @@
 
 mod measure;
 mod text;
+mod violations;
 
 use partita_host::Key;
 use partita_kernel::Time;
@@ -17,6 +18,7 @@ use crate::window::Phase;
 pub use crate::text;
 pub use measure::{ALL_DECIMALS, Limit, Measure, Number};
 pub use text::{OperationMention, Piece, Text};
+pub use violations::Violations;
 
 /// The result of one check.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -77,6 +79,8 @@ pub struct UnservedDemand {
     pub left_out: Vec<Omission>,
     /// The operations that failures kept from being sent, and that would have missed the target too.
     pub suppressed: Option<Omission>,
+    /// The operations that missed the target between two faults, where no phase judges them.
+    pub between_faults: Option<Omission>,
     /// Whether the subject is a service. Its degraded answers are listed, because no other part of a report may show them.
     pub is_of_service: bool,
 }
@@ -97,6 +101,30 @@ pub struct Witness {
     pub never_started: u64,
     /// The times at which the first and the last unanswered or late operation were due, if all of them started.
     pub failures_due: Option<(Time, Time)>,
+}
+
+impl Witness {
+    /// Renumbers the operations of the witness for another history, in which they have these `places`. Operations without a place
+    /// are left out.
+    #[must_use]
+    pub fn renumbered(self, places: &[Option<usize>]) -> Self {
+        let operations = |all: Vec<usize>| all.into_iter().filter_map(|operation| places[operation]).collect();
+        let link = |link: Link| {
+            let to = if let Some(to) = link.to { Some(places[to]?) } else { None };
+            Some(Link { from: places[link.from]?, to, ..link })
+        };
+        let prefix = |prefix: Prefix| Prefix {
+            linearized: operations(prefix.linearized),
+            stuck: prefix.stuck.into_iter().filter_map(|(operation, why)| Some((places[operation]?, why))).collect(),
+            ..prefix
+        };
+        Self {
+            operations: operations(self.operations),
+            links: self.links.into_iter().filter_map(link).collect(),
+            prefix: self.prefix.map(prefix),
+            ..self
+        }
+    }
 }
 
 /// An [`Edge`] whose sentence is still typed.
@@ -168,19 +196,6 @@ impl Finding {
         self
     }
 
-    /// Adds the judged and omitted items of the findings on other stores, shards or endpoints.
-    #[must_use]
-    pub fn with_accounts_of<'a>(mut self, others: impl IntoIterator<Item = &'a Self>) -> Self {
-        for other in others {
-            self.judged = self.judged.into_iter().chain(other.judged).reduce(|one, other| one + other);
-            let is_open = !self.is_refuted();
-            let weighed =
-                |it: &Omission| Omission { could_change_verdict: it.could_change_verdict && is_open, ..it.clone() };
-            self.not_judged.extend(other.not_judged.iter().map(weighed));
-        }
-        self
-    }
-
     #[must_use]
     pub fn with_operations(mut self, operations: impl IntoIterator<Item = usize>) -> Self {
         self.witness.operations.extend(operations);
@@ -225,27 +240,10 @@ impl Finding {
         Self { verdict: Verdict::Inconclusive, explanation: reason.into(), witness: Witness::default(), ..self }
     }
 
-    /// Renumbers the operations of the witness for another history, in which they have these `places`. Operations without a place
-    /// are left out.
+    /// Returns the finding with a [renumbered](Witness::renumbered) witness.
     #[must_use]
     pub fn renumbered(self, places: &[Option<usize>]) -> Self {
-        let operations = |all: Vec<usize>| all.into_iter().filter_map(|operation| places[operation]).collect();
-        let link = |link: Link| {
-            let to = if let Some(to) = link.to { Some(places[to]?) } else { None };
-            Some(Link { from: places[link.from]?, to, ..link })
-        };
-        let prefix = |prefix: Prefix| Prefix {
-            linearized: operations(prefix.linearized),
-            stuck: prefix.stuck.into_iter().filter_map(|(operation, why)| Some((places[operation]?, why))).collect(),
-            ..prefix
-        };
-        let witness = Witness {
-            operations: operations(self.witness.operations),
-            links: self.witness.links.into_iter().filter_map(link).collect(),
-            prefix: self.witness.prefix.map(prefix),
-            ..self.witness
-        };
-        Self { witness, ..self }
+        Self { witness: self.witness.renumbered(places), ..self }
     }
 
     #[must_use]

@@ -53,7 +53,7 @@ pub use contracts::{
 };
 pub use convergence::{Divergence, diverged};
 #[doc(hidden)]
-pub use durability::lost_writes_describing;
+pub use durability::lost_writes_at;
 pub use durability::{LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 #[doc(hidden)]

@@ -104,7 +104,7 @@ impl FaultSearch {
                 index,
                 check: check.clone(),
                 occurrence: run.checks[..index].iter().filter(|other| is_same(other, check)).count(),
-                is_early_end: run.ended_early.is_some() && ["no_panic", "time_passes"].contains(&check.name.as_str()),
+                is_early_end: ["no_panic", "time_passes"].contains(&check.name.as_str()),
                 finding: run.details().finding(check).finding.clone(),
                 names_faults: !suspects.is_empty(),
                 knowledge: Knowledge::new(order, suspects),
@@ -115,7 +115,14 @@ impl FaultSearch {
         // The checks that decide the verdict get the first repeats.
         targets.arrange_by_key(|target| (target.check.verdict != run.verdict, target.index));
         let resolved = if targets.is_empty() { Value::Null } else { run.resolved.clone() };
-        Self { resolved, events_per_run: run.events, left: limit, repeats: 0, candidates, targets }
+        Self {
+            resolved,
+            events_per_run: run.events + run.details().epilogue_events,
+            left: limit,
+            repeats: 0,
+            candidates,
+            targets,
+        }
     }
 
     /// The number of repeats that have been recorded.
@@ -148,7 +155,8 @@ impl FaultSearch {
         }
         self.repeats += 1;
         self.left.runs -= 1;
-        self.left.events = self.left.events.saturating_sub(repeat.map_or(0, |run| run.events));
+        self.left.events =
+            self.left.events.saturating_sub(repeat.map_or(0, |run| run.events + run.details().epilogue_events));
         for target in &mut self.targets {
             let outcome = repeat.map_or(RepeatOutcome::Inconclusive, |run| target.outcome_in(run));
             if let Some(run) = repeat.filter(|_| outcome == RepeatOutcome::Refuted) {
@@ -163,7 +171,9 @@ impl FaultSearch {
     /// search was already over. A repeat that is cancelled ends the search.
     pub fn advance(&mut self, registry: &Registry, run: impl FnOnce(Scenario) -> Result<Run, RunError>) -> bool {
         let Some(file) = self.next_repeat() else { return false };
-        match Scenario::read(&Document::without_text(&file), registry).ok().map(run) {
+        let checks = self.targets.iter().map(|target| target.finding.check.as_str());
+        let scenario = Scenario::read(&Document::without_text(&file), registry).ok();
+        match scenario.map(|scenario| run(scenario.for_checks(checks))) {
             Some(Err(RunError::Cancelled)) => self.left.runs = 0,
             repeat => self.record(repeat.and_then(Result::ok).as_ref()),
         }

@@ -4,6 +4,7 @@
 //! timetable, a planted bug or a memory limit. When a fault with a budget starts, it counts the replicas that are already out, and
 //! takes no more than the budget leaves. A fault without a budget hits all its targets. Clogged nodes, and nodes whose links lose
 //! everything, count as cut off. So do nodes with a stalled or failing disk: they can store nothing, and may stop.
+//! A replica that has restarted stays out until it is ready, unless the fault is exempt from that rule for its service.
 //!
 //! A count at the start needs no knowledge of the future, and covers listed and triggered faults too. The price: in a scenario
 //! with generators, the removal of one fault may let a later one take more replicas. In a resolved scenario it cannot.
@@ -39,6 +40,28 @@ pub(super) struct Out {
     pub(super) nodes: NodeSet,
     /// For each active rolling fault, the nodes with a present or future turn; one of them is out at a time.
     pub(super) rolling: Vec<NodeSet>,
+    /// The nodes that do not count as out while they recover from a crash.
+    pub(super) exempt: NodeSet,
+}
+
+impl Out {
+    fn recovering(&self, simulation: &Simulation) -> impl Iterator<Item = NodeId> {
+        simulation.nodes().filter(|&node| simulation.is_recovering(node) && !self.exempt.contains(node))
+    }
+}
+
+/// Whether a rolling fault has to skip the turn of a node, because the replicas that still recover use up its budget.
+pub(super) fn skips_turn((keep, out): &(Keep, Out), node: NodeId, simulation: &Simulation) -> bool {
+    let recovering: NodeSet = out.recovering(simulation).filter(|&other| !out.nodes.contains(other)).collect();
+    let is_available = |replica: NodeId| !out.nodes.contains(replica) && !recovering.contains(replica);
+    if recovering.is_empty() || !is_available(node) {
+        return false;
+    }
+
+    let groups = simulation.replica_groups();
+    let Some(peers) = groups.iter().find(|replicas| replicas.contains(&node)) else { return false };
+    let available = peers.iter().filter(|&&peer| is_available(peer)).count();
+    peers.iter().any(|&peer| recovering.contains(peer)) && available <= keep.of(peers.len())
 }
 
 /// Returns the nodes of `wanted` that the budget allows, chosen at random if it does not allow all. Clients do not count against a
@@ -53,7 +76,9 @@ pub(super) fn granted(
     let services = simulation.replica_groups();
     let mut order: Vec<_> = wanted.iter().collect();
     draws.shuffle(&mut order);
-    let Out { nodes: mut out, rolling } = out.clone();
+
+    let rolling = &out.rolling;
+    let mut out: NodeSet = out.nodes.iter().chain(out.recovering(simulation)).collect();
     let may_go = |node: &NodeId| {
         let fits = services.iter().find(|replicas| replicas.contains(node)).is_none_or(|replicas| {
             let is_in = |replica: &NodeId| !out.contains(*replica);

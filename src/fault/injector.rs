@@ -65,6 +65,8 @@ pub struct Injector {
     pub(super) planned: usize,
     /// No timetable goes beyond this.
     horizon: Time,
+    /// The name of a nemesis, and the nodes that its budgets count as available while they recover from a crash.
+    exemption: Option<(String, NodeSet)>,
 }
 
 #[derive(Clone, Debug)]
@@ -80,6 +82,8 @@ pub(super) struct Tracked {
     pub(super) ended: Option<Time>,
     /// Whether it only keeps its window, and has no effect.
     is_muted: bool,
+    /// Whether it never ends, not even when everything heals.
+    is_permanent: bool,
 }
 
 /// The targets of a fault that has started.
@@ -109,7 +113,7 @@ impl Injector {
         };
         let faults = plan.faults.into_iter().map(track).collect::<Result<Vec<_>, _>>()?;
         let planned = faults.len();
-        Ok(Self { faults, due: BTreeMap::new(), seed, planned, horizon: Time::MAX })
+        Ok(Self { faults, due: BTreeMap::new(), seed, planned, horizon: Time::MAX, exemption: None })
     }
 
     /// Draws no timetable beyond an instant at which the run is over.
@@ -124,6 +128,21 @@ impl Injector {
     pub fn muting(mut self, ids: &BTreeSet<String>) -> Self {
         self.faults.iter_mut().for_each(|tracked| tracked.is_muted = ids.contains(&tracked.fault.id));
         self
+    }
+
+    /// Makes the faults with these ids permanent: [`Self::heal_all`] does not end them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn never_healing(mut self, ids: &BTreeSet<String>) -> Self {
+        self.faults.iter_mut().for_each(|tracked| tracked.is_permanent = ids.contains(&tracked.fault.id));
+        self
+    }
+
+    /// Lets the budgets of a nemesis count these nodes as available while they recover from a crash.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn exempting(self, nemesis: &str, nodes: NodeSet) -> Self {
+        Self { exemption: Some((nemesis.to_owned(), nodes)), ..self }
     }
 
     /// Asks the simulation for a token at the start or trigger of every fault. Call it once, before the run. Faults of single
@@ -205,11 +224,14 @@ impl Injector {
 
     /// Takes the next step of a fault that has started.
     fn step(&mut self, simulation: &mut Simulation, number: usize) {
+        let is_rolling = self.faults[number].fault.what.ends_by_itself();
+        let budget = if is_rolling { self.budget(simulation, number) } else { None };
+
         let Tracked { fault, hit: Some(hit), found, .. } = &mut self.faults[number] else { return };
         let id = fault.host_id();
         match hit {
             Hit::Disturbed(hit) => hit.step(id, simulation, found),
-            Hit::Staged(hit) => hit.step(id, simulation, found),
+            Hit::Staged(hit) => hit.step(id, budget.as_ref(), simulation, found),
             Hit::Links(_) | Hit::Nodes(_) | Hit::Muted => {}
         }
         self.plan_next(simulation, number);
@@ -232,7 +254,7 @@ impl Injector {
     }
 
     fn start(&mut self, simulation: &mut Simulation, number: usize) {
-        let budget = self.faults[number].fault.keep.map(|keep| (keep, self.out(simulation)));
+        let budget = self.budget(simulation, number);
         let tracked = &mut self.faults[number];
         let id = tracked.fault.host_id();
         let now = simulation.now();
@@ -292,8 +314,15 @@ impl Injector {
         }
     }
 
-    /// The nodes that active faults keep out.
-    fn out(&self, simulation: &Simulation) -> Out {
+    /// Returns the budget of a fault, with the nodes that active faults keep out.
+    fn budget(&self, simulation: &Simulation, number: usize) -> Option<(Keep, Out)> {
+        let own = &self.faults[number].fault;
+        let keep = own.keep?;
+        let exempt = match &self.exemption {
+            Some((nemesis, nodes)) if own.nemesis.as_ref() == Some(nemesis) => nodes.clone(),
+            _ => NodeSet::default(),
+        };
+
         let at_work = self.faults.iter().filter(|tracked| tracked.is_at_work() && tracked.fault.what.takes_out());
         let (mut nodes, mut rolling) = (Vec::new(), Vec::new());
         for Tracked { fault, hit, .. } in at_work {
@@ -306,7 +335,7 @@ impl Injector {
                 Some(Hit::Muted) | None => {}
             }
         }
-        Out { nodes: nodes.into_iter().collect(), rolling }
+        Some((keep, Out { nodes: nodes.into_iter().collect(), rolling, exempt }))
     }
 
     fn end(&mut self, simulation: &mut Simulation, number: usize) {
@@ -330,7 +359,8 @@ impl Injector {
         self.due.clear();
         let by_id = |(number, tracked): (usize, &Tracked)| (tracked.fault.id.clone(), number);
         let faults = self.faults.iter().enumerate();
-        let at_work: BTreeSet<_> = faults.filter(|(_, tracked)| tracked.is_at_work()).map(by_id).gather();
+        let at_work: BTreeSet<_> =
+            faults.filter(|(_, tracked)| tracked.is_at_work() && !tracked.is_permanent).map(by_id).gather();
         at_work.into_iter().for_each(|(_, number)| self.end(simulation, number));
     }
 
@@ -369,7 +399,9 @@ impl Injector {
     pub fn resolved(&self) -> Plan {
         let resolve = |tracked: &Tracked| {
             let mut fault = tracked.fault.clone();
-            if tracked.hit.is_some() && !tracked.is_muted {
+            // A skipped turn has left a token in the trace, so a replay has to skip it again.
+            let has_skipped = matches!(&tracked.hit, Some(Hit::Staged(hit)) if !hit.skipped.is_empty());
+            if tracked.hit.is_some() && !tracked.is_muted && !has_skipped {
                 fault.keep = None;
             }
             match (&tracked.hit, &mut fault.what) {
@@ -391,7 +423,16 @@ impl Injector {
 
 impl Tracked {
     pub(super) const fn new(fault: Fault, stream: Stream, hit: Option<Hit>) -> Self {
-        Self { fault, stream, lookout: None, hit, found: Found::new(), ended: None, is_muted: false }
+        Self {
+            fault,
+            stream,
+            lookout: None,
+            hit,
+            found: Found::new(),
+            ended: None,
+            is_muted: false,
+            is_permanent: false,
+        }
     }
 
     /// Opens the window of a muted fault, and returns its length if it has one.

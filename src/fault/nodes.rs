@@ -99,7 +99,17 @@ pub(super) const FAMILIES: &[Family] = &[
         name: "crash",
         does: "Kills processes; each restarts from its disk when the fault ends. A client loses its sessions, and \
          its open operations have an unknown outcome.",
-        parameters: &[WHERE, SILENT, DISK_KEEPS],
+        parameters: &[
+            WHERE,
+            SILENT,
+            DISK_KEEPS,
+            parameter(
+                "permanent",
+                "boolean",
+                "Whether the machines are lost for good, with their disks. For `after` and `recovered_after`, such a fault ends when \
+                 it starts. Not with `for`, and not for a nemesis.",
+            ),
+        ],
         touches: "processes killed, messages lost at them",
         elsewhere: "all",
     },

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use partita_host::{CrashSettings, FaultId, NodeId, NodeSet, Simulation};
 use partita_kernel::{Draw, Gather, Sampler, Span, Time};
 
-use super::budget::{Out, within, within_by_turns};
+use super::budget::{Out, skips_turn, within, within_by_turns};
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
 use super::found::{Found, note_states};
 use super::profile::{FaultEnd, Profile};
@@ -355,6 +355,8 @@ pub(super) struct StagedHit {
     /// The upgraded nodes that are not ready yet, and when to look at them again. Meanwhile no turn begins.
     awaited: BTreeSet<NodeId>,
     next_check: Time,
+    /// The nodes whose turn the budget did not allow.
+    pub(super) skipped: NodeSet,
 }
 
 impl StagedHit {
@@ -374,9 +376,16 @@ impl StagedHit {
         let now = simulation.now();
         let both = |stage: &Stage| [(now + stage.from, true, stage.node), (now + stage.until, false, stage.node)];
         let steps = stages.iter().flat_map(both).gather();
-        let mut started =
-            Self { stages, what, steps, hit: BTreeSet::new(), awaited: BTreeSet::new(), next_check: now };
-        started.step(fault, simulation, found);
+        let mut started = Self {
+            stages,
+            what,
+            steps,
+            hit: BTreeSet::new(),
+            awaited: BTreeSet::new(),
+            next_check: now,
+            skipped: NodeSet::default(),
+        };
+        started.step(fault, None, simulation, found);
         started
     }
 
@@ -385,9 +394,9 @@ impl StagedHit {
         self.steps.iter().map(|&(.., node)| node).chain(self.awaited.iter().copied()).collect()
     }
 
-    /// All nodes of the timetable.
+    /// The nodes of the timetable, except those that were skipped.
     pub(super) fn targets(&self) -> NodeSet {
-        self.stages.iter().map(|stage| stage.node).collect()
+        self.stages.iter().map(|stage| stage.node).filter(|&node| !self.skipped.contains(node)).collect()
     }
 
     /// When its next step is due.
@@ -396,8 +405,14 @@ impl StagedHit {
         step.into_iter().chain((!self.awaited.is_empty()).then_some(self.next_check)).min()
     }
 
-    /// Takes the steps that are due, and notes the states of their nodes.
-    pub(super) fn step(&mut self, fault: FaultId, simulation: &mut Simulation, found: &mut Found) {
+    /// Takes the steps that are due, and notes the states of their nodes. `budget` is that of a rolling fault.
+    pub(super) fn step(
+        &mut self,
+        fault: FaultId,
+        budget: Option<&(Keep, Out)>,
+        simulation: &mut Simulation,
+        found: &mut Found,
+    ) {
         if !self.awaited.is_empty() && self.next_check <= simulation.now() {
             let what = self.what;
             self.awaited.retain(|&node| holds_up(what, node, simulation) == Some(true));
@@ -407,7 +422,9 @@ impl StagedHit {
         }
         while let Some(&(at, begins, node)) = self.steps.first().filter(|(at, ..)| *at <= simulation.now()) {
             self.steps.remove(&(at, begins, node));
-            if begins {
+            if begins && budget.is_some_and(|budget| skips_turn(budget, node, simulation)) {
+                self.skipped.insert(node);
+            } else if begins {
                 self.hit.insert(node);
                 note_states(&[node].into_iter().collect(), simulation, found);
                 self.what.begin(simulation, fault, node);

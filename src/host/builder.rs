@@ -407,6 +407,7 @@ impl Builder {
             cancelled: None,
             memory_limit: u64::MAX,
             usage: Default::default(),
+            sealed: None,
             panic_in_observe: Default::default(),
         };
         simulation.schedule_starts();

@@ -79,7 +79,6 @@ pub(crate) trait ErasedService {
     /// Returns the applied requests in order, as far as a watch knows them.
     fn applied(&self) -> Cow<'_, [Request]>;
     fn discarded(&self) -> Vec<crate::DiscardedWrite>;
-    fn shard(&self) -> Option<&HostedShard>;
     fn bodies(&mut self) -> &mut dyn Bodies;
     fn reset(&mut self);
     fn boxed_clone(&self) -> Box<dyn ErasedService>;
@@ -202,7 +201,7 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         core.calls.incoming = *headers;
         core.misuse.iter_mut().for_each(|misuse| misuse.note_request(id.call));
         let (request, terms) = &**asked;
-        if let Some(Err(owner)) = self.shard.as_mut().map(|shard| shard.admit(request)) {
+        if let Some(Err(owner)) = self.shard.as_ref().map(|shard| shard.admit(request)) {
             return self.run(core, node, |_, cx| cx.reply(*id, Reply::NotDone(NotDone::Redirect(Some(owner)))));
         }
         if core.injects_error((node, self.first), accepted) {
@@ -306,10 +305,6 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         self.watcher.as_ref().map(Watcher::discarded).unwrap_or_default()
     }
 
-    fn shard(&self) -> Option<&HostedShard> {
-        self.shard.as_deref()
-    }
-
     fn bodies(&mut self) -> &mut dyn Bodies {
         &mut self.messages
     }
@@ -318,7 +313,6 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         self.nodes.fill_with(|| None);
         self.timers.iter_mut().for_each(Timers::clear);
         self.messages.clear();
-        self.shard.iter_mut().for_each(|shard| shard.keys.clear());
         if let Some(watcher) = &mut self.watcher {
             watcher.reset();
         }

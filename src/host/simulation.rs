@@ -1,6 +1,7 @@
 //! The event loop of one run.
 
 mod dispatch;
+mod epilogue;
 mod looking;
 mod running;
 
@@ -103,6 +104,8 @@ pub enum Step {
 pub struct Simulation {
     pub(crate) core: Core,
     pub(crate) services: Vec<Box<dyn ErasedService>>,
+    /// Takes the place of `services` once they have moved to an epilogue.
+    pub(crate) sealed: Option<Box<epilogue::SealedNodes>>,
     pub(crate) limits: Limits,
     pub(crate) events: u64,
     pub(crate) at_this_instant: u64,

@@ -6,7 +6,7 @@ use std::fmt;
 use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
-use partita_host::{CallId, EndpointId, NodeId};
+use partita_host::{CallId, EndpointId, IdempotencyKey, NodeId};
 use partita_kernel::{Arrange, Span, Time, permute};
 
 use super::by_client::OperationsByClient;
@@ -28,6 +28,8 @@ pub struct Recording {
     scripted: Vec<(u32, Option<u32>)>,
     /// For each operation of the history: the number of its attempts.
     attempts: Vec<u32>,
+    /// For each operation of the history: the idempotency key of its last request.
+    keys: Vec<IdempotencyKey>,
     /// Whether `contacts`, `calls` and `scripted` stay empty. No figure and no check needs them.
     pub(super) omits_details: bool,
     by_client: OperationsByClient,
@@ -99,6 +101,7 @@ impl Recording {
             // It is only a forecast: without that much address space, the lists grow as usual.
             let _ = self.history.operations.try_reserve_exact(more);
             let _ = self.attempts.try_reserve_exact(more);
+            let _ = self.keys.try_reserve_exact(more);
             if !self.omits_details {
                 let _ = self.contacts.try_reserve_exact(more);
                 let _ = self.calls.try_reserve_exact(more);
@@ -132,11 +135,19 @@ impl Recording {
         &self.attempts
     }
 
+    /// Returns the idempotency key of an operation of the history.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn idempotency_key(&self, operation: usize) -> Option<IdempotencyKey> {
+        self.keys.get(operation).copied()
+    }
+
     /// Adds an operation that has ended, in whatever order.
     pub(super) fn add(&mut self, client: u32, ended: EndedOperation) {
         let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome, .. } = ended;
         let Planned { number, at: intended, request, answers, .. } = planned;
         self.attempts.push(contacts.len() as u32);
+        self.keys.push(ended.key);
         if !self.omits_details {
             self.scripted.push((session, answers));
             self.contacts.push(contacts);
@@ -156,6 +167,7 @@ impl Recording {
         permute(order, &mut |one, other| {
             operations.swap(one, other);
             self.attempts.swap(one, other);
+            self.keys.swap(one, other);
             if !self.omits_details {
                 self.contacts.swap(one, other);
                 self.calls.swap(one, other);
@@ -178,6 +190,7 @@ impl Recording {
         let first_client = self.history.append(later.history);
         self.by_client.extend(&self.history.operations);
         self.attempts.extend(later.attempts);
+        self.keys.extend(later.keys);
         if !self.omits_details {
             self.contacts.extend(later.contacts);
             self.calls.extend(later.calls);

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use partita_call::{Driver, with_element};
-use partita_host::{CallId, CausalContext, NodeId, Request, SpanId, Value};
+use partita_host::{CallId, CausalContext, IdempotencyKey, NodeId, Request, SpanId, Value};
 use partita_kernel::{Table, Time};
 
 use super::Outcome;
@@ -128,6 +128,8 @@ pub(super) struct EndedOperation {
     pub(super) replaced: u32,
     pub(super) invoked: Time,
     pub(super) completed: Time,
+    /// The idempotency key of its last request.
+    pub(super) key: IdempotencyKey,
     pub(super) contacts: Vec<NodeId>,
     pub(super) calls: Vec<CallId>,
     pub(super) outcome: Outcome,
@@ -160,6 +162,7 @@ impl Session {
             replaced,
             invoked,
             completed: now,
+            key: IdempotencyKey { session: self.id, number: self.began },
             contacts,
             calls,
             outcome,

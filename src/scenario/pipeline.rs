@@ -1,4 +1,4 @@
-//! The stages of a run in their order: drive the simulation, observe, judge, explain, and build the public [`Run`].
+//! The stages of a run in their order: drive the simulation, run its epilogue, observe, judge, explain, and build the public [`Run`].
 
 pub(crate) mod choices;
 pub(crate) mod details;
@@ -15,6 +15,8 @@ use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
 use crate::judge::hypothesis::judge;
+use crate::judge::open_questions::OpenQuestions;
+use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::observe::coverage::Covered;
 use crate::observe::evidence::ServiceEvidence;
@@ -25,6 +27,7 @@ use crate::observe::resolve::resolved;
 use crate::pipeline::details::RunDetails;
 use crate::run::active::ActiveRun;
 use crate::run::deploy::RunOptions;
+use crate::run::epilogue::{ActiveEpilogue, event_budget};
 use crate::run::error::RunError;
 
 /// How much of a [`Run`] is filled in.
@@ -65,7 +68,7 @@ impl Scenario {
         self.with_active_run(options, |mut active| {
             active.simulation.keep_spans(records_requests);
             let ended_early = active.drive(watch);
-            conclude(active, ended_early, Detail::Full)
+            conclude(active, ended_early, Detail::Full, |_| ())
         })
     }
 
@@ -82,7 +85,7 @@ impl Scenario {
                 is_simulating(false);
                 step
             });
-            conclude(active, ended_early, Detail::Full)
+            conclude(active, ended_early, Detail::Full, is_simulating)
         })
     }
 
@@ -94,7 +97,7 @@ impl Scenario {
                 active.load.omit_details();
             }
             let ended_early = active.drive(|_| ());
-            conclude(active, ended_early, detail)
+            conclude(active, ended_early, detail, |_| ())
         })?;
         // A cancellation after the end of the simulation stops the checkers, so their verdicts are unreliable too.
         if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
@@ -113,12 +116,59 @@ impl Scenario {
     }
 }
 
+/// Seals a run, and lets its system go on until the awaited services have acted.
+fn add_epilogue(run: &mut FinishedRun<'_>, awaited: BTreeSet<ServiceIndex>, is_simulating: fn(bool)) {
+    if run.scenario.skips_epilogue {
+        run.ending.is_cut_short = true;
+        return;
+    }
+
+    let simulation = run.simulation.split_off_epilogue(event_budget(run.simulation.events()));
+    let mut epilogue = {
+        let services = ServiceEvidence::of_all(run);
+        let questions = OpenQuestions::new(run, &services);
+        let active = ActiveEpilogue {
+            scenario: run.scenario,
+            simulation,
+            injector: run.injector.clone(),
+            life_cycles: run.life_cycles.clone(),
+            frozen: &run.frozen,
+            lost_machines: &run.lost_machines,
+            awaited_services: &|state| questions.awaited_services(state),
+            is_simulating,
+        };
+        active.run(awaited)
+    };
+
+    epilogue.simulation.forget_keys();
+    run.ending.is_cut_short = epilogue.ended_early.is_some();
+    run.ending.epilogue = Some(epilogue);
+}
+
 /// Observes, judges and explains a run that has been driven to its end.
-fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> Run {
+fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_simulating: fn(bool)) -> Run {
     let mut finished = FinishedRun::new(active, ended_early);
-    let (run, services) = finished.measure();
+
+    // In a healthy run nothing is open, and the checks go on with the evidence that has shown this.
+    let services = ServiceEvidence::of_all(&finished);
+    let awaited = match finished.ended_early {
+        None => OpenQuestions::new(&finished, &services).awaited_services(&finished.ending.settled),
+        Some(_) => BTreeSet::new(),
+    };
+    let has_skipped_epilogue = finished.scenario.skips_epilogue && !awaited.is_empty();
+    let services = if awaited.is_empty() {
+        services
+    } else {
+        drop(services);
+        add_epilogue(&mut finished, awaited, is_simulating);
+        ServiceEvidence::of_all(&finished)
+    };
+
+    let run = &finished;
+    run.measure(&services);
     let explainer = Explainer::new(run, &BTreeSet::new());
-    let explained = judge(run, &services).into_iter().enumerate().map(|(check, judged)| {
+    let (judged, expectations) = judge(run, &services);
+    let explained = judged.into_iter().enumerate().map(|(check, judged)| {
         let own = run.scenario.cleared_faults.get(&check).and_then(|cleared| Explainer::new(run, cleared));
         explain(run, &services, own.as_ref().or(explainer.as_ref()), judged)
     });
@@ -145,8 +195,12 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
         endpoints_of_calls
             .extend(finished.simulation.exchanges_with_headers().map(|(_, headers)| headers.endpoint()));
     }
+    let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
     finished.recording.attach(RunDetails {
         findings,
+        expectations,
+        epilogue_events,
+        has_skipped_epilogue,
         spans,
         latency_note,
         mistakes,
@@ -158,6 +212,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail) -> 
         endpoints_of_calls,
         first_violation: finished.simulation.violations().first().map(|violation| violation.at),
         muted: finished.scenario.muted.clone(),
+        permanent: finished.scenario.permanent.clone(),
     });
     public_run(finished, checks, all_notes, detail)
 }
@@ -183,6 +238,8 @@ fn public_run(mut run: FinishedRun<'_>, checks: Vec<Check>, notes: Vec<String>, 
     let covered = Covered::by(run.scenario, simulation, &run.homes, &run.faults);
     let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
     let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
+    let cancellation =
+        run.ending.epilogue.and_then(|epilogue| epilogue.ended_early).filter(|end| *end == End::Cancelled);
     let reached = simulation.reached().collect();
     let (trace, messages) = run.simulation.into_trace();
     Run {
@@ -196,10 +253,10 @@ fn public_run(mut run: FinishedRun<'_>, checks: Vec<Check>, notes: Vec<String>, 
         unavailable_by_design: run.unavailable_by_design,
         windows: run.windows,
         metrics: run.metrics,
-        figures: run.figures,
+        figures: run.figures.into_inner().unwrap_or_default(),
         faults: run.faults,
         census,
-        ended_early: run.ended_early,
+        ended_early: run.ended_early.or(cancellation),
         simulated,
         events,
         final_state,

@@ -29,7 +29,8 @@ pub struct Declaration {
     scales: bool,
     applies_once: bool,
     acknowledges_before_work: bool,
-    notes_completions: bool,
+    traces_writes: bool,
+    session_timeout: Span,
     never_computes: bool,
     discards_writes: bool,
     /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
@@ -458,14 +459,25 @@ impl Declaration {
         self.dead_letters_to.as_deref()
     }
 
-    /// Declares that a worker reports its completed messages to the host.
+    /// Declares that checks can follow a write through this service by its idempotency key: the service keeps that key or notes
+    /// the one that it derives, reports it for captured requests, and notes the messages that it completes.
     #[must_use]
-    pub fn noting_completions(self) -> Self {
-        Self { notes_completions: true, ..self }
+    pub fn tracing_writes(self) -> Self {
+        Self { traces_writes: true, ..self }
     }
 
-    pub const fn notes_completions(&self) -> bool {
-        self.notes_completions
+    /// Declares how long the source of the service waits for a silent replica before it gives its messages to another one.
+    #[must_use]
+    pub fn with_session_timeout(self, session_timeout: Span) -> Self {
+        Self { session_timeout, ..self }
+    }
+
+    pub const fn session_timeout(&self) -> Span {
+        self.session_timeout
+    }
+
+    pub const fn traces_writes(&self) -> bool {
+        self.traces_writes
     }
 
     pub const fn acknowledges_before_work(&self) -> bool {

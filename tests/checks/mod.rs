@@ -1,6 +1,8 @@
 //! Checks of whole runs and of large histories. The unit tests of `src/check/` compare the checkers with their definitions.
 
 mod contracts;
+mod endings;
+mod fates;
 mod isolation;
 mod liveness;
 mod replicas;

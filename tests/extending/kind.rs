@@ -242,3 +242,21 @@ fn many_runs_end_at_two_that_differ() {
         assert_eq!(document["scenario"], file);
     }
 }
+
+#[test]
+fn a_panic_in_the_epilogue_refutes_the_run() {
+    let report = |is_permanent: bool| {
+        let file = serde_json::json!({
+            "version": 1, "title": "The node restarts after the run", "duration": "1s", "heal": "nothing",
+            "services": { "store": { "rogue": { "replicas": 1, "vice": "panics_at_restart" } } },
+            "clients": { "app": { "calls": "store", "arrivals": { "constant": "10/s" }, "operations": { "write": 1 } } },
+            "faults": [{ "crash": { "where": ["store-0"], "at": "500ms", "permanent": is_permanent } }],
+            "hypothesis": { "always": ["lost_writes"] },
+        });
+        let path = scratch("rogue-epilogue.json");
+        std::fs::write(&path, file.to_string()).unwrap();
+        run_command(&["run", path.to_str().unwrap()]).1
+    };
+    assert!(report(false).contains("REFUTED (crash)"), "{}", report(false));
+    assert!(report(true).contains("REFUTED (safety)"), "{}", report(true));
+}

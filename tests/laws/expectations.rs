@@ -18,7 +18,7 @@ fn promises(file: &Json) -> Vec<Json> {
                 Some(json!({ "of": name, "linearizable": {} }))
             }
             Promise::Durable => Some(json!({ "of": name, "lost_writes": {} })),
-            Promise::Convergent => Some(json!({ "of": name, "convergence": {} })),
+            Promise::Convergent if file["heal"] != "nothing" => Some(json!({ "of": name, "convergence": {} })),
             _ => None,
         })
     });

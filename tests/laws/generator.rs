@@ -31,6 +31,7 @@ pub fn scenario(case: u64) -> Json {
     super::locks::add_to(&mut file, case);
     generator.add_custom_operations(&mut file);
     super::products::add_to(&mut file, case);
+    super::fates::add_to(&mut file, case);
     super::muting::add_to(&mut file, case);
     file
 }

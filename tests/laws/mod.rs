@@ -8,6 +8,7 @@ mod capacity;
 mod cases;
 mod completion;
 mod expectations;
+mod fates;
 mod generator;
 mod guards;
 mod harms;

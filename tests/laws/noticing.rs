@@ -29,7 +29,7 @@ const HIDDEN_FACTS: [&str; 12] = [
     "failing_writes",
     "outdated_by_clock",
     "overwritten_after_crash",
-    "read_before_outage",
+    "redelivery_pending",
     "repeated_addition",
     "side_store",
     "suppressed",

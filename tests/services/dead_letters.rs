@@ -147,7 +147,7 @@ fn a_sender_never_hears_that_a_moving_dead_letter_is_done() {
 fn a_missing_write_is_traced_to_the_second_queue() {
     let mut services = poisoned(1, "captured");
     let mut parts = three_writes(json!([{ "crash": { "where": ["dead-0"], "at": "0s" } }]));
-    parts["heal"] = json!("nothing");
+    parts["settle"] = json!("1ms");
     let late = run(&services, &parts);
     let late = check(&late, "lost_writes");
     assert_eq!(late.verdict, Verdict::Refuted(Class::Liveness));

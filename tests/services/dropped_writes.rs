@@ -170,15 +170,15 @@ fn an_expired_message_is_lost_and_a_waiting_one_is_listed() {
     });
     assert_eq!(result(&run(&services, &six_writes("w", "w-0"))), (LOST, "4 lost writes", Some(6)));
     let mut services = queue(json!([call("db")]));
-    services["api"] = json!({ "queue": { "visibility_timeout": "1h" } });
+    // The epilogue lasts an hour at most.
+    services["api"] = json!({ "queue": { "visibility_timeout": "2h" } });
     let waiting = run(&services, &six_writes("api", "db-0"));
     assert_eq!(result(&waiting), (Verdict::Holds, "0 lost writes", Some(2)));
     assert_eq!(left_out(&waiting), [("still_queued", 4, true)]);
 }
 
 #[test]
-fn writes_without_evidence_are_listed() {
-    // Only the first write is read before the only replica fails for good.
+fn writes_without_a_live_replica_are_listed() {
     let script = json!([
         { "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } }, { "number": 1, "at": "2s", "read": { "key": 0 } },
         { "number": 2, "at": "3s", "write": { "key": 1, "value": 2 } },
@@ -188,8 +188,8 @@ fn writes_without_evidence_are_listed() {
         "faults": [{ "crash": { "where": ["api-0"], "at": "4s" } }], "hypothesis": { "always": ["lost_writes"] },
     });
     let run = run(&json!({ "api": { "single": {} } }), &parts);
-    assert_eq!(result(&run), (Verdict::Holds, "0 lost writes", Some(1)));
-    assert_eq!(left_out(&run), [("no_evidence", 1, true), ("read_before_outage", 1, true)]);
+    assert_eq!(result(&run), (Verdict::Holds, "0 lost writes", Some(0)));
+    assert_eq!(left_out(&run), [("stranded", 2, true)]);
 }
 
 #[test]

@@ -82,7 +82,7 @@ fn equal_requests_that_go_different_ways_are_not_called_lost() {
     // The last write equals the first one, and only that had to reach "a", which rightly holds 2.
     let requests = [write(100, 1), write(500, 2), write(1_500, 1)];
     let run = scripted(&switched(), &requests, json!([switch_at_one_second()]), json!(["lost_writes"]));
-    assert_says(&run, "lost_writes", Verdict::Inconclusive, &["Equal requests went different ways"]);
+    assert_says(&run, "lost_writes", Verdict::Holds, &["Store \"a\": Each of 2 ", "Store \"b\": Each of 1 "]);
 }
 
 #[test]

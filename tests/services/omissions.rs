@@ -191,7 +191,7 @@ fn the_objects_of_a_dead_shard_are_listed() {
     let clients = json!({ "c": script("db", &requests) });
     let mut parts = json!({ "heal": "nothing", "hypothesis": { "always": ["doubled", "resurrected"] } });
     assert_all(&run(&services, &clients, parts.clone()), Verdict::Holds, &[]);
-    parts["faults"] = json!([{ "crash": { "where": ["db-0"], "at": "2s" } }]);
+    parts["faults"] = json!([{ "crash": { "where": ["db-0"], "at": "2s", "permanent": true } }]);
     let run = run(&services, &clients, parts);
     let at_dead_shard = run.recording.contacts[..8].iter().filter(|contacts| run.name(contacts[0]) == "db-0").count();
     assert_all(&run, Verdict::Holds, &[("no_evidence", at_dead_shard as u64, true)]);

@@ -81,7 +81,7 @@ fn versions_and_notices_pass_through_a_cache() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn replicas_are_not_blamed_for_differing_while_workers_still_write() {
+fn replicas_that_differ_while_workers_still_write_are_only_late() {
     // The worker needs 8 s or more for the messages, and one replica gets each write 300 ms late.
     let mut services = services(
         json!({}),
@@ -96,7 +96,7 @@ fn replicas_are_not_blamed_for_differing_while_workers_still_write() {
             "clients": { "operations": script("write", &[500; 400]) }, "hypothesis": { "always": [{ "of": "db", "convergence": {} }] }
         })
     };
-    assert_eq!(run(&services, &parts("2s")).verdict, Verdict::Inconclusive);
+    assert_eq!(run(&services, &parts("2s")).verdict, Verdict::Refuted(partita::check::Class::Liveness));
     assert_eq!(run(&services, &parts("60s")).verdict, Verdict::Holds);
 }
 

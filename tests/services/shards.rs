@@ -170,16 +170,15 @@ fn a_stale_read_from_a_cache_shows_no_loss_in_a_store_that_is_down() {
         });
         let document = Document::parse("test", file.to_string().as_bytes()).expect("JSON");
         let scenario = Scenario::read(&document, &Registry::standard()).expect("a scenario");
-        let check = support::run(&scenario, 1).checks.remove(0);
-        (check.verdict, check.explanation.contains("may have been stale"))
+        support::run(&scenario, 1).checks[0].verdict
     };
     let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
     let wiped = json!({ "restart": { "where": ["db-0"], "at": "2500ms", "after": "10ms", "disk_keeps": "wiped" } });
-    assert_eq!(verdict("1min", json!([down])), (Verdict::Inconclusive, true));
-    assert_eq!(verdict("1min", json!([wiped])), (Verdict::Refuted(Class::Safety), false));
+    assert_eq!(verdict("1min", json!([down])), Verdict::Holds);
+    assert_eq!(verdict("1min", json!([wiped])), Verdict::Refuted(Class::Safety));
     // After the entry has expired, the store itself answers the second read.
-    assert_eq!(verdict("1s", json!([wiped, down])), (Verdict::Refuted(Class::Safety), false));
-    assert_eq!(verdict("1s", json!([down])), (Verdict::Holds, false));
+    assert_eq!(verdict("1s", json!([wiped, down])), Verdict::Refuted(Class::Safety));
+    assert_eq!(verdict("1s", json!([down])), Verdict::Holds);
 }
 
 /// The worker needs 500 ms for each write, so the store has the write of 1 s only from about 1.5 s on.
@@ -199,7 +198,7 @@ fn a_read_that_overtakes_a_queued_write_shows_no_loss_in_a_store_that_is_down() 
     let wiped = json!({ "restart": { "where": ["db-0"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } });
     let write = json!({ "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } });
     for write in [write, json!({ "number": 0, "at": "1s", "add": { "key": 0, "delta": 1 } })] {
-        assert_eq!(verdict(write.clone(), "1200ms", json!([down])), Verdict::Inconclusive);
+        assert_eq!(verdict(write.clone(), "1200ms", json!([down])), Verdict::Holds);
         assert_eq!(verdict(write.clone(), "3s", json!([down])), Verdict::Holds);
         assert_eq!(verdict(write, "3s", json!([wiped, down])), Verdict::Refuted(Class::Safety));
     }
@@ -222,7 +221,7 @@ fn a_write_that_a_cache_replaced_is_in_transit_until_its_successor_is_stored() {
     };
     let down = json!({ "crash": { "where": ["db-0"], "at": "4s" } });
     let wiped = json!({ "restart": { "where": ["db-0"], "at": "2s", "after": "10ms", "disk_keeps": "wiped" } });
-    assert_eq!(finding("1100ms", json!([down])).verdict, Verdict::Inconclusive);
+    assert_eq!(finding("1100ms", json!([down])).verdict, Verdict::Holds);
     assert_eq!(finding("3s", json!([down])).verdict, Verdict::Holds);
     assert_eq!(finding("3s", json!([wiped, down])).verdict, Verdict::Refuted(Class::Safety));
 }
@@ -287,7 +286,7 @@ fn a_read_from_a_lagging_replica_shows_no_loss_in_a_store_that_is_down() {
         let parts = json!({ "clients": clients, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
         check(&run(&json!({ "api": { "primary_replica": { "replicas": 2 } } }), &parts), "lost_writes").verdict
     };
-    assert_eq!(verdict(("replicas", "api-1"), vec![]), Verdict::Inconclusive);
+    assert_eq!(verdict(("replicas", "api-1"), vec![]), Verdict::Holds);
     assert_eq!(verdict(("primary", "api-0"), vec![]), Verdict::Holds);
     let wiped = json!({ "restart": { "where": ["api-0"], "at": "1200ms", "after": "10ms", "disk_keeps": "wiped" } });
     assert_eq!(verdict(("replicas", "api-1"), vec![wiped]), Verdict::Refuted(Class::Safety));
@@ -309,7 +308,7 @@ fn a_read_with_a_small_quorum_shows_no_loss_in_a_store_that_is_down() {
         check(&run(&store, &parts), "lost_writes").verdict
     };
     assert_eq!(verdict(json!({ "asks": "api-1" })), Verdict::Holds);
-    assert_eq!(verdict(json!({ "asks": "api-2", "answers": 1 })), Verdict::Inconclusive);
+    assert_eq!(verdict(json!({ "asks": "api-2", "answers": 1 })), Verdict::Holds);
 }
 
 #[test]
@@ -327,17 +326,19 @@ fn lost_additions_are_explained_by_a_crash_in_their_own_shard() {
 }
 
 #[test]
-fn a_read_before_its_replicas_went_down_does_not_hide_that_a_write_may_be_lost() {
-    let left_out = |faults: Json| {
+fn a_read_before_its_replicas_went_down_does_not_hide_that_a_write_is_lost() {
+    let result = |faults: Json| {
         let script = json!([{ "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } }, { "number": 1, "at": "2s", "read": { "key": 0 } }]);
         let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
         let run = run(&sharded("single", 2), &parts);
         let omissions = run.details().finding(&run.checks[0]).finding.not_judged.clone();
-        omissions.iter().map(|it| (it.reason, it.count, it.could_change_verdict)).collect::<Vec<_>>()
+        (run.verdict, omissions.iter().map(|it| (it.reason, it.count, it.could_change_verdict)).collect::<Vec<_>>())
     };
-    assert_eq!(left_out(json!([])), []);
-    let wiped = json!([{ "crash": { "where": { "all": { "of": "api" } }, "at": "3s", "disk_keeps": "wiped" } }]);
-    assert_eq!(left_out(wiped), [("read_before_outage", 1, true)]);
+    let crash =
+        |keeps| json!([{ "crash": { "where": { "all": { "of": "api" } }, "at": "3s", "disk_keeps": keeps } }]);
+    assert_eq!(result(json!([])), (Verdict::Holds, vec![]));
+    assert_eq!(result(crash("everything")), (Verdict::Holds, vec![("stranded", 1, true)]));
+    assert_eq!(result(crash("wiped")), (Verdict::Refuted(Class::Safety), vec![]));
 }
 
 /// A write-behind cache dies before it sends the write, so no shard knows the key.

@@ -107,6 +107,11 @@ impl Evidence<'_> {
             .with_operations(bad.iter().copied().take(NAMED))
             .judging(test.all)
             .omitting(test.weigh(demand.left_out))
+            .omitting(
+                demand
+                    .between_faults
+                    .map(|it| Omission { could_change_verdict: test.reached() != Reached::No, ..it }),
+            )
             .omitting(demand.suppressed.map(|suppressed| test.weigh_as_bad(suppressed)));
         let due = bad.iter().map(|&index| self.history.operations[index].intended);
         finding.witness.failures_due = due.clone().min().zip(due.max()).filter(|_| demand.never_started == 0);

@@ -9,7 +9,7 @@ use crate::contracts::{
     GENERATE, QueueAnomaly, QueueLimits, judged_sums, mutual_exclusion, on_mixed_counters, queue_account, unique_ids,
 };
 use crate::final_state::LiveReplicas;
-use crate::finding::{Finding, Measure, Omission, Text, text};
+use crate::finding::{Finding, Measure, Omission, Text, Violations, text};
 use crate::roles::{InRole, RoleLimit, Together, in_role};
 use crate::verdict::Class;
 use crate::window::Phase;
@@ -67,7 +67,7 @@ impl Evidence<'_> {
         let (report, sums) = judged_sums(self.history, 0, limits);
         let judged = sums.iter().filter(|&&sum| self.counts(phase, sum)).count();
         let bad: Vec<_> = report.out_of_bounds.iter().filter(|sum| self.counts(phase, sum.operation)).collect();
-        let observed = text!("{} out of bounds", Text::count(bad.len(), "sum"));
+        let observed = Violations::SumsOutOfBounds.in_words(bad.len());
         let finding = match bad.first() {
             Some(first) => {
                 Finding::refuted(Class::Safety, observed, text!("The first: {}", first.sentence(self.history)))
@@ -117,7 +117,7 @@ impl Evidence<'_> {
     pub(super) fn unique_ids(&self, phase: Phase) -> Finding {
         let mut ids = unique_ids(self.history);
         ids.repeated.retain(|&(again, _)| self.counts(phase, again));
-        let observed = text!("{} twice", Text::count(ids.repeated.len(), "id"));
+        let observed = Violations::RepeatedIds.in_words(ids.repeated.len());
         let finding = match ids.sentence(self.history) {
             Some(explanation) => Finding::refuted(Class::Safety, observed, explanation)
                 .with_operations(ids.repeated.iter().flat_map(|&(again, first)| [first, again]).take(NAMED)),
@@ -135,7 +135,7 @@ impl Evidence<'_> {
         let taken = self.role_holders(phase, &RoleLimit::one_leader_per_epoch());
         let shared: Vec<&InRole<'_>> = taken.iter().filter(|it| it.replicas.len() > 1).collect();
         let epochs = shared.iter().filter(|it| it.replicas.len() == 2).count();
-        let observed = text!("{} with two leaders", Text::count(epochs, "epoch"));
+        let observed = Violations::SharedEpochs.in_words(epochs);
         let finding = match shared.first().map(|it| it.replicas.as_slice()) {
             Some([.., before, leader]) => {
                 let explanation = text!(

@@ -2,11 +2,10 @@
 
 use super::{Evidence, Finding, NAMED, count_verdict};
 use crate::convergence::Divergence;
-use crate::durability::{lost_writes_at, lost_writes_describing};
+use crate::durability::lost_writes_at;
 use crate::final_state::LiveReplicas;
-use crate::finding::{Measure, Omission, Text, text};
+use crate::finding::{Measure, Omission, Text, Violations, text};
 use crate::liveness::Liveness;
-use crate::sentence::by_number;
 use crate::verdict::{Class, Verdict};
 use crate::window::Phase;
 use crate::writes::can_be_lost;
@@ -34,7 +33,7 @@ impl Evidence<'_> {
     }
 
     pub(super) fn lost_writes(&self, end: &LiveReplicas, phase: Phase, at_most: u64) -> Finding {
-        let mut answer = lost_writes_describing(self.history, end, &|_| false);
+        let mut answer = lost_writes_at(self.history, end, &|_| true, &|_| false, &|_| false);
         answer.found.retain(|lost| self.counts(phase, lost.write));
         // Only the first ones are described, in a second pass over their objects.
         let named: Vec<_> = answer.found.iter().take(NAMED).map(|lost| lost.write).collect();
@@ -42,7 +41,7 @@ impl Evidence<'_> {
             let is_judged =
                 |key| named.iter().any(|&write| self.history.operations[write].request.key() == Some(key));
             let is_named = |write| named.contains(&write);
-            let described = lost_writes_at(self.history, end, &is_judged, &is_named).found;
+            let described = lost_writes_at(self.history, end, &is_judged, &|_| false, &is_named).found;
             let described = described.into_iter().filter(|lost| is_named(lost.write));
             answer.found.iter_mut().zip(described).for_each(|(lost, described)| *lost = described);
         }
@@ -100,8 +99,7 @@ impl Evidence<'_> {
             let difference = Text::first_difference(&held[0].2, &held[other].2);
             let mut held: Vec<Text> = held.iter().map(says).collect();
             held.swap(other, other.min(SHOWN_REPLICAS - 1));
-            let observed =
-                text!("{} {}", Text::count(diverged.len(), "object"), by_number(diverged.len(), "differs", "differ"));
+            let observed = Violations::DivergentObjects.in_words(diverged.len());
             let explanation =
                 text!("At the end the replicas differ on {}: {}.", key, Text::list(&held, SHOWN_REPLICAS))
                     .then(difference);
@@ -129,7 +127,10 @@ impl Evidence<'_> {
         let has_faults = !self.windows.of(Phase::During).is_empty() || !self.windows.of(Phase::After).is_empty();
         match recovery.within(within, has_faults) {
             Liveness::Vacuous => {
-                let why = "No client had used an object that it could read again.";
+                let why = match recovery.excused.is_empty() {
+                    true => "No client had used an object that it could read again.",
+                    false => "Too many nodes stayed down for any read to be served, which is no fault of the system.",
+                };
                 Finding::inconclusive("not tested", why)
             }
             Liveness::Live { probes, slowest } => {

@@ -7,7 +7,7 @@ use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, count_verdict, sha
 use crate::conflicts::conflicting_reads;
 use crate::durability::resurrected_typed;
 use crate::final_state::LiveReplicas;
-use crate::finding::{Measure, Omission, Text, text};
+use crate::finding::{Measure, Omission, Text, Violations, text};
 use crate::metrics::{Reached, reaches, share_of};
 use crate::precedence::objects;
 use crate::sentence::clause;
@@ -42,7 +42,7 @@ impl Evidence<'_> {
             None => "Every read returned the last value acknowledged before it began, or a newer one.".into(),
             Some(worst) => text!("The stalest read: {}.", self.staleness(worst)),
         };
-        let observed = Text::count(stale.len(), "stale read");
+        let observed = Violations::StaleReads.in_words(stale.len());
         let verdict = count_verdict(stale.len(), at_most);
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
         let omitted = self.omitted_reads(phase, &reads, |more| (stale.len() + more.len()) as u64 > at_most);
@@ -53,7 +53,7 @@ impl Evidence<'_> {
     pub(super) fn conflicting_reads(&self, phase: Phase, at_most: u64) -> Finding {
         let mut reads = conflicting_reads(self.history);
         reads.retain(|&read| self.counts(phase, read));
-        let observed = Text::count(reads.len(), "conflicting read");
+        let observed = Violations::ConflictingReads.in_words(reads.len());
         let verdict = count_verdict(reads.len(), at_most);
         let finding = match reads.first() {
             None if !could_see_a_conflict(self.history) => {

@@ -5,7 +5,7 @@ use partita_load::History;
 
 use super::{Figure, Quantity, Subject, performance};
 use crate::conflicts::conflicting_reads;
-use crate::durability::lost_writes_describing;
+use crate::durability::lost_writes_at;
 use crate::final_state::{LiveReplicas, Replica};
 use crate::metrics::BILLION;
 use crate::staleness::{Freshness, freshness};
@@ -17,7 +17,8 @@ const VISIBLE: u64 = BILLION / 1000 * 999;
 /// and `converged` is the time that they took to agree after the load and the faults had ended.
 #[must_use]
 pub fn service_figures(service: &str, history: &History, replicas: &[Replica], converged: Quantity) -> Vec<Figure> {
-    let lost = lost_writes_describing(history, &LiveReplicas::from_reports(replicas), &|_| false).found.len();
+    let lost =
+        lost_writes_at(history, &LiveReplicas::from_reports(replicas), &|_| true, &|_| false, &|_| false).found.len();
     service_figures_since(service, history, lost, converged, None)
 }
 

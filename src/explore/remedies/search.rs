@@ -117,7 +117,7 @@ impl RemedySearch {
             original: Arc::new(original),
             duration: scenario.duration,
             budget,
-            spent: SearchBudget { runs: 1, events: run.events },
+            spent: SearchBudget { runs: 1, events: run.events + run.details().epilogue_events },
             stage: Stage::Seeds,
             unchanged: vec![Outcome::of(run)],
             planned_control: None,

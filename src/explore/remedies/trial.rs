@@ -99,7 +99,8 @@ impl Outcome {
             group.planned += 1;
             group.effective += u64::from(fault.touched > 0);
         }
-        let Run { seed, verdict, events, .. } = *run;
+        let Run { seed, verdict, .. } = *run;
+        let events = run.events + run.details().epilogue_events;
         Self { seed, verdict, events, failed, missed, faults, figures: PricedFigures::of(run) }
     }
 

@@ -329,7 +329,7 @@ impl<'a> Shrinker<'a> {
         if self.refused.contains(&hash) || !self.preserved.admits(candidate) {
             return Continue(None);
         }
-        let run = self.play(candidate, self.run.events <= TRACED).ok().filter(|run| self.is_alike(run));
+        let run = self.try_candidate(candidate);
         let mut is_accepted = run.is_some() && !(self.needs_faults && self.fails_without_faults(candidate));
         for repair in self.repairs.clone() {
             is_accepted = is_accepted && self.is_repaired(candidate, &repair)?;
@@ -338,6 +338,24 @@ impl<'a> Shrinker<'a> {
             self.refused.insert(hash);
         }
         Continue(run.filter(|_| is_accepted))
+    }
+
+    /// Returns the run of a candidate if it fails in the same way. Most do not, which often shows without an epilogue.
+    fn try_candidate(&mut self, candidate: &Value) -> Option<Run> {
+        let mut scenario = self.read(candidate).ok()?;
+        if matches!(self.run.verdict, Verdict::Refuted(_)) {
+            scenario = scenario.for_checks([self.target.check.as_str()]);
+        }
+        let options = RunOptions { seed: scenario.seed, keep_trace: self.run.events <= TRACED };
+        self.count_run();
+
+        let run = scenario.run(options).ok().filter(|run| self.is_alike(run))?;
+        if !run.details().has_skipped_epilogue {
+            return Some(run);
+        }
+
+        // The epilogue may find a failure that takes precedence.
+        self.read(candidate).ok()?.run(options).ok().filter(|run| self.is_alike(run))
     }
 
     fn adopt_if_smaller(&mut self, candidate: Value, run: Run) {
@@ -405,6 +423,12 @@ impl<'a> Shrinker<'a> {
 
     /// Runs a scenario with its own seed.
     pub(super) fn play(&mut self, candidate: &Value, keep_trace: bool) -> Result<Run, ShrinkError> {
+        let scenario = self.read(candidate)?;
+        self.count_run();
+        scenario.run(RunOptions { seed: scenario.seed, keep_trace }).map_err(ShrinkError::Run)
+    }
+
+    fn read(&self, candidate: &Value) -> Result<Scenario, ShrinkError> {
         let read = |document: &Document| Scenario::read(document, self.settings.registry);
         let described = |_| read(&Document::from_value("shrunk scenario", candidate)?);
         let scenario = read(&Document::without_text(candidate)).or_else(described);
@@ -412,8 +436,11 @@ impl<'a> Shrinker<'a> {
         if let Some(flag) = self.cancelled {
             scenario = scenario.cancelled_by(flag);
         }
+        Ok(scenario)
+    }
+
+    fn count_run(&mut self) {
         (self.settings.watch)(self.runs, self.size);
         self.runs += 1;
-        scenario.run(RunOptions { seed: scenario.seed, keep_trace }).map_err(ShrinkError::Run)
     }
 }

@@ -192,7 +192,9 @@ pub(crate) struct OpenCalls {
     pub(crate) reply_headers: Table<CallId, Headers>,
     pub(crate) merges: Vec<(CallId, crate::MergedInsert)>,
     pub(crate) withheld: Vec<super::withheld::WithheldCall>,
-    pub(crate) completions: Vec<(NodeId, u64)>,
+    pub(crate) completions: Vec<(NodeId, Option<IdempotencyKey>, Request)>,
+    /// The idempotency key of each write that a service has passed on, and the key under which the service received it.
+    pub(crate) lineage: Vec<(IdempotencyKey, IdempotencyKey)>,
     notices: Vec<Notice>,
 }
 
@@ -312,6 +314,10 @@ impl OpenCalls {
         self.open.get_mut(id)
     }
 
+    pub(crate) fn caller(&self, id: CallId) -> Option<NodeId> {
+        self.open.get(id).map(|call| call.caller)
+    }
+
     pub(crate) const fn open_count(&self) -> u64 {
         self.open.len() as u64
     }
@@ -381,6 +387,7 @@ impl OpenCalls {
         self.merges.clear();
         self.withheld.clear();
         self.completions.clear();
+        self.lineage.clear();
         self.notices.clear();
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use partita_kernel::Span;
 
-use crate::{Context, Headers, Node, NodeId, QueuedRequest, Request, Simulation, View};
+use crate::{Context, Headers, IdempotencyKey, Node, NodeId, QueuedRequest, Request, Simulation, View};
 
 /// What a member of a consumer group asks for in a [`Request::Group`]. Each is answered with [`Reply::No`](crate::Reply::No) if the
 /// member has to join again.
@@ -123,15 +123,33 @@ impl View {
         self.captured(Request::Group { group: Arc::clone(group), member: 0, generation: 0, action });
     }
 
-    /// Returns the captured requests, each with its consumer group if it has one.
+    /// As [`Self::captured`] or, with a group, [`Self::captured_for`], for a request that came with this idempotency key.
+    pub fn captured_with_key(&mut self, group: Option<&Arc<str>>, request: Request, key: Option<IdempotencyKey>) {
+        match (key.filter(|_| self.is_for_checks), group) {
+            (None, None) => self.captured(request),
+            (None, Some(group)) => self.captured_for(group, request),
+            // `View` can get no further field, so the key travels in the unused fields of the envelope for groups.
+            (Some(key), _) => self.captured(Request::Group {
+                group: group.cloned().unwrap_or_default(),
+                member: key.session,
+                generation: key.number,
+                action: Box::new(GroupAction::Pending(request)),
+            }),
+        }
+    }
+
+    /// Returns the captured requests, each with its consumer group and its idempotency key if it has them.
     #[doc(hidden)]
-    pub fn into_captured(self) -> impl Iterator<Item = (Option<Arc<str>>, Request)> {
-        self.captured.into_iter().filter_map(|request| match request {
-            Request::Group { group, action, .. } => match *action {
-                GroupAction::Pending(request) => Some((Some(group), request)),
-                _ => None,
-            },
-            request => Some((None, request)),
+    pub fn into_captured(self) -> impl Iterator<Item = (Option<Arc<str>>, Option<IdempotencyKey>, Request)> {
+        self.captured.into_iter().filter_map(|request| {
+            let Request::Group { group, member, generation, action } = request else {
+                return Some((None, None, request));
+            };
+            let GroupAction::Pending(request) = *action else { return None };
+
+            // The operations of a session are numbered from 1.
+            let key = (generation > 0).then_some(IdempotencyKey { session: member, number: generation });
+            Some(((!group.is_empty()).then_some(group), key, request))
         })
     }
 }

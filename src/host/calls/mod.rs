@@ -2,13 +2,13 @@
 
 pub(crate) mod call;
 pub(crate) mod call_packet;
-pub(crate) mod completions;
 pub(crate) mod connections;
 pub(crate) mod directory;
 pub(crate) mod errors;
 pub(crate) mod groups;
 pub(crate) mod headers;
 pub(crate) mod key_table;
+pub(crate) mod lineage;
 pub(crate) mod merges;
 pub(crate) mod read_preference;
 pub(crate) mod request;

@@ -4,11 +4,10 @@
 //! [`Simulation`] takes the name of a service to look something up, it also takes that of a shard, such as `orders/1`.
 #![allow(missing_docs, reason = "hidden from users")]
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use partita_kernel::{Gather, stable_hash};
+use partita_kernel::stable_hash;
 
 use crate::{Key, NodeId, Request, Simulation};
 
@@ -74,24 +73,19 @@ impl ShardMap {
 pub(crate) struct HostedShard {
     map: ShardMap,
     number: u32,
-    /// The keys that it was asked to change.
-    pub(crate) keys: BTreeSet<Key>,
 }
 
 impl HostedShard {
     pub(crate) const fn new(map: ShardMap, number: u32) -> Self {
-        Self { map, number, keys: BTreeSet::new() }
+        Self { map, number }
     }
 
     /// Accepts a request, or returns a replica of the shard that it belongs to.
-    pub(crate) fn admit(&mut self, request: &Request) -> Result<(), NodeId> {
+    pub(crate) fn admit(&self, request: &Request) -> Result<(), NodeId> {
         let Some(key) = (self.map.key)(request) else { return Ok(()) };
         let owner = shard_of_key(key, self.map.count);
         if owner != self.number {
             return Err(NodeId(self.map.range(owner).start));
-        }
-        if !request.is_read() {
-            self.keys.insert(key);
         }
         Ok(())
     }
@@ -120,12 +114,5 @@ impl Simulation {
     pub fn replica_groups(&self) -> Vec<Vec<NodeId>> {
         let groups = self.service_names().flat_map(|service| self.groups_of(service));
         groups.map(|group| self.replicas(&group).collect()).collect()
-    }
-
-    /// Returns the keys that the shards of a service were asked to change; none if it has no shards.
-    #[must_use]
-    pub fn keys_of_shards(&self, service: &str) -> BTreeSet<Key> {
-        let shards = self.hosted_groups(service).into_iter().filter_map(|group| group.shard());
-        shards.flat_map(|shard| shard.keys.iter().copied()).gather()
     }
 }

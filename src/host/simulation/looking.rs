@@ -55,6 +55,11 @@ impl Simulation {
 
     /// A node whose `observe` panics hides its objects, and [`Self::panic_in_observe`] reports it.
     fn view(&self, node: NodeId, mut view: View) -> View {
+        if let Some(sealed) = &self.sealed {
+            let views = if view.is_for_checks { &sealed.views_for_checks } else { &sealed.views };
+            return views[node.0 as usize].clone();
+        }
+
         let Some(service) = self.services.get(self.core.nodes[node.0 as usize].service as usize) else { return view };
         if let Err(panic) = SeenPanic::catch(|| service.observe(node, &mut view)) {
             self.panic_in_observe.get_or_init(|| (node, panic));
@@ -81,6 +86,13 @@ impl Simulation {
     pub fn is_ready(&self, node: NodeId) -> bool {
         let state = &self.core.nodes[node.0 as usize];
         state.is_up && state.is_ready
+    }
+
+    /// Whether a node has crashed, and has not become ready since.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_recovering(&self, node: NodeId) -> bool {
+        !self.is_ready(node) && self.core.parts[node.0 as usize].incarnation > 0 && !self.is_parked(node)
     }
 
     /// Returns the role and epoch that a live node has last declared.
@@ -135,6 +147,10 @@ impl Simulation {
     /// services.
     #[must_use]
     pub fn applied(&self, service: &str) -> Cow<'_, [Request]> {
+        if let Some(applied) = self.sealed.as_ref().and_then(|sealed| sealed.applied.get(service)) {
+            return Cow::Borrowed(applied);
+        }
+
         match self.hosted_groups(service)[..] {
             [group] => group.applied(),
             // Shards share no object, so their orders can follow each other.
@@ -154,6 +170,10 @@ impl Simulation {
     #[doc(hidden)]
     #[must_use]
     pub fn discarded_by(&self, service: &str) -> Vec<crate::DiscardedWrite> {
+        if let Some(discarded) = self.sealed.as_ref().and_then(|sealed| sealed.discarded.get(service)) {
+            return discarded.clone();
+        }
+
         self.hosted_groups(service).into_iter().flat_map(|group| group.discarded()).collect()
     }
 

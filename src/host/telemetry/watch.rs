@@ -2,10 +2,11 @@
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use partita_kernel::Time;
 
-use crate::{NodeId, Request, World};
+use crate::{IdempotencyKey, NodeId, Request, World};
 
 /// Checks invariants across the replicas of one service.
 ///
@@ -50,10 +51,13 @@ pub struct DiscardedWrite {
     pub successor: (NodeId, u64),
     /// Whether the latest log has an equal request, such as a retry.
     pub has_copy: bool,
+    /// The idempotency key of the write, and the keys of the equal requests in the latest log. With them, `lost_writes` can tell a
+    /// retry from another write of the same value.
+    pub keys: Option<(IdempotencyKey, Arc<[IdempotencyKey]>)>,
 }
 
 impl DiscardedWrite {
-    /// Returns the record with these fields.
+    /// Returns the record with these fields, and without keys.
     #[must_use]
     pub const fn new(
         request: Request,
@@ -61,7 +65,7 @@ impl DiscardedWrite {
         successor: (NodeId, u64),
         has_copy: bool,
     ) -> Self {
-        Self { request, acknowledged_by, successor, has_copy }
+        Self { request, acknowledged_by, successor, has_copy, keys: None }
     }
 }
 

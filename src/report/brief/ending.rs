@@ -15,12 +15,20 @@ pub(super) fn verdict_lines(
     audience: &Audience<'_>,
     label: &str,
 ) -> Part {
+    let mut checks = run.checks.iter();
+    let mut written = Vec::new();
+    for &count in &run.details().expectations {
+        written.extend(checks.by_ref().take(count).map(|check| check.verdict).reduce(Verdict::and));
+    }
+
     // The check of a fault without an effect is not among the expectations that the user wrote.
-    let (idle, written): (Vec<_>, Vec<_>) =
-        run.checks.iter().partition(|check| run.details().finding(check).finding.check == "touched");
+    let (idle, others): (Vec<_>, Vec<_>) =
+        checks.partition(|check| run.details().finding(check).finding.check == "touched");
+    written.extend(others.iter().map(|check| check.verdict));
     let idle =
         if idle.is_empty() { String::new() } else { format!(" {} had no effect.", counted(idle.len(), "fault")) };
-    let holds = match (written.iter().filter(|check| check.verdict == Verdict::Holds).count(), written.len()) {
+
+    let holds = match (written.iter().filter(|&&verdict| verdict == Verdict::Holds).count(), written.len()) {
         _ if !has_started => "Nothing was tested.".to_owned(),
         (_, 0) => "The scenario has no hypothesis.".to_owned(),
         (1, 1) if scenario.only_measures() => "The scenario has no hypothesis.".to_owned(),

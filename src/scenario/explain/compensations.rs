@@ -1,9 +1,8 @@
 //! The fate of an operation at each of the stores that `agree` compares.
 
-use partita_host::{Exchange, Reply, Request};
+use partita_host::{Exchange, Reply, Request, Simulation};
 
-use crate::model::scenario::ServiceSpec;
-use crate::observe::finished::FinishedRun;
+use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::hops;
 
 /// The name of the count that a handler declares if one of its calls has a compensation.
@@ -39,9 +38,14 @@ pub(crate) enum Compensation {
 }
 
 /// Finds the fate of an operation's `requests` at a store. `is_in` says whether the store has the operation at the end.
-pub(crate) fn write_fate(run: &FinishedRun<'_>, store: &str, requests: &[Request], is_in: bool) -> WriteFate {
-    let simulation = &run.simulation;
-    let mut kinds = run.scenario.services.iter().flat_map(ServiceSpec::versions);
+pub(crate) fn write_fate(
+    scenario: &Scenario,
+    simulation: &Simulation,
+    store: &str,
+    requests: &[Request],
+    is_in: bool,
+) -> WriteFate {
+    let mut kinds = scenario.services.iter().flat_map(ServiceSpec::versions);
     let has_saga = kinds.any(|kind| kind.declaration().counts().iter().any(|count| count == COMPENSATIONS));
     let calls = hops::received(simulation, store);
     let mut writes = calls.clone().filter(|call| !call.asked.0.is_read() && requests.contains(&call.asked.0));

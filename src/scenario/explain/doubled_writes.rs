@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use partita_host::{Key, Request, Value};
-use partita_load::Operation;
 
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
+use crate::observe::write_ids::WriteId;
 use crate::run::replicas::live_entries;
 
 /// A write that a store holds more than once.
@@ -14,6 +14,8 @@ use crate::run::replicas::live_entries;
 pub(crate) struct Duplication {
     pub(crate) store: String,
     pub(crate) source: CopySource,
+    /// Whether the store showed the duplicate only after the run.
+    pub(crate) is_in_epilogue: bool,
 }
 
 /// The point at which a write was first duplicated.
@@ -50,16 +52,21 @@ impl ServiceEvidence<'_> {
     pub(crate) fn most_resent(&self, keys: &BTreeSet<Key>) -> Option<ResentWrite> {
         let stores = self.scenario.routes.stores(self.service);
         let store = stores.into_iter().find(|&it| !self.applies_once(it) && !self.applies_once(self.service))?;
-        let copies = |write: &Operation, to: usize| {
-            self.deliveries().of(&write.request).iter().filter(|it| it.to == to && it.may_count()).count()
+        let copies = |write: usize, to: usize| {
+            self.deliveries().of(self.write_id(write)).iter().filter(|it| it.to == to && it.may_count()).count()
         };
-        // Requests of other kinds may be equal without being duplicates.
-        let is_unique = |it: &&Operation| matches!(it.request, Request::Write { .. } | Request::Append { .. });
-        let writes = self.history().operations.iter().filter(is_unique);
-        let writes =
-            writes.filter(|it| it.request.key().is_some_and(|key| keys.contains(&key)) && copies(it, store) > 1);
+
+        // A repeat of another kind of request leaves no trace in a register or a log.
+        let operations = &self.history().operations;
+        let writes = (0..operations.len()).filter(|&write| match operations[write].request {
+            Request::Write { key, .. } | Request::Append { key, .. } => {
+                keys.contains(&key) && copies(write, store) > 1
+            }
+            _ => false,
+        });
         let (times, write) = writes.map(|it| (copies(it, self.service), it)).max_by_key(|(times, _)| *times)?;
-        let (write, service, store) = (self.history().id(write), self.name.to_owned(), self.name_of(store));
+        let (write, service, store) =
+            (self.history().id(&operations[write]), self.name.to_owned(), self.name_of(store));
         (times > 1).then_some(ResentWrite { write, service, store, times })
     }
 
@@ -74,10 +81,17 @@ impl ServiceEvidence<'_> {
             .stores(self.service)
             .into_iter()
             .find(|&store| live_entries(scenario, store, self.simulation).iter().flatten().any(is_doubled))?;
-        Some(Duplication { source: self.copy_source(write, store)?, store: self.name_of(store) })
+
+        let append = self.history().operations.iter().position(|operation| operation.request == *write)?;
+        let is_in_run = live_entries(scenario, store, &self.run.simulation).iter().flatten().any(is_doubled);
+        Some(Duplication {
+            source: self.copy_source(self.write_id(append), store)?,
+            is_in_epilogue: !is_in_run,
+            store: self.name_of(store),
+        })
     }
 
-    fn copy_source(&self, write: &Request, store: usize) -> Option<CopySource> {
+    fn copy_source(&self, write: WriteId, store: usize) -> Option<CopySource> {
         let mut way = self.way(write, Some(store));
         way.retain(WriteDelivery::may_count);
         let received = |service: usize| way.iter().filter(|it| it.to == service).count();

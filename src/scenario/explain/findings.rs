@@ -119,7 +119,7 @@ pub(crate) fn explain(
         Some(Lead::Service { service, expectation, trail }) => {
             let service = services.iter().find(|it| it.place() == service).map(|it| it.for_expectation(&expectation));
             service.map_or_else(Vec::new, |service| {
-                let origin = origin(services, service, (&expectation, &run.windows), &finding);
+                let origin = origin(services, service, &expectation, &finding);
                 let own = own_causes(service, &finding, &trail, account.as_ref());
                 let mut causes =
                     merged(own, origin, record(&|it| it.of_witness(service, (&expectation, &finding), &trail)));
@@ -176,9 +176,10 @@ fn partial_operation(run: &FinishedRun<'_>, disagreement: &Disagreement, account
     let (history, mut is_traced) = (run.history(), false);
     let root =
         account.and_then(|it| it.explainer.root_of_operation(history, &history.operations[disagreement.index]));
+    let simulation = if disagreement.is_unfinished { &run.simulation } else { run.latest_simulation() };
     let fate = |&(store, is_in): &(usize, bool)| {
         let name = &run.scenario.services[store].name;
-        let fate = write_fate(run, name, &disagreement.requests, is_in);
+        let fate = write_fate(run.scenario, simulation, name, &disagreement.requests, is_in);
         let record = account.zip(root).and_then(|(account, root)| match fate {
             WriteFate::Kept(Compensation::Unacknowledged) => account.failed_compensation(root, store),
             // Several stores usually lack an operation for one reason.
@@ -201,11 +202,11 @@ fn partial_operation(run: &FinishedRun<'_>, disagreement: &Disagreement, account
 
 fn consumer_events(run: &FinishedRun<'_>, service: String) -> Option<Cause> {
     let subject = Subject::Service(service.clone());
-    let count = |(name, event)| match run.figures.iter().find(|it| it.name == name && it.subject == subject)?.quantity
-    {
-        Quantity::Count(count @ 1..) => Some((event, count)),
-        _ => None,
-    };
+    let count =
+        |(name, event)| match run.figures().iter().find(|it| it.name == name && it.subject == subject)?.quantity {
+            Quantity::Count(count @ 1..) => Some((event, count)),
+            _ => None,
+        };
     let counts: Vec<_> = CONSUMER_EVENTS.into_iter().filter_map(count).collect();
     (!counts.is_empty()).then_some(Cause::ConsumerEvents { service, counts })
 }

@@ -44,11 +44,13 @@ impl ServiceEvidence<'_> {
     pub(crate) fn lost_update(&self, insert: &Request, stored: &WriteDelivery<'_>) -> Option<LostUpdate> {
         let (simulation, &Request::Insert { key, element }) = (self.simulation, insert) else { return None };
         let stored_at = stored.call.answered?;
-        let arrivals = |write: &Exchange| self.deliveries().of(&write.asked.0).iter().filter(|it| it.to == stored.to);
+        let arrivals =
+            |write: &Exchange| self.deliveries().of(self.ids.of_call(write)).iter().filter(|it| it.to == stored.to);
         let overwrites = simulation.merges().filter_map(|(write, merge)| {
             let Request::Write { key: own, value: Value::List(set) } = &write.asked.0 else { return None };
             let read = simulation.exchange(merge.read).filter(|_| *own == key && !set.contains(&element))?;
-            let written = arrivals(write).filter_map(|it| it.call.answered).filter(|&at| at >= stored_at).min()?;
+            let same_set = arrivals(write).filter(|it| it.call.asked.0 == write.asked.0);
+            let written = same_set.filter_map(|it| it.call.answered).filter(|&at| at >= stored_at).min()?;
             read.answered.filter(|&at| at <= stored_at).map(|read| (written, read, write, merge))
         });
         let (written, read, write, merge) = overwrites.min_by_key(|it| it.0)?;

@@ -2,16 +2,18 @@
 
 use partita_check::{LEADER, LiveReplicas};
 use partita_host::{NodeId, Reply, Request, Value};
-use partita_kernel::{Time, stable_hash};
+use partita_kernel::Time;
 use partita_load::Operation;
 
 use crate::explain::lost_update::LostUpdate;
 use crate::model::faults::Heal;
+use crate::model::indices::StoreIndex;
 use crate::model::observations::EXPIRED_MESSAGES;
 use crate::model::routes::keeps_messages;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::evidence::undos::UndoneWrites;
+use crate::observe::write_ids::WriteId;
 
 /// The names of the events that workers and queues count when a message is not passed on.
 const DEAD_LETTERS: &str = "dead_letters";
@@ -84,7 +86,7 @@ pub(crate) enum Obstacle {
 
 impl ServiceEvidence<'_> {
     /// Returns the deliveries of a write on its way from this service to a store, or to any store.
-    pub(crate) fn way(&self, write: &Request, store: Option<usize>) -> Vec<WriteDelivery<'_>> {
+    pub(crate) fn way(&self, write: WriteId, store: Option<usize>) -> Vec<WriteDelivery<'_>> {
         let (routes, behind) = (&self.scenario.routes, self.behind());
         let is_on_the_way = |delivery: &&WriteDelivery<'_>| {
             behind.contains(&delivery.to) && store.is_none_or(|store| routes.behind(delivery.to).contains(&store))
@@ -95,13 +97,17 @@ impl ServiceEvidence<'_> {
     /// Finds why a write is lost. `replicas` are the replicas of the write's store.
     pub(crate) fn why_lost(
         &self,
-        write: &Operation,
+        index: usize,
         store: Option<usize>,
         replicas: Option<&LiveReplicas>,
     ) -> Option<WriteLoss> {
-        let (scenario, way) = (self.scenario, self.way(&write.request, store));
+        let scenario = self.scenario;
+        let write = &self.history().operations[index];
+        let id = self.write_id(index);
+        let way = self.way(id, store);
+
         if let Some(store) =
-            store.filter(|&it| UndoneWrites::at(scenario, self.simulation, [it]).contains(&write.request))
+            store.filter(|&it| UndoneWrites::at(scenario, self.simulation, &self.ids, [it]).contains(id))
         {
             return Some(WriteLoss::Compensated { store: self.name_of(store) });
         }
@@ -109,11 +115,11 @@ impl ServiceEvidence<'_> {
         let stored = way.iter().rfind(is_stored);
         // A caller may have stored an insertion as a write of the whole set.
         let mut requests = std::iter::once(&write.request).chain(stored.map(|it| &it.call.asked.0));
-        if let Some(failover) = requests.find_map(|request| self.discarding_failover(request, store)) {
+        if let Some(failover) = requests.find_map(|request| self.discarding_failover(id, request, store)) {
             return Some(WriteLoss::Discarded(failover));
         }
         if stored.is_none() && store != Some(self.service) {
-            return self.why_undelivered(&write.request, &way, store);
+            return self.why_undelivered(id, &way, store);
         }
         let is_blank = |replicas: &LiveReplicas| !replicas.is_empty() && replicas.entries().next().is_none();
         let has_faults =
@@ -126,9 +132,11 @@ impl ServiceEvidence<'_> {
     }
 
     /// Finds why writes are still pending upstream of a store.
-    pub(crate) fn why_late(&self, writes: &[&Operation], store: Option<usize>) -> Option<Obstacle> {
-        let ways: Vec<_> = writes.iter().map(|write| self.way(&write.request, store)).collect();
-        if let found @ Some(_) = writes.iter().find_map(|it| self.dead_letter_move(&it.request)) {
+    pub(crate) fn why_late(&self, writes: &[usize], store: Option<usize>) -> Option<Obstacle> {
+        let ways: Vec<_> = writes.iter().map(|&write| self.way(self.write_id(write), store)).collect();
+        if let found @ Some(_) =
+            writes.iter().find_map(|&write| self.dead_letter_move(self.write_id(write), self.run.ending.settled.at))
+        {
             return found;
         }
         let is_unread = |it: &usize| {
@@ -137,11 +145,22 @@ impl ServiceEvidence<'_> {
         if let Some(queue) = ways.iter().flatten().map(|delivery| delivery.to).find(is_unread) {
             return Some(Obstacle::NoConsumer { queue: self.name_of(queue) });
         }
-        (!matches!(self.scenario.heal, Heal::Nothing | Heal::Core)).then_some(Obstacle::ShortSettle)
+
+        // The epilogue has tried more time. After the loss of a machine, it may have changed nothing.
+        let has_stalled = !self.run.lost_machines.is_empty()
+            && self.run.ending.epilogue.as_ref().is_some_and(|epilogue| epilogue.stable_after.is_zero());
+        (self.scenario.heal == Heal::Everything && !has_stalled).then_some(Obstacle::ShortSettle)
     }
 
-    fn discarding_failover(&self, request: &Request, store: Option<usize>) -> Option<Failover> {
-        let write = self.discarded_at(store).into_iter().find(|write| write.request == *request)?;
+    fn discarding_failover(&self, id: WriteId, request: &Request, store: Option<usize>) -> Option<Failover> {
+        // The addition that counts as lost only stands for the one that was discarded.
+        let is_addition = matches!(request, Request::Add { .. });
+        let write =
+            self.discarded_at(store.map(StoreIndex)).into_iter().find(|write| match self.id_of_discarded(write) {
+                Some(discarded) if !is_addition => discarded == id,
+                _ => write.request == *request,
+            })?;
+
         let mut roles = self.simulation.roles().iter();
         let promoted = roles.find(|taken| ((taken.node, taken.epoch), taken.role) == (write.successor, LEADER));
         let named = |(node, epoch): (NodeId, u64)| (self.simulation.name(node).to_owned(), epoch);
@@ -149,7 +168,7 @@ impl ServiceEvidence<'_> {
             old: named(write.acknowledged_by),
             new: named(write.successor),
             promoted: promoted.map(|taken| taken.at),
-            is_addition: matches!(request, Request::Add { .. }),
+            is_addition,
         })
     }
 
@@ -157,15 +176,15 @@ impl ServiceEvidence<'_> {
     fn overtaken(&self, write: &Operation, stored: &WriteDelivery<'_>, replicas: &LiveReplicas) -> Option<WriteLoss> {
         let key = write.request.key()?;
         let held = replicas.entries().filter(|entry| entry.0 == key);
-        let older = held.map(|(_, value): (_, &Value)| Request::Write { key, value: value.clone() });
-        let deliveries = older.flat_map(|older| self.deliveries().of(&older));
-        let mut later =
-            deliveries.filter(|it| it.to == stored.to && it.may_count() && it.call.made >= stored.call.made);
+        let older: Vec<_> =
+            held.map(|(_, value): (_, &Value)| Request::Write { key, value: value.clone() }).collect();
+        let deliveries = self.deliveries().to(stored.to).filter(|delivery| older.contains(&delivery.call.asked.0));
+        let mut later = deliveries.filter(|it| it.may_count() && it.call.made >= stored.call.made);
         let sender = later.find_map(|delivery| delivery.from)?;
         Some(WriteLoss::Overtaken { sender: self.name_of(sender), store: self.name_of(stored.to) })
     }
 
-    fn why_undelivered(&self, write: &Request, way: &[WriteDelivery<'_>], store: Option<usize>) -> Option<WriteLoss> {
+    fn why_undelivered(&self, write: WriteId, way: &[WriteDelivery<'_>], store: Option<usize>) -> Option<WriteLoss> {
         let of_groups = self.losses_of_groups(write, way, store);
         if way.is_empty() && of_groups.is_empty() {
             return None;
@@ -185,7 +204,7 @@ impl ServiceEvidence<'_> {
             let deliveries = || self.deliveries_until_given_up(write, queue);
             (count > 0).then(|| Obstacle::DeadLetters { queue: self.name_of(queue), count, deliveries: deliveries() })
         });
-        let others = [self.dead_letter_move(write), self.not_passed_on(write, way)];
+        let others = [self.dead_letter_move(write, Time::MAX), self.not_passed_on(write, way)];
         Some(WriteLoss::Undelivered(
             progress,
             dead_letters.chain(of_groups).chain(others.into_iter().flatten()).collect(),
@@ -193,37 +212,37 @@ impl ServiceEvidence<'_> {
     }
 
     /// Returns the limit on deliveries of a queue, if the queue delivered a write that often and no worker completed it.
-    fn deliveries_until_given_up(&self, write: &Request, queue: usize) -> Option<u32> {
+    fn deliveries_until_given_up(&self, write: WriteId, queue: usize) -> Option<u32> {
         let declaration = |service: usize| self.scenario.services[service].what.declaration();
         // A queue without a disk may have lost the write during its last delivery.
         let limit = declaration(queue).max_deliveries().filter(|_| self.scenario.services[queue].what.recovers())?;
         let is_last = |it: &WriteDelivery<'_>| {
             it.from == Some(queue)
                 && matches!(&it.call.ended, Some((_, Ok(Reply::Message(message)))) if message.deliveries == limit)
-                && declaration(it.to).notes_completions()
+                && declaration(it.to).traces_writes()
                 && !declaration(it.to).acknowledges_before_work()
         };
-        let is_completed = self.completed_by(self.scenario.routes.workers(queue)).contains(&stable_hash(write));
+        let is_completed = self.completed_by(self.scenario.routes.workers(queue)).contains_key(&write);
         (!is_completed && self.deliveries().of(write).iter().any(is_last)).then_some(limit)
     }
 
-    fn dead_letter_move(&self, write: &Request) -> Option<Obstacle> {
+    fn dead_letter_move(&self, write: WriteId, until: Time) -> Option<Obstacle> {
         let (scenario, behind) = (self.scenario, self.behind().into_iter().chain(self.source()).collect::<Vec<_>>());
         let is_move = |it: &&WriteDelivery<'_>| {
             let from = it.from.filter(|from| behind.contains(from) && !it.is_from_queue());
             from.is_some_and(|from| scenario.services[from].what.declaration().dead_letters_to().is_some())
         };
-        let moves = || self.deliveries().of(write).iter().filter(is_move);
+        let moves = || self.deliveries().of(write).iter().filter(is_move).filter(|it| it.call.made <= until);
         let to = moves().next_back()?.to;
         Some(Obstacle::DeadLetterMove {
             queue: self.name_of(to),
-            is_acknowledged: moves().any(|it| it.to == to && it.is_acknowledged()),
+            is_acknowledged: moves().any(|it| it.to == to && it.is_acknowledged() && it.call.answered <= Some(until)),
             has_workers: !scenario.routes.workers(to).is_empty(),
         })
     }
 
     /// Finds the consumer groups upstream of a store at which a lost write stopped.
-    fn losses_of_groups(&self, write: &Request, way: &[WriteDelivery<'_>], store: Option<usize>) -> Vec<Obstacle> {
+    fn losses_of_groups(&self, write: WriteId, way: &[WriteDelivery<'_>], store: Option<usize>) -> Vec<Obstacle> {
         let (scenario, acknowledging) = (self.scenario, self.deliveries().acknowledged_by(write));
         let loss = |place: usize| {
             let (source, group) = scenario.subscription(place)?;
@@ -246,7 +265,7 @@ impl ServiceEvidence<'_> {
         self.behind().into_iter().filter_map(loss).collect()
     }
 
-    fn not_passed_on(&self, write: &Request, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
+    fn not_passed_on(&self, write: WriteId, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
         let (scenario, required) = (self.scenario, self.scenario.required_stores());
         let is_end = |service: &usize| {
             required[*service].is_empty()

@@ -8,6 +8,7 @@ use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 use crate::run::life_cycles::{LifeCycle, LifeCycles};
 use crate::run::replica_set::changes_in_words;
+use partita_check::finding::Text;
 use partita_check::{Figure, Quantity, Subject, counted};
 use partita_fault::{Demand, Effect, Fault, FaultReport, Program, Targets};
 use partita_host::{NodeId, NodeSet, Simulation};
@@ -19,6 +20,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     let FinishedRun { scenario, simulation, .. } = run;
     let mut notes = tolerance_notes(scenario, &run.frozen, simulation);
+    notes.extend(restart_note(run));
     notes.extend(disk_notes(simulation));
     notes.extend(simulation.last_loss_in_backoff().map(|at| {
         format!(
@@ -27,7 +29,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
         )
     }));
     notes.extend(scenario.unmuted_faults().filter_map(|fault| stalled_upgrade_note(run, fault)));
-    notes.extend(run.figures.iter().filter_map(lost_locks_note));
+    notes.extend(run.figures().iter().filter_map(lost_locks_note));
     notes.extend(warnings::sentences(&scenario.warnings));
     notes.extend(chaos_note(run.unmuted_faults()));
     notes.extend(scenario.notes_on_unjudged_writes());
@@ -41,7 +43,7 @@ fn tolerance_notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulati
     let mut notes = Vec::new();
     if !frozen.is_empty() {
         let names: Vec<_> = frozen.iter().map(|&node| simulation.name(node)).collect();
-        notes.push(format!("Outside the core, and never healed: {}.", names.join(", ")));
+        notes.push(format!("Outside the core, and down until the run ended: {}.", names.join(", ")));
     }
     for (name, service) in scenario.services() {
         let tolerance = service.tolerates();
@@ -64,6 +66,24 @@ fn tolerance_notes(scenario: &Scenario, frozen: &[NodeId], simulation: &Simulati
         }
     }
     notes
+}
+
+/// Returns the note on replicas that a crash without `for` kept down only until the load had ended.
+fn restart_note(run: &FinishedRun<'_>) -> Option<String> {
+    let mut restarted = BTreeSet::new();
+    let mut healed = None;
+    for (fault, report) in run.scenario.plan.faults.iter().zip(&run.faults) {
+        if report.kind == "crash" && fault.lasts.is_none() && report.end.is_some() {
+            let replicas = report.targets.iter().filter(|node| run.homes[node.0 as usize].service.is_some());
+            restarted
+                .extend(replicas.filter(|&&node| !run.frozen.contains(&node) && !run.lost_machines.contains(node)));
+            healed = report.end;
+        }
+    }
+
+    let at = rounded_instant(healed.filter(|_| !restarted.is_empty())?);
+    let names = Text::list(restarted.into_iter().map(|node| Text::node(run.simulation.name(node))), 3);
+    Some(format!("`heal` brought {names} back at {at}; `\"permanent\": true` keeps a crashed machine down."))
 }
 
 /// Whether a fault's demand exceeds the tolerance of a service kind.

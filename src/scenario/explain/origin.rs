@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use partita_check::finding::{Finding, text};
-use partita_check::{Class, Consistency, Expectation, Phase, Verdict, Windows};
+use partita_check::{Class, Consistency, Expectation, Phase, Verdict};
 use partita_host::{Key, Request, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::{Operation, Outcome};
@@ -28,17 +28,20 @@ pub(crate) fn own_causes(
     trail: &ServiceTrail,
     account: Option<&Account<'_, '_>>,
 ) -> Vec<Cause> {
-    let part = trail.part.map_or(service, |part| &service.parts[part]);
-    let (history, operations) = (part.history(), &part.history().operations);
+    let part = &service.parts_or_whole()[trail.part];
     let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
     let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
     let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
-        let LostWrite { write, store, replicas, lost_by } = lost.as_ref()?;
-        let loss = part.why_lost(&operations[*write], *store, replicas.as_ref());
+        let LostWrite { part, write, store, replicas, lost_by } = lost;
+        let part = &service.parts_or_whole()[*part];
+        let history = part.history();
+        let store = store.map(|store| store.0);
+        let loss = part.why_lost(*write, store, replicas.as_ref());
+
         // If clocks have put an older write first, a later crash is not to blame.
         let account = account.filter(|_| loss.is_some() || inversions.is_none());
         let record =
-            account.and_then(|it| it.of_loss(history, (&operations[*write], *store), loss.as_ref(), *lost_by));
+            account.and_then(|it| it.of_loss(history, (&history.operations[*write], store), loss.as_ref(), *lost_by));
         (loss.is_some() || record.is_some()).then_some(Cause::LostWrite { explanation, loss, record })
     });
     let mut causes: Vec<_> = lost.collect();
@@ -54,15 +57,17 @@ fn late_causes(
     account: Option<&Account<'_, '_>>,
 ) -> Vec<Cause> {
     let history = service.history();
+    let store = store.map(|store| store.0);
+    let obstacle = service.why_late(writes, store);
     let writes: Vec<_> = writes.iter().map(|&write| &history.operations[write]).collect();
-    let obstacle = service.why_late(&writes, *store);
+
     let late = |obstacle| Cause::LateWrites { writes: writes.len(), obstacle };
     let Some(account) = account else {
         return obstacle.filter(|it| !matches!(it, Obstacle::ShortSettle)).map(late).into_iter().collect();
     };
     let explainer = account.explainer;
     let mut roots = writes.iter().take(FOLLOWED).filter_map(|write| explainer.root_of_operation(history, write));
-    let failure = roots.clone().find_map(|root| match explainer.write_stop(root, *store, Time::MAX)? {
+    let failure = roots.clone().find_map(|root| match explainer.write_stop(root, store, Time::MAX)? {
         WriteStop::Failed(cause) => Some(account.about("The last attempt for one of them", cause)),
         WriteStop::Held(_) => None,
     });
@@ -71,7 +76,7 @@ fn late_causes(
     let backlog = || {
         Some(text!("The first of them waited in a queue.").then(account.late_write(
             roots.next()?,
-            *store,
+            store,
             Time::MAX,
         )?))
     };
@@ -82,7 +87,7 @@ fn late_causes(
 pub(crate) fn origin(
     services: &[ServiceEvidence<'_>],
     service: &ServiceEvidence<'_>,
-    (expectation, windows): (&Expectation, &Windows),
+    expectation: &Expectation,
     finding: &Finding,
 ) -> Option<Cause> {
     if finding.verdict != Verdict::Refuted(Class::Safety) {
@@ -100,7 +105,7 @@ pub(crate) fn origin(
         return None;
     }
     let (scenario, phase) = (service.scenario, finding.phase);
-    let search = OriginSearch { scenario, services, phase, expectation, windows, witnesses };
+    let search = OriginSearch { scenario, services, phase, expectation, witnesses };
     search.behind(service, None, &mut BTreeSet::new()).map(Cause::Origin)
 }
 
@@ -117,7 +122,6 @@ struct OriginSearch<'s, 'a> {
     services: &'s [ServiceEvidence<'a>],
     phase: Phase,
     expectation: &'s Expectation,
-    windows: &'s Windows,
     /// The operations of clients that show the refutation.
     witnesses: Vec<&'s Operation>,
 }
@@ -195,7 +199,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             Expectation::Consistent(Consistency::Session(_) | Consistency::Sequential | Consistency::Causal)
         );
         let expectation = if has_sessions { &Expectation::Linearizable } else { self.expectation };
-        let ServiceFinding { finding, trail } = service.judge(self.phase, expectation, self.windows);
+        let ServiceFinding { finding, trail } = service.judge(self.phase, expectation, &[]);
         let store = service.name().to_owned();
         match finding.verdict {
             // Isolation levels may order sessions, too.

@@ -34,7 +34,7 @@ impl Account<'_, '_> {
         (expectation, finding): (&Expectation, &Finding),
         trail: &ServiceTrail,
     ) -> Option<Text> {
-        let service = trail.part.map_or(service, |part| &service.parts[part]);
+        let service = &service.parts_or_whole()[trail.part];
         let history = service.history();
         let witness = |place: usize| trail.operations.get(place).map(|&it| &history.operations[it]);
         match expectation {

@@ -184,7 +184,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         node_links,
         services,
         clients,
-        muted: faults::muted(&written.breaks.faults, &plan),
+        muted: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_muted),
+        permanent: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_permanent),
         plan,
         nemeses,
         chaos: written.breaks.chaos.chaos.clone(),
@@ -193,6 +194,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         points,
         cancelled: None,
         cleared_faults: Default::default(),
+        skips_epilogue: false,
     };
     if problems.is_empty() {
         scenario.read_at_end = scenario.find_read_at_end();
@@ -204,6 +206,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         shards::check_routing(&scenario, &places, problems);
         shards::check_expectations(&scenario, problems);
         scenario.object_scopes = scenario.find_object_scopes();
+        crate::lint::faults::warn(&mut scenario, written.breaks.faults.iter().map(|fault| &fault.place));
         warnings::without_batch(&mut scenario, written_clients.iter().map(|(name, _)| name));
         let names = written_services.iter().map(|it| &it.0).chain(written_clients.iter().map(|it| &it.0));
         scenario.warn_of_idle_read_preferences(names);

@@ -21,7 +21,7 @@ use crate::model::registry::Services;
 use crate::reader::document::Document;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
 use crate::reader::problem::{Place, Problem, Problems};
-pub(crate) use entry::{FamilyEntry, Harm, Timed, Timing};
+pub(crate) use entry::{FamilyEntry, FaultSettings, Harm, Timing};
 pub(crate) use explicit::explicit;
 pub(crate) use names::{Names, Unresolved};
 
@@ -33,10 +33,11 @@ pub(crate) struct WrittenFault {
     begins: Begins,
     lasts: Option<Span>,
     may_miss: bool,
-    is_muted: bool,
+    pub(super) is_muted: bool,
+    pub(super) is_permanent: bool,
     nemesis: Option<String>,
     keep: Option<Spanned<Keep>>,
-    place: Place,
+    pub(super) place: Place,
 }
 
 /// Returns the fault families in schema order: all of them, or only those that a nemesis can generate.
@@ -52,7 +53,7 @@ pub(crate) fn harm(family: &str) -> Option<Harm> {
 }
 
 /// The kinds of faults.
-pub(crate) fn kinds(timing: Timing, services: &Services) -> Vec<Kind<Timed>> {
+pub(crate) fn kinds(timing: Timing, services: &Services) -> Vec<Kind<FaultSettings>> {
     entries(timing).map(|entry| entry.kind(timing, services)).collect()
 }
 
@@ -85,10 +86,21 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
         let read = fields.kind_among("fault", &families);
         let mut place = None;
         fields.check(|here, _| place = Some(here.clone()));
-        let (what, (begins, lasts)) = read?;
+        let FaultSettings { what, when: (begins, lasts), is_permanent } = read?;
         let (may_miss, nemesis, keep) = (may_miss?.unwrap_or_default(), nemesis?, keep?);
         let is_muted = muted?.unwrap_or_default();
-        Some(WrittenFault { id: id?, what, begins, lasts, may_miss, is_muted, nemesis, keep, place: place? })
+        Some(WrittenFault {
+            id: id?,
+            what,
+            begins,
+            lasts,
+            may_miss,
+            is_muted,
+            is_permanent,
+            nemesis,
+            keep,
+            place: place?,
+        })
     });
     list(fault.lenient())
 }
@@ -181,10 +193,10 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
     Plan { faults }
 }
 
-/// Returns the ids of the muted faults of a plan that was built from `written`.
-pub(crate) fn muted(written: &[WrittenFault], plan: &Plan) -> BTreeSet<String> {
+/// Returns the ids of the selected faults of a plan that was built from `written`.
+pub(crate) fn ids(written: &[WrittenFault], plan: &Plan, is_selected: fn(&WrittenFault) -> bool) -> BTreeSet<String> {
     let faults = written.iter().zip(&plan.faults);
-    faults.filter(|(written, _)| written.is_muted).map(|(_, fault)| fault.id.clone()).gather()
+    faults.filter(|(written, _)| is_selected(written)).map(|(_, fault)| fault.id.clone()).gather()
 }
 
 /// Reports inconsistencies between the fields of a fault.

@@ -8,7 +8,7 @@ pub(crate) fn read_heal(fields: &mut Fields<'_>) -> Option<Heal> {
     fields.optional(
         "heal",
         "What heals when the load has ended: everything; all links and a random majority of every service, while \
-         the other replicas stay down permanently; or nothing, so that only safety can be judged.",
+         the other replicas stay down; or nothing, so that only safety can be judged.",
         one_of([("everything", Heal::Everything), ("core", Heal::Core), ("nothing", Heal::Nothing)]),
         "everything",
     )

@@ -10,7 +10,7 @@ use partita_kernel::{Sampler, Span, Streams, Time};
 
 use crate::format::distribution::distribution;
 use crate::format::faults;
-use crate::format::faults::{Names, Timed, Timing, Unresolved, budget, entries, keep, kinds};
+use crate::format::faults::{FaultSettings, Names, Timing, Unresolved, budget, entries, keep, kinds};
 use crate::format::layout::Layout;
 use crate::model::faults::Generator;
 use crate::model::registry::Services;
@@ -34,7 +34,7 @@ pub(crate) fn nemeses(services: Services) -> Shape<Vec<(Spanned<String>, Option<
     map(object(move |fields| nemesis(fields, &families)).lenient())
 }
 
-fn nemesis(fields: &mut Fields<'_>, families: &[Kind<Timed>]) -> Option<WrittenNemesis> {
+fn nemesis(fields: &mut Fields<'_>, families: &[Kind<FaultSettings>]) -> Option<WrittenNemesis> {
     let every = fields.required(
         "every",
         "The time from the start of one fault to the start of the next; also from `start` to the first.",
@@ -58,7 +58,7 @@ fn nemesis(fields: &mut Fields<'_>, families: &[Kind<Timed>]) -> Option<WrittenN
     let read = fields.kind_among("fault", families);
     let mut place = None;
     fields.check(|here, _| place = Some(here.clone()));
-    let (what, _) = read?;
+    let what = read?.what;
     Some(WrittenNemesis {
         what,
         every: every?,

@@ -122,7 +122,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         fields.optional("seed", "Determines every random choice; `--seed` overrides it.", count(0..=u64::MAX), 1);
     let warm_up = fields.optional(
         "warm_up",
-        "Operations due before this time are in the history but count in no figure; less than `duration`.",
+        "Operations due before this time are in the history but count in no figure of availability, latency or load; less than `duration`.",
         duration(),
         "0s",
     );

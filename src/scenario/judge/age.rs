@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::finding::{Finding, FindingSubject, Measure, Omission, Text, text};
-use partita_check::{Expectation, Phase, Verdict};
-use partita_kernel::Span;
+use partita_check::finding::{Finding, FindingSubject, Omission, Text, text};
+use partita_check::{Expectation, Phase};
 use partita_load::{History, Operation};
 
 use crate::judge::lead::{Judged, Lead};
+use crate::judge::tally::{Part, Tally, merge};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
@@ -50,25 +50,16 @@ pub(crate) fn judge_against_store(
             .into_iter()
             .flat_map(|copy| sources_of(scenario, copy))
             .find_map(|source| upstream_delay(scenario, (source, copy?), &against(Some(source), &reads).0));
-        (finding.omitting(upstream), lead)
+
+        // The reads of a store without writes could not have been stale.
+        Part { label: Text::default(), finding: finding.omitting(upstream), may_be_untested: true, lead }
     };
-    let by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
-    let (mut findings, mut leads): (Vec<_>, Vec<_>) = by_store.into_iter().map(judge).unzip();
-    // A store whose reads could not have been stale, such as one without writes, does not make the combined result
-    // inconclusive.
-    let gravity = |finding: &Finding| {
-        let rank = match finding.verdict {
-            Verdict::Inconclusive if finding.not_judged.iter().any(|it| it.could_change_verdict) => 2,
-            Verdict::Inconclusive => 0,
-            Verdict::Holds => 1,
-            _ => 3,
-        };
-        (rank, if let Some(Measure::Duration(age)) = finding.measured.map(|it| it.value) { age } else { Span::ZERO })
-    };
-    let (finding, lead) = match (0..findings.len()).max_by_key(|&place| gravity(&findings[place])) {
-        Some(place) => (findings.remove(place).with_accounts_of(&findings), leads.swap_remove(place)),
-        None => judge((None, Reads::default())),
-    };
+
+    let mut by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
+    if by_store.is_empty() {
+        by_store.insert(None, Reads::default());
+    }
+    let (finding, lead) = merge(expectation, phase, by_store.into_iter().map(judge).collect(), Tally::default());
     Judged { finding: finding.about(FindingSubject { name: subject.map(str::to_owned), service: None }), lead }
 }
 

@@ -1,111 +1,121 @@
-//! The judges of `agree` and `same_values`.
+//! The judges of `agree` and `same_values`. The epilogue tells stores that are late from stores that differ for good.
+
+mod stores;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::finding::{Finding, FindingSubject, Omission, Text, text};
-use partita_check::{Class, Windows};
-use partita_host::{EndpointId, Headers, Key, Request, Simulation, Value};
-use partita_kernel::{Gather, stable_hash};
-use partita_load::{History, Operation, Outcome, Recording};
-use partita_store::{CallSelection, RoutedRequest};
+use partita_check::finding::{Finding, FindingSubject, Text, text};
+use partita_check::{Class, Phase, Verdict};
+use partita_host::{Key, Request};
 
+use crate::judge::endings::{self, STILL_WAITING, STRANDED};
 use crate::judge::is_judged_in;
 use crate::judge::lead::{Disagreement, Judged, Lead};
+use crate::judge::tally::{Tally, Weight};
 use crate::model::descriptor::StoreComparison;
+use crate::model::faults::Heal;
 use crate::model::hypothesis::Clause;
-use crate::model::paths::FollowedSettings;
-use crate::model::scenario::Scenario;
-use crate::observe::evidence::element_of;
-use crate::observe::evidence::stores::captured_at;
-use crate::run::replicas::live_entries;
+use crate::model::indices::StoreIndex;
+use crate::observe::finished::FinishedRun;
+use crate::observe::route_state::{Destination, RouteState, Wait};
+use crate::observe::write_ids::WriteIds;
+use crate::run::epilogue::Moment;
+use crate::run::system_state::SystemState;
+use stores::{ComparedOperation, StoreContents, written_keys};
 
-/// The compared stores at the end of a run.
-pub(crate) struct FinalStates<'a> {
-    scenario: &'a Scenario,
-    simulation: &'a Simulation,
+/// An expectation that compares stores.
+pub(crate) struct Comparison<'a> {
+    run: &'a FinishedRun<'a>,
+    ids: WriteIds<'a>,
+    pub(super) destination: Destination,
     is_by_operation: bool,
-    stores: Vec<FinalStore>,
-    /// The requests that queues and workers have not finished.
-    unfinished: Vec<Request>,
+    operations: Vec<ComparedOperation<'a>>,
 }
 
-struct FinalStore {
-    place: usize,
-    name: Text,
-    /// The newest value of each object among the live replicas; `None` if none shows its objects.
-    values: Option<BTreeMap<Key, Value>>,
-    has_dead_shard: bool,
+/// What the stores have to agree on.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Item {
+    /// An index into the compared operations.
+    Operation(usize),
+    Object(Key),
 }
 
-impl FinalStore {
-    fn new(scenario: &Scenario, simulation: &Simulation, place: usize) -> Self {
-        let groups = simulation.groups_of(&scenario.services[place].name);
-        let is_down = |group: &String| !simulation.replicas(group).any(|node| simulation.is_up(node));
-        let has_dead_shard = groups.len() > 1 && groups.iter().any(is_down);
-        let values = live_entries(scenario, place, simulation).filter(|_| !has_dead_shard).map(|mut entries| {
-            entries.sort_unstable();
-            // The last entry of a key has the highest version.
-            let mut values = BTreeMap::new();
-            values.extend(entries.into_iter().map(|(key, _, value)| (key, value)));
-            values
+/// The compared stores at one moment.
+struct Look<'a> {
+    /// `None` if one of them does not show its objects.
+    contents: Option<Vec<StoreContents<'a>>>,
+    differences: BTreeSet<Item>,
+    route: RouteState,
+}
+
+/// The course of an item on which the stores differed at some moment, in the order of gravity.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Course {
+    /// It was still under way, and nothing heals.
+    Backlog,
+    /// The stores agreed only in the second part of the epilogue.
+    Stranded,
+    Waiting,
+    Late,
+    Different,
+}
+
+impl<'a> Comparison<'a> {
+    pub(crate) fn new(run: &'a FinishedRun<'a>, clause: &Clause, comparison: &StoreComparison) -> Self {
+        let places = comparison.stores.iter().filter_map(|name| run.scenario.routes.place(&name.value));
+        let stores: Vec<_> = places.map(StoreIndex).collect();
+        Self {
+            run,
+            ids: WriteIds::new(run.scenario, run.latest_simulation()),
+            is_by_operation: comparison.is_by_operation,
+            operations: if comparison.is_by_operation {
+                ComparedOperation::all(run, clause, &stores)
+            } else {
+                Vec::new()
+            },
+            destination: Destination { stores, is_anywhere: false },
+        }
+    }
+
+    pub(super) fn route_in(&self, state: &SystemState) -> RouteState {
+        RouteState::new(self.run.scenario, &self.ids, state, &self.destination)
+    }
+
+    pub(super) fn has_differences_in(&self, state: &SystemState) -> bool {
+        !self.look(state).differences.is_empty()
+    }
+
+    fn look<'s>(&self, state: &'s SystemState) -> Look<'s> {
+        let contents: Option<Vec<_>> =
+            self.destination.stores.iter().map(|&store| StoreContents::of(self.run.scenario, state, store)).collect();
+        let differences = contents.iter().flat_map(|stores| {
+            self.items(stores).into_iter().filter(|&item| match item {
+                Item::Operation(place) => self.operations[place].is_incomplete(stores),
+                Item::Object(key) => stores.iter().any(|store| store.value(key) != stores[0].value(key)),
+            })
         });
-        Self { place, name: Text::service(&scenario.services[place].name), values, has_dead_shard }
+        Look { differences: differences.collect(), route: self.route_in(state), contents }
     }
 
-    fn value(&self, key: Key) -> &Value {
-        self.values.as_ref().and_then(|values| values.get(&key)).unwrap_or(&Value::Nil)
-    }
-
-    fn elements(&self) -> BTreeSet<(Key, i64)> {
-        let mut elements = BTreeSet::new();
-        for (&key, value) in self.values.iter().flatten() {
-            let siblings = if let Value::Siblings(values) = value { values } else { std::slice::from_ref(value) };
-            for value in siblings {
-                if let Value::List(list) = value {
-                    elements.extend(list.iter().map(|&element| (key, element)));
-                }
-            }
+    fn items(&self, stores: &[StoreContents<'_>]) -> Vec<Item> {
+        match self.is_by_operation {
+            true => (0..self.operations.len()).map(Item::Operation).collect(),
+            false => written_keys(stores).into_iter().map(Item::Object).collect(),
         }
-        elements
-    }
-}
-
-impl<'a> FinalStates<'a> {
-    pub(crate) fn new(scenario: &'a Scenario, simulation: &'a Simulation, comparison: &StoreComparison) -> Self {
-        let places = comparison.stores.iter().filter_map(|name| scenario.routes.place(&name.value));
-        let stores = places.map(|place| FinalStore::new(scenario, simulation, place)).collect();
-        let leads_there = |worker: usize| {
-            let stores = scenario.routes.stores(worker);
-            comparison
-                .stores
-                .iter()
-                .any(|name| scenario.routes.place(&name.value).is_some_and(|it| stores.contains(&it)))
-        };
-        let groups =
-            (0..scenario.services.len()).filter(|&it| leads_there(it)).filter_map(|it| scenario.subscription(it));
-        let groups: BTreeSet<_> = groups.gather();
-        let holds_work = |&it: &usize| !scenario.routes.is_store(it) || !scenario.routes.followers(it).is_empty();
-        let mut unfinished = Vec::new();
-        for place in (0..scenario.services.len()).filter(holds_work) {
-            unfinished.extend(captured_at(scenario, simulation, place, &groups));
-        }
-        Self { scenario, simulation, is_by_operation: comparison.is_by_operation, stores, unfinished }
     }
 
-    pub(crate) fn judge(&self, clause: &Clause, recording: &Recording, windows: &Windows) -> Judged {
-        let Judged { finding, lead } = match self.stores.iter().find(|store| store.values.is_none()) {
-            Some(store) => Finding::inconclusive(
-                "unknown",
-                text!(
-                    "No live replica of {}{} shows its objects at the end.",
-                    if store.has_dead_shard { "a shard of " } else { "" },
-                    store.name
-                ),
-            )
-            .into(),
-            None if self.is_by_operation => self.agree(clause, recording, windows),
-            None => self.same_values(),
+    pub(crate) fn judge(&self, clause: &Clause) -> Judged {
+        let ending = &self.run.ending;
+        let distinct = Moment::ALL.into_iter().filter(|&moment| ending.distinct(moment) == moment);
+        let looks: Vec<_> = distinct.map(|moment| self.look(ending.state(moment))).collect();
+        let looks = Moment::ALL.map(|moment| &looks[ending.distinct(moment) as usize]);
+
+        let Judged { finding, lead } = match &looks[Moment::Last as usize].contents {
+            _ if ending.is_cut_short => Finding::inconclusive("unknown", endings::cut_short(self.run)).into(),
+            None => Finding::inconclusive("unknown", self.hidden_store()).into(),
+            Some(stores) => self.compare(clause.phase, looks, stores),
         };
+
         let all = self.names(|_| true, " and ");
         let expected = match self.is_by_operation {
             true => text!("each operation in all or none of {}", all),
@@ -115,143 +125,298 @@ impl<'a> FinalStates<'a> {
         Judged { finding: finding.of_check(&clause.what.name, clause.phase, expected).about(subject), lead }
     }
 
-    fn names(&self, is_meant: impl Fn(usize) -> bool, separator: &'static str) -> Text {
-        let meant = self.stores.iter().enumerate().filter(|(place, _)| is_meant(*place));
-        Text::join(meant.map(|(_, store)| &store.name), separator)
-    }
+    fn compare(&self, phase: Phase, looks: [&Look<'_>; 3], stores: &[StoreContents<'_>]) -> Judged {
+        let mut items = self.items(stores);
+        items.extend(looks.iter().flat_map(|look| &look.differences));
+        items.sort_unstable();
+        items.dedup();
+        let (due, others): (Vec<_>, Vec<_>) = items.into_iter().partition(|&item| self.is_due(item, phase));
 
-    fn same_values(&self) -> Judged {
-        let values = self.stores.iter().flat_map(|store| store.values.iter().flatten());
-        let keys: BTreeSet<Key> = values.filter(|(_, value)| **value != Value::Nil).map(|(key, _)| *key).gather();
-        let differs = |&key: &Key| self.stores.iter().any(|store| store.value(key) != self.stores[0].value(key));
-        let Judged { finding, lead } = self.compare_values(keys.iter().copied().filter(differs), keys.len());
-        Judged { finding: finding.judging(keys.len() as u64), lead }
-    }
-
-    /// Returns the finding on `all` objects, of which these differ.
-    fn compare_values(&self, different: impl Iterator<Item = Key>, all: usize) -> Judged {
-        let waiting: BTreeSet<_> = self.unfinished.iter().filter_map(Request::key).gather();
-        let (late, wrong): (Vec<Key>, Vec<Key>) = different.partition(|key| waiting.contains(key));
-        let Some(&key) = wrong.first().or(late.first()) else {
-            return match all {
-                0 => Finding::inconclusive("no objects", "None of these stores holds an object at the end."),
-                count => {
-                    Finding::holds("the same values", text!("The stores agree on {}.", Text::count(count, "object")))
-                }
-            }
-            .into();
-        };
-        let held: Vec<_> =
-            self.stores.iter().map(|it| text!("{} in {}", Text::data(it.value(key).in_brief()), it.name)).collect();
-        let hidden =
-            self.stores.iter().find_map(|it| Text::first_difference(self.stores[0].value(key), it.value(key)));
-        let says = text!("At the end, {} is {}.", key, Text::join(&held, ", and ")).then(hidden);
-        let finding = match wrong.len() {
-            0 => {
-                let observed = text!("{} not yet the same", Text::count(late.len(), "object"));
-                Finding::refuted(Class::Liveness, observed, says.then("A write to it is still under way."))
-                    .counting(late.len())
-            }
-            count => {
-                Finding::refuted(Class::Safety, text!("different values of {}", Text::count(count, "object")), says)
-            }
-        };
-        let values = self.stores.iter().map(|store| (store.place, store.value(key).clone())).collect();
-        Judged { finding, lead: Some(Lead::DifferentValues(key, values)) }
-    }
-
-    /// Whether a client's request may put an element into one of the stores.
-    fn concerns_stores(&self, service: usize, asked: &RoutedRequest) -> bool {
-        let visits = self.scenario.visits(service, asked, CallSelection::Possible, FollowedSettings::All);
-        let mut writes = visits.iter().filter(|visit| element_of(&visit.asked.request).is_some());
-        writes.any(|visit| self.stores.iter().any(|store| store.place == visit.service))
-    }
-
-    fn agree(&self, clause: &Clause, recording: &Recording, windows: &Windows) -> Judged {
-        let (history, wanted) =
-            (&recording.history, clause.endpoint.as_ref().map(|name| EndpointId::new(&name.value)));
-        let mut generated: BTreeMap<u64, Vec<&Request>> = BTreeMap::new();
-        for (call, headers) in self.simulation.exchanges_with_headers() {
-            if headers.generating_call() != 0 && element_of(&call.asked.0).is_some() {
-                generated.entry(headers.root_operation()).or_default().push(&call.asked.0);
-            }
+        let mut courses = BTreeMap::<Course, Vec<Item>>::new();
+        for &item in &due {
+            self.course(item, looks).into_iter().for_each(|course| courses.entry(course).or_default().push(item));
         }
-        let elements: Vec<_> = self.stores.iter().map(FinalStore::elements).collect();
-        let unfinished: BTreeSet<u64> = self.unfinished.iter().map(stable_hash).gather();
-        let (mut concerned, mut found, mut complete, mut absent) = (BTreeMap::new(), Vec::new(), 0usize, 0usize);
-        let (end, mut earlier) = (windows.of(clause.phase).last().map(|interval| interval.end), 0);
-        for (index, operation) in history.operations.iter().enumerate() {
-            let Operation { client, number, request, intended, outcome, .. } = operation;
-            let (Some(spec), endpoint) =
-                (self.scenario.clients.get(*client as usize), recording.endpoint(*client, *number))
-            else {
-                continue;
-            };
-            let is_concerned = *concerned.entry((*client, endpoint, request.kind())).or_insert_with(|| {
-                self.concerns_stores(spec.service, &RoutedRequest { request: request.clone(), endpoint })
+
+        let mut tally = self.tally(due.len(), &courses);
+        let earlier = self.earlier_differences(phase, &others, looks);
+        tally.omit(
+            "earlier",
+            earlier,
+            text!("{} from before this phase", Text::count(earlier, "incomplete operation")),
+            Weight::Doubt,
+        );
+
+        match (tally.verdict(0), courses.last_key_value()) {
+            (Verdict::Refuted(class), Some((_, items))) => self.refuted(tally, class, items, due.len(), looks),
+            (Verdict::Inconclusive, Some((_, items))) => self.undecided(tally, items[0], looks).into(),
+            _ => self.holds(tally, &due, looks).into(),
+        }
+    }
+
+    fn is_due(&self, item: Item, phase: Phase) -> bool {
+        let Item::Operation(place) = item else { return true };
+        is_judged_in(phase, &self.run.windows, self.run.history().operations[self.operations[place].index].intended)
+    }
+
+    /// Counts the incomplete operations among these that were due before the end of a phase.
+    fn earlier_differences(&self, phase: Phase, others: &[Item], looks: [&Look<'_>; 3]) -> u64 {
+        let end = self.run.windows.of(phase).last().map(|interval| interval.end);
+        let earlier = others.iter().filter(|item| match item {
+            Item::Operation(place) => {
+                Some(self.run.history().operations[self.operations[*place].index].intended) < end
+            }
+            Item::Object(_) => false,
+        });
+        earlier.filter(|&&item| self.course(item, looks) >= Some(Course::Late)).count() as u64
+    }
+
+    /// Returns `None` if the stores have agreed on an item throughout.
+    fn course(&self, item: Item, [settled, continued, last]: [&Look<'_>; 3]) -> Option<Course> {
+        let late = if self.run.scenario.heal == Heal::Nothing { Course::Backlog } else { Course::Late };
+
+        if last.differences.contains(&item) {
+            return Some(match self.excuse(item, last) {
+                None => Course::Different,
+                Some(wait) if wait.is_hopeless => Course::Late,
+                Some(_) if self.queue_of(item, last).is_some() => late,
+                Some(_) => Course::Waiting,
             });
-            let is_due = is_judged_in(clause.phase, windows, *intended);
-            if !is_concerned
-                || !is_due && Some(*intended) >= end
-                || wanted.is_some_and(|wanted| endpoint != Some(wanted))
-            {
-                continue;
+        }
+
+        let needed_healing = continued.contents.is_none() || continued.differences.contains(&item);
+        if needed_healing && self.queue_of(item, settled).is_none() {
+            return Some(Course::Stranded);
+        }
+        (settled.differences.contains(&item) || continued.differences.contains(&item)).then_some(late)
+    }
+
+    fn queue_of(&self, item: Item, look: &Look<'_>) -> Option<Wait> {
+        match item {
+            Item::Object(key) => look.route.holder_of_key(key),
+            Item::Operation(place) => self.operations[place]
+                .writes
+                .iter()
+                .find_map(|&(write, key)| look.route.holder_of(self.ids.of(write, key))),
+        }
+    }
+
+    /// Returns a replica that may still resolve a difference.
+    fn excuse(&self, item: Item, look: &Look<'_>) -> Option<Wait> {
+        let scenario = self.run.scenario;
+        self.queue_of(item, look).or_else(|| match item {
+            Item::Object(key) => look.route.excuse_for(scenario, &Request::Read { key }),
+            Item::Operation(place) => {
+                self.operations[place].writes.iter().find_map(|(write, _)| look.route.excuse_for(scenario, write))
             }
-            let own = generated.get(&Headers::operation_id(&spec.name, *number)).into_iter().flatten().copied();
-            let requests: Vec<_> = own.chain([request]).collect();
-            let has =
-                |held: &BTreeSet<_>| requests.iter().filter_map(|it| element_of(it)).any(|it| held.contains(&it));
-            let is_in: Vec<bool> = elements.iter().map(has).collect();
-            let is_complete = !is_in.contains(&false);
-            let is_absent = !is_in.contains(&true) && !matches!(outcome, Outcome::Ok(_));
-            if !is_due {
-                earlier += u64::from(!is_complete && !is_absent);
-            } else if is_complete {
-                complete += 1;
-            } else if is_absent {
-                absent += 1;
-            } else {
-                let is_unfinished = requests.iter().any(|request| unfinished.contains(&stable_hash(*request)));
-                let stores = self.stores.iter().map(|store| store.place).zip(is_in).collect();
-                found.push(Disagreement {
-                    index,
-                    requests: requests.into_iter().cloned().collect(),
-                    stores,
-                    is_unfinished,
-                });
+        })
+    }
+
+    fn tally(&self, due: usize, courses: &BTreeMap<Course, Vec<Item>>) -> Tally {
+        let mut tally = Tally::default();
+        let omitted: usize = courses.range(..Course::Late).map(|(_, items)| items.len()).sum();
+        tally.add_judged((due - omitted) as u64);
+
+        for (course, items) in courses {
+            let count = items.len() as u64;
+            let items = Text::count(count, if self.is_by_operation { "operation" } else { "object" });
+            match course {
+                Course::Different => tally.violations = count,
+                Course::Late => tally.late = count,
+                Course::Waiting => {
+                    tally.omit(STILL_WAITING, count, text!("{} without a final state", items), Weight::Undecided)
+                }
+                Course::Stranded => tally.omit(
+                    STRANDED,
+                    count,
+                    text!("{} that a live store did not confirm", items),
+                    Weight::Undecided,
+                ),
+                Course::Backlog => tally.omit(
+                    "still_queued",
+                    count,
+                    text!("{} with writes still under way at the end", items),
+                    Weight::Doubt,
+                ),
             }
         }
-        let (late, wrong): (Vec<_>, Vec<_>) = found.into_iter().partition(|it| it.is_unfinished);
-        let judged = (complete + absent + late.len() + wrong.len()) as u64;
-        let all = Text::count(judged, "operation");
-        let (class, state, found) = match (wrong.is_empty(), late.is_empty()) {
-            (false, _) => (Class::Safety, "incomplete", wrong),
-            (true, false) => (Class::Liveness, "not yet complete", late),
-            (true, true) if complete == 0 => {
-                return Finding::inconclusive("no effects", "No operation left an element in these stores.")
-                    .judging(judged)
-                    .into();
-            }
-            (true, true) => {
-                let says = text!("Of {}, {} ended in all stores and {} in none.", all, complete, absent);
-                let words = text!("{} from before this phase", Text::count(earlier, "incomplete operation"));
-                let earlier = Omission { reason: "earlier", count: earlier, words, could_change_verdict: true };
-                return Finding::holds("all or nothing", says).judging(judged).omitting([earlier]).into();
+        tally
+    }
+
+    fn holds(&self, tally: Tally, due: &[Item], looks: [&Look<'_>; 3]) -> Finding {
+        let judged = tally.judged.unwrap_or_default();
+        if judged == 0 && !due.is_empty() {
+            return tally.finding(
+                Verdict::Inconclusive,
+                0,
+                "unknown",
+                "All writes to these stores were still under way at the end.",
+            );
+        }
+        if !self.is_by_operation {
+            return match judged {
+                0 => tally.finding(
+                    Verdict::Inconclusive,
+                    0,
+                    "no objects",
+                    "None of these stores holds an object at the end.",
+                ),
+                _ => tally.finding(
+                    Verdict::Holds,
+                    0,
+                    "the same values",
+                    text!("The stores agree on {}.", Text::count(judged, "object")),
+                ),
+            };
+        }
+
+        let first_store = looks[Moment::Last as usize].contents.iter().flatten().next();
+        let agreed = due.iter().filter(|&&item| self.course(item, looks).is_none());
+        let complete = agreed
+            .filter(|item| matches!((item, first_store), (Item::Operation(place), Some(store)) if store.has(&self.operations[*place])))
+            .count() as u64;
+        if complete == 0 {
+            return tally.finding(
+                Verdict::Inconclusive,
+                0,
+                "no effects",
+                "No operation left an element in these stores.",
+            );
+        }
+
+        let says = text!(
+            "Of {}, {} ended in all stores and {} in none.",
+            Text::count(judged, "operation"),
+            complete,
+            judged - complete
+        );
+        tally.finding(Verdict::Holds, 0, "all or nothing", says)
+    }
+
+    fn undecided(&self, tally: Tally, first: Item, [.., last]: [&Look<'_>; 3]) -> Finding {
+        let explanation = match self.excuse(first, last).filter(|_| last.differences.contains(&first)) {
+            Some(wait) => endings::waited_in_vain(self.run, wait),
+            None => {
+                let healing = endings::healing(self.run, &self.destination);
+                text!("The stores agreed only when {}, after the run. {}.", healing.event, healing.advice)
             }
         };
-        let (count, first) = (found.len(), &found[0]);
-        let finding = Finding::refuted(class, text!("{} of {} {}", count, all, state), self.story(first, history))
-            .counting(count)
-            .judging(judged)
-            .with_anomaly(if first.stores.iter().any(|&(_, is_in)| is_in) { "half done" } else { "missing" })
-            .with_operations([first.index]);
-        Judged { finding, lead: found.into_iter().next().map(Lead::Disagreement) }
+        tally.finding(Verdict::Inconclusive, 0, "unknown", explanation)
+    }
+
+    fn refuted(
+        &self,
+        tally: Tally,
+        class: Class,
+        items: &[Item],
+        due: usize,
+        looks @ [settled, continued, last]: [&Look<'_>; 3],
+    ) -> Judged {
+        let first = items[0];
+        let is_late = class == Class::Liveness;
+        let look = looks.into_iter().find(|look| is_late && look.differences.contains(&first)).unwrap_or(last);
+        let stores = look.contents.as_deref().expect("a look with differences has contents");
+        let is_unfinished = is_late && self.queue_of(first, look).is_some_and(|wait| !wait.is_hopeless);
+
+        let outlook = match self.excuse(first, last) {
+            _ if !is_late => (!settled.differences.contains(&first)).then(endings::shown_in_epilogue),
+            Some(wait) if wait.is_hopeless => Some(endings::waited_in_vain(self.run, wait)),
+            _ => continued.differences.is_empty().then(|| endings::sufficient_settle(self.run)),
+        };
+
+        let (finding, lead) = match first {
+            Item::Object(key) => {
+                let objects = Text::count(items.len(), "object");
+                let observed = if is_late {
+                    text!("{} not yet the same", objects)
+                } else {
+                    text!("different values of {}", objects)
+                };
+                let story = self
+                    .story_of_object(key, stores)
+                    .then(is_unfinished.then_some("A write to it is still under way."));
+                let account = tally.finding(Verdict::Refuted(class), 0, observed, story.then(outlook));
+
+                let values = self.places().zip(stores.iter().map(|store| store.value(key).clone()));
+                (
+                    if is_late { account.counting(items.len()) } else { account },
+                    Lead::DifferentValues(key, values.collect()),
+                )
+            }
+            Item::Operation(place) => {
+                let disagreement = self.disagreement(&self.operations[place], stores, is_unfinished);
+                let all = Text::count(due, "operation");
+                let observed =
+                    text!("{} of {} {}", items.len(), all, if is_late { "not yet complete" } else { "incomplete" });
+
+                let finding = tally
+                    .finding(
+                        Verdict::Refuted(class),
+                        0,
+                        observed,
+                        self.story_of_operation(&disagreement).then(outlook),
+                    )
+                    .counting(items.len())
+                    .with_anomaly(if disagreement.stores.iter().any(|&(_, is_in)| is_in) {
+                        "half done"
+                    } else {
+                        "missing"
+                    })
+                    .with_operations([disagreement.index]);
+                (finding, Lead::Disagreement(disagreement))
+            }
+        };
+
+        // A store that is only catching up has lost nothing, so the calls have nothing to explain.
+        Judged { finding, lead: (!is_late || is_unfinished).then_some(lead) }
+    }
+
+    fn disagreement(
+        &self,
+        operation: &ComparedOperation<'_>,
+        stores: &[StoreContents<'_>],
+        is_unfinished: bool,
+    ) -> Disagreement {
+        Disagreement {
+            index: operation.index,
+            requests: operation.writes.iter().map(|&(request, _)| request.clone()).collect(),
+            stores: self.places().zip(stores.iter().map(|store| store.has(operation))).collect(),
+            is_unfinished,
+        }
+    }
+
+    fn places(&self) -> impl Iterator<Item = usize> {
+        self.destination.stores.iter().map(|store| store.0)
+    }
+
+    /// Joins the names of some of the stores, which are selected by their position in the expectation.
+    fn names(&self, is_meant: impl Fn(usize) -> bool, separator: &'static str) -> Text {
+        let meant = self.destination.stores.iter().enumerate().filter(|(position, _)| is_meant(*position));
+        Text::join(meant.map(|(_, &store)| Text::service(&self.run.scenario.service(store).name)), separator)
+    }
+
+    fn hidden_store(&self) -> Text {
+        let state = self.run.ending.state(Moment::Last);
+        let stores = &self.destination.stores;
+        let hidden =
+            self.names(|position| StoreContents::of(self.run.scenario, state, stores[position]).is_none(), " and ");
+        text!("The live replicas of {} do not show all objects at the end.", hidden)
+    }
+
+    fn story_of_object(&self, key: Key, stores: &[StoreContents<'_>]) -> Text {
+        let held = stores
+            .iter()
+            .enumerate()
+            .map(|(own, store)| text!("{} in {}", store.value(key), self.names(|it| it == own, "")));
+        let hidden = stores.iter().find_map(|store| Text::first_difference(stores[0].value(key), store.value(key)));
+        text!("At the end, {} is {}.", key, Text::join(held, ", and ")).then(hidden)
     }
 
     /// Says which stores have an operation, and which lack it.
-    fn story(&self, Disagreement { index, stores, .. }: &Disagreement, history: &History) -> Text {
-        let operation = &history.operations[*index];
-        let (id, lacking) = (history.id(operation), self.names(|store| !stores[store].1, " or "));
+    fn story_of_operation(&self, Disagreement { index, stores, .. }: &Disagreement) -> Text {
+        let operation = &self.run.history().operations[*index];
+        let id = self.run.history().id(operation);
+        let lacking = self.names(|store| !stores[store].1, " or ");
+
         match self.names(|store| stores[store].1, " and ") {
             having if having.is_empty() => {
                 text!("{} ({}) was acknowledged, but is not in {}.", id, operation.request, lacking)

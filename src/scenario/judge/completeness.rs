@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use partita_check::finding::{Finding, FindingSubject, Text, text};
 use partita_check::{Class, Phase};
 use partita_fault::FaultReport;
-use partita_host::{End, Point, Simulation};
+use partita_host::{End, Point};
 use partita_kernel::Gather;
 
 use crate::format::chaos::CHAOS;
@@ -17,8 +17,12 @@ const REACHES_END: &str = "a run that reaches its end";
 
 /// Returns the only finding of a run that was stopped before it could be judged.
 pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
-    let FinishedRun { scenario, simulation, .. } = run;
-    let finding = match run.ended_early.as_ref()? {
+    let scenario = run.scenario;
+    let simulation = run.latest_simulation();
+
+    // A limit that only the epilogue reaches leaves the checks of the history valid.
+    let in_epilogue = end_of_epilogue(run).filter(|end| **end != End::MemorySpent);
+    let finding = match run.ended_early.as_ref().or(in_epilogue)? {
         End::MemorySpent => Finding::inconclusive(
             "the memory limit was reached",
             run.excess.clone().unwrap_or_else(|| memory::reached(scenario, simulation, run.footprint)),
@@ -37,10 +41,15 @@ pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
     Some(finding.of_check("completes", Phase::Always, REACHES_END))
 }
 
+fn end_of_epilogue<'r>(run: &'r FinishedRun<'_>) -> Option<&'r End> {
+    run.ending.epilogue.as_ref()?.ended_early.as_ref()
+}
+
 /// Returns the only finding of a run in which a node panicked while a check looked at it, unless the run had already ended early. The
 /// other checks have missed that node's state.
 pub(crate) fn panic_in_observe(run: &FinishedRun<'_>) -> Option<Finding> {
-    let (node, panic) = run.simulation.panic_in_observe().filter(|_| run.ended_early.is_none())?;
+    let is_complete = run.ended_early.is_none() && end_of_epilogue(run).is_none();
+    let (node, panic) = run.latest_simulation().panic_in_observe().filter(|_| is_complete)?;
     let node = Text::node(run.simulation.name(*node));
     let says = text!("{} panicked in `observe`: {}.", node, Text::prose(panic.to_string()));
     let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
@@ -50,7 +59,9 @@ pub(crate) fn panic_in_observe(run: &FinishedRun<'_>) -> Option<Finding> {
 /// Returns the findings on an early end, and on the faults, nemeses and points that had no effect.
 pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     let FinishedRun { scenario, simulation, faults, ended_early, .. } = run;
-    let mut findings: Vec<_> = ended_early.iter().map(|end| early_end(end, simulation)).collect();
+    let in_epilogue = end_of_epilogue(run).filter(|end| matches!(end, End::Panic { .. } | End::EndlessLoop { .. }));
+    let mut findings: Vec<_> = ended_early.iter().chain(in_epilogue).map(|end| early_end(end, run)).collect();
+
     let must_touch = |fault: &&FaultReport| !fault.may_miss && fault.nemesis.is_none();
     findings.extend(faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(idle_fault));
     findings.extend(idle_nemeses(scenario, &run.unmuted_faults().collect::<Vec<_>>()));
@@ -80,13 +91,17 @@ pub(crate) fn without_hypothesis(scenario: &Scenario) -> Finding {
     Finding::inconclusive(observed, explanation).of_check("hypothesis", Phase::Always, "at least one expectation")
 }
 
-fn early_end(end: &End, simulation: &Simulation) -> Finding {
+fn early_end(end: &End, run: &FinishedRun<'_>) -> Finding {
+    let simulation = run.latest_simulation();
     let (check, finding) = match end {
         End::Panic { node, record, message } => {
             let node = Text::node(simulation.name(*node));
             let panic = Text::prose(simulation.panic().map_or_else(|| message.clone(), ToString::to_string));
-            let says =
-                text!("At {}, {} panicked while it handled event {}: {}.", simulation.now(), node, record, panic);
+            let when = match run.ended_early {
+                Some(_) => text!("while it handled event {}", record),
+                None => text!("in the epilogue, after the run had ended"),
+            };
+            let says = text!("At {}, {} panicked {}: {}.", simulation.now(), node, when, panic);
             let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
             ("no_panic", finding.with_anomaly(kind_of_panic(message)))
         }

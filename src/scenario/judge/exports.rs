@@ -13,7 +13,7 @@ impl ServiceEvidence<'_> {
         let is_named = |service: &Self| checks.iter().any(|check| check.service.as_deref() == Some(service.name));
         let is_partial = services.first().is_some_and(|it| it.scenario.has_partial_history());
         let services = services.iter().filter(|it| is_partial && (it.is_called || is_named(it)));
-        let parts = services.flat_map(|it| if it.parts.is_empty() { std::slice::from_ref(it) } else { &it.parts });
+        let parts = services.flat_map(Self::parts_or_whole);
         let export = |part: &Self| {
             let stores = part.scope.answering.iter().map(|&store| part.scenario.services[store].name.as_str());
             let mut history = part.history().clone();

@@ -1,16 +1,15 @@
 //! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
 
-use partita_check::finding::Finding;
+use partita_check::finding::{Finding, UnservedDemand};
 use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::History;
 
 use crate::judge::age::judge_against_store;
-use crate::judge::agreement::FinalStates;
-use crate::judge::hidden_harm::with_hidden_harm;
+use crate::judge::agreement::Comparison;
+use crate::judge::between_faults::failures_between_faults;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
-use crate::judge::omissions::with_side_stores;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::{accounts, completeness, observations};
 use crate::model::descriptor::JudgedBy;
@@ -19,41 +18,44 @@ use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
 use crate::observe::finished::FinishedRun;
 
-/// Judges every expectation, and then whether the run has tested them.
-pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> Vec<Judged> {
+/// Judges every expectation, and then whether the run has tested them. Also returns the number of findings on each expectation.
+pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> (Vec<Judged>, Vec<usize>) {
     if let Some(finding) = completeness::interruption(run) {
-        return vec![finding.into()];
+        return (vec![finding.into()], Vec::new());
     }
-    let FinishedRun { scenario, recording, windows, simulation, .. } = run;
+    let scenario = run.scenario;
     let mut judged = Vec::new();
+    let mut expectations = Vec::new();
     for clause in scenario.hypothesis.clauses() {
+        let earlier = judged.len();
         let (phase, subject) = (clause.phase, clause.subject.as_ref().map(|subject| subject.value.as_str()));
         match &clause.what.judged_by {
-            JudgedBy::EachService(it) => judged.extend(judge_services(run, services, (phase, it), subject)),
+            JudgedBy::EachService(it) => judged.extend(judge_services(services, (phase, it), subject)),
             JudgedBy::AgainstStore(it, store) => {
                 judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()));
             }
             JudgedBy::Callers(it) => judged.push(judge_callers(run, it, &clause)),
             JudgedBy::Stores(comparison) => {
-                judged.push(FinalStates::new(scenario, simulation, comparison).judge(&clause, recording, windows));
+                judged.push(Comparison::new(run, &clause, comparison).judge(&clause));
             }
             JudgedBy::Observations(judge) => judged.push(observations::assess(run, &clause, &**judge)),
         }
+        expectations.push(judged.len() - earlier);
     }
+
     if let Some(finding) = completeness::panic_in_observe(run) {
-        return vec![finding.into()];
+        return (vec![finding.into()], Vec::new());
     }
     judged.extend(completeness::gaps(run).into_iter().map(Judged::from));
     if judged.is_empty() {
         judged.push(completeness::without_hypothesis(scenario).into());
     }
-    judged
+    (judged, expectations)
 }
 
 /// Judges an expectation of data for each service that it concerns.
-fn judge_services(
-    run: &FinishedRun<'_>,
-    services: &[ServiceEvidence<'_>],
+fn judge_services<'a>(
+    services: &[ServiceEvidence<'a>],
     (phase, expectation): (Phase, &Expectation),
     subject: Option<&str>,
 ) -> Vec<Judged> {
@@ -61,10 +63,8 @@ fn judge_services(
         Some(name) => services.iter().filter(|service| service.name() == name).collect(),
         None => concerned(expectation, services),
     };
-    let judge = |service: &ServiceEvidence<'_>| {
-        let ServiceFinding { finding, trail } = service.judge(phase, expectation, &run.windows);
-        let finding = with_side_stores(finding, (service, services), (phase, expectation), &run.windows);
-        let finding = with_hidden_harm(finding, run, service, (phase, expectation));
+    let judge = |service: &ServiceEvidence<'a>| {
+        let ServiceFinding { finding, trail } = service.judge(phase, expectation, services);
         let lead = || Lead::Service { service: service.place(), expectation: expectation.clone(), trail };
         Judged { lead: finding.is_refuted().then(lead), finding }
     };
@@ -85,7 +85,8 @@ fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clau
         };
         let judge = |history: &History| {
             let evidence = history_evidence(scenario, history, windows, recovery.as_ref());
-            Finding::of_demand(expectation, phase, &evidence, unserved)
+            let between_faults = failures_between_faults(run, expectation, clause, history);
+            Finding::of_demand(expectation, phase, &evidence, UnservedDemand { between_faults, ..unserved })
         };
         let finding = match history {
             None => judge(&recording.history),

@@ -6,6 +6,7 @@ use partita_host::{Key, NodeId, Request, Value};
 use partita_kernel::{Span, Time};
 use partita_load::History;
 
+use crate::model::indices::StoreIndex;
 use crate::model::observations::Suspect;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::load::Named;
@@ -72,19 +73,21 @@ impl From<Finding> for ServiceFinding {
 /// history also includes the calls from other services.
 #[derive(Default)]
 pub(crate) struct ServiceTrail {
-    /// The group of endpoints that the finding is about, if the service has several.
-    pub(crate) part: Option<usize>,
+    /// The group of endpoints that the finding is about; 0 if the service has only one.
+    pub(crate) part: usize,
     /// The operations of the witness.
     pub(crate) operations: Vec<usize>,
     /// For each of the finding's [explanations](Finding::explanations), the first write that the corresponding store lost.
-    pub(crate) lost: Vec<Option<LostWrite>>,
+    pub(crate) lost: Vec<LostWrite>,
     pub(crate) late: Option<LateWrites>,
 }
 
 pub(crate) struct LostWrite {
+    /// The group of endpoints in whose history the write is.
+    pub(crate) part: usize,
     pub(crate) write: usize,
     /// The store that lost the write, or `None` if no particular store had to receive it.
-    pub(crate) store: Option<usize>,
+    pub(crate) store: Option<StoreIndex>,
     /// The live replicas of the store; `None` if they hide their objects.
     pub(crate) replicas: Option<LiveReplicas>,
     /// The end of the read that shows the loss, or [`Time::MAX`] if the final state does. No later fault is to blame.
@@ -94,7 +97,7 @@ pub(crate) struct LostWrite {
 /// Acknowledged writes that are still pending upstream of one store.
 pub(crate) struct LateWrites {
     pub(crate) writes: Vec<usize>,
-    pub(crate) store: Option<usize>,
+    pub(crate) store: Option<StoreIndex>,
 }
 
 /// An operation that is in some stores only, or in none although it was acknowledged.

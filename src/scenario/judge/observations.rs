@@ -16,7 +16,7 @@ use crate::observe::load::Named;
 
 /// Runs a judge on the observations of a clause's subject.
 pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) -> Judged {
-    let FinishedRun { scenario, recording, windows, figures, simulation, batches, .. } = run;
+    let FinishedRun { scenario, recording, windows, simulation, batches, .. } = run;
     let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
     let callers = CallerFilter::of(scenario, clause);
     let full_name = clause.subject_name().unwrap_or_default();
@@ -37,7 +37,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) 
         phase: *phase,
         windows,
         history: &history,
-        figures,
+        figures: run.figures(),
         counts: &counts,
         batches,
         largest_lag: &|| load.largest_lag_among(callers.named),

@@ -40,6 +40,7 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
             never_started: unstarted.clone().filter(is_late).count() as u64,
             left_out: without_session(unstarted.filter(|it| !is_late(it))).into(),
             suppressed: OfferedLoad { window, arrivals: None }.suppressed_operations(samples.collect()),
+            between_faults: None,
             is_of_service: false,
         };
         return Demand { history, unserved };
@@ -73,7 +74,13 @@ pub(crate) fn demand_of(run: &FinishedRun<'_>, callers: CallerFilter, phase: Pha
     };
     Demand {
         history: Some((history, places)),
-        unserved: UnservedDemand { never_started: 0, left_out, suppressed, is_of_service: true },
+        unserved: UnservedDemand {
+            never_started: 0,
+            left_out,
+            suppressed,
+            between_faults: None,
+            is_of_service: true,
+        },
     }
 }
 

@@ -1,5 +1,6 @@
 //! Errors and warnings that follow from several parts of a scenario together.
 
+pub(crate) mod faults;
 pub(crate) mod fencing;
 pub(crate) mod flow;
 pub(crate) mod groups;

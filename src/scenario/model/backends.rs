@@ -10,7 +10,6 @@ use partita_store::SideCalls;
 
 use crate::model::deployable::Deployable;
 use crate::model::descriptor::JudgedBy;
-use crate::model::faults::Heal;
 use crate::model::routes::{any_write, keeps_messages};
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
@@ -137,10 +136,8 @@ impl Scenario {
             !self.consumers_of(&self.routes.behind(client.service)).is_empty()
                 && client.examples().iter().any(|it| matches!(it.request, Request::Write { .. }))
         };
-        // If a store stays down, only the calls show which reads it has answered.
         self.has_calls_between_services()
-            && (self.heal != Heal::Everything
-                || self.called().into_iter().chain(named).any(is_entangled)
+            && (self.called().into_iter().chain(named).any(is_entangled)
                 || self.clients.iter().any(queues_writes)
                 || self.hypothesis.expectations.iter().any(looks_behind))
     }

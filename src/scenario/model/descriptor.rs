@@ -113,6 +113,28 @@ impl Needs {
     }
 }
 
+/// Whether an expectation judges the objects that replicas hold at the end.
+pub(crate) const fn is_of_final_state(expectation: &Expectation) -> bool {
+    use Expectation::{Convergence, Doubled, LostWrites, Queue, Resurrected};
+    matches!(expectation, LostWrites { .. } | Doubled { .. } | Resurrected { .. } | Convergence | Queue(_))
+}
+
+/// Whether the epilogue of a run can change the verdict on an expectation.
+pub(crate) const fn reads_epilogue(expectation: &Expectation) -> bool {
+    is_of_final_state(expectation) || matches!(expectation, Expectation::Invariants)
+}
+
+impl JudgedBy {
+    pub(crate) const fn may_read_epilogue(&self) -> bool {
+        match self {
+            Self::EachService(expectation) => reads_epilogue(expectation),
+            // The observations include the figure `lost_writes`.
+            Self::Stores(_) | Self::Observations(_) => true,
+            Self::AgainstStore(..) | Self::Callers(_) => false,
+        }
+    }
+}
+
 impl fmt::Debug for JudgedBy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {

@@ -65,7 +65,7 @@ pub(crate) enum Heal {
     /// All faults heal.
     #[default]
     Everything,
-    /// All links and a random majority of every service heal. The other replicas stay down permanently.
+    /// All links and a random majority of every service heal. The other replicas stay down until the run ends.
     Core,
     /// No fault heals, so only safety can be judged.
     Nothing,

@@ -13,6 +13,7 @@ pub(crate) mod faults;
 pub(crate) mod grid;
 pub(crate) mod holders;
 pub(crate) mod hypothesis;
+pub(crate) mod indices;
 pub(crate) mod memory;
 pub(crate) mod object_scopes;
 pub(crate) mod observations;

@@ -90,6 +90,8 @@ pub struct Scenario {
     pub(crate) plan: Plan,
     /// The ids of the muted faults, which have no effect but still define the phases.
     pub(crate) muted: BTreeSet<String>,
+    /// The ids of the crashes whose machines never come back.
+    pub(crate) permanent: BTreeSet<String>,
     pub(crate) nemeses: Vec<Generator>,
     pub(crate) chaos: Option<Chaos>,
     /// The kinds of service, which are needed to read the new settings that a fault gives a service.
@@ -103,6 +105,8 @@ pub struct Scenario {
     /// For each check, the faults that its explanation must not suspect. Checks and faults are indices into the run's
     /// lists.
     pub(crate) cleared_faults: BTreeMap<usize, BTreeSet<usize>>,
+    /// Whether a search needs no epilogue. The checks of the final state are then inconclusive if something is open.
+    pub(crate) skips_epilogue: bool,
 }
 
 #[derive(Clone)]
@@ -166,6 +170,18 @@ impl Scenario {
     #[must_use]
     pub fn with_cleared_faults(self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
         Self { cleared_faults, ..self }
+    }
+
+    /// Returns this scenario for a search that looks only at the checks with these names. Its runs skip the epilogue if that cannot
+    /// change any of them.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn for_checks<'c>(self, checks: impl IntoIterator<Item = &'c str>) -> Self {
+        let mut clauses = self.hypothesis.clauses();
+        clauses.retain(|clause| !clause.what.judged_by.may_read_epilogue());
+
+        let skips_epilogue = checks.into_iter().all(|check| clauses.iter().any(|clause| clause.what.name == check));
+        Self { skips_epilogue, ..self }
     }
 
     /// The flag that cancels the scenario's runs, if there is one.

@@ -2,44 +2,50 @@
 //! final state of the stores behind it.
 
 pub(crate) mod deliveries;
-mod drop_search;
-pub(crate) mod dropped;
+mod discards;
+mod doubts;
+mod dropped;
+mod fates;
 mod figures;
-mod last_reads;
-pub(crate) mod missing;
 pub(crate) mod repeats;
+mod shortfalls;
 pub(crate) mod stores;
 mod traffic;
 pub(crate) mod undos;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use partita_check::finding::{Text, Witness, text};
 use partita_check::{AnyModel, Declared, Evidence, Expectation, JudgedIsolation, LiveReplicas, Recovery, Windows};
 use partita_host::{NodeSet, Request, RoleTaken, Simulation, Violation};
-use partita_kernel::{Gather, stable_hash};
+use partita_kernel::Gather;
 use partita_load::{History, Operation, Recording};
 
 use crate::model::consumers::Consumers;
-use crate::model::descriptor::JudgedBy;
-use crate::model::hypothesis::Clause;
+use crate::model::descriptor::{JudgedBy, reads_epilogue};
+use crate::model::indices::StoreIndex;
 use crate::model::object_scopes::{ObjectScope, ObjectScopes};
 use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
-use crate::run::replicas::live_replicas;
+use crate::observe::ledger::{Ledger, LedgerEntry};
+use crate::observe::survey::StoreEvidence;
+use crate::observe::write_ids::{WriteId, WriteIds};
 use deliveries::Deliveries;
-use dropped::DroppedWrites;
-use missing::MissingWrites;
 use traffic::ServiceTraffic;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
 
 /// The history that the callers of one service observed, and the final state of the service's live replicas.
 pub(crate) struct ServiceEvidence<'a> {
+    pub(crate) run: &'a FinishedRun<'a>,
     pub(crate) scenario: &'a Scenario,
+    /// The simulation at the end of the run, or at the end of its epilogue.
     pub(crate) simulation: &'a Simulation,
+    pub(crate) ids: Rc<WriteIds<'a>>,
     pub(crate) name: &'a str,
     /// Whether any client calls the service.
     pub(crate) is_called: bool,
@@ -55,10 +61,13 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) consumers: Option<Consumers>,
     /// The evidence for the lost writes of a service that shares its messages with other handlers, or also has callers.
     of_consumers: Option<Box<Self>>,
+    /// The evidence that also has the calls of the epilogue, if the run had one.
+    with_epilogue: Option<Box<Self>>,
+    has_check_of_losses: bool,
     pub(crate) recording: &'a Recording,
     /// The service's own history. It is built lazily, because most checks and figures need only the services that clients call.
     pub(crate) own: OnceCell<OwnHistory<'a>>,
-    /// The contents of the live replicas. They are indexed lazily, together with the keys of the history.
+    /// The contents of the live replicas that provide the answers, if the service has several stores.
     replicas: OnceCell<Option<LiveReplicas>>,
     pub(crate) violations: Option<Vec<(&'static str, String)>>,
     pub(crate) roles: Vec<Declared>,
@@ -71,8 +80,9 @@ pub(crate) struct ServiceEvidence<'a> {
     /// The deliveries of all writes. They are collected lazily, because only explanations and services with several stores need
     /// them.
     pub(crate) deliveries: OnceCell<Deliveries<'a>>,
-    dropped: OnceCell<DroppedWrites>,
-    missing: OnceCell<MissingWrites>,
+    stores: OnceCell<Vec<StoreEvidence>>,
+    dropped: OnceCell<BTreeMap<usize, LedgerEntry>>,
+    ledger: OnceCell<Ledger>,
     traffic: Rc<ServiceTraffic<'a>>,
 }
 
@@ -92,11 +102,17 @@ impl<'a> ServiceEvidence<'a> {
             let received = self.traffic.calls(scope);
             let mut calls = hops::history_of_effects(scenario, (service, &received), simulation, is_about_objects);
             calls.operations.retain(|operation| !operation.is_degraded());
-            let undone = UndoneWrites::at(scenario, simulation, scope.stores.iter().copied());
-            let mut calls = self.traffic.undone().withdraw(calls);
+            let undone = UndoneWrites::at(scenario, simulation, &self.ids, scope.stores.iter().copied());
+            let mut calls = self.traffic.undone(&self.ids).withdraw(calls, &self.ids);
             let mut places = self.places();
             let mut others = match scenario.shares_stores(service) {
-                true => hops::bypassing_writes(scenario, (scope, &received), simulation, self.traffic.client_keys()),
+                true => hops::bypassing_writes(
+                    scenario,
+                    (scope, &received),
+                    simulation,
+                    &self.ids,
+                    self.traffic.client_keys(),
+                ),
                 false => History::default(),
             };
             drop(received);
@@ -109,12 +125,13 @@ impl<'a> ServiceEvidence<'a> {
                 let messages = hops::history(scenario, source, simulation, |request, headers| {
                     scope.has_message(headers.endpoint(), request)
                 });
-                let all = messages.operations.iter().chain(places.iter().map(|&place| &whole.operations[place]));
-                let own: BTreeSet<_> = all.map(|write| stable_hash(&write.request)).gather();
-                others.operations.retain(|write| !own.contains(&stable_hash(&write.request)));
+                let of_clients = places.iter().map(|&place| self.id_in_run(place));
+                let own: BTreeSet<_> =
+                    messages.operations.iter().map(|call| self.ids.of_hop(call)).chain(of_clients).gather();
+                others.operations.retain(|write| !own.contains(&self.ids.of_hop(write)));
                 calls.append(messages);
             }
-            calls.append(undone.withdraw(others));
+            calls.append(undone.withdraw(others, &self.ids));
             if places.len() == whole.operations.len() && calls.operations.is_empty() && undone.is_empty() {
                 return OwnHistory { history: Cow::Borrowed(whole), places: None };
             }
@@ -133,7 +150,38 @@ impl<'a> ServiceEvidence<'a> {
 
     /// Returns the evidence by which an expectation is judged. A consumer's lost writes are those of its whole group.
     pub(crate) fn for_expectation(&self, expectation: &Expectation) -> &Self {
-        self.of_consumers.as_deref().filter(|_| matches!(expectation, Expectation::LostWrites { .. })).unwrap_or(self)
+        let evidence = self.with_epilogue.as_deref().filter(|_| reads_epilogue(expectation)).unwrap_or(self);
+        evidence
+            .of_consumers
+            .as_deref()
+            .filter(|_| matches!(expectation, Expectation::LostWrites { .. }))
+            .unwrap_or(evidence)
+    }
+
+    /// Returns the evidence for each group of endpoints, or this evidence if the service has only one group.
+    pub(crate) fn parts_or_whole(&self) -> &[Self] {
+        if self.parts.is_empty() { std::slice::from_ref(self) } else { &self.parts }
+    }
+
+    /// Returns the index in the run's history of an operation of the service's history; `None` for a call from another service.
+    pub(crate) fn place_in_run(&self, operation: usize) -> Option<usize> {
+        self.own().places.as_ref().map_or(Some(operation), |places| places[operation])
+    }
+
+    /// Returns the id of a write of the service's history.
+    pub(crate) fn write_id(&self, write: usize) -> WriteId {
+        match self.place_in_run(write) {
+            Some(place) => self.id_in_run(place),
+            None => self.ids.of_hop(&self.history().operations[write]),
+        }
+    }
+
+    fn id_in_run(&self, place: usize) -> WriteId {
+        self.ids.of(&self.recording.history.operations[place].request, self.recording.idempotency_key(place))
+    }
+
+    pub(crate) fn deliveries(&self) -> &Deliveries<'a> {
+        self.deliveries.get_or_init(|| Deliveries::new(self.scenario, self.simulation, &self.ids))
     }
 
     /// Returns the queue, topic or store whose messages belong to the history.
@@ -156,23 +204,29 @@ impl<'a> ServiceEvidence<'a> {
         &self.own().history
     }
 
-    /// Returns the live replicas that hold the service's objects; `None` if they do not expose them.
-    pub(crate) fn replicas(&self) -> Option<&LiveReplicas> {
-        self.replicas.get_or_init(|| self.replicas_of(self.scope.holder)).as_ref()
-    }
-
-    /// As [`Self::replicas`], for any store behind the service.
-    fn replicas_of(&self, store: usize) -> Option<LiveReplicas> {
-        live_replicas(self.scenario, store, self.simulation, self.history().operations.iter().map(|it| &it.request))
-    }
-
     /// Returns the operations at the given indices in the run's history.
     pub(crate) fn operations_of_run(&self, places: &[usize]) -> Vec<&'a Operation> {
         places.iter().map(|&place| &self.recording.history.operations[place]).collect()
     }
 
     /// Builds the evidence for every service. The services that clients call come first, in the order of [`Scenario::called`].
-    pub(crate) fn of_all(scenario: &'a Scenario, recording: &'a Recording, simulation: &'a Simulation) -> Vec<Self> {
+    pub(crate) fn of_all(run: &'a FinishedRun<'a>) -> Vec<Self> {
+        let mut services = Self::in_simulation(run, &run.simulation);
+        if let Some(epilogue) = &run.ending.epilogue {
+            for (service, later) in services.iter_mut().zip(Self::in_simulation(run, &epilogue.simulation)) {
+                service.with_epilogue = Some(Box::new(later));
+            }
+        }
+        services
+    }
+
+    fn in_simulation(run: &'a FinishedRun<'a>, simulation: &'a Simulation) -> Vec<Self> {
+        let FinishedRun { scenario, recording, .. } = run;
+        let ids = Rc::new(WriteIds::new(scenario, simulation));
+        let mut judges = scenario.hypothesis.clauses().into_iter().map(|clause| clause.what.judged_by);
+        let has_check_of_losses =
+            judges.any(|judge| matches!(judge, JudgedBy::EachService(Expectation::LostWrites { .. })));
+
         let called = scenario.called();
         let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
         let of_scope = |service: usize, scope: &'a ObjectScope, traffic: &Rc<ServiceTraffic<'a>>| {
@@ -189,8 +243,12 @@ impl<'a> ServiceEvidence<'a> {
             let model = model.or_else(|| of_stores().find_map(|store| scenario.services[store].what.model()));
             let isolation = JudgedIsolation::new();
             Self {
+                run,
                 scenario,
                 simulation,
+                ids: Rc::clone(&ids),
+                with_epilogue: None,
+                has_check_of_losses,
                 name,
                 is_called,
                 is_named,
@@ -210,15 +268,15 @@ impl<'a> ServiceEvidence<'a> {
                 isolation,
                 deliveries: OnceCell::new(),
                 dropped: OnceCell::new(),
-                missing: OnceCell::new(),
+                stores: OnceCell::new(),
+                ledger: OnceCell::new(),
                 traffic: Rc::clone(traffic),
             }
         };
-        let is_of_losses =
-            |clause: &Clause| matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::LostWrites { .. }));
+
         let evidence = |service: usize| {
             let ObjectScopes { whole, parts, of_consumers } = &scenario.object_scopes[service];
-            let is_needed = || called.contains(&service) || scenario.hypothesis.clauses().iter().any(is_of_losses);
+            let is_needed = || called.contains(&service) || has_check_of_losses;
             let traffic = Rc::new(ServiceTraffic::new(scenario, simulation, recording, service));
             let of_scope = |scope| of_scope(service, scope, &traffic);
             let shared = |scope| Box::new(Self { consumers: scenario.consumers_with(service), ..of_scope(scope) });
@@ -234,6 +292,52 @@ impl<'a> ServiceEvidence<'a> {
     /// Returns the name of the service.
     pub(crate) const fn name(&self) -> &'a str {
         self.name
+    }
+
+    /// Returns the name of any service of the scenario.
+    pub(crate) fn name_of(&self, service: usize) -> String {
+        self.scenario.services[service].name.clone()
+    }
+
+    pub(crate) fn quoted(&self, service: usize) -> Text {
+        Text::service(self.name_of(service))
+    }
+
+    /// Returns the words before the explanation for one group of endpoints, if the service has several.
+    pub(crate) fn label_of_part(&self, part: &Self) -> Text {
+        if self.parts.is_empty() {
+            return Text::default();
+        }
+        text!("Objects of {}: ", Text::join(part.scope.answering.iter().map(|&store| self.quoted(store)), " and "))
+    }
+
+    /// Returns the words before the explanation for one store, if there are several.
+    pub(crate) fn label_of_store(&self, store: Option<StoreIndex>) -> Text {
+        match store {
+            _ if self.scope.stores.len() <= 1 => Text::default(),
+            Some(store) => text!("Store {}: ", self.quoted(store.0)),
+            None => text!("Writes that reached no store: "),
+        }
+    }
+
+    /// Returns the evidence in the form that checkers take, without the final state.
+    pub(crate) fn for_checkers(&self) -> Evidence<'_> {
+        Evidence {
+            violations: self.violations.as_deref(),
+            roles: &self.roles,
+            applied: &self.applied,
+            model: self.model,
+            isolation: Some(&self.isolation),
+            ..history_evidence(self.scenario, self.history(), &self.run.windows, None)
+        }
+    }
+
+    /// Renumbers a witness in the service's history for the history of the run.
+    pub(crate) fn witness_in_run(&self, witness: Witness) -> Witness {
+        match &self.own().places {
+            Some(places) => witness.renumbered(places),
+            None => witness,
+        }
     }
 
     /// Returns the index of the service in the scenario.
@@ -256,11 +360,6 @@ impl<'a> ServiceEvidence<'a> {
     /// Whether any client calls the service.
     pub(crate) const fn is_called(&self) -> bool {
         self.is_called
-    }
-
-    /// Whether the service receives operations on objects, or its replicas expose their objects.
-    pub(crate) fn has_data(&self) -> bool {
-        !self.history().operations.is_empty() || self.replicas().is_some()
     }
 
     /// Whether the only store behind the service is the store that supplies all its answers.

@@ -7,14 +7,9 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::{batches, elections, endpoints, measures, outages};
 
 impl FinishedRun<'_> {
-    /// Computes the figures, and returns the run with the evidence of each service.
-    ///
-    /// The evidence cannot be a field because it borrows from the run. Figures and checks share the evidence, since it caches
-    /// the histories of the services.
-    pub(crate) fn measure(&mut self) -> (&Self, Vec<ServiceEvidence<'_>>) {
-        let services = ServiceEvidence::of_all(self.scenario, &self.recording, &self.simulation);
-        self.figures = self.all_figures(&services);
-        (self, services)
+    /// Computes the figures. They share the evidence with the checks, since it caches the histories of the services.
+    pub(crate) fn measure(&self, services: &[ServiceEvidence<'_>]) {
+        self.figures.get_or_init(|| self.all_figures(services));
     }
 
     /// Computes all figures. Their order is the column order of a sweep, so a new source of figures must be added last.

@@ -1,9 +1,11 @@
 //! A finished run, as the checks and the explanations read it.
 
+use std::cell::OnceCell;
+
 use partita_check::finding::Text;
 use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
-use partita_host::{End, Footprint, MisuseLog, NodeId, Simulation, SpanTrees};
+use partita_host::{End, Footprint, MisuseLog, NodeId, NodeSet, Simulation, SpanTrees};
 use partita_kernel::Time;
 use partita_load::{History, Recording};
 
@@ -12,9 +14,12 @@ use crate::model::scenario::{Home, Scenario};
 use crate::observe::guard_uses::{GuardUse, guard_uses};
 use crate::observe::{batches, demand};
 use crate::run::active::{ActiveRun, Draws, RunStage};
+use crate::run::epilogue::Ending;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::reach::Reach;
+use crate::run::recovery::lost_machines;
 use crate::run::settling::Settling;
+use crate::run::system_state::SystemState;
 
 /// The final state, records and measurements of a run.
 pub(crate) struct FinishedRun<'a> {
@@ -43,8 +48,11 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) excess: Option<Text>,
     pub(crate) injector: Injector,
     pub(crate) faults: Vec<FaultReport>,
-    /// The replicas that failed permanently.
+    /// The replicas that `heal` has stopped because they are outside the core.
     pub(crate) frozen: Vec<NodeId>,
+    /// The targets of permanent crashes.
+    pub(crate) lost_machines: NodeSet,
+    pub(crate) ending: Ending,
     pub(crate) reach: Reach,
     pub(crate) life_cycles: LifeCycles,
     /// The results of the probes for liveness, if the hypothesis asked for them.
@@ -60,7 +68,7 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) guards: Vec<GuardUse>,
     pub(crate) batches: Vec<BatchProgress<'a>>,
     /// Empty until [`Self::measure`] is called.
-    pub(crate) figures: Vec<Figure>,
+    pub(crate) figures: OnceCell<Vec<Figure>>,
 }
 
 impl<'a> FinishedRun<'a> {
@@ -69,7 +77,6 @@ impl<'a> FinishedRun<'a> {
         let ActiveRun { scenario, mut simulation, load, injector, reach, .. } = active;
         let (misuse, footprint) = (simulation.take_misuse(), simulation.footprint());
         let (now, spans) = (simulation.now(), simulation.take_spans());
-        simulation.forget_keys();
 
         let homes = scenario.homes();
         let guards = guard_uses(&homes, &simulation, load.guards(now));
@@ -84,14 +91,19 @@ impl<'a> FinishedRun<'a> {
         let faults = injector.report(&simulation);
         let windows = windows(scenario, &faults);
         let overdue = demand::overdue(scenario, &recording).map(|it| (it.client, it.planned.at));
+
+        let lost_machines = lost_machines(scenario, &faults);
+        let settled = SystemState::of(scenario, &simulation, &lost_machines);
         Self {
+            ending: Ending { settled, epilogue: None, is_cut_short: ended_early.is_some() },
+            lost_machines,
             overdue: overdue.filter(|&(_, at)| windows.contains(Phase::Always, at)).collect(),
             final_reads: final_reads.len(),
             final_reads_start: final_reads.iter().map(|read| read.intended).min().unwrap_or(Time::MAX),
             metrics: Metrics::of(&recording.history, &windows, Phase::Always),
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
             batches: batches::progress(scenario, &recording, now),
-            figures: Vec::new(),
+            figures: OnceCell::new(),
             seed: active.seed,
             draws: active.draws,
             excess: active.excess,
@@ -120,14 +132,30 @@ impl<'a> FinishedRun<'a> {
         self.faults.iter().filter(|fault| !self.scenario.muted.contains(&fault.id))
     }
 
+    /// Returns the simulation at the end of the epilogue, or of the run if it had none.
+    pub(crate) fn latest_simulation(&self) -> &Simulation {
+        self.ending.epilogue.as_ref().map_or(&self.simulation, |epilogue| &epilogue.simulation)
+    }
+
+    pub(crate) fn figures(&self) -> &[Figure] {
+        self.figures.get().map_or(&[], Vec::as_slice)
+    }
+
     pub(crate) const fn history(&self) -> &History {
         &self.recording.history
     }
 }
 
+/// Returns the time from which the system has to recover from a fault. A lost machine never returns, so that is the time of its loss.
+pub(crate) fn start_of_recovery(scenario: &Scenario, fault: &FaultReport) -> Time {
+    let end = if scenario.permanent.contains(&fault.id) { fault.start } else { fault.end };
+    end.unwrap_or(Time::MAX)
+}
+
 /// The phases of a run, from the times at which its faults were active.
 fn windows(scenario: &Scenario, faults: &[FaultReport]) -> Windows {
-    let interval = |fault: &FaultReport| Some(Interval { start: fault.start?, end: fault.end.unwrap_or(Time::MAX) });
+    let interval =
+        |fault: &FaultReport| Some(Interval { start: fault.start?, end: start_of_recovery(scenario, fault) });
     let active: Vec<_> = faults.iter().filter_map(interval).collect();
     Windows::new(Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration, &active, scenario.hypothesis.within)
 }

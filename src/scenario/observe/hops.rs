@@ -10,6 +10,7 @@ use partita_load::{History, Operation, Outcome};
 
 use crate::model::object_scopes::ObjectScope;
 use crate::model::scenario::Scenario;
+use crate::observe::write_ids::WriteIds;
 
 /// Returns the history of the calls from other services to a service that match `is_meant`. If the service recognises
 /// idempotency keys, calls with the same key form one operation, from the first call to the first definite answer. Otherwise
@@ -46,13 +47,15 @@ pub(crate) fn bypassing_writes(
     scenario: &Scenario,
     (scope, calls): (&ObjectScope, &[ReceivedCall]),
     simulation: &Simulation,
+    ids: &WriteIds<'_>,
     client_keys: &BTreeSet<IdempotencyKey>,
 ) -> History {
     let mut history = History::default();
     let key = |call: &Exchange| call.asked.1.idempotency;
     let merged = merged_inserts(simulation);
     let identity = |call: &Exchange, headers: Headers| {
-        stable_hash(&(insert_behind(&merged, &call.asked.0).unwrap_or(&call.asked.0), headers.generating_call()))
+        let request = insert_behind(&merged, &call.asked.0).unwrap_or(&call.asked.0);
+        (ids.of(request, key(call)), headers.generating_call())
     };
     let own = calls.iter().map(|&(_, call)| call).filter(|(call, _)| !call.asked.0.is_read());
     let requests: BTreeSet<_> = own.clone().map(|(call, headers)| identity(call, headers)).gather();

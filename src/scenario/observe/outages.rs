@@ -5,7 +5,7 @@ use partita_fault::FaultReport;
 use partita_kernel::{Arrange, Span, Time};
 
 use crate::observe::demand;
-use crate::observe::finished::FinishedRun;
+use crate::observe::finished::{FinishedRun, start_of_recovery};
 
 /// A run has not recovered if an operation fails within this time before the end of its load.
 const LAST_STRETCH: Span = Span::from_secs(1);
@@ -48,7 +48,7 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let mut all: Vec<u32> = (0..(operations.len() + overdue.len()) as u32).collect();
     all.retain(|index| (demand(index).client as usize) < scenario.clients.len() && demand(index).end >= start);
     all.arrange_by_key(|index| demand(index).due);
-    let end_of = |fault: &FaultReport| fault.started.then(|| fault.end.unwrap_or(Time::MAX));
+    let end_of = |fault: &FaultReport| fault.started.then(|| start_of_recovery(scenario, fault));
     // A muted fault must not hide a slow recovery from an earlier one.
     let last_end =
         run.unmuted_faults().filter_map(end_of).max().or_else(|| run.faults.iter().filter_map(end_of).max());

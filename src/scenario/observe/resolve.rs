@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use partita_fault::{Effect, Fault, LinkEffect, Start};
+use partita_fault::{Effect, Fault, Keep, LinkEffect, Start};
 use partita_host::{EndpointId, MessageDeed, MessageFault, NodeId, Request};
 use partita_kernel::Gather;
 use partita_load::ScriptedOperation;
@@ -51,8 +51,10 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     }
     for (fault, entry) in plan.faults.iter().zip(resolved["faults"].as_array_mut().into_iter().flatten()) {
         entry["id"] = json!(fault.id);
-        if fault.keep.is_none() {
-            entry.as_object_mut().and_then(|entry| entry.shift_remove("keep"));
+        match fault.keep {
+            None => drop(entry.as_object_mut().and_then(|entry| entry.shift_remove("keep"))),
+            Some(Keep::Majority) => entry["keep"] = json!("majority"),
+            Some(Keep::Replicas(count)) => entry["keep"] = json!(count),
         }
         let was = scenario.plan.faults.iter().find(|was| was.id == fault.id).map(|was| &was.start);
         let is_moved = matches!((was, &fault.start), (Some(Start::At(was)), Start::At(at)) if was != at);

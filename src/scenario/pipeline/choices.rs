@@ -148,7 +148,7 @@ impl RunInProgress<'_> {
     #[must_use]
     pub fn finish(mut self) -> Run {
         let ended_early = self.ended.unwrap_or_else(|| self.active.drive(|_| ()));
-        conclude(self.active, ended_early, Detail::Full)
+        conclude(self.active, ended_early, Detail::Full, |_| ())
     }
 
     /// The name of a node.

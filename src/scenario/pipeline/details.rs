@@ -17,6 +17,12 @@ use crate::observe::outcome::Run;
 pub struct RunDetails {
     /// Each check, paired with the finding from which it was rendered.
     pub(crate) findings: Vec<(Check, ExplainedFinding)>,
+    /// The number of checks of each expectation. One without `of` has a check for each service that it concerns.
+    pub expectations: Vec<usize>,
+    /// The events after the run was sealed, which count against the budgets of searches.
+    pub epilogue_events: u64,
+    /// Whether something was still open, but the scenario was run [for other checks](crate::Scenario::for_checks).
+    pub has_skipped_epilogue: bool,
     /// The span trees of the requests, if the run kept its trace.
     pub spans: Option<SpanTrees>,
     /// The note that says where the slowest requests spent their time. Short reports leave it out.
@@ -38,11 +44,16 @@ pub struct RunDetails {
     pub first_violation: Option<Time>,
     /// The ids of the muted faults.
     pub(crate) muted: BTreeSet<String>,
+    /// The ids of the permanent crashes.
+    pub(crate) permanent: BTreeSet<String>,
 }
 
 /// The details of a run whose recording a user has built.
 static NO_DETAILS: RunDetails = RunDetails {
     findings: Vec::new(),
+    expectations: Vec::new(),
+    epilogue_events: 0,
+    has_skipped_epilogue: false,
     spans: None,
     latency_note: None,
     mistakes: Vec::new(),
@@ -54,6 +65,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     endpoints_of_calls: Vec::new(),
     first_violation: None,
     muted: BTreeSet::new(),
+    permanent: BTreeSet::new(),
 };
 
 impl RunDetails {
@@ -61,6 +73,12 @@ impl RunDetails {
     #[must_use]
     pub fn is_muted(&self, fault: &FaultReport) -> bool {
         self.muted.contains(&fault.id)
+    }
+
+    /// Whether a fault is a crash whose machines never return.
+    #[must_use]
+    pub fn is_permanent(&self, fault: &FaultReport) -> bool {
+        self.permanent.contains(&fault.id)
     }
 
     /// Returns the finding that a check was rendered from. For a check that a user has built or edited, the finding wraps its strings.

@@ -5,11 +5,12 @@ use std::sync::Arc;
 use partita_check::Recovery;
 use partita_check::finding::Text;
 use partita_fault::Injector;
-use partita_host::{End, NodeId, Simulation, Step, class};
+use partita_host::{End, NodeId, NodeSet, Simulation, Step, class};
 use partita_kernel::{Span, Streams, Time};
 use partita_load::Load;
+use partita_store::Crashes;
 
-use crate::format::chaos::DrawnChaos;
+use crate::format::chaos::{CHAOS, DrawnChaos};
 use crate::format::nemesis;
 use crate::model::faults::{Generator, Heal};
 use crate::model::memory::Forecast;
@@ -21,7 +22,7 @@ use crate::run::error::RunError;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
-use crate::run::recovery::{Probing, freeze};
+use crate::run::recovery::{Probing, freeze, lost_machines};
 use crate::run::replica_set::SCALE;
 use crate::run::settling::Settling;
 
@@ -37,7 +38,16 @@ impl Scenario {
         let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
         Ok(drawn.map(|(scenario, description)| {
             let cleared_faults = self.cleared_faults.clone();
-            (Self { cancelled: self.cancelled, cleared_faults, is_changed: self.is_changed, ..scenario }, description)
+            (
+                Self {
+                    cancelled: self.cancelled,
+                    cleared_faults,
+                    is_changed: self.is_changed,
+                    skips_epilogue: self.skips_epilogue,
+                    ..scenario
+                },
+                description,
+            )
         }))
     }
 
@@ -54,6 +64,13 @@ impl Scenario {
             [active.draws.description, drawn].into_iter().flatten().reduce(|chaos, drawn| format!("{chaos} {drawn}"));
         Ok(active)
     }
+}
+
+/// Returns the replicas whose recovery chaos does not wait for. Only a kind that tolerates a minority of crashes may need its peers
+/// to recover.
+fn self_sufficient_replicas(scenario: &Scenario, simulation: &Simulation) -> NodeSet {
+    let services = scenario.services.iter().filter(|service| service.what.tolerates().crashes != Crashes::Minority);
+    services.flat_map(|service| simulation.replicas(&service.name)).collect()
 }
 
 /// A run in progress. A clone continues as the original would.
@@ -73,7 +90,7 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) recovery: Option<Recovery>,
     /// Compares the replicas while clients probe for liveness. The settling stage then continues with this state.
     comparison: Option<Box<Settling>>,
-    /// The replicas that have failed permanently.
+    /// The replicas that `heal` has stopped because they are outside the core.
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
     /// Why the load cannot fit into the memory limit, if that is known from the start.
@@ -155,7 +172,11 @@ impl<'a> ActiveRun<'a> {
         // A run whose faults do not heal continues until it has settled. With final reads, it settles twice.
         let horizon = scenario.drain_deadline() + scenario.settle.times(2);
         let injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?;
-        let mut injector = injector.up_to(horizon).muting(&scenario.muted);
+        let mut injector = injector
+            .up_to(horizon)
+            .muting(&scenario.muted)
+            .never_healing(&scenario.permanent)
+            .exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
         let end = Time::ZERO + scenario.duration;
         let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
         simulation.plan_periods(&window_ends, scenario.hypothesis.within);
@@ -315,7 +336,8 @@ impl<'a> ActiveRun<'a> {
     fn begin_recovery(&mut self) {
         let Self { scenario, seed, simulation, .. } = self;
         if scenario.heal == Heal::Core {
-            self.frozen = freeze(simulation, scenario, *seed);
+            let lost = lost_machines(scenario, &self.injector.report(simulation));
+            self.frozen = freeze(simulation, scenario, *seed, &lost);
         }
         if scenario.heal != Heal::Nothing {
             self.injector.heal_all(simulation);

@@ -3,6 +3,7 @@
 pub(crate) mod active;
 pub(crate) mod clients;
 pub(crate) mod deploy;
+pub(crate) mod epilogue;
 pub(crate) mod error;
 pub(crate) mod health_log;
 pub(crate) mod life_cycles;
@@ -14,3 +15,4 @@ pub(crate) mod replicas;
 pub(crate) mod scaling;
 pub(crate) mod settling;
 pub(crate) mod snapshots;
+pub(crate) mod system_state;

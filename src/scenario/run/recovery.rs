@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use partita_call::{Policy, Reason};
 use partita_check::{Recovery, probes};
-use partita_host::{CrashKeeps, CrashSettings, EndpointId, FaultId, NodeId, Request, Simulation};
+use partita_fault::FaultReport;
+use partita_host::{CrashKeeps, CrashSettings, EndpointId, FaultId, NodeId, NodeSet, Request, Simulation};
 use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str};
 use partita_load::{ClientSettings, History, Load, Operation, Outcome, Recording, ScriptedOperation, Workload};
 use partita_store::SideCalls;
@@ -18,10 +19,20 @@ const CORE: Purpose = Purpose::new("core");
 /// The replicas outside the core crash as in a power failure.
 const FAILS: CrashSettings = CrashSettings { silent: true, keeps: CrashKeeps::Independent };
 
-/// Permanently crashes the replicas outside a random majority of every service or shard, and returns these replicas.
-pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64) -> Vec<NodeId> {
+fn outside_the_core() -> FaultId {
+    FaultId(stable_hash_str("outside the core"))
+}
+
+/// Returns the machines that permanent crashes have hit.
+pub(crate) fn lost_machines(scenario: &Scenario, faults: &[FaultReport]) -> NodeSet {
+    let permanent = faults.iter().filter(|fault| scenario.permanent.contains(&fault.id));
+    permanent.flat_map(|fault| fault.targets.iter().copied()).collect()
+}
+
+/// Crashes the replicas outside a random majority of every service or shard, and returns these replicas. The majority has as few
+/// `lost` machines as possible.
+pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64, lost: &NodeSet) -> Vec<NodeId> {
     let mut streams = Streams::new(seed);
-    let fault = FaultId(stable_hash_str("outside the core"));
     let mut frozen = Vec::new();
     for service in &scenario.services {
         // Services have different names, so their streams are different.
@@ -29,13 +40,19 @@ pub(crate) fn freeze(simulation: &mut Simulation, scenario: &Scenario, seed: u64
         for group in simulation.groups_of(&service.name) {
             let mut replicas: Vec<_> = simulation.present(&group).collect();
             stream.iter_mut().for_each(|stream| stream.shuffle(&mut replicas));
+            replicas.sort_by_key(|&node| lost.contains(node));
             let core = replicas.len() / 2 + 1;
             frozen.extend(replicas.into_iter().skip(core));
         }
     }
     frozen.sort_unstable();
-    frozen.iter().for_each(|&node| simulation.crash(fault, node, FAILS));
+    frozen.iter().for_each(|&node| simulation.crash(outside_the_core(), node, FAILS));
     frozen
+}
+
+/// Restarts the replicas that [`freeze`] has crashed.
+pub(crate) fn thaw(simulation: &mut Simulation, frozen: &[NodeId]) {
+    frozen.iter().for_each(|&node| simulation.restart(outside_the_core(), node));
 }
 
 /// The liveness probes after healing, in which each client requests every object that it uses once more.

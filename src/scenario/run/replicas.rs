@@ -1,26 +1,31 @@
 //! The objects that the live replicas of a service hold.
 
-use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
 use partita_check::{LiveReplicas, Replica};
-use partita_host::{Key, NodeId, NodeSet, Request, Simulation, Value};
+use partita_host::{Key, NodeId, NodeSet, Request, Simulation};
 
+use crate::model::indices::StoreIndex;
 use crate::model::scenario::{Scenario, ServiceSpec};
+use crate::run::system_state::{Entries, ReplicaState, SystemState};
 
-type Entries = Vec<(Key, u64, Value)>;
 type Reports = Vec<(NodeId, Entries)>;
 
 /// Returns the objects on the live replicas of a service; `None` if the replicas do not show their objects. The result also tells
 /// which replicas are assigned the keys of `requests`, since an object that no live replica reports may be on one that is down.
 pub(crate) fn live_replicas<'r>(
     scenario: &Scenario,
-    service: usize,
+    store: StoreIndex,
     simulation: &Simulation,
+    state: &SystemState,
     requests: impl Iterator<Item = &'r Request>,
 ) -> Option<LiveReplicas> {
-    let service = &scenario.services[scenario.holder(service)];
-    let reports = reports(service, simulation)?;
+    let holder = StoreIndex(scenario.holder(store.0));
+    let service = scenario.service(holder);
+    let live = data_replicas(service, state.replicas(holder)).filter(|replica| replica.is_up());
+    let reports: Reports =
+        live.map(|replica| Some((replica.node, replica.entries.clone()?))).collect::<Option<_>>()?;
+
     let mut keys = reported_keys(&reports);
     let mut unreported = BTreeSet::new();
     for request in requests.filter(|request| request.key().is_none_or(|key| keys.binary_search(&key).is_err())) {
@@ -28,6 +33,15 @@ pub(crate) fn live_replicas<'r>(
     }
     keys.extend(unreported);
     Some(index(service, simulation, reports, &keys))
+}
+
+/// Returns the replicas of a service or of one shard that are not witnesses.
+pub(crate) fn data_replicas<'r>(
+    service: &ServiceSpec,
+    replicas: &'r [ReplicaState],
+) -> impl Iterator<Item = &'r ReplicaState> {
+    let numbered = replicas.iter().enumerate();
+    numbered.filter(|(number, _)| !service.what.declaration().is_witness(*number)).map(|(_, replica)| replica)
 }
 
 /// The result of the last comparison of a service's live replicas, and the reports that it was made from.
@@ -60,22 +74,14 @@ fn reported_keys(reports: &Reports) -> Vec<Key> {
 fn index(service: &ServiceSpec, simulation: &Simulation, reports: Reports, keys: &[Key]) -> LiveReplicas {
     let nodes: Vec<_> = simulation.replicas(&service.name).collect();
     let live: Vec<_> = reports.iter().map(|&(node, _)| node).collect();
-    let dead: Vec<_> = with_data(service, simulation).filter(|&node| !simulation.is_up(node)).collect();
-    let changed = LazyCell::new(|| simulation.keys_of_shards(&service.name));
     let assigned = |(&key, holders): (&Key, NodeSet)| {
-        let among = |nodes: &[NodeId], first: usize| -> Vec<usize> {
-            holders.iter().filter_map(|node| Some(first + nodes.binary_search(&node).ok()?)).collect()
-        };
-        let of_live = among(&live, 0);
-        // An object that its shard was never asked to change is nil there, even if the shard is down.
-        let is_blank = of_live.is_empty() && service.what.shards().is_some() && !changed.contains(&key);
-        (key, if is_blank { among(&dead, live.len()) } else { of_live })
+        (key, holders.iter().filter_map(|node| live.binary_search(&node).ok()).collect())
     };
     let assigned = keys.iter().zip(service.what.holders(keys, &nodes)).map(assigned).collect();
     let name = |node| simulation.name(node).to_owned();
     let replicas =
         reports.into_iter().map(|(node, entries)| Replica { node: name(node), entries, ..Replica::default() });
-    LiveReplicas::new(replicas.collect(), dead.iter().copied().map(name).collect(), assigned)
+    LiveReplicas::new(replicas.collect(), assigned)
 }
 
 /// Returns the entries of all live replicas of a service; `None` if none is alive, or if they do not show their objects.

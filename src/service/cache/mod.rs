@@ -84,6 +84,7 @@ impl Protocol for Cache {
     fn declaration(&self) -> Declaration {
         let counts = ["cache_hits", "cache_misses", "cache_stale_answers"];
         let cache = Declaration::of(self)
+            .tracing_writes()
             .cache()
             .writing_behind(matches!(self.writes, CacheWrites::Behind(_)))
             .with_eviction_age(self.capacity.map(|_| shortest_ttl(self.ttl, self.ttl_jitter)))

@@ -207,7 +207,12 @@ impl CacheNode {
                     let Some(fetch) = self.calls.get(&call) else { continue };
                     let Forwarded { request, terms, version, trail, headers, owner } = &fetch.forwarded;
                     cx.resume(*owner);
-                    let id = cx.call_in_version(to, (request.for_call(0), *version), terms.for_call(0), timeout);
+                    let sent = terms.for_call(0);
+                    if !request.is_read() {
+                        cx.internals().note_passed_on(terms.idempotency, sent.idempotency);
+                    }
+
+                    let id = cx.call_in_version(to, (request.for_call(0), *version), sent, timeout);
                     cx.leave_trail(id, *trail);
                     cx.attach_headers(id, *headers);
                     cx.internals().name_read(id, Some((0, call)));
@@ -443,9 +448,9 @@ impl Node for CacheNode {
 
     fn observe(&self, view: &mut View) {
         view.hides_objects();
-        self.behind
-            .iter()
-            .for_each(|(&key, Behind { value, .. })| view.captured(Request::Write { key, value: value.clone() }));
+        for Behind { write, .. } in self.behind.values() {
+            view.captured_with_key(None, write.request.clone(), write.terms.idempotency);
+        }
         if !self.behind.is_empty() {
             view.waits_for(format!("its store to take {} acknowledged values", self.behind.len()));
         }

@@ -142,6 +142,15 @@ impl HandlerNode {
         let headers = if is_undoable { headers.undoable() } else { headers };
         let grant = step.is_fenced.then(|| self.grant_of(strand)).flatten();
         let headers = grant.map_or(headers, |(token, _)| headers.with_fencing_token(token.cast_unsigned()));
+
+        if !request.is_read() && step.lock.is_none() && !matches!(request, Request::Undo { .. }) {
+            // A generated write is a write of its own. Its key changes only if it inserts by writing a whole set back.
+            let generated =
+                strand.outgoing.as_ref().filter(|_| step.side.as_ref().is_some_and(|side| side.generates()));
+            let origin = generated.map_or(&job.terms, |generated| &generated.terms);
+            cx.internals().note_passed_on(origin.idempotency, terms.idempotency);
+        }
+
         let id = cx.call_in_version(to, (request, step.version.unwrap_or(job.version)), terms, timeout);
         cx.leave_trail(id, job.trail);
         cx.attach_headers(id, headers);

@@ -326,7 +326,10 @@ impl HandlerNode {
             let (span, offset) = (cx.internals().begin_delivery(source, &message), message.receipt);
             // Each group makes calls of its own, even to one store.
             let group = stable_hash_str(&consumer.settings.group);
+            let received = message.terms.idempotency;
             message.terms = message.terms.for_call(group);
+            cx.internals().note_passed_on(received, message.terms.idempotency);
+
             if !self.remembers(message.terms.idempotency, cx) {
                 let origin = Origin::Group { partition, offset };
                 self.accept(

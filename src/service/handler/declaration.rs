@@ -27,6 +27,7 @@ const COUNTS: [&str; 6] = [
 pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     let steps = StepSpec::flattened(&handler.steps);
     let mut declaration = Declaration::of(handler)
+        .tracing_writes()
         .router()
         .with_call_plan(call_plan(&handler.steps))
         .counting(COUNTS)
@@ -58,11 +59,13 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
     let prefers_zone = steps.iter().any(|step| matches!(step, StepSpec::Call(call) if call.balance.prefers_zone));
     declaration = declaration.preferring_zone(prefers_zone).with_heartbeat(handler.heartbeat.map(|it| it.every));
     if let Some(consumer) = &handler.consumer {
-        declaration =
-            declaration.in_group(&consumer.group, consumer.follows_changes).counting(super::consumer::COUNTS);
+        declaration = declaration
+            .in_group(&consumer.group, consumer.follows_changes)
+            .with_session_timeout(consumer.session_timeout)
+            .counting(super::consumer::COUNTS);
     }
     let Some(work) = &handler.work else { return declaration };
-    let declaration = declaration.noting_completions().counting(work.remembers_for.map(|_| "recognised"));
+    let declaration = declaration.counting(work.remembers_for.map(|_| "recognised"));
     if work.acknowledges_before { declaration.acknowledging_before_work() } else { declaration }
 }
 

@@ -219,7 +219,7 @@ impl HandlerNode {
         // A message is an unconditional write, so "no" means that a store has aborted it.
         let (key, is_done) = (job.terms.idempotency, matches!(reply, Reply::Ok(_)));
         if is_done && matches!(job.origin, Origin::Queue { .. } | Origin::Group { .. }) {
-            cx.internals().note_completion(&job.request);
+            cx.internals().note_completion(&job.request, key);
         }
         match (job.origin, seen) {
             (Origin::Caller(id), Some(seen)) => cx.reply_seen(id, reply, seen),
@@ -465,9 +465,10 @@ impl Node for HandlerNode {
             Vec::new()
         };
         let unfinished = jobs.iter().filter(|(_, job)| !matches!(job.origin, Origin::Caller(_)));
-        unfinished.for_each(|(_, job)| view.captured(job.request.clone()));
+        unfinished.for_each(|(_, job)| view.captured_with_key(None, job.request.clone(), job.terms.idempotency));
         let committed = self.consumer.iter().flat_map(|consumer| consumer.committed_early());
-        committed.for_each(|message| view.captured(message.request.clone()));
+        committed
+            .for_each(|message| view.captured_with_key(None, message.request.clone(), message.terms.idempotency));
         if self.requests() > 0 {
             let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
             // Admitted requests may be waiting too, for a processor or a callee, so an empty line at the entry is not mentioned.

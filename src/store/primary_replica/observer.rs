@@ -2,8 +2,9 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-use partita_host::{Breach, DiscardedWrite, NodeId, Request, Watch};
+use partita_host::{Breach, DiscardedWrite, IdempotencyKey, NodeId, Request, Watch};
 use partita_kernel::stable_hash;
 
 use super::entry::{SharedEntry, WalContent};
@@ -55,6 +56,17 @@ impl LatestLog {
         })
     }
 
+    /// Returns the idempotency keys of the writes in the latest log, by the hash of their request.
+    fn keys_by_content(&self) -> BTreeMap<u64, Arc<[IdempotencyKey]>> {
+        let mut keys = BTreeMap::<u64, Vec<IdempotencyKey>>::new();
+        for (_, entry) in &self.log {
+            if let WalContent::Write(write) = &entry.content {
+                keys.entry(stable_hash(&write.change.request())).or_default().extend(write.idempotency);
+            }
+        }
+        keys.into_iter().map(|(content, keys)| (content, keys.into())).collect()
+    }
+
     /// Returns the primary that continued without a missing entry, and its epoch. That is the entry's own primary if it lost the
     /// entry in a restart.
     fn successor(&self, tenure @ (epoch, _): Tenure, index: u64) -> (NodeId, u64) {
@@ -99,15 +111,20 @@ impl Watch<PrimaryReplicaNode> for LatestLog {
         if self.missing().next().is_none() {
             return Vec::new();
         }
-        let mut kept: Vec<_> =
-            self.log.iter().filter_map(|(_, entry)| Some(stable_hash(&entry.request()?))).collect();
-        kept.sort_unstable();
-        let describe = |(tenure, index, entry): (Tenure, u64, &SharedEntry)| {
-            let (request, by) = (entry.request()?, self.primaries[&tenure].node);
-            let has_copy = kept.binary_search(&stable_hash(&request)).is_ok();
-            Some(DiscardedWrite::new(request, (by, entry.epoch), self.successor(tenure, index), has_copy))
-        };
-        self.missing().filter_map(describe).collect()
+        let kept = self.keys_by_content();
+
+        let mut discarded = Vec::new();
+        for (tenure, index, entry) in self.missing() {
+            let WalContent::Write(logged) = &entry.content else { continue };
+            let request = logged.change.request();
+            let copies = kept.get(&stable_hash(&request));
+
+            let primary = (self.primaries[&tenure].node, entry.epoch);
+            let mut write = DiscardedWrite::new(request, primary, self.successor(tenure, index), copies.is_some());
+            write.keys = logged.idempotency.map(|key| (key, copies.cloned().unwrap_or_default()));
+            discarded.push(write);
+        }
+        discarded
     }
 
     fn boxed_clone(&self) -> Box<dyn Watch<PrimaryReplicaNode>> {

@@ -20,6 +20,7 @@ impl Protocol for PrimaryReplica {
     fn declaration(&self) -> Declaration {
         // Even without failover it may discard writes, because a fault can change that setting.
         Declaration::of(self)
+            .tracing_writes()
             .discarding_writes()
             .with_fences()
             .serving_groups(GroupSource::Changes)

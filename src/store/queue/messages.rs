@@ -168,7 +168,10 @@ impl Messages {
 
     pub(crate) fn observe(&self, view: &mut partita_host::View) {
         view.hides_objects();
-        self.all.values().for_each(|kept| view.captured(kept.message.request.clone()));
+        for PendingMessage { message, .. } in self.all.values() {
+            view.captured_with_key(None, message.request.clone(), message.idempotency);
+        }
+
         let (away, dead) = (self.away, self.dead_letters.len());
         if self.all.len() > dead {
             let there = self.all.len() - away - dead;

@@ -103,6 +103,7 @@ impl Protocol for Queue {
 
     fn declaration(&self) -> Declaration {
         Declaration::of(self)
+            .tracing_writes()
             .queue(self.replies, self.max_receives)
             .with_visibility_timeout(self.visibility_timeout)
             .counting([node::DEAD_LETTERS])

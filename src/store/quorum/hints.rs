@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{Context, Key, NodeId, NodeSet};
+use partita_host::{Context, Key, NodeId, NodeSet, Request, View};
 
 use super::message::{Errand, QuorumMessage as Message};
 use super::points;
@@ -38,6 +38,13 @@ impl Hints {
     /// Returns the hinted versions of an object, for all owners.
     pub(super) fn of(&self, key: Key) -> impl Iterator<Item = &Versions> {
         self.kept.range((key, NodeId(0))..=(key, NodeId(u32::MAX))).map(|(_, versions)| versions)
+    }
+
+    /// Reports the hints as writes that this node has yet to pass on.
+    pub(super) fn observe(&self, view: &mut View) {
+        for (&(key, _), versions) in &self.kept {
+            view.captured(Request::Write { key, value: versions.value() });
+        }
     }
 
     /// Whether the hints for this owner already include or supersede these versions.

@@ -182,6 +182,9 @@ impl QuorumStorage {
             let (age, value) = observed.get_or_init(|| (versions.age(), versions.value()));
             view.entry(*key, *age, value.clone());
         }
+        if view.is_for_checks {
+            self.hints.observe(view);
+        }
         view.waits_for.extend(self.log.waits_for().map(str::to_owned));
     }
 }

@@ -82,6 +82,7 @@ impl Protocol for TopicSpec {
 
     fn declaration(&self) -> Declaration {
         Declaration::of(self)
+            .tracing_writes()
             .queue(QueueReplies::Captured, None)
             .serving_groups(GroupSource::Topic { partitions: self.partitions })
     }

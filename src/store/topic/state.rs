@@ -299,7 +299,9 @@ impl TopicState {
         let listed = |offsets: Vec<u64>| offsets.iter().map(u64::to_string).collect::<Vec<_>>().join(" ");
         for group in self.groups.iter().filter(|group| group.lag > 0) {
             let pending = self.partitions.iter().zip(&group.offsets).flat_map(|(it, &offset)| it.since(offset));
-            pending.for_each(|(_, message)| view.captured_for(&group.name, message.item.request.clone()));
+            for (_, message) in pending {
+                view.captured_with_key(Some(&group.name), message.item.request.clone(), message.item.idempotency);
+            }
             view.waits_for(format!("the group {} to work off a lag of {}", group.name, group.lag));
         }
         if !view.is_for_checks {

@@ -8,6 +8,7 @@ use super::{
     Activity, CallLoss, CallSummary, NONE, RequestSpan, SpanId, SpanKind, SpanOutcome, SpanOwner, SpanTrees,
 };
 use crate::calls::call_packet::CallPacket;
+use crate::calls::lineage::REPEAT;
 use crate::core::Core;
 use crate::event::{Body, Outgoing, Packet};
 use crate::{
@@ -46,9 +47,6 @@ pub(crate) struct SpanRecorder {
     /// The number of spans at the last crash, and the indices of those that had not ended then.
     at_last_crash: (usize, Vec<usize>),
 }
-
-/// A change feed derives the key for each repeat of a write from this place, plus the number of earlier changes with that key.
-const REPEAT: u64 = 1 << 48;
 
 /// Identifies a request at a service, and the message that a queue makes of it.
 fn message_key(service: u32, request: &Request, terms: &Terms) -> u64 {

@@ -4,6 +4,7 @@ use partita_check::finding::{Finding, Link, Text, text};
 
 use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin, RequestAccount};
 use crate::explain::words::writes::{self, services};
+use crate::judge::endings::shown_in_epilogue;
 
 /// Returns the checker's explanation, followed by the causes. An account of requests is left out, because it is a separate
 /// paragraph.
@@ -62,7 +63,9 @@ fn closing_sentences(cause: &Cause) -> Text {
             text!("In the whole run, {} had {}.", Text::service(service), Text::list(events, counts.len()))
         }
         Cause::LateWrites { writes, obstacle } => writes::obstacle(obstacle, *writes),
-        Cause::DoubledWrite(duplication) => writes::duplication(duplication),
+        Cause::DoubledWrite(duplication) => {
+            writes::duplication(duplication).then(duplication.is_in_epilogue.then(shown_in_epilogue))
+        }
         Cause::ClockOrder(inversions) => inversions.first().map(writes::clock_inversion).into(),
         Cause::Origin(it) => origin(it),
         Cause::PartialOperation { fates, is_unfinished } => {

@@ -128,7 +128,7 @@ pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
     }
 }
 
-pub(crate) fn duplication(Duplication { store, source }: &Duplication) -> Text {
+pub(crate) fn duplication(Duplication { store, source, .. }: &Duplication) -> Text {
     let name = Text::service;
     let copies = match source {
         CopySource::Store => return text!("It began in {}, which got this write once.", name(store)),

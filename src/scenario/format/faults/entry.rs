@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::format::intensity::FaultTemplate;
 use crate::format::trigger::{Begins, begins};
 use crate::model::registry::Services;
-use crate::reader::input::{Fields, Kind, Shape, kind, list, object, positive_duration};
+use crate::reader::input::{Fields, Kind, Shape, boolean, kind, list, object, positive_duration};
 use partita_fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
 use partita_host::LinkFault;
 use partita_kernel::{Span, Time};
@@ -29,6 +29,14 @@ pub(crate) type When = (Begins, Option<Span>);
 
 /// The effect of a fault as written, with its start and length.
 pub(crate) type Timed = (Unresolved<Effect>, When);
+
+/// The fields under the name of a fault's family.
+#[derive(Clone)]
+pub(crate) struct FaultSettings {
+    pub(crate) what: Unresolved<Effect>,
+    pub(crate) when: When,
+    pub(crate) is_permanent: bool,
+}
 
 /// The source of a fault's start and length.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -61,10 +69,18 @@ pub(crate) enum Harm {
 }
 
 impl FamilyEntry {
-    pub(super) fn kind(&'static self, timing: Timing, services: &Services) -> Kind<Timed> {
+    pub(super) fn kind(&'static self, timing: Timing, services: &Services) -> Kind<FaultSettings> {
         let (family, services) = (self.family, services.clone());
         let read = move |fields: &mut Fields<'_>| {
-            (self.read)(&mut FaultFields { fields, family, timing, services: &services })
+            let mut fault = FaultFields { fields, family, timing, services: &services };
+            let timed = (self.read)(&mut fault);
+            let is_permanent = fault.permanent();
+
+            let (what, when) = timed?;
+            if is_permanent? && when.1.is_some() {
+                return fault.refuse("for", "a permanent crash never ends: leave out \"for\" or \"permanent\"");
+            }
+            Some(FaultSettings { what, when, is_permanent: is_permanent? })
         };
         kind(family.name, family.does, object(read))
     }
@@ -106,6 +122,14 @@ impl FaultFields<'_, '_> {
     pub(super) fn maybe<T: 'static>(&mut self, name: &str, shape: Shape<T>) -> Option<Option<T>> {
         let says = self.says(name);
         self.fields.maybe(name, says, shape)
+    }
+
+    /// Reads whether the fault is permanent, if its family allows that.
+    fn permanent(&mut self) -> Option<bool> {
+        if self.timing == Timing::Nemesis || self.says("permanent").is_empty() {
+            return Some(false);
+        }
+        self.maybe("permanent", boolean()).map(Option::unwrap_or_default)
     }
 
     /// Reports a bad field.

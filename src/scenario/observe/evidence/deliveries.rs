@@ -1,13 +1,13 @@
-//! The route of each write: the calls and queue deliveries that carried it. Services forward requests unchanged, so a write is
-//! identified by its request.
+//! The route of each write: the calls and queue deliveries that carried it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{CallError, Exchange, NodeId, Reply, Request, Simulation};
-use partita_kernel::{Gather, Time, stable_hash};
+use partita_host::{CallError, Exchange, NodeId, Reply, Simulation};
+use partita_kernel::Gather;
 
 use crate::model::scenario::Scenario;
 use crate::observe::hops::{insert_behind, merged_inserts};
+use crate::observe::write_ids::{WriteId, WriteIds};
 
 /// One delivery of a write to a service.
 #[derive(Clone, Copy)]
@@ -29,10 +29,6 @@ impl WriteDelivery<'_> {
         matches!(self.result(), Some(Ok(Reply::Ok(_))))
     }
 
-    pub(crate) fn acknowledged_at(&self) -> Option<Time> {
-        self.call.ended.as_ref().filter(|_| self.is_acknowledged()).map(|&(at, _)| at)
-    }
-
     /// Whether the delivery may have taken effect.
     pub(crate) fn may_count(&self) -> bool {
         !matches!(self.result(), Some(Ok(Reply::NotDone(_)) | Err(CallError::Refused)))
@@ -46,46 +42,55 @@ impl WriteDelivery<'_> {
 
 /// The deliveries of all writes of a run.
 pub(crate) struct Deliveries<'a> {
-    by_request: BTreeMap<u64, Vec<WriteDelivery<'a>>>,
+    by_write: BTreeMap<WriteId, Vec<WriteDelivery<'a>>>,
     services: BTreeMap<NodeId, usize>,
     simulation: &'a Simulation,
 }
 
 impl<'a> Deliveries<'a> {
-    pub(crate) fn new(scenario: &Scenario, simulation: &'a Simulation) -> Self {
+    pub(crate) fn new(scenario: &Scenario, simulation: &'a Simulation, ids: &WriteIds<'_>) -> Self {
         let replicas = scenario.services.iter().zip(0..);
         let services: BTreeMap<NodeId, usize> =
             replicas.flat_map(|(it, place)| simulation.replicas(&it.name).map(move |node| (node, place))).gather();
-        let mut by_request: BTreeMap<u64, Vec<WriteDelivery<'a>>> = BTreeMap::new();
-        let merged = merged_inserts(simulation);
+        let mut by_write: BTreeMap<WriteId, Vec<WriteDelivery<'a>>> = BTreeMap::new();
+
+        // A set that is written back has the id of its insertion, but other content.
+        let merged = if ids.compares_content { merged_inserts(simulation) } else { BTreeMap::new() };
         for call in simulation.exchanges() {
             let [caller, callee] = [call.caller, call.callee].map(|node| services.get(&node).copied());
             let reply = call.ended.as_ref().and_then(|(_, result)| result.as_ref().ok());
-            let taken = reply.into_iter().flat_map(Reply::delivered_messages).map(|it| (&it.request, callee, caller));
-            let sent = (!call.asked.0.is_of_worker()).then_some((&call.asked.0, caller, callee));
-            for (request, from, to) in taken.chain(sent) {
+            let taken = reply
+                .into_iter()
+                .flat_map(Reply::delivered_messages)
+                .map(|it| (&it.request, &it.terms, callee, caller));
+            let sent = (!call.asked.0.is_of_worker()).then_some((&call.asked.0, &call.asked.1, caller, callee));
+            for (request, terms, from, to) in taken.chain(sent) {
                 let Some(to) = to.filter(|_| !request.is_read()) else { continue };
                 for request in std::iter::once(request).chain(insert_behind(&merged, request)) {
-                    by_request.entry(stable_hash(request)).or_default().push(WriteDelivery { from, to, call });
+                    by_write.entry(ids.of(request, terms.idempotency)).or_default().push(WriteDelivery {
+                        from,
+                        to,
+                        call,
+                    });
                 }
             }
         }
-        Self { by_request, services, simulation }
+        Self { by_write, services, simulation }
     }
 
     /// The deliveries of a write, in the order of their calls.
-    pub(crate) fn of(&self, request: &Request) -> &[WriteDelivery<'a>] {
-        self.by_request.get(&stable_hash(request)).map_or(&[], Vec::as_slice)
+    pub(crate) fn of(&self, write: WriteId) -> &[WriteDelivery<'a>] {
+        self.by_write.get(&write).map_or(&[], Vec::as_slice)
     }
 
     /// The deliveries of all writes to a service.
     pub(crate) fn to(&self, service: usize) -> impl Iterator<Item = &WriteDelivery<'a>> {
-        self.by_request.values().flatten().filter(move |delivery| delivery.to == service)
+        self.by_write.values().flatten().filter(move |delivery| delivery.to == service)
     }
 
     /// The services that have acknowledged a write.
-    pub(crate) fn acknowledged_by(&self, request: &Request) -> BTreeSet<usize> {
-        self.of(request).iter().filter(|delivery| delivery.is_acknowledged()).map(|delivery| delivery.to).gather()
+    pub(crate) fn acknowledged_by(&self, write: WriteId) -> BTreeSet<usize> {
+        self.of(write).iter().filter(|delivery| delivery.is_acknowledged()).map(|delivery| delivery.to).gather()
     }
 
     /// How often the replicas of a service have counted an event.

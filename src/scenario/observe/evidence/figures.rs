@@ -1,40 +1,43 @@
 //! The figures of the data of a service, such as lost writes and stale reads.
 
 use crate::observe::evidence::ServiceEvidence;
-use partita_check::{Figure, FigureSpec, LiveReplicas, Quantity, service_figures_since};
+use partita_check::{Expectation, Figure, FigureSpec, LiveReplicas, Quantity, service_figures_since};
 use partita_kernel::Time;
 
 impl ServiceEvidence<'_> {
     /// Returns the figures of this service's data. The `converged` callback receives the replicas and whether they agree, and
     /// returns the time to convergence.
     pub(crate) fn figures(&self, converged: impl FnOnce(&LiveReplicas, bool) -> Quantity) -> Vec<Figure> {
-        let mut figures = if self.parts.is_empty() {
-            self.own_figures(converged, Some(Time::ZERO + self.scenario.warm_up))
+        let lost = self.lost_writes();
+        if self.parts.is_empty() {
+            self.own_figures(lost, converged, Some(Time::ZERO + self.scenario.warm_up))
         } else {
-            self.figures_of_parts()
-        };
-        if let Some(consumers) = &self.of_consumers
-            && let Some(lost) = figures.iter_mut().find(|figure| figure.name == "lost_writes")
-        {
-            lost.quantity = Quantity::Count(consumers.missing_writes().lost.len() as u64);
+            self.figures_of_parts(lost)
         }
-        figures
+    }
+
+    fn lost_writes(&self) -> usize {
+        let evidence = self.for_expectation(&Expectation::LostWrites { at_most: 0 });
+        evidence.parts_or_whole().iter().map(|part| part.ledger().lost_writes()).sum()
     }
 
     fn own_figures(
         &self,
+        lost: usize,
         converged: impl FnOnce(&LiveReplicas, bool) -> Quantity,
         warm_up: Option<Time>,
     ) -> Vec<Figure> {
         let converged =
             |replicas: &LiveReplicas| converged(replicas, replicas.diverged_as_asked(self.history()).is_empty());
-        let (lost, converged) =
-            (self.missing_writes().lost.len(), self.replicas().map_or(Quantity::Nothing, converged));
+        let converged = self.replicas().map_or(Quantity::Nothing, converged);
         service_figures_since(self.name, self.history(), lost, converged, warm_up)
     }
 
-    fn figures_of_parts(&self) -> Vec<Figure> {
-        let of_parts = self.parts.iter().map(|part| part.own_figures(|_, _| Quantity::Nothing, None));
+    fn figures_of_parts(&self, lost: usize) -> Vec<Figure> {
+        // The lost writes are already summed, so only one part brings them in.
+        let losses = std::iter::once(lost).chain(std::iter::repeat(0));
+        let of_parts =
+            self.parts.iter().zip(losses).map(|(part, lost)| part.own_figures(lost, |_, _| Quantity::Nothing, None));
         let together = |one: Vec<Figure>, other: Vec<Figure>| one.into_iter().zip(other).map(combined).collect();
         of_parts.reduce(together).unwrap_or_default()
     }

@@ -1,11 +1,12 @@
-//! The appends that were published several times, and of which a topic stored fewer copies because it recognised them.
+//! The repeats that no log shows: appends whose copies a topic has recognised, and additions that a counter has applied again.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{GroupReply, IdempotencyKey, Reply, Request};
-use partita_kernel::{Gather, stable_hash};
+use partita_kernel::{Gather, Time};
 use partita_store::GroupSource;
 
+use crate::model::indices::StoreIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::hops;
 
@@ -52,19 +53,35 @@ impl ServiceEvidence<'_> {
             .collect()
     }
 
+    /// Returns the times of the additions that a store applied although it had applied one with the same idempotency key.
+    pub(crate) fn repeated_additions(&self, store: StoreIndex) -> impl Iterator<Item = Time> {
+        let store = self.scenario.service(store);
+        let applied = hops::received(self.simulation, &store.name).filter(|call| {
+            matches!(call.asked.0, Request::Add { .. }) && call.answered.is_some() && !store.what.applies_once()
+        });
+
+        let mut keys = BTreeSet::new();
+        applied
+            .filter(move |call| call.asked.1.idempotency.is_some_and(|key| !keys.insert(key)))
+            .map(|call| call.made)
+    }
+
     fn repeated_appends(&self, topic: usize) -> usize {
-        let appends = self.history().operations.iter().filter(|it| matches!(it.request, Request::Append { .. }));
-        let mut all: BTreeMap<_, _> = appends.map(|it| (stable_hash(&it.request), Publications::default())).gather();
+        let operations = self.history().operations.iter().enumerate();
+        let appends = operations.filter(|(_, operation)| matches!(operation.request, Request::Append { .. }));
+        let mut all: BTreeMap<_, _> =
+            appends.map(|(index, _)| (self.write_id(index), Publications::default())).gather();
+
         for call in hops::received(self.simulation, &self.scenario.services[topic].name) {
             if let Some((_, Ok(Reply::Group(reply)))) = &call.ended
                 && let GroupReply::Messages(messages) = &**reply
             {
                 for (partition, message, _) in messages {
-                    if let Some(append) = all.get_mut(&stable_hash(&message.request)) {
+                    if let Some(append) = all.get_mut(&self.ids.of(&message.request, message.terms.idempotency)) {
                         append.copies.insert((*partition, message.receipt));
                     }
                 }
-            } else if let Some(append) = call.answered.and_then(|_| all.get_mut(&stable_hash(&call.asked.0)))
+            } else if let Some(append) = call.answered.and_then(|_| all.get_mut(&self.ids.of_call(call)))
                 && !matches!(call.ended, Some((_, Ok(Reply::Unknown(_)))))
             {
                 append.calls += 1;

@@ -11,6 +11,7 @@ use super::undos::UndoneWrites;
 use crate::model::object_scopes::ObjectScope;
 use crate::model::scenario::Scenario;
 use crate::observe::hops::{self, ReceivedCall};
+use crate::observe::write_ids::WriteIds;
 
 /// Lists by the endpoint of a request and by whether it is a read.
 type ByRequestClass<T> = BTreeMap<(Option<EndpointId>, bool), Vec<T>>;
@@ -94,8 +95,8 @@ impl<'a> ServiceTraffic<'a> {
     }
 
     /// Returns the writes that the service itself was asked to compensate.
-    pub(super) fn undone(&self) -> &UndoneWrites {
-        self.undone.get_or_init(|| UndoneWrites::at(self.scenario, self.simulation, [self.service]))
+    pub(super) fn undone(&self, ids: &WriteIds<'_>) -> &UndoneWrites {
+        self.undone.get_or_init(|| UndoneWrites::at(self.scenario, self.simulation, ids, [self.service]))
     }
 
     /// Returns the idempotency keys of all calls from clients.

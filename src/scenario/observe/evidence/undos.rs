@@ -4,16 +4,17 @@
 use std::collections::BTreeSet;
 
 use partita_host::{CallError, Key, Reply, Request, Simulation, Value};
-use partita_kernel::{Gather, stable_hash};
+use partita_kernel::Gather;
 use partita_load::{History, Operation, Outcome};
 
 use crate::model::scenario::Scenario;
 use crate::observe::hops;
+use crate::observe::write_ids::{WriteId, WriteIds};
 
 /// The writes that some services may have compensated.
 #[derive(Default)]
 pub(crate) struct UndoneWrites {
-    hashes: BTreeSet<u64>,
+    writes: BTreeSet<WriteId>,
     elements: BTreeSet<(Key, i64)>,
     counters: BTreeSet<Key>,
 }
@@ -31,6 +32,7 @@ impl UndoneWrites {
     pub(crate) fn at(
         scenario: &Scenario,
         simulation: &Simulation,
+        ids: &WriteIds<'_>,
         services: impl IntoIterator<Item = usize>,
     ) -> Self {
         let mut undone = Self::default();
@@ -38,8 +40,8 @@ impl UndoneWrites {
         for call in services.flat_map(|service| hops::received(simulation, &scenario.services[service].name)) {
             let had_no_effect =
                 matches!(call.ended, Some((_, Ok(Reply::No(_) | Reply::NotDone(_)) | Err(CallError::Refused))));
-            if let (Request::Undo { write, .. }, false) = (&call.asked.0, had_no_effect) {
-                undone.hashes.insert(stable_hash(&**write));
+            if let (Request::Undo { write, of, .. }, false) = (&call.asked.0, had_no_effect) {
+                undone.writes.insert(ids.of(write, Some(*of)));
                 undone.elements.extend(element_of(write));
                 undone.counters.extend(write.key().filter(|_| element_of(write).is_none()));
             }
@@ -47,19 +49,18 @@ impl UndoneWrites {
         undone
     }
 
-    pub(crate) fn contains(&self, write: &Request) -> bool {
-        !self.hashes.is_empty() && self.hashes.contains(&stable_hash(write))
+    pub(crate) fn contains(&self, write: WriteId) -> bool {
+        self.writes.contains(&write)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.hashes.is_empty()
+        self.writes.is_empty()
     }
 
-    /// Marks the outcome of each compensated write as unknown. Equal additions are indistinguishable, so compensating one marks
-    /// them all.
-    pub(crate) fn withdraw(&self, mut history: History) -> History {
-        for write in history.operations.iter_mut().filter(|it| it.outcome.is_answered() && self.contains(&it.request))
-        {
+    /// Marks the outcome of each compensated write in a history of calls as unknown.
+    pub(crate) fn withdraw(&self, mut history: History, ids: &WriteIds<'_>) -> History {
+        let answered = history.operations.iter_mut().filter(|it| !self.is_empty() && it.outcome.is_answered());
+        for write in answered.filter(|call| !call.request.is_read() && self.contains(ids.of_hop(call))) {
             write.outcome = Outcome::Info("it was compensated".to_owned());
         }
         history

@@ -1,0 +1,104 @@
+//! The epilogue of a run: its nodes go on, while the record of the run stays as it was.
+//!
+//! Async and opaque nodes cannot be cloned. So the nodes move to the epilogue, and the sealed run keeps their last reports.
+
+use std::collections::BTreeMap;
+
+use partita_kernel::{Span, Trace};
+
+use super::{Limits, Simulation};
+use crate::calls::call::OpenCalls;
+use crate::core::Core;
+use crate::event::Event;
+use crate::{DiscardedWrite, NodeId, NodeSet, Request, View};
+
+/// The last reports of the nodes of a sealed run.
+#[derive(Clone)]
+pub(crate) struct SealedNodes {
+    pub(super) views: Vec<View>,
+    pub(super) views_for_checks: Vec<View>,
+    pub(super) applied: BTreeMap<String, Vec<Request>>,
+    pub(super) discarded: BTreeMap<String, Vec<DiscardedWrite>>,
+}
+
+impl SealedNodes {
+    fn of(simulation: &Simulation) -> Self {
+        let services = || simulation.service_names();
+        Self {
+            views: simulation.nodes().map(|node| simulation.observe(node)).collect(),
+            views_for_checks: simulation.nodes().map(|node| simulation.inspect(node)).collect(),
+            applied: services().map(|name| (name.to_owned(), simulation.applied(name).into_owned())).collect(),
+            discarded: services().map(|name| (name.to_owned(), simulation.discarded_by(name))).collect(),
+        }
+    }
+}
+
+#[doc(hidden)]
+impl Simulation {
+    /// Seals this simulation, and returns one that continues it for at most `events` events, without a trace, points or triggers.
+    /// The sealed simulation can be inspected, but must not run any more.
+    #[must_use]
+    pub fn split_off_epilogue(&mut self, events: u64) -> Self {
+        self.sealed = Some(Box::new(SealedNodes::of(self)));
+
+        let mut epilogue = Self {
+            core: self.core.for_epilogue(),
+            services: std::mem::take(&mut self.services),
+            sealed: None,
+            limits: Limits { events: self.limits.events.min(self.events.saturating_add(events)), ..self.limits },
+            next_check: 0,
+            told: None,
+            usage: self.usage.clone(),
+            panic_in_observe: self.panic_in_observe.clone(),
+            ..*self
+        };
+        epilogue.stop_looking_out();
+        epilogue
+    }
+
+    /// Returns the time until the last pending event of these nodes, such as a timer, the timeout of a call, or the end of a sync.
+    #[must_use]
+    pub fn longest_pending_wait(&mut self, nodes: &NodeSet) -> Span {
+        let now = self.now();
+        let Core { agenda, calls, .. } = &mut self.core;
+
+        let mut last = now;
+        agenda.look_through(|_, at, _, event| {
+            if waiting_node(event, calls).is_some_and(|node| nodes.contains(node)) {
+                last = last.max(at);
+            }
+        });
+        last.since(now)
+    }
+}
+
+impl Core {
+    /// Returns a copy for the epilogue. The largest parts are not copied, because only one of the two simulations needs each of them.
+    fn for_epilogue(&mut self) -> Self {
+        let trace = std::mem::replace(&mut self.trace, Trace::counting());
+        let readings = std::mem::take(&mut self.readings);
+        let keys = std::mem::take(&mut self.keys);
+
+        let copy = Self { keys, maybes: BTreeMap::new(), ..self.clone() };
+        self.trace = trace;
+        self.readings = readings;
+        copy
+    }
+}
+
+/// Returns the node whose process waits for an event.
+fn waiting_node(event: &Event, calls: &OpenCalls) -> Option<NodeId> {
+    match *event {
+        Event::Arrive(packet) => Some(packet.to),
+        Event::CallTimeout { call } => calls.caller(call),
+        Event::Timer { node, .. }
+        | Event::Disk { node }
+        | Event::WorkDone { node, .. }
+        | Event::Computed { node, .. }
+        | Event::Start { node, .. }
+        | Event::GoOn { node }
+        | Event::Die { node }
+        | Event::Revive { node, .. } => Some(node),
+        Event::ClockPoll { .. } | Event::SlewEnd { .. } | Event::Token(_) => None,
+    }
+}

@@ -1,0 +1,103 @@
+//! The sentences on the epilogue that the checks of the final state share.
+
+use partita_check::finding::{Text, text};
+use partita_host::End;
+use partita_kernel::Span;
+
+use crate::observe::finished::FinishedRun;
+use crate::observe::route_state::{Destination, Wait};
+use crate::run::epilogue::Moment;
+use crate::run::system_state::ProcessState;
+
+/// The largest number of nodes or faults in a sentence.
+const LISTED: usize = 3;
+
+/// The reasons for which a check of the final state leaves an item undecided.
+pub(super) const STRANDED: &str = "stranded";
+pub(super) const STILL_WAITING: &str = "still_waiting";
+pub(super) const CUT_SHORT: &str = "cut_short";
+
+/// What the second part of the epilogue has changed for some stores.
+pub(super) struct Healing {
+    /// A clause such as `db-0 came back`.
+    pub(super) event: Text,
+    pub(super) advice: Text,
+}
+
+pub(super) fn healing(run: &FinishedRun<'_>, destination: &Destination) -> Healing {
+    let state = run.ending.state(Moment::Continued);
+    let upstream = state.unsettled.iter().copied().filter(|&service| destination.is_fed_by(run.scenario, service));
+    let services = destination.stores.iter().map(|&store| store.into()).chain(upstream);
+
+    let replicas = services.flat_map(|service| state.replicas(service));
+    let mut down: Vec<_> =
+        replicas.filter(|replica| replica.process == ProcessState::Down).map(|replica| replica.node).collect();
+    down.sort_unstable();
+    down.dedup();
+
+    let active = run.unmuted_faults().filter(|fault| fault.started && fault.end.is_none() && fault.kind != "crash");
+    let faults: Vec<_> = active.map(|fault| Text::fault(&fault.id, fault.kind)).collect();
+
+    let nodes = Text::list(down.iter().map(|&node| Text::node(run.simulation.name(node))), LISTED);
+    let event = match (down.is_empty(), faults.is_empty()) {
+        (true, true) => text!("the faults ended"),
+        (true, false) => text!("{} ended", Text::list(faults, LISTED)),
+        (false, true) => text!("{} came back", nodes),
+        (false, false) => text!("{} came back and {} ended", nodes, Text::list(faults, LISTED)),
+    };
+    let advice = match down.is_empty() {
+        true => text!("`\"heal\": \"everything\"` ends the faults within the run"),
+        false => text!("`\"permanent\": true` on a crash tests a machine that never returns"),
+    };
+    Healing { event, advice }
+}
+
+/// Returns a clause on what a replica was waiting for at a moment: `db-2 still waited for a leader in term 3`.
+pub(super) fn waiting(run: &FinishedRun<'_>, wait: Wait, moment: Moment) -> Text {
+    let name = Text::node(run.simulation.name(wait.node));
+    let replicas = run.ending.state(moment).replicas(wait.service);
+    let Some(replica) = replicas.iter().find(|replica| replica.node == wait.node) else { return Text::default() };
+
+    match (replica.waits_for.first(), replica.process) {
+        (_, ProcessState::Down) => text!("{} was still down", name),
+        (Some(reason), _) => text!("{} still waited for {}", name, Text::prose(reason)),
+        (None, ProcessState::NotReady) => text!("{} was not ready yet", name),
+        (None, _) if !replica.held.is_empty() => text!("{} still held writes for other nodes", name),
+        (None, _) => text!("{} still had no leader", name),
+    }
+}
+
+/// Says that a replica waited until the end of the epilogue, and names the lost machines if it depends on them.
+pub(super) fn waited_in_vain(run: &FinishedRun<'_>, wait: Wait) -> Text {
+    let lost = run.lost_machines.iter().map(|node| Text::node(run.simulation.name(node)));
+    let loss = wait.is_hopeless.then(|| text!("{} never came back.", Text::list(lost, LISTED)));
+    text!("When the epilogue of the run ended, {}.", waiting(run, wait, Moment::Last)).then(loss)
+}
+
+/// Says why the last state is not final.
+pub(super) fn cut_short(run: &FinishedRun<'_>) -> Text {
+    match run.ending.epilogue.as_ref().and_then(|epilogue| epilogue.ended_early.as_ref()) {
+        Some(End::BudgetSpent) => {
+            text!("The system had not come to rest when the epilogue of the run reached its limit of events.")
+        }
+        Some(End::MemorySpent) => {
+            text!("The system had not come to rest when the epilogue of the run reached the memory limit.")
+        }
+        _ => text!("The run was stopped before the system had come to rest, so its last state is not final."),
+    }
+}
+
+/// Names a `settle` after which the first part of the epilogue changed no object any more.
+pub(super) fn sufficient_settle(run: &FinishedRun<'_>) -> Text {
+    let longer =
+        run.scenario.settle + run.ending.epilogue.as_ref().map_or(Span::ZERO, |epilogue| epilogue.stable_after);
+    text!(
+        "They agreed after the run: a `settle` of {} suffices.",
+        Span::from_millis(longer.as_nanos().div_ceil(1_000_000))
+    )
+}
+
+/// Says that a violation is not in the trace of the run.
+pub(crate) fn shown_in_epilogue() -> Text {
+    text!("This showed only in the epilogue, after the run had ended.")
+}

@@ -1,0 +1,203 @@
+//! The checks of one store's final state, other than `lost_writes`. The epilogue tells a violation from a state that is not final.
+
+use std::collections::BTreeSet;
+
+use partita_check::finding::{Finding, Text, text};
+use partita_check::{Class, Evidence, Expectation, LiveReplicas, Phase, QueueAnomaly, Verdict};
+use partita_host::{Key, Request};
+
+use crate::judge::endings::{self, CUT_SHORT, STILL_WAITING, STRANDED};
+use crate::judge::tally::{Tally, Weight, measured_count};
+use crate::model::faults::Heal;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::route_state::Wait;
+use crate::observe::survey::{Presence, StoreEvidence, Survey};
+use crate::run::epilogue::Moment;
+
+/// One expectation about one store.
+pub(super) struct StateCheck<'e, 'a> {
+    pub(super) service: &'e ServiceEvidence<'a>,
+    pub(super) store: &'e StoreEvidence,
+    pub(super) expectation: &'e Expectation,
+    pub(super) phase: Phase,
+}
+
+impl StateCheck<'_, '_> {
+    pub(super) fn judge(&self) -> Finding {
+        let hides_objects = self.survey(Moment::Last).replicas.is_none();
+        match self.expectation {
+            Expectation::Queue(_) => self.judge_absences(),
+            _ if hides_objects => self.without_objects(),
+            Expectation::Convergence => self.judge_convergence(),
+            Expectation::Doubled { .. } => self.judge_duplicates(),
+            _ => self.judge_absences(),
+        }
+    }
+
+    /// Whether a survey refutes the expectation because of something that the replicas lack, and may yet get.
+    pub(super) fn lacks_something(&self, survey: &Survey) -> bool {
+        survey.replicas.is_some() && self.is_about_absence(&self.check(survey.replicas.as_ref()))
+    }
+
+    fn is_about_absence(&self, seen: &Finding) -> bool {
+        let is_of_queue = matches!(self.expectation, Expectation::Queue(_));
+        seen.is_refuted() && (!is_of_queue || seen.witness.anomaly.as_deref() == Some(QueueAnomaly::Lost.name()))
+    }
+
+    fn survey(&self, moment: Moment) -> &Survey {
+        self.service.survey(self.store, moment)
+    }
+
+    fn check(&self, replicas: Option<&LiveReplicas>) -> Finding {
+        let evidence = Evidence { history: self.service.history_at(self.store), ..self.service.for_checkers() };
+        Finding::of_final_state(self.expectation, self.phase, &evidence, replicas.unwrap_or(&LiveReplicas::default()))
+    }
+
+    fn check_at(&self, moment: Moment) -> Finding {
+        self.check(self.survey(moment).replicas.as_ref())
+    }
+
+    fn without_objects(&self) -> Finding {
+        let explanation = self.service.scenario.without_store(self.service.place()).unwrap_or_else(|| {
+            text!("The replicas do not show their objects, and nothing shows their final state. Implement `Node::observe`.")
+        });
+        Tally::of_population(&self.check(None)).finding(Verdict::Inconclusive, 0, "unknown", explanation)
+    }
+
+    /// A duplicate counts whenever a replica has shown it.
+    fn judge_duplicates(&self) -> Finding {
+        let ending = &self.service.run.ending;
+        let seen = if ending.epilogue.is_some() {
+            let states = Moment::ALL.into_iter().filter_map(|moment| self.survey(moment).replicas.clone());
+            self.check(Some(&LiveReplicas::of_stores(states.collect())))
+        } else {
+            self.check_at(Moment::Settled)
+        };
+
+        if ending.is_cut_short && !seen.is_refuted() { self.cut_short(&seen) } else { seen }
+    }
+
+    /// Judges `resurrected` or `queue`.
+    fn judge_absences(&self) -> Finding {
+        let run = self.service.run;
+        let last = self.check_at(Moment::Last);
+        let lacks_something = self.is_about_absence(&last);
+        if run.ending.is_cut_short && (lacks_something || !last.is_refuted()) {
+            return self.cut_short(&last);
+        }
+
+        let route = &self.survey(Moment::Last).route;
+        if let Some(wait) = route.any_excuse().filter(|_| lacks_something) {
+            return undecided(&last, STILL_WAITING, endings::waited_in_vain(run, wait));
+        }
+
+        let has_healed = run.ending.distinct(Moment::Last) == Moment::Last;
+        if has_healed && !last.is_refuted() && self.lacks_something(self.survey(Moment::Continued)) {
+            return self.stranded("The live replicas caught up");
+        }
+        last
+    }
+
+    fn judge_convergence(&self) -> Finding {
+        let run = self.service.run;
+        let continued = self.check_at(Moment::Continued);
+        let differed = match run.ending.epilogue {
+            Some(_) => self.divergent_objects(Moment::Settled),
+            None => Vec::new(),
+        };
+
+        if run.ended_early.is_some() || run.ending.is_cut_short && continued.is_refuted() {
+            return self.cut_short(&continued);
+        }
+
+        // The second part does not count against replicas that agree: it restarts those that `heal` has left out.
+        if !continued.is_refuted() {
+            let Some(&key) = differed.first() else { return continued };
+            let wait = self.wait_for(key, Moment::Settled);
+            let reason = wait.map(|wait| text!("At that time {}.", endings::waiting(run, wait, Moment::Settled)));
+            return late(&self.check_at(Moment::Settled), Text::from(reason).then(endings::sufficient_settle(run)));
+        }
+
+        let waits: Option<Vec<Wait>> =
+            self.divergent_objects(Moment::Last).into_iter().map(|key| self.wait_for(key, Moment::Last)).collect();
+        match waits.as_deref() {
+            None => self.check_at(Moment::Last),
+            Some([]) => self.stranded("The replicas agreed"),
+            Some(&[wait, ..])
+                if wait.is_hopeless || !differed.is_empty() && run.scenario.heal == Heal::Everything =>
+            {
+                let moment = if differed.is_empty() { Moment::Last } else { Moment::Settled };
+                late(&self.check_at(moment), endings::waited_in_vain(run, wait))
+            }
+            Some(&[wait, ..]) => undecided(&continued, STILL_WAITING, endings::waited_in_vain(run, wait)),
+        }
+    }
+
+    fn divergent_objects(&self, moment: Moment) -> Vec<Key> {
+        let replicas = self.survey(moment).replicas.iter();
+        replicas
+            .flat_map(|it| it.diverged_as_asked(self.service.history()))
+            .map(|divergence| divergence.key)
+            .collect()
+    }
+
+    /// Returns a replica that may still change an object.
+    fn wait_for(&self, key: Key, moment: Moment) -> Option<Wait> {
+        let route = &self.survey(moment).route;
+        route.busy_replica(self.service.scenario, key).or_else(|| route.holder_of_key(key))
+    }
+
+    fn cut_short(&self, seen: &Finding) -> Finding {
+        undecided(seen, CUT_SHORT, endings::cut_short(self.service.run))
+    }
+
+    /// Returns the finding on a violation that only the second part of the epilogue has resolved.
+    fn stranded(&self, resolution: &'static str) -> Finding {
+        let healing = endings::healing(self.service.run, &self.store.destination);
+        let explanation = text!("{} only when {}, after the run. {}.", resolution, healing.event, healing.advice);
+        undecided(&self.check_at(Moment::Continued), STRANDED, explanation)
+    }
+}
+
+/// Lists the writes that a store has, and that a queue or topic would still deliver to it after the epilogue.
+pub(super) fn omit_pending_redeliveries(service: &ServiceEvidence<'_>, tally: &mut Tally) {
+    if service.run.ending.epilogue.is_none() {
+        return;
+    }
+
+    let mut pending = BTreeSet::new();
+    for (part, evidence) in service.parts_or_whole().iter().enumerate() {
+        for store in evidence.stores() {
+            let survey = evidence.survey(store, Moment::Last);
+            for &(write, presence) in evidence.writes_in(store, survey) {
+                let request = &evidence.history().operations[write].request;
+                if matches!(request, Request::Append { .. })
+                    && presence == Presence::Present
+                    && evidence.queue_of(write, survey).is_some_and(|wait| !wait.is_hopeless)
+                {
+                    pending.insert((part, write));
+                }
+            }
+        }
+    }
+
+    let count = pending.len() as u64;
+    let words = text!("{} that may still be delivered again", Text::count(count, "applied write"));
+    tally.omit("redelivery_pending", count, words, Weight::Doubt);
+}
+
+/// Returns the finding on replicas that differ because they need more time.
+fn late(seen: &Finding, reason: Text) -> Finding {
+    let explanation = seen.explanation.clone().then(reason);
+    let account =
+        Tally::of_population(seen).finding(Verdict::Refuted(Class::Liveness), 0, &seen.observed, explanation);
+    account.counting(measured_count(seen) as usize)
+}
+
+/// Returns the finding on a state that is not final, in which a checker has seen this.
+fn undecided(seen: &Finding, reason: &'static str, explanation: Text) -> Finding {
+    let mut tally = Tally::of_population(seen);
+    let count = tally.judged.replace(0).unwrap_or_default();
+    tally.omit(reason, count, text!("a state that is not final"), Weight::Undecided);
+    tally.finding(Verdict::Inconclusive, 0, "unknown", explanation)
+}

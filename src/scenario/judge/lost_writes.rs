@@ -1,0 +1,330 @@
+//! The check `lost_writes`, which counts the fates in the ledgers of a service.
+
+use std::collections::BTreeMap;
+
+use partita_check::finding::{Finding, Measure, Text, Witness, text};
+use partita_check::{Class, Expectation, Phase, Verdict, by_number};
+
+use crate::judge::endings::{self, CUT_SHORT, STILL_WAITING, STRANDED};
+use crate::judge::is_judged_in;
+use crate::judge::lead::{LateWrites, ServiceFinding, ServiceTrail};
+use crate::judge::loss_witness::{LossStory, late_witness};
+use crate::judge::tally::{Tally, Weight};
+use crate::model::indices::StoreIndex;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::stores::is_acknowledged_write;
+use crate::observe::ledger::{Doubt, Fate, LedgerEntry, Uncertainty, gravest_by_write};
+use crate::observe::route_state::Destination;
+
+/// The writes of a phase that share a fate. Replicas that wait are not told apart.
+struct FateCount {
+    count: u64,
+    /// The group of endpoints that has the first of them, and its entry.
+    part: usize,
+    first: LedgerEntry,
+}
+
+struct LossCheck<'e, 'a> {
+    service: &'e ServiceEvidence<'a>,
+    phase: Phase,
+    limit: u64,
+    counts: BTreeMap<Fate, FateCount>,
+    /// The lost writes that were due before the phase. Its faults may still have caused their loss.
+    earlier_losses: u64,
+}
+
+/// Judges the writes of all endpoints and stores of a service together. `tally` has the omissions that are not in its ledgers.
+pub(super) fn judge_lost_writes(
+    service: &ServiceEvidence<'_>,
+    phase: Phase,
+    limit: u64,
+    mut tally: Tally,
+) -> ServiceFinding {
+    let check = LossCheck::new(service, phase, limit);
+    check.add_to(&mut tally);
+
+    let ServiceFinding { finding, trail } = match tally.verdict(limit) {
+        Verdict::Refuted(Class::Liveness) => check.late(tally),
+        Verdict::Inconclusive => check.undecided(tally).into(),
+        Verdict::Holds if !check.has_evidence() => check.untested(tally).into(),
+        verdict => check.decided(tally, verdict),
+    };
+    ServiceFinding { finding: finding.of_expectation(&Expectation::LostWrites { at_most: limit }, phase), trail }
+}
+
+impl<'e, 'a> LossCheck<'e, 'a> {
+    fn new(service: &'e ServiceEvidence<'a>, phase: Phase, limit: u64) -> Self {
+        let windows = &service.run.windows;
+        let end_of_phase = windows.of(phase).last().map(|interval| interval.end);
+        let mut check = Self { service, phase, limit, counts: BTreeMap::new(), earlier_losses: 0 };
+
+        let mut first_wait = None;
+        for (part, evidence) in service.parts_or_whole().iter().enumerate() {
+            for lost in evidence.ledger().by_write().filter(|entry| matches!(entry.fate, Fate::Lost(_))) {
+                let due = evidence.history().operations[lost.write].intended;
+                check.earlier_losses += u64::from(!is_judged_in(phase, windows, due) && Some(due) < end_of_phase);
+            }
+
+            for &entry in gravest_by_write(&evidence.entries_in(phase)) {
+                let is_wait = matches!(entry.fate, Fate::Unknown(Uncertainty::Waiting(_)));
+                let fate = if is_wait { *first_wait.get_or_insert(entry.fate) } else { entry.fate };
+                check.counts.entry(fate).or_insert(FateCount { count: 0, part, first: entry }).count += 1;
+            }
+        }
+        check
+    }
+
+    fn add_to(&self, tally: &mut Tally) {
+        tally.add_judged(0);
+        for (&fate, &FateCount { count, .. }) in &self.counts {
+            tally.add_judged(if fate.is_judged() { count } else { 0 });
+            let writes = Text::count(count, "acknowledged write");
+
+            match fate {
+                Fate::Kept => {}
+                Fate::Lost(_) => tally.violations += count,
+                Fate::Late | Fate::Unserved(_) => tally.late += count,
+                Fate::Doubtful(doubt) => {
+                    let (reason, words) = doubt_in_words(doubt, count);
+                    tally.omit(reason, count, words, Weight::Doubt);
+                }
+                Fate::Unknown(uncertainty) => {
+                    let (reason, words) = uncertainty_in_words(uncertainty, writes);
+                    tally.omit(reason, count, words, Weight::Undecided);
+                }
+                Fate::Stranded { was_missed: true } => {
+                    tally.omit(
+                        STRANDED,
+                        count,
+                        text!("{} that live replicas lacked at the end", writes),
+                        Weight::Undecided,
+                    );
+                }
+                Fate::Stranded { was_missed: false } => {
+                    let healing = self.healing();
+                    let words = text!(
+                        "{} without a live replica until {} after the run ({})",
+                        writes,
+                        healing.event,
+                        healing.advice
+                    );
+                    tally.omit(STRANDED, count, words, Weight::Doubt);
+                }
+            }
+        }
+
+        let earlier = self.earlier_losses;
+        tally.omit(
+            "earlier",
+            earlier,
+            text!("{} from before this phase", Text::count(earlier, "lost write")),
+            Weight::Doubt,
+        );
+
+        let outside = self.writes_without_store();
+        let words = text!("{} whose answer no store provides", Text::count(outside, "acknowledged write"));
+        tally.omit("no_store", outside, words, Weight::Harmless);
+    }
+
+    /// Counts the acknowledged writes of the service's clients that are outside its scope, so that no store has to receive them.
+    fn writes_without_store(&self) -> u64 {
+        let ServiceEvidence { scenario, recording, scope, run, .. } = self.service;
+        let own = [Some(self.service.place()), self.service.source()];
+        let clients = (0..).zip(scenario.services_of_clients()).filter(|&(_, called)| own.contains(&Some(called)));
+
+        let operations =
+            clients.flat_map(|(client, _)| recording.operations_of(client)).map(|(_, operation)| operation);
+        let writes =
+            operations.filter(|it| is_acknowledged_write(it) && is_judged_in(self.phase, &run.windows, it.intended));
+        writes.filter(|write| !scope.contains(recording.endpoint(write.client, write.number), &write.request)).count()
+            as u64
+    }
+
+    fn has_evidence(&self) -> bool {
+        self.counts.keys().any(|fate| fate.is_judged() || matches!(fate, Fate::Stranded { .. }))
+    }
+
+    fn healing(&self) -> endings::Healing {
+        endings::healing(
+            self.service.run,
+            &Destination { is_anywhere: false, ..Destination::of(None, self.service.scope) },
+        )
+    }
+
+    /// Returns the finding if the lost writes alone exceed the limit, or if nothing does.
+    fn decided(&self, tally: Tally, verdict: Verdict) -> ServiceFinding {
+        let LossStory { mut explanations, witness, trail } = LossStory::of(self.service, self.phase, verdict);
+        let lost = tally.violations;
+        let late = (tally.late > 0).then(|| text!(" and {} late", tally.late));
+
+        let observed = text!("{}{}", Text::count(lost, "lost write"), late);
+        let account = tally.finding(verdict, self.limit, observed, explanations.remove(0));
+        let finding = Finding {
+            measured: Some(Measure::Count(lost).into()),
+            witness,
+            further_explanations: explanations,
+            ..account
+        };
+        ServiceFinding { finding, trail }
+    }
+
+    /// Returns the finding if the limit is exceeded only together with the writes that have missed their deadline.
+    fn late(&self, tally: Tally) -> ServiceFinding {
+        let mut late_counts =
+            self.counts.values().filter(|it| matches!(it.first.fate, Fate::Late | Fate::Unserved(_)));
+        let &FateCount { part, first, .. } = late_counts.next_back().expect("a write is late");
+        let evidence = &self.service.parts_or_whole()[part];
+        let alike = evidence
+            .entries_in(self.phase)
+            .into_iter()
+            .filter(|entry| entry.fate == first.fate && entry.store == first.store);
+        let writes: Vec<_> = alike.map(|entry| entry.write).collect();
+
+        let there = match first.store {
+            _ if self.service.scope.stores.len() <= 1 => "the store".into(),
+            Some(store) if writes.len() as u64 == tally.late => evidence.quoted(store.0),
+            _ => "their stores".into(),
+        };
+        let late = Text::count(tally.late, "acknowledged write");
+        let lost =
+            if tally.violations == 0 { "no lost write".into() } else { Text::count(tally.violations, "lost write") };
+        let (observed, explanation) = match first.fate {
+            Fate::Unserved(wait) => (
+                text!("{}, but {} out of reach", lost, late),
+                text!("No live replica of {} shows {}.", there, late)
+                    .then(endings::waited_in_vain(evidence.run, wait)),
+            ),
+            _ => (text!("{}, but {} late", lost, late), text!("At the end, {} had not reached {} yet.", late, there)),
+        };
+
+        let finding = Finding {
+            measured: (tally.violations > 0).then(|| Measure::Count(tally.violations).into()),
+            states_expected: self.limit == 0,
+            witness: Witness { late_writes: tally.late, ..late_witness(evidence, first.store, &writes) },
+            ..tally.finding(Verdict::Refuted(Class::Liveness), self.limit, observed, explanation)
+        };
+        let late = (first.fate == Fate::Late).then_some(LateWrites { writes, store: first.store });
+        ServiceFinding { finding, trail: ServiceTrail { part, late, ..ServiceTrail::default() } }
+    }
+
+    /// Returns the finding if the verdict depends on stranded writes, or on writes of unknown fate.
+    fn undecided(&self, tally: Tally) -> Finding {
+        let run = self.service.run;
+        let mut undecided =
+            self.counts.values().filter(|it| matches!(it.first.fate, Fate::Unknown(_) | Fate::Stranded { .. }));
+        let &FateCount { count, part, first } = undecided.next_back().expect("a write is undecided");
+
+        let explanation = match first.fate {
+            Fate::Unknown(Uncertainty::CutShort) => endings::cut_short(run),
+            Fate::Unknown(Uncertainty::Waiting(wait)) => endings::waited_in_vain(run, wait),
+            Fate::Unknown(Uncertainty::Unread) => {
+                self.unread(count, &self.service.parts_or_whole()[part], first.store)
+            }
+            Fate::Unknown(Uncertainty::Interchangeable) => text!(
+                "Some additions or equal appends are lost, but the final state does not show which: between {} and {} of the \
+                 writes that this check covers. Use `insert` to tell the writes apart.",
+                tally.violations,
+                tally.violations + count
+            ),
+            Fate::Unknown(Uncertainty::EqualRequests) => {
+                text!(
+                    "Equal requests went different ways through a kind of your own, so it is unknown which of them took effect."
+                )
+            }
+            _ => {
+                let healing = self.healing();
+                let writes = by_number(count, "The write", "The writes");
+                text!("{} showed only when {}, after the run. {}.", writes, healing.event, healing.advice)
+            }
+        };
+
+        let observed = if let Fate::Stranded { .. } = first.fate {
+            Text::count(count, "stranded write")
+        } else {
+            "unknown".into()
+        };
+        tally.finding(Verdict::Inconclusive, self.limit, observed, self.without_store().unwrap_or(explanation))
+    }
+
+    fn unread(&self, count: u64, part: &ServiceEvidence<'_>, store: Option<StoreIndex>) -> Text {
+        if let Some(store) = store.filter(|store| store.0 != part.scope.holder) {
+            return text!(
+                "The replicas of {} do not show their objects, and reads of {} are no evidence for one of several stores. \
+                 Implement `Node::observe`.",
+                part.quoted(store.0),
+                part.quoted(part.place())
+            );
+        }
+
+        let all: u64 = self.counts.values().map(|fate| fate.count).sum();
+        text!(
+            "The replicas do not show their objects, and {} of {} {} not read later. Implement `Node::observe`, or set \
+             \"final_reads\".",
+            count,
+            Text::count(all, "acknowledged write"),
+            by_number(count, "was", "were")
+        )
+    }
+
+    fn untested(&self, tally: Tally) -> Finding {
+        let explanation = match self.counts.is_empty() {
+            true => text!("No write was acknowledged, so none could be lost."),
+            false => text!("None of the acknowledged writes could be judged."),
+        };
+        let explanation = self.without_store().unwrap_or(explanation);
+        tally.finding(Verdict::Inconclusive, self.limit, Text::count(0, "lost write"), explanation).counting(0)
+    }
+
+    fn without_store(&self) -> Option<Text> {
+        self.service.scenario.without_store(self.service.place())
+    }
+}
+
+/// Returns the reason of the omission for a doubt, and its description.
+fn doubt_in_words(doubt: Doubt, count: u64) -> (&'static str, Text) {
+    let writes = Text::count(count, "acknowledged write");
+    let was = by_number(count, "was", "were");
+
+    match doubt {
+        Doubt::OverwrittenAfterCrash => (
+            "overwritten_after_crash",
+            text!(
+                "{} that a crash may have lost, and that {} overwritten before a read confirmed {}",
+                writes,
+                was,
+                by_number(count, "it", "them")
+            ),
+        ),
+        Doubt::UnreadAfterCrash => (
+            "unread_after_crash",
+            text!(
+                "{} that nobody read after a crash of replicas that do not show their objects (implement `Node::observe`, or set \
+                 \"final_reads\")",
+                writes
+            ),
+        ),
+        Doubt::OutdatedByClock => (
+            "outdated_by_clock",
+            text!("{} that lost to an older write with a later timestamp, and {} overwritten since", writes, was),
+        ),
+        Doubt::StillQueued => ("still_queued", text!("{} that {} still queued at the end", writes, was)),
+        Doubt::UnknownEffect => {
+            ("unknown_effect", text!("{} that {} given up after an attempt with an unknown outcome", writes, was))
+        }
+        Doubt::PartlyApplied => {
+            ("partly_applied", text!("{} that {} given up, and reached only some stores", writes, was))
+        }
+        Doubt::NoEvidence => uncertainty_in_words(Uncertainty::Unread, writes),
+        Doubt::Transaction => ("transaction", text!("{} with writes", Text::count(count, "committed transaction"))),
+    }
+}
+
+fn uncertainty_in_words(uncertainty: Uncertainty, writes: Text) -> (&'static str, Text) {
+    match uncertainty {
+        Uncertainty::Unread => ("no_evidence", text!("{} that no final state or later read can confirm", writes)),
+        Uncertainty::EqualRequests => ("no_evidence", text!("{} that cannot be told from equal requests", writes)),
+        Uncertainty::Interchangeable => ("interchangeable", text!("{} that cannot be told from lost ones", writes)),
+        Uncertainty::Waiting(_) => (STILL_WAITING, text!("{} that no replica showed yet", writes)),
+        Uncertainty::CutShort => (CUT_SHORT, text!("{} without a final state", writes)),
+    }
+}

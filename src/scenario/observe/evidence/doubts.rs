@@ -1,0 +1,141 @@
+//! Writes that look kept, although a later write or an early last read may hide their loss.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_fault::{Demand, Fault, FaultReport};
+use partita_host::{Key, NodeId, NodeSet, Request};
+use partita_kernel::Time;
+use partita_load::{History, Outcome};
+use partita_store::Crashes;
+
+use crate::format::faults::{Harm, harm};
+use crate::model::indices::{ServiceIndex, StoreIndex};
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::ledger::Doubt;
+use crate::run::epilogue::Moment;
+
+impl ServiceEvidence<'_> {
+    /// Returns the doubts by the indices of their writes in the history.
+    pub(super) fn doubts(&self) -> BTreeMap<usize, Doubt> {
+        let mut doubts = BTreeMap::new();
+        for crash in self.forgetful_crashes() {
+            let writes = unconfirmed_writes(self.history(), crash);
+            doubts.extend(writes.into_iter().map(|write| (write, Doubt::OverwrittenAfterCrash)));
+        }
+        doubts.extend(self.unread_after_crash().into_iter().map(|write| (write, Doubt::UnreadAfterCrash)));
+        doubts.extend(self.outdated_by_clocks().into_iter().map(|write| (write, Doubt::OutdatedByClock)));
+        doubts
+    }
+
+    /// Returns the times of the crashes in which a service on the route of the writes may forget acknowledged ones.
+    fn forgetful_crashes(&self) -> Vec<Time> {
+        if !self.run.faults.iter().any(is_kill) {
+            return Vec::new();
+        }
+        let behind = self.behind();
+
+        let mut times = Vec::new();
+        for (report, fault) in self.run.faults.iter().zip(self.run.injector.resolved().faults) {
+            if is_kill(report)
+                && behind.iter().any(|&service| self.may_forget(ServiceIndex(service), &fault, &report.targets))
+            {
+                times.extend(report.start);
+            }
+        }
+        times
+    }
+
+    fn may_forget(&self, service: ServiceIndex, fault: &Fault, targets: &[NodeId]) -> bool {
+        let spec = self.scenario.service(service);
+        let mut replicas = self.simulation.replicas(&spec.name);
+        if spec.what.declaration().writes_behind() {
+            return replicas.any(|replica| targets.contains(&replica));
+        }
+
+        // Queues, and stores that list their discarded writes, are judged exactly.
+        if !self.scope.stores.contains(&service.0) || spec.what.declaration().discards_writes() {
+            return false;
+        }
+        let loses_disks = fault.what.profile().demand == Demand::TooMuch && fault.what.kind() != "wrong_settings";
+        (loses_disks || spec.what.tolerates().crashes == Crashes::None)
+            && replicas.all(|replica| targets.contains(&replica))
+    }
+
+    /// Returns the writes before the last crash of a store that hides its objects, if no read after the crash shows their object.
+    fn unread_after_crash(&self) -> Vec<usize> {
+        let state = self.run.ending.state(Moment::Last);
+        let replicas = self.scope.stores.iter().flat_map(|&store| state.replicas(StoreIndex(store)));
+        let hiding: NodeSet =
+            replicas.filter(|replica| replica.entries.is_none()).map(|replica| replica.node).collect();
+
+        let faults = self.run.faults.iter().filter(|fault| fault.targets.iter().any(|&node| hiding.contains(node)));
+        let Some(crash) = faults.filter(|fault| is_kill(fault)).filter_map(|fault| fault.start).max() else {
+            return Vec::new();
+        };
+
+        let operations = &self.history().operations;
+        let reads = operations
+            .iter()
+            .filter(|it| it.request.is_read() && it.invoked > crash && matches!(it.outcome, Outcome::Ok(_)));
+        let read: BTreeSet<_> = reads.map(|read| read.request.key()).collect();
+
+        let earlier = self.acknowledged_writes().filter(|&write| operations[write].completed <= crash);
+        earlier.filter(|&write| !read.contains(&operations[write].request.key())).collect()
+    }
+
+    /// Returns the writes whose timestamp is lower than that of a write stamped before they were sent. The last writer wins, so they
+    /// had no effect.
+    fn outdated_by_clocks(&self) -> Vec<usize> {
+        let stores = self.scope.stores.iter().map(|&store| &self.scenario.services[store].name);
+        let replicas: NodeSet = stores.flat_map(|name| self.simulation.replicas(name)).collect();
+
+        let mut highest = BTreeMap::new();
+        let mut of_values = BTreeMap::new();
+        for stamp in self.simulation.stamps().iter().filter(|stamp| replicas.contains(stamp.node)) {
+            highest.insert((stamp.key, stamp.at), highest_before(&highest, stamp.key, Time::MAX).max(stamp.reading));
+            let known: &mut u64 = of_values.entry((stamp.key, &stamp.value)).or_default();
+            *known = stamp.reading.max(*known);
+        }
+
+        let outdated = self.acknowledged_writes().filter(|&write| {
+            let write = &self.history().operations[write];
+            let Request::Write { key, value } = &write.request else { return false };
+            of_values
+                .get(&(*key, value))
+                .is_some_and(|&reading| reading < highest_before(&highest, *key, write.invoked))
+        });
+        outdated.collect()
+    }
+}
+
+/// Whether a fault has killed a process.
+fn is_kill(fault: &FaultReport) -> bool {
+    fault.touched > 0 && harm(fault.kind) == Some(Harm::Kills)
+}
+
+/// Returns the highest timestamp that an object had received before an instant.
+fn highest_before(highest: &BTreeMap<(Key, Time), u64>, key: Key, at: Time) -> u64 {
+    highest.range((key, Time::ZERO)..(key, at)).next_back().map_or(0, |(_, &reading)| reading)
+}
+
+/// Returns the last acknowledged write of each register before a crash, if it was overwritten later and no read after the crash saw it.
+fn unconfirmed_writes(history: &History, crash: Time) -> Vec<usize> {
+    let mut last_writes = BTreeMap::new();
+    let mut overwritten = BTreeSet::new();
+    let mut seen = BTreeSet::new();
+
+    for (index, operation) in history.operations.iter().enumerate() {
+        let Outcome::Ok(found) = &operation.outcome else { continue };
+        match &operation.request {
+            Request::Write { key, value } if operation.completed <= crash => {
+                _ = last_writes.insert(key, (index, value))
+            }
+            Request::Write { key, .. } => _ = overwritten.insert(key),
+            Request::Read { key } if operation.invoked > crash => _ = seen.insert((key, found)),
+            _ => {}
+        }
+    }
+
+    last_writes.retain(|key, (_, value)| overwritten.contains(key) && !seen.contains(&(*key, *value)));
+    last_writes.into_values().map(|(index, _)| index).collect()
+}

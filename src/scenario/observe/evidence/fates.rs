@@ -1,0 +1,180 @@
+//! Fills in the [`Ledger`] of a service from the surveys of its stores and the records of discarded and dropped writes.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::Request;
+
+use crate::model::faults::Heal;
+use crate::observe::evidence::ServiceEvidence;
+use crate::observe::ledger::{Doubt, Fate, Ledger, LedgerEntry, Loss, Uncertainty};
+use crate::observe::survey::{Presence, StoreEvidence, Survey};
+use crate::run::epilogue::Moment;
+
+/// The facts about one write at one store.
+struct WriteFacts {
+    write: usize,
+    /// The fate that the log of the store or the calls of the consumers imply, whatever the replicas hold.
+    recorded: Option<Fate>,
+    doubt: Option<Doubt>,
+    settled: Presence,
+    continued: Presence,
+    last: Presence,
+}
+
+impl ServiceEvidence<'_> {
+    pub(crate) fn ledger(&self) -> &Ledger {
+        self.ledger.get_or_init(|| {
+            // The figure counts only lost writes, so it needs no doubts.
+            let doubts = if self.has_check_of_losses { self.doubts() } else { BTreeMap::new() };
+
+            let mut entries = Vec::new();
+            for store in self.stores() {
+                self.add_entries(store, &doubts, &mut entries);
+            }
+            Ledger::new(entries, self.acknowledged_writes().count())
+        })
+    }
+
+    /// Whether a survey lacks a write whose loss is not proven.
+    pub(crate) fn has_unexplained_gap(&self, store: &StoreEvidence, survey: &Survey) -> bool {
+        // If the last read decides, more time changes nothing.
+        if survey.replicas.is_none() {
+            return false;
+        }
+        let writes = self.writes_in(store, survey);
+        let mut missing = writes.iter().filter(|(_, presence)| *presence == Presence::Missing).peekable();
+        if missing.peek().is_none() {
+            return !self.dropped_writes().is_empty() && survey.route.any_excuse().is_some();
+        }
+
+        let proven = self.proven_losses(store);
+        missing.any(|(write, _)| !proven.contains(write))
+    }
+
+    /// Returns the writes that were discarded or given up.
+    pub(crate) fn proven_losses(&self, store: &StoreEvidence) -> BTreeSet<usize> {
+        let lost = self.recorded_fates(store).into_iter().filter(|(_, fate)| matches!(fate, Fate::Lost(_)));
+        lost.map(|(write, _)| write).collect()
+    }
+
+    fn recorded_fates(&self, store: &StoreEvidence) -> BTreeMap<usize, Fate> {
+        let mut fates = BTreeMap::new();
+        for dropped in self.dropped_writes().values() {
+            // The consumers of a dropped message may have had a choice of stores. Then it was due at none of them.
+            let own = self.stores().iter().find(|other| other.store == dropped.store);
+            let is_due_there =
+                own.is_some_and(|own| self.history_at(own).operations[dropped.write].outcome.is_answered());
+            if dropped.store == store.store || !is_due_there {
+                fates.insert(dropped.write, dropped.fate);
+            }
+        }
+        fates.extend(self.discarded_writes(store));
+        fates
+    }
+
+    fn add_entries(&self, store: &StoreEvidence, doubts: &BTreeMap<usize, Doubt>, entries: &mut Vec<LedgerEntry>) {
+        let recorded = self.recorded_fates(store);
+        let [settled, continued, last] = Moment::ALL.map(|moment| self.writes_in(store, self.survey(store, moment)));
+        assert!(settled.len() == last.len() && continued.len() == last.len(), "all surveys list the same writes");
+
+        for (place, &(write, last)) in last.iter().enumerate() {
+            let facts = WriteFacts {
+                write,
+                recorded: recorded.get(&write).copied(),
+                doubt: doubts.get(&write).copied(),
+                settled: settled[place].1,
+                continued: continued[place].1,
+                last,
+            };
+            let fate = self.fate(store, &facts);
+            let store =
+                if fate == Fate::Lost(Loss::GivenUp) { self.dropped_writes()[&write].store } else { store.store };
+            entries.push(LedgerEntry { write, store, fate });
+        }
+    }
+
+    fn fate(&self, store: &StoreEvidence, facts: &WriteFacts) -> Fate {
+        let eventual = self.eventual_fate(store, facts);
+        let was_late = matches!(facts.settled, Presence::Missing | Presence::Down)
+            && self.run.ended_early.is_none()
+            && self.queue_of(facts.write, self.survey(store, Moment::Settled)).is_some();
+        if !was_late {
+            return eventual;
+        }
+
+        let last = self.survey(store, Moment::Last);
+        match eventual {
+            // The last read of a store that hides its objects came before the epilogue, so it cannot show a late write.
+            Fate::Lost(loss) if loss != Loss::Missing || last.replicas.is_some() => eventual,
+            Fate::Unserved(_) => eventual,
+            _ if self.scenario.heal != Heal::Nothing => Fate::Late,
+            // If nothing heals, a backlog is no violation. But the write must have arrived later, or still be queued.
+            Fate::Unknown(Uncertainty::CutShort) => eventual,
+            Fate::Unknown(_) if self.queue_of(facts.write, last).is_none() => eventual,
+            _ => Fate::Doubtful(Doubt::StillQueued),
+        }
+    }
+
+    /// Returns the fate of a write without regard to the deadline that `settle` sets.
+    fn eventual_fate(&self, store: &StoreEvidence, facts: &WriteFacts) -> Fate {
+        let request = &self.history().operations[facts.write].request;
+        let survey = self.survey(store, Moment::Last);
+        let queue = self.queue_of(facts.write, survey);
+
+        match (facts.recorded, facts.last) {
+            // The state is the clearer evidence of a dropped message.
+            (Some(Fate::Lost(Loss::GivenUp)), Presence::Missing) if survey.replicas.is_some() => {
+                return Fate::Lost(Loss::Missing);
+            }
+            (Some(lost @ Fate::Lost(_)), _) if queue.is_none() => return lost,
+            _ if self.run.ending.is_cut_short => return Fate::Unknown(Uncertainty::CutShort),
+            _ if store.is_ambiguous && (facts.last == Presence::Missing || store.store.is_none()) => {
+                return Fate::Unknown(Uncertainty::EqualRequests);
+            }
+            _ => {}
+        }
+
+        let by_state = match facts.last {
+            // The sum of a counter in some store does not show an addition that may have gone anywhere.
+            _ if store.store.is_none() && matches!(request, Request::Add { .. }) => {
+                match self.was_sent_to_store(facts.write) {
+                    true => Fate::Doubtful(Doubt::NoEvidence),
+                    false => self.unless_excused(facts.write, survey, Loss::NeverSent),
+                }
+            }
+            Presence::Missing => self.unless_excused(facts.write, survey, Loss::Missing),
+            Presence::Down if queue.is_none() && survey.route.has_lost_all_holders(self.scenario, request) => {
+                Fate::Lost(Loss::HoldersGone)
+            }
+            Presence::Down if survey.route.has_lost_machine() => {
+                self.unless_excused(facts.write, survey, Loss::HoldersGone)
+            }
+            Presence::Down => survey.route.any_excuse().map_or(Fate::Unknown(Uncertainty::Unread), Fate::waiting),
+            Presence::Unread => Fate::Unknown(Uncertainty::Unread),
+            Presence::Undecidable if request.key().is_none() => Fate::Doubtful(Doubt::Transaction),
+            Presence::Undecidable => Fate::Doubtful(Doubt::NoEvidence),
+            Presence::Present if facts.continued == Presence::Present => {
+                facts.doubt.map_or(Fate::Kept, Fate::Doubtful)
+            }
+            Presence::Present => Fate::Stranded { was_missed: facts.continued == Presence::Missing },
+        };
+
+        // A queue may deliver a discarded write again.
+        let recorded = facts
+            .recorded
+            .map(|fate| if let Fate::Lost(_) = fate { Fate::Doubtful(Doubt::StillQueued) } else { fate });
+        by_state.max(recorded.unwrap_or(Fate::Kept))
+    }
+
+    /// Returns the fate of a write that no replica shows at the end of the epilogue.
+    fn unless_excused(&self, write: usize, survey: &Survey, loss: Loss) -> Fate {
+        let request = &self.history().operations[write].request;
+        let excuse = self.queue_of(write, survey).or_else(|| survey.route.excuse_for(self.scenario, request));
+        excuse.map_or(Fate::Lost(loss), Fate::waiting)
+    }
+
+    fn was_sent_to_store(&self, write: usize) -> bool {
+        let deliveries = self.deliveries().of(self.write_id(write));
+        deliveries.iter().any(|delivery| self.scope.stores.contains(&delivery.to) && delivery.may_count())
+    }
+}

@@ -1,0 +1,48 @@
+//! The evidence on one store behind a service: the writes that had to reach it, and its surveys at the end of the run.
+
+use std::cell::OnceCell;
+
+use partita_check::LiveReplicas;
+use partita_kernel::Time;
+use partita_load::History;
+
+use crate::model::indices::StoreIndex;
+use crate::observe::route_state::{Destination, RouteState};
+
+pub(crate) struct StoreEvidence {
+    /// `None` stands for the writes that no particular store had to receive. They are searched for in all stores.
+    pub(crate) store: Option<StoreIndex>,
+    pub(crate) destination: Destination,
+    /// The service's operations with their outcomes at this store, if the service has several stores. An operation that another
+    /// store has answered has an unknown outcome here.
+    pub(crate) projection: Option<History>,
+    /// Whether equal requests took different routes through a user's service, so that it is unknown which of them had to get here.
+    pub(crate) is_ambiguous: bool,
+    /// The survey of each [moment](crate::run::epilogue::Moment).
+    pub(crate) surveys: [OnceCell<Survey>; 3],
+}
+
+/// A store and the routes to it, in one state of the system.
+pub(crate) struct Survey {
+    pub(crate) at: Time,
+    /// `None` if the replicas hide their objects.
+    pub(crate) replicas: Option<LiveReplicas>,
+    pub(crate) route: RouteState,
+    /// Each acknowledged write that had to reach the store, by its index in the service's history.
+    pub(crate) writes: OnceCell<Vec<(usize, Presence)>>,
+}
+
+/// What a survey shows of a write.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Presence {
+    /// A live replica has the write or a rightful successor.
+    Present,
+    /// The live replicas of its object have an older state.
+    Missing,
+    /// No replica of its object is alive.
+    Down,
+    /// The replicas hide their objects, and nobody has read this one since the write.
+    Unread,
+    /// No state can show the write, as for a counter with additions of both signs.
+    Undecidable,
+}
