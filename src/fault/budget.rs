@@ -186,7 +186,7 @@ mod tests {
         let simulation = cluster();
         let check = |keep, wanted: &[u32], out: &[u32], expected: usize| {
             for seed in 0..20 {
-                let out = &Out { nodes: set(out), rolling: Vec::new() };
+                let out = &Out { nodes: set(out), ..Out::default() };
                 let granted = granted(keep, &set(wanted), out, &simulation, &mut SplitMix64::new(seed));
                 assert_eq!(granted.len(), expected, "{keep:?}: {wanted:?} while {out:?}: {granted:?}");
                 assert!(granted.iter().all(|node| wanted.contains(&node.0)));
@@ -210,12 +210,12 @@ mod tests {
         let simulation = cluster();
         let all = || set(&[0, 1, 2, 3, 4]);
         let by_turns = |out: &[u32]| {
-            let budget = (Keep::Majority, Out { nodes: set(out), rolling: Vec::new() });
+            let budget = (Keep::Majority, Out { nodes: set(out), ..Out::default() });
             within_by_turns(Some(&budget), all(), &simulation, &mut SplitMix64::new(1)).len()
         };
         assert_eq!((by_turns(&[]), by_turns(&[0]), by_turns(&[0, 1]), by_turns(&[0, 1, 2])), (5, 5, 2, 3));
         // While one rolls, only one more may go, be it one that has its turn or one that has none.
-        let out = Out { nodes: NodeSet::default(), rolling: vec![set(&[3, 4])] };
+        let out = Out { rolling: vec![set(&[3, 4])], ..Out::default() };
         for wanted in [set(&[0, 1]), set(&[3, 4]), all()] {
             assert_eq!(granted(Keep::Majority, &wanted, &out, &simulation, &mut SplitMix64::new(1)).len(), 1);
         }
@@ -227,7 +227,7 @@ mod tests {
         let of =
             |nodes: &[u32]| Links(vec![(set(nodes), set(&[0, 1, 2, 3, 4])), (set(&[0, 1, 2, 3, 4]), set(nodes))]);
         let check = |nodes: &[u32], out: &[u32], whole: bool| {
-            let budget = (Keep::Majority, Out { nodes: set(out), rolling: Vec::new() });
+            let budget = (Keep::Majority, Out { nodes: set(out), ..Out::default() });
             let links = links_within(Some(&budget), of(nodes), &simulation, &mut SplitMix64::new(1));
             assert_eq!(links == of(nodes), whole, "{nodes:?} while {out:?}");
         };

@@ -149,7 +149,7 @@ fn the_report_says_what_a_file_does_not_test() {
     for (name, words) in [
         ("broker-never-returns", "`heal` brought orders-0 back"),
         ("primary-lost", "neither \"for\" nor \"permanent\""),
-        ("misspelt-endpoint", "endpoint \"hom\""),
+        ("misspelt-endpoint", "No endpoint is named \"hom\""),
         ("two-expectations", "Both expectations hold"),
     ] {
         let report = report(name);

@@ -57,6 +57,29 @@ fn a_phase_is_blamed_only_for_the_additions_that_no_other_phase_can_explain() {
     assert_eq!(run.checks[1].verdict, Verdict::Inconclusive);
 }
 
+#[test]
+fn repeated_additions_do_not_hide_lost_ones() {
+    let mut file = wiped_between(&vec![add(1); 2], &vec![add(1); 2], json!({ "always": ["lost_writes"] }));
+    file["services"]["api"] = json!({ "handler": { "steps": [{ "call": "db" }, { "call": "db" }] } });
+    file["clients"]["app"]["calls"] = json!("api");
+
+    // The counter shows 4, as was acknowledged, but only because the last two additions count twice.
+    let masked = run(&file);
+    assert_eq!((masked.verdict, doubts(&masked)), (Verdict::Inconclusive, vec![("interchangeable", 2)]));
+
+    file["faults"][0]["crash"]["disk_keeps"] = json!("nothing");
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+}
+
+#[test]
+fn failovers_discard_as_many_additions_as_insertions() {
+    let text = crate::support::text_of("tests/checks/endings/two-failovers.json");
+    for operation in ["\"add\"", "\"insert\""] {
+        let file = serde_json::from_str(&text.replace("\"add\"", operation)).unwrap();
+        assert_eq!(run(&file).checks[0].observed, "20 lost writes", "{operation}");
+    }
+}
+
 /// Returns a file in which one of two consumers is lost before its first commit.
 fn lost_consumer(session_timeout: &str) -> Json {
     let from = json!({ "topic": "events", "group": "g", "session_timeout": session_timeout });

@@ -113,7 +113,7 @@ fn the_evidence_of_a_missing_element_is_a_sentence() {
     let expected = "s-1 appends 2 (2s, acknowledged at 3s), but at the end store-0 holds [1] for k0.";
     assert_eq!(lost.evidence, expected);
     let end = end_with(&[Value::List(vec![1])]);
-    let edge = lost_writes_describing(&history, &end.0, &|_| true).found[0].link(&history);
+    let edge = lost_writes_at(&history, &end.0, &|_| true, &|_| false, &|_| true).found[0].link(&history);
     assert_eq!((edge.from, edge.to, edge.kind, edge.key), (1, None, "lost", Some(Key(0))));
 }
 
@@ -144,7 +144,32 @@ fn naive(history: &History) -> Vec<usize> {
         };
         acknowledged && all.iter().any(missed)
     };
-    all.iter().copied().filter(is_lost).collect()
+    all.iter().copied().filter(|write| is_lost(write) || is_one_append_too_many(&object, *write)).collect()
+}
+
+/// Whether the last reads show the element of an append, but only as often as earlier appends account for.
+fn is_one_append_too_many(object: &ObjectWrites, write: usize) -> bool {
+    let operations = &object.history.operations;
+    let partita_host::Request::Append { element, .. } = operations[write].request else { return false };
+    let reads = (0..operations.len()).filter(|&read| object.seen(read).is_some());
+    let Some(last) = reads.clone().max_by_key(|&read| operations[read].invoked) else { return false };
+
+    let count = |value| siblings(value).iter().filter_map(elements).flatten().filter(|&&it| it == element).count();
+    let copies = reads
+        .filter(|&read| !object.precedes(read, last))
+        .filter_map(|read| object.seen(read))
+        .map(count)
+        .max()
+        .unwrap();
+
+    let is_due = |other: usize| {
+        operations[other].request == operations[write].request
+            && is_acknowledged_write(&operations[other])
+            && object.precedes(other, last)
+    };
+    let order = |other: usize| (operations[other].completed, other);
+    let earlier = (0..operations.len()).filter(|&other| is_due(other) && order(other) < order(write)).count();
+    is_due(write) && copies > 0 && earlier >= copies
 }
 
 proptest! {

@@ -153,12 +153,10 @@ impl ServiceEvidence<'_> {
     }
 
     fn discarding_failover(&self, id: WriteId, request: &Request, store: Option<usize>) -> Option<Failover> {
-        // The addition that counts as lost only stands for the one that was discarded.
-        let is_addition = matches!(request, Request::Add { .. });
         let write =
             self.discarded_at(store.map(StoreIndex)).into_iter().find(|write| match self.id_of_discarded(write) {
-                Some(discarded) if !is_addition => discarded == id,
-                _ => write.request == *request,
+                Some(discarded) => discarded == id,
+                None => write.request == *request,
             })?;
 
         let mut roles = self.simulation.roles().iter();
@@ -168,7 +166,8 @@ impl ServiceEvidence<'_> {
             old: named(write.acknowledged_by),
             new: named(write.successor),
             promoted: promoted.map(|taken| taken.at),
-            is_addition,
+            // Without ids, the addition that counts as lost only stands for the one that was discarded.
+            is_addition: matches!(request, Request::Add { .. }) && self.id_of_discarded(&write).is_none(),
         })
     }
 

@@ -80,7 +80,14 @@ fn late_causes(
             Time::MAX,
         )?))
     };
-    failure.or_else(backlog).map(Cause::Record).into_iter().chain(obstacle.map(late)).collect()
+    let has_write_behind =
+        service.behind().iter().any(|&it| service.scenario.services[it].what.declaration().writes_behind());
+    failure
+        .or_else(|| (!has_write_behind).then(backlog)?)
+        .map(Cause::Record)
+        .into_iter()
+        .chain(obstacle.map(late))
+        .collect()
 }
 
 /// Finds where a violation of safety began, if the calls of the run show it.

@@ -249,7 +249,7 @@ impl<'a> Comparison<'a> {
                 Verdict::Inconclusive,
                 0,
                 "unknown",
-                "All writes to these stores were still under way at the end.",
+                "Nothing could be compared, because writes to these stores were still under way at the end.",
             );
         }
         if !self.is_by_operation {

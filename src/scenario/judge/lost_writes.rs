@@ -226,6 +226,10 @@ impl<'e, 'a> LossCheck<'e, 'a> {
                 tally.violations,
                 tally.violations + count
             ),
+            Fate::Unknown(Uncertainty::Masked) => text!(
+                "Some additions or equal appends never reached their store, or a crash may have lost them. Repeated or \
+                 unacknowledged ones may have filled the gap. Use `insert` to tell the writes apart."
+            ),
             Fate::Unknown(Uncertainty::EqualRequests) => {
                 text!(
                     "Equal requests went different ways through a kind of your own, so it is unknown which of them took effect."
@@ -323,7 +327,8 @@ fn uncertainty_in_words(uncertainty: Uncertainty, writes: Text) -> (&'static str
     match uncertainty {
         Uncertainty::Unread => ("no_evidence", text!("{} that no final state or later read can confirm", writes)),
         Uncertainty::EqualRequests => ("no_evidence", text!("{} that cannot be told from equal requests", writes)),
-        Uncertainty::Interchangeable => ("interchangeable", text!("{} that cannot be told from lost ones", writes)),
+        Uncertainty::Interchangeable => ("interchangeable", text!("{} that could be among the lost ones", writes)),
+        Uncertainty::Masked => ("interchangeable", text!("{} whose loss other writes could hide", writes)),
         Uncertainty::Waiting(_) => (STILL_WAITING, text!("{} that no replica showed yet", writes)),
         Uncertainty::CutShort => (CUT_SHORT, text!("{} without a final state", writes)),
     }

@@ -10,6 +10,7 @@ mod figures;
 pub(crate) mod repeats;
 mod shortfalls;
 pub(crate) mod stores;
+mod surpluses;
 mod traffic;
 pub(crate) mod undos;
 

@@ -70,6 +70,8 @@ pub(crate) enum Uncertainty {
     EqualRequests,
     /// Some writes to its counter or log are lost, and the state does not show which.
     Interchangeable,
+    /// The write is at risk, and a repeated or unacknowledged one may have taken its place in the sum.
+    Masked,
     /// The write is missing, but its holders or its route still wait.
     Waiting(Wait),
     /// The run or its epilogue stopped early.

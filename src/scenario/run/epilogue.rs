@@ -26,6 +26,9 @@ const TIMERS_PER_PART: u64 = 10;
 const SHORTEST_BOUND: Span = Span::from_secs(10);
 const LONGEST_BOUND: Span = Span::from_secs(3_600);
 
+/// A part with fewer events goes on until its bound even if a backlog is stuck.
+const CHEAP_EVENTS: u64 = 50_000;
+
 /// Returns the largest number of events in the epilogue of a run with this many. Each part may last ten times as long as the run.
 pub(crate) const fn event_budget(events_of_run: u64) -> u64 {
     events_of_run.saturating_mul(2 * TIMERS_PER_PART).saturating_add(2_000_000)
@@ -109,6 +112,30 @@ struct PartEnd {
     ended_early: Option<End>,
 }
 
+/// The longest times for which the awaited services wait.
+#[derive(Clone, Copy, Default)]
+struct Waits {
+    /// The longest timer of a store, or `settle`.
+    at_stores: Span,
+    upstream: Span,
+    /// A coordinator polls the sessions of its consumers, so no timer shows when one expires.
+    session: Span,
+}
+
+impl Waits {
+    /// Returns the greatest length of a part. A session counts twice, because a new coordinator starts it anew.
+    fn bound(self) -> Span {
+        let for_timers = self.at_stores.max(self.upstream).times(TIMERS_PER_PART).max(SHORTEST_BOUND);
+        (for_timers + self.session.times(2)).min(LONGEST_BOUND)
+    }
+
+    /// Returns the time from which a backlog counts as stuck: the stores have had their full time, and every wait upstream has ended.
+    fn patience(self, last_progress: Span) -> Span {
+        let for_stores = self.at_stores.times(TIMERS_PER_PART).max(SHORTEST_BOUND);
+        for_stores.max(last_progress + self.upstream + self.session)
+    }
+}
+
 impl ActiveEpilogue<'_> {
     /// Runs the epilogue of a run at whose end these services were awaited.
     pub(crate) fn run(mut self, awaited: BTreeSet<ServiceIndex>) -> Epilogue {
@@ -143,14 +170,17 @@ impl ActiveEpilogue<'_> {
         self.life_cycles.notice_starts(&mut self.simulation);
     }
 
-    /// Runs until nothing is open or the bound is reached. It also stops at the first look after the event `last_event`.
+    /// Runs until nothing is open, the bound is reached, or a backlog is stuck. It also stops at the first look after `last_event`.
     fn run_part(&mut self, awaited: BTreeSet<ServiceIndex>, last_event: Option<u64>) -> PartEnd {
         let start = self.simulation.now();
+        let costly_from = self.simulation.events() + CHEAP_EVENTS;
         let mut part = PartEnd { state: self.state(), awaited, stable_after: Span::ZERO, ended_early: None };
-        let mut bound = self.bound(&part.awaited);
+        let mut waits = self.longest_waits(&part.awaited, Waits::default());
+        let mut smallest_backlog = part.state.backlog();
+        let mut last_progress = Span::ZERO;
 
         for look in times_of_looks() {
-            let elapsed = look.min(bound);
+            let elapsed = look.min(waits.bound());
             part.ended_early = self.advance_to(start + elapsed);
 
             let state = self.state();
@@ -160,12 +190,20 @@ impl ActiveEpilogue<'_> {
             if !state.is_same_as(&part.state) {
                 part.awaited = (self.awaited_services)(&state);
             }
+            if state.backlog() < smallest_backlog {
+                smallest_backlog = state.backlog();
+                last_progress = elapsed;
+            }
             part.state = state;
 
             // A periodic timer that was about to fire shows its full length only now.
-            bound = bound.max(self.bound(&part.awaited));
-            let is_spent = last_event.is_some_and(|last| self.simulation.events() >= last);
-            if part.awaited.is_empty() || part.ended_early.is_some() || elapsed >= bound || is_spent {
+            waits = self.longest_waits(&part.awaited, waits);
+
+            // Workers that retry a poison message would go on until the bound, at a hundred times the cost of the run.
+            let events = self.simulation.events();
+            let is_stuck = smallest_backlog > 0 && events >= costly_from && elapsed >= waits.patience(last_progress);
+            let is_over = elapsed >= waits.bound() || last_event.is_some_and(|last| events >= last);
+            if part.awaited.is_empty() || part.ended_early.is_some() || is_over || is_stuck {
                 break;
             }
         }
@@ -176,19 +214,29 @@ impl ActiveEpilogue<'_> {
         SystemState::of(self.scenario, &self.simulation, self.lost_machines)
     }
 
-    fn bound(&mut self, awaited: &BTreeSet<ServiceIndex>) -> Span {
-        let nodes = awaited
-            .iter()
-            .flat_map(|&service| self.simulation.replicas(&self.scenario.service(service).name))
-            .collect();
-        let longest = self.simulation.longest_pending_wait(&nodes).max(self.scenario.settle);
-        let for_timers = longest.min(LONGEST_BOUND).times(TIMERS_PER_PART).max(SHORTEST_BOUND);
+    /// Extends the waits that are known so far by those that the awaited services have now.
+    fn longest_waits(&mut self, awaited: &BTreeSet<ServiceIndex>, known: Waits) -> Waits {
+        let scenario = self.scenario;
+        let mut stores = NodeSet::default();
+        let mut others = NodeSet::default();
+        let mut session = known.session;
 
-        // A coordinator polls its sessions, so no timer shows when one expires. A new coordinator starts them anew.
-        let sessions =
-            awaited.iter().map(|&service| self.scenario.service(service).what.declaration().session_timeout());
-        let for_sessions = sessions.max().unwrap_or_default().min(LONGEST_BOUND).times(2);
-        (for_timers + for_sessions).min(LONGEST_BOUND)
+        for &index in awaited {
+            let service = scenario.service(index);
+            let nodes = if scenario.routes.is_store(index.0) { &mut stores } else { &mut others };
+            self.simulation.replicas(&service.name).for_each(|node| _ = nodes.insert(node));
+            session = session.max(service.what.declaration().session_timeout());
+        }
+
+        Waits {
+            at_stores: self
+                .simulation
+                .longest_pending_wait(&stores)
+                .max(scenario.settle)
+                .clamp(known.at_stores, LONGEST_BOUND),
+            upstream: self.simulation.longest_pending_wait(&others).clamp(known.upstream, LONGEST_BOUND),
+            session: session.min(LONGEST_BOUND),
+        }
     }
 
     /// Processes all events up to an instant. Returns the reason if the simulation cannot go on.
@@ -218,7 +266,7 @@ impl ActiveEpilogue<'_> {
     }
 }
 
-/// Returns 10 ms, 20 ms, 50 ms, 100 ms and so on, until beyond the longest bound. A look costs a pass over the history, so looks get rarer.
+/// Returns 10 ms, 20 ms, 30 ms, 50 ms, 100 ms and so on, until beyond the longest bound. A look costs a pass over the history, so looks get rarer.
 fn times_of_looks() -> impl Iterator<Item = Span> {
-    (1..=6).flat_map(|exponent| [1, 2, 5].map(|digit| Span::from_millis(digit * 10u64.pow(exponent))))
+    (1..=6).flat_map(|exponent| [1, 2, 3, 5].map(|digit| Span::from_millis(digit * 10u64.pow(exponent))))
 }

@@ -31,9 +31,10 @@ impl ServiceEvidence<'_> {
 
     /// Returns the fates of the discarded writes that no retry has repeated, by their indices in the history.
     pub(super) fn discarded_writes(&self, store: &StoreEvidence) -> BTreeMap<usize, Fate> {
-        // A counter is never overwritten, so its sum shows the loss.
+        // A counter is never overwritten, so its sum is better evidence than the content of a request.
         let mut discarded = self.discarded_at(store.store);
-        discarded.retain(|write| !matches!(write.request, Request::Add { .. }));
+        discarded
+            .retain(|write| !matches!(write.request, Request::Add { .. }) || self.id_of_discarded(write).is_some());
         if discarded.is_empty() {
             return BTreeMap::new();
         }

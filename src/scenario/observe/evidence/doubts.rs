@@ -28,7 +28,7 @@ impl ServiceEvidence<'_> {
     }
 
     /// Returns the times of the crashes in which a service on the route of the writes may forget acknowledged ones.
-    fn forgetful_crashes(&self) -> Vec<Time> {
+    pub(super) fn forgetful_crashes(&self) -> Vec<Time> {
         if !self.run.faults.iter().any(is_kill) {
             return Vec::new();
         }

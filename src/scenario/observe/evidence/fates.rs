@@ -73,7 +73,11 @@ impl ServiceEvidence<'_> {
     }
 
     fn add_entries(&self, store: &StoreEvidence, doubts: &BTreeMap<usize, Doubt>, entries: &mut Vec<LedgerEntry>) {
-        let recorded = self.recorded_fates(store);
+        let mut recorded = self.recorded_fates(store);
+        for write in self.has_check_of_losses.then(|| self.masked_writes(store)).into_iter().flatten() {
+            recorded.entry(write).or_insert(Fate::Unknown(Uncertainty::Masked));
+        }
+
         let [settled, continued, last] = Moment::ALL.map(|moment| self.writes_in(store, self.survey(store, moment)));
         assert!(settled.len() == last.len() && continued.len() == last.len(), "all surveys list the same writes");
 
