@@ -156,3 +156,8 @@ fn the_report_says_what_a_file_does_not_test() {
         assert!(report.contains(words), "{name}: {report}");
     }
 }
+
+#[test]
+fn a_health_probe_in_flight_excuses_no_lost_write() {
+    assert_eq!(run(&file("probed-quorum")).verdict, UNSAFE);
+}

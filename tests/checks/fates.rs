@@ -129,3 +129,19 @@ fn writes_behind_lost_workers_are_out_of_reach() {
     let check = run(&file).checks.remove(0);
     assert!(check.verdict == LATE && check.observed.ends_with("out of reach"), "{check:?}");
 }
+
+#[test]
+fn every_write_behind_a_cache_is_late_although_the_cache_merges_them() {
+    let file = json!({
+        "version": 1, "title": "Forty writes to four keys", "duration": "4s",
+        "services": { "cache": { "cache": { "of": "db", "ttl": "5s", "writes": { "behind": "20s" } } }, "db": { "single": {} } },
+        "clients": { "app": {
+            "calls": "cache", "arrivals": { "constant": "10/s" }, "operations": { "write": 1 }, "keys": { "uniform": { "count": 4 } },
+        } },
+        "hypothesis": { "always": [{ "lost_writes": { "at_most": 10 } }] },
+    });
+    let run = run(&file);
+
+    assert_eq!(run.verdict, LATE);
+    assert_eq!(run.checks[0].observed, "no lost write, but 40 acknowledged writes late");
+}

@@ -60,7 +60,10 @@ pub(super) fn waiting(run: &FinishedRun<'_>, wait: Wait, moment: Moment) -> Text
 
     match (replica.waits_for.first(), replica.process) {
         (_, ProcessState::Down) => text!("{} was still down", name),
-        (Some(reason), _) => text!("{} still waited for {}", name, Text::prose(reason)),
+        (Some(_), _) => {
+            let reasons = replica.waits_for.iter().take(LISTED).map(Text::prose);
+            text!("{} still waited for {}", name, Text::join(reasons, ", and for "))
+        }
         (None, ProcessState::NotReady) => text!("{} was not ready yet", name),
         (None, _) if !replica.held.is_empty() => text!("{} still held writes for other nodes", name),
         (None, _) => text!("{} still had no leader", name),

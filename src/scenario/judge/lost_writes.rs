@@ -155,9 +155,11 @@ impl<'e, 'a> LossCheck<'e, 'a> {
     fn decided(&self, tally: Tally, verdict: Verdict) -> ServiceFinding {
         let LossStory { mut explanations, witness, trail } = LossStory::of(self.service, self.phase, verdict);
         let lost = tally.violations;
-        let late = (tally.late > 0).then(|| text!(" and {} late", tally.late));
+        let queued = self.counts.get(&Fate::Late).map_or(0, |late| late.count);
+        let late = (queued > 0).then(|| text!(" and {} late", queued));
+        let unserved = (tally.late > queued).then(|| text!(" and {} out of reach", tally.late - queued));
 
-        let observed = text!("{}{}", Text::count(lost, "lost write"), late);
+        let observed = text!("{}{}{}", Text::count(lost, "lost write"), late, unserved);
         let account = tally.finding(verdict, self.limit, observed, explanations.remove(0));
         let finding = Finding {
             measured: Some(Measure::Count(lost).into()),

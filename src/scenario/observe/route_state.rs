@@ -136,9 +136,9 @@ impl RouteState {
                 self.unfinished.insert(service);
                 self.queued.entry(ids.of(&held.request, held.key)).or_insert(wait);
 
-                let object = held.request.key().map(|key| (key, wait));
-                self.queued_keys.extend(object);
-                self.merged_keys.extend(object.filter(|_| merges_writes));
+                let Some(key) = held.request.key() else { continue };
+                self.queued_keys.entry(key).or_insert(wait);
+                self.merged_keys.extend(merges_writes.then_some((key, wait)));
             }
         }
     }
@@ -170,6 +170,11 @@ impl RouteState {
     /// Returns a replica upstream that still holds any write to an object.
     pub(crate) fn holder_of_key(&self, key: Key) -> Option<Wait> {
         self.queued_keys.get(&key).map(|&wait| self.behind_losses(wait))
+    }
+
+    /// Whether a write-behind cache upstream holds a value of an object. That value stands for all earlier writes to the object.
+    pub(crate) fn is_cached_upstream(&self, key: Key) -> bool {
+        self.merged_keys.get(&key).is_some_and(|wait| self.shards.iter().all(|(store, _)| store.0 != wait.service.0))
     }
 
     /// Marks the wait of a queued write as hopeless if lost machines block its route.

@@ -356,4 +356,8 @@ impl QuorumOperation {
         };
         Some(format!("{missing} of replicas {} to {what} ({goal} {})", silent.join(", "), self.key))
     }
+
+    pub(super) fn is_health_probe(&self) -> bool {
+        self.key == Key::PROBE
+    }
 }

@@ -388,6 +388,10 @@ impl Node for QuorumNode {
 
     fn observe(&self, view: &mut View) {
         self.replica.observe(view);
-        view.waits_for.extend(self.operations.values().filter_map(|operation| operation.waits_for(self.first)));
+
+        // A health probe may be under way at any instant, and must not make the checks wait for a missing write.
+        let is_for_checks = view.is_for_checks;
+        let operations = self.operations.values().filter(|it| !is_for_checks || !it.is_health_probe());
+        view.waits_for.extend(operations.filter_map(|operation| operation.waits_for(self.first)));
     }
 }

@@ -101,7 +101,7 @@ impl ServiceEvidence<'_> {
         let eventual = self.eventual_fate(store, facts);
         let was_late = matches!(facts.settled, Presence::Missing | Presence::Down)
             && self.run.ended_early.is_none()
-            && self.queue_of(facts.write, self.survey(store, Moment::Settled)).is_some();
+            && self.is_upstream(facts.write, self.survey(store, Moment::Settled));
         if !was_late {
             return eventual;
         }
@@ -114,9 +114,14 @@ impl ServiceEvidence<'_> {
             _ if self.scenario.heal != Heal::Nothing => Fate::Late,
             // If nothing heals, a backlog is no violation. But the write must have arrived later, or still be queued.
             Fate::Unknown(Uncertainty::CutShort) => eventual,
-            Fate::Unknown(_) if self.queue_of(facts.write, last).is_none() => eventual,
+            Fate::Unknown(_) if !self.is_upstream(facts.write, last) => eventual,
             _ => Fate::Doubtful(Doubt::StillQueued),
         }
+    }
+
+    fn is_upstream(&self, write: usize, survey: &Survey) -> bool {
+        let key = self.history().operations[write].request.key();
+        self.queue_of(write, survey).is_some() || key.is_some_and(|key| survey.route.is_cached_upstream(key))
     }
 
     /// Returns the fate of a write without regard to the deadline that `settle` sets.
