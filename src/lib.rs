@@ -102,6 +102,6 @@ pub use {
     partita_scenario as scenario, partita_service as service, partita_store as store,
 };
 
-pub use property::check_file;
 #[cfg(feature = "proptest")]
 pub use property::{any_scenario, check};
+pub use property::{check_file, hunt_file};

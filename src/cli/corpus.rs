@@ -179,7 +179,7 @@ fn lock(path: &Path, output: &mut Output<'_>) -> Result<Option<Lock>, CommandErr
 
 /// Adds entries to a corpus, which is created if necessary. `new` receives the existing entries and returns those to add. Only
 /// earlier entries of the same runs are replaced.
-fn add(
+pub(super) fn add(
     path: &Path,
     new: impl FnOnce(&[CorpusEntry]) -> Vec<CorpusEntry>,
     output: &mut Output<'_>,

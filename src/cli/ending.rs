@@ -52,6 +52,12 @@ pub(super) const fn cancelled() -> &'static AtomicBool {
     &IS_CANCELLED
 }
 
+/// A flag for runs that have to reach their end.
+pub(super) fn never_cancelled() -> &'static AtomicBool {
+    static NEVER: AtomicBool = AtomicBool::new(false);
+    &NEVER
+}
+
 #[expect(clippy::disallowed_methods, reason = "the user who interrupts a command waits for it")]
 fn after(time: Duration, act: impl FnOnce() + Send + 'static) {
     std::thread::spawn(move || {

@@ -25,6 +25,16 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
+        "hunt",
+        &[
+            ("Search for a failure, and keep it as a scenario file", "hunt mine.json --out bug.json"),
+            (
+                "Search for ten minutes, and add the failure to a corpus",
+                "hunt mine.json --time 10m --corpus failures.jsonl",
+            ),
+        ],
+    ),
+    (
         "why",
         &[
             ("Find the cause of a refuted run, and tested remedies", "why outages/two-primaries"),

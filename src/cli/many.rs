@@ -10,7 +10,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::explore::{Discord, Measure, Row, Sweep, SweepError};
-use crate::report::{omissions_sentence, shell_word};
+use crate::report::{omissions_sentence, shell_word, starvation_sentence};
 use crate::scenario::Scenario;
 
 use super::ending::interrupted;
@@ -156,6 +156,14 @@ pub(super) fn warn_of_omissions<'r>(
     let command = words.map(shell_word).collect::<Vec<_>>().join(" ");
     let sentence = omissions_sentence(partial.count() as u64, rows.count() as u64);
     output.hint(&format!("warning: {sentence}; see {command}"));
+}
+
+/// Warns if the faults of most runs left nothing running.
+pub(super) fn warn_of_starvation(rows: &Rows, output: &mut Output<'_>) {
+    let starved = rows.values().filter(|row| row.measure(Row::STARVED) != Measure::Nothing).count();
+    if let Some(sentence) = starvation_sentence(starved as u64, rows.len() as u64) {
+        output.hint(&format!("warning: {sentence}; `{} hunt` lets faults alternate with progress", output.program));
+    }
 }
 
 /// Warns that a search for refutations is nearly vacuous if its scenario has no hypothesis.

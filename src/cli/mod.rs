@@ -22,6 +22,7 @@ mod files;
 mod grid;
 mod growth;
 mod history;
+mod hunt;
 mod inputs;
 mod journal;
 mod layout;
@@ -95,6 +96,7 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     Run(run::RunArguments),
+    Hunt(hunt::HuntArguments),
     Why(why::WhyArguments),
     Suite(suite::SuiteArguments),
     Compare(compare::CompareArguments),
@@ -217,6 +219,7 @@ fn program(path: Option<&OsString>) -> String {
 fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> Result<u8, CommandError> {
     match command {
         Command::Run(arguments) => run::run(registry, &arguments, output),
+        Command::Hunt(arguments) => hunt::hunt(registry, &arguments, output),
         Command::Why(arguments) => why::why(registry, &arguments, output),
         Command::Suite(arguments) => suite::suite(registry, &arguments, output),
         Command::Compare(arguments) => compare::compare(registry, &arguments, output),

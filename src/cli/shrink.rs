@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 use crate::check::{Verdict, by_number, counted};
 use crate::explore::{self, FailureGroup, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
 use crate::kernel::Span;
-use crate::report::{integer, shell_word, shrunk_story};
-use crate::scenario::{Registry, Run, RunError};
+use crate::report::{integer, other_run_note, shell_word, shrunk_story};
+use crate::scenario::{Registry, Run, RunError, Scenario};
 
 use super::destinations::Destination;
 use super::ending::INTERRUPTED;
@@ -68,7 +68,7 @@ fn budget(text: &str) -> Result<ShrinkLimits, String> {
     }
 }
 
-fn duration(text: &str) -> Result<Span, String> {
+pub(super) fn duration(text: &str) -> Result<Span, String> {
     crate::scenario::duration(text).map_err(|error| error.to_string())
 }
 
@@ -111,7 +111,7 @@ pub(super) fn run(
              to shrink; --inconclusive shrinks the inconclusive run"
         )),
         ShrinkError::Holds => CommandError::usage(format!(
-            "error: {name} holds under seed {seed}: only a run that fails can be shrunk; `sweep` finds failing \
+            "error: {name} holds under seed {seed}: only a run that fails can be shrunk; `hunt` and `sweep` find failing \
              seeds"
         )),
         ShrinkError::Run(RunError::Cancelled) => {
@@ -120,7 +120,7 @@ pub(super) fn run(
         error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
     let shrunk = shrunk.map_err(|says| CommandError::usage(format!("error: --pin {says}")))?;
-    output.say(&format!("{}\n", shrunk_story(&shrunk)));
+    output.say(&format!("{}{}\n", shrunk_story(&shrunk), other_run_note(&shrunk, seed)));
     writing::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
     let out = files::operand(&arguments.out.display().to_string());
     output.say(&format!("again:    {} run {}\n", shell_word(&output.program), shell_word(&out)));
@@ -129,6 +129,18 @@ pub(super) fn run(
         return Ok(INTERRUPTED);
     }
     Ok(0)
+}
+
+/// Shrinks a run within the default budget, or until the user interrupts.
+pub(super) fn with_progress(registry: &Registry, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
+    let progress = progress(Some(BUDGET));
+    let watch = |runs, size| show(&progress, runs, size);
+    let is_over = || interrupted().load(Ordering::Relaxed);
+
+    let outcome =
+        Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, BUDGET) }.shrink(scenario, seed);
+    progress.finish_and_clear();
+    outcome
 }
 
 /// The progress bar of shrinking; `runs` is the limit on runs, if there is one.
@@ -181,12 +193,7 @@ pub(super) fn lowest_of_groups(
             let file = folder.join(layout::safe_name(&name));
             // An earlier result for this failure is better than a partial one, or none.
             let has_earlier = earlier.remove(&file);
-            let progress = progress(Some(BUDGET));
-            let watch = |runs, size| show(&progress, runs, size);
-            let shrinking = Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, BUDGET) };
-            let outcome = shrinking.shrink(&point.scenario, seed);
-            progress.finish_and_clear();
-            match outcome {
+            match with_progress(registry, &point.scenario, seed) {
                 Ok(_) if has_earlier && is_over() => left += 1,
                 Ok(shrunk) => {
                     writing::write(&file, format!("{:#}\n", shrunk.scenario).as_bytes())?;

@@ -383,6 +383,7 @@ pub(super) fn report(
         }
     }
     many::warn_of_omissions(rows.values(), |point| (header.scenario.clone(), header.changes_at(point)), output);
+    many::warn_of_starvation(rows, output);
 }
 
 fn shard(text: &str) -> Result<Shard, String> {

@@ -10,6 +10,7 @@ mod detail;
 mod determinism;
 mod exhaustive;
 mod figures;
+mod hunt;
 mod latencies;
 #[doc(hidden)]
 pub mod needed_faults;
@@ -47,7 +48,7 @@ pub use summary::{FailureGroup, Summary, pooled};
 pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
 pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
 #[doc(hidden)]
-pub use {figures::pooled_quantile, row::figure_name, shrink::IrrelevantPart};
+pub use {figures::pooled_quantile, hunt::Hunt, row::figure_name, shrink::IrrelevantPart};
 
 /// The earlier name of [`ReplayOutcome`].
 #[doc(hidden)]

@@ -214,6 +214,10 @@ impl Row {
     #[doc(hidden)]
     pub const NOT_JUDGED: &'static str = "not_judged";
 
+    /// The mark of a run that answered next to nothing while generated faults were active. It is no figure, and no table has it.
+    #[doc(hidden)]
+    pub const STARVED: &'static str = "starved";
+
     /// The row of a run.
     #[must_use]
     pub fn new(index: u64, point: usize, run: &Run, detail: Detail) -> Self {
@@ -222,6 +226,9 @@ impl Row {
         let partial = run.details().checks_with_decisive_omissions().count() as u64;
         let not_judged = (run.verdict == Verdict::Holds && partial > 0)
             .then(|| (Self::NOT_JUDGED.to_owned(), Measure::Count(partial)));
+        let starved =
+            (run.details().exposure.starved_runs > 0).then(|| (Self::STARVED.to_owned(), Measure::Count(1)));
+
         Self {
             index,
             point,
@@ -242,6 +249,7 @@ impl Row {
                 .iter()
                 .map(|figure| (column(figure), figure.quantity.into()))
                 .chain(not_judged)
+                .chain(starved)
                 .collect(),
             latency,
             served,
@@ -292,7 +300,7 @@ impl Row {
 /// Returns the columns of all figures that any of these runs measured, in order of first appearance.
 #[must_use]
 pub fn figure_columns<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Vec<&'a str> {
-    let (mut columns, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED]));
+    let (mut columns, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED, Row::STARVED]));
     let names = rows.into_iter().flat_map(|row| &row.figures).map(|(name, _)| name.as_str());
     columns.extend(names.filter(|&name| known.insert(name)));
     columns

@@ -15,6 +15,7 @@ use super::nodes::affected;
 use super::partition::{PartitionShape, nothing_of};
 use super::plan::{Effect, Fault, Plan};
 use super::profile::Targets;
+use super::reaction::{Reaction, aim_at};
 use super::selector::Selector;
 use super::staged::{StagedHit, Stages};
 use super::trigger::Start;
@@ -76,6 +77,8 @@ pub(super) struct Tracked {
     pub(super) stream: Stream,
     /// The number of the host's lookout, if it has a trigger.
     pub(super) lookout: Option<usize>,
+    /// The event that it waits for from its planned start, and the time at which it gives up.
+    reaction: Option<(Reaction, Time)>,
     pub(super) hit: Option<Hit>,
     /// The states of its targets when it hit them.
     pub(super) found: Found,
@@ -145,6 +148,22 @@ impl Injector {
         Self { exemption: Some((nemesis.to_owned(), nodes)), ..self }
     }
 
+    /// Lets the faults at these places of the plan, which start in ascending order before `until`, each wait for an event.
+    #[doc(hidden)]
+    pub fn react(&mut self, faults: std::ops::Range<usize>, reaction: &Reaction, mut until: Time) {
+        for tracked in self.faults[faults].iter_mut().rev() {
+            tracked.reaction = Some((reaction.clone(), until));
+            until = tracked.fault.start.instant().unwrap_or(until);
+
+            // The factors of surges would multiply, so the one before has to end in time. All have the same length.
+            if let (Effect::Nodes { what: NodeEffect::Surge { .. }, .. }, Some(lasts)) =
+                (&tracked.fault.what, tracked.fault.lasts)
+            {
+                until = Time::from_nanos(until.as_nanos().saturating_sub(lasts.as_nanos()));
+            }
+        }
+    }
+
     /// Asks the simulation for a token at the start or trigger of every fault. Call it once, before the run. Faults of single
     /// messages need no token: they wait for their message from the beginning.
     pub fn schedule(&mut self, simulation: &mut Simulation) {
@@ -152,6 +171,13 @@ impl Injector {
             let tracked = &mut self.faults[number];
             let class = tracked.class();
             simulation.name_fault(tracked.fault.host_id(), &tracked.fault.id);
+            if let (Some((Reaction { cue, service, delay }, until)), Start::At(from)) =
+                (&tracked.reaction, &tracked.fault.start)
+            {
+                tracked.lookout = Some(simulation.await_cue(cue.clone(), service, *from..*until, *delay, class));
+                continue;
+            }
+
             match &tracked.fault.start {
                 _ if tracked.fault.what.is_one_message() => self.start(simulation, number),
                 Start::At(at) => {
@@ -177,6 +203,10 @@ impl Injector {
             };
             let tracked = &mut self.faults[number];
             tracked.fault.start = Start::At(at);
+            if let (Some(_), Some(node)) = (tracked.reaction.take(), simulation.firing_node(lookout)) {
+                aim_at(&mut tracked.fault.what, node);
+            }
+
             let due = (at, tracked.fault.id.clone(), number);
             self.due.entry(tracked.class()).or_default().insert(due);
         }
@@ -318,12 +348,13 @@ impl Injector {
     fn budget(&self, simulation: &Simulation, number: usize) -> Option<(Keep, Out)> {
         let own = &self.faults[number].fault;
         let keep = own.keep?;
-        let exempt = match &self.exemption {
-            Some((nemesis, nodes)) if own.nemesis.as_ref() == Some(nemesis) => nodes.clone(),
-            _ => NodeSet::default(),
-        };
+        let exemption = self.exemption.as_ref().filter(|(nemesis, _)| own.nemesis.as_ref() == Some(nemesis));
+        let exempt = exemption.map(|(_, nodes)| nodes.clone()).unwrap_or_default();
 
-        let at_work = self.faults.iter().filter(|tracked| tracked.is_at_work() && tracked.fault.what.takes_out());
+        // Harsh chaos has a budget only for crashes. If a pause of all replicas counted, it would leave them all free to crash.
+        let is_ignored = |fault: &Fault| exemption.is_some() && fault.nemesis == own.nemesis && fault.keep.is_none();
+        let at_work =
+            self.faults.iter().filter(|it| it.is_at_work() && it.fault.what.takes_out() && !is_ignored(&it.fault));
         let (mut nodes, mut rolling) = (Vec::new(), Vec::new());
         for Tracked { fault, hit, .. } in at_work {
             match hit {
@@ -390,7 +421,7 @@ impl Injector {
                 nemesis: tracked.fault.nemesis.clone(),
             }
         };
-        self.faults.iter().map(report).collect()
+        self.faults_of_run().map(report).collect()
     }
 
     /// The plan with every choice made explicit, which replays to the same run under any seed. Faults that are muted or
@@ -417,7 +448,12 @@ impl Injector {
             }
             fault
         };
-        Plan { faults: self.faults.iter().map(resolve).collect() }
+        Plan { faults: self.faults_of_run().map(resolve).collect() }
+    }
+
+    /// A generated fault whose cue has not come is no part of the run.
+    fn faults_of_run(&self) -> impl Iterator<Item = &Tracked> {
+        self.faults.iter().filter(|tracked| tracked.reaction.is_none())
     }
 }
 
@@ -427,6 +463,7 @@ impl Tracked {
             fault,
             stream,
             lookout: None,
+            reaction: None,
             hit,
             found: Found::new(),
             ended: None,

@@ -30,6 +30,7 @@ mod otherwise;
 mod partition;
 mod plan;
 mod profile;
+mod reaction;
 mod selector;
 mod staged;
 mod targets;
@@ -53,12 +54,15 @@ pub use nemesis::Nemesis;
 pub use nodes::NodeEffect;
 pub use partition::{Group, PartitionShape, Pattern};
 pub use plan::{Effect, Fault, Plan};
-#[doc(hidden)]
-pub use profile::{Demand, FaultEnd, Profile, Targets};
 pub use selector::{Selector, Which};
 pub use staged::{MOST_TURNS, Program, Stage, Stages};
 pub use trigger::{Start, Trigger};
 pub use validate::check;
+#[doc(hidden)]
+pub use {
+    profile::{Demand, FaultEnd, Profile, Targets},
+    reaction::Reaction,
+};
 
 /// The earlier name of [`PartitionShape`].
 #[doc(hidden)]

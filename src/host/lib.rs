@@ -133,6 +133,8 @@ pub use telemetry::misuse::MisuseLog;
 pub use telemetry::readings::RUN_QUEUE;
 pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};
 pub use telemetry::record::{Census, Tag};
+#[doc(hidden)]
+pub use telemetry::sign::Cue;
 pub use telemetry::sign::{Lookout, Sign};
 pub use telemetry::spans::{Activity, SpanId};
 #[doc(hidden)]

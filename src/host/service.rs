@@ -150,6 +150,10 @@ impl<N: Node> ReplicaGroup<N> {
         (terms, expires): (&Terms, Option<u64>),
         handler: impl FnOnce(&mut N, &mut Context<'_, N>),
     ) {
+        if core.lookouts.watches_handlers() {
+            core.show(node, SeenSign::Handler(core.moment.tag));
+        }
+
         let (local, first, count) = (self.local(node), self.first, self.count());
         let Some(state) = &mut self.nodes[local] else { return };
         let timers = &mut self.timers[local];

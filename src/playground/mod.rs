@@ -54,6 +54,9 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
         Ok(PageRequest::Sweep { of, first, count, to_failure }) => {
             runs::sweep(&registry, &of, (first, count, to_failure), &mut tell).unwrap_or_else(texts::problems)
         }
+        Ok(PageRequest::Hunt { of, count }) => {
+            runs::hunt(&registry, &of, count, &mut tell).unwrap_or_else(texts::problems)
+        }
         Ok(PageRequest::Why { of, panicked }) => {
             remedies::why(&registry, &of, &panicked, &mut tell).unwrap_or_else(texts::problems)
         }

@@ -25,6 +25,8 @@ pub(super) enum PageRequest {
         #[serde(default)]
         to_failure: bool,
     },
+    /// The first failure of the deep search within `count` seeds.
+    Hunt { of: EditorText, count: u64 },
     /// The smallest scenario that fails alike, within `budget` runs.
     Shrink { of: EditorText, budget: u64 },
     /// The remedies of a refuted run.

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::check::Check;
+use crate::check::{Check, Verdict};
 use crate::explore::{
-    Detail, Estimate, Failure, FailureGroup, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
+    Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
-use crate::report::{Side, digest, integer, page_document, shrunk_steps};
+use crate::report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
 use crate::scenario::{Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting};
 
 use super::IS_SIMULATING;
@@ -102,6 +102,39 @@ pub(super) fn sweep(
         "availability": summary.availability.map(estimate),
         "failures": summary.failures.iter().map(group).collect::<Vec<_>>(),
     }))
+}
+
+/// Runs seeds of the deep search. The reply has the resolved scenario of the first failure, or the account of the hunt.
+pub(super) fn hunt(
+    registry: &Registry,
+    of: &EditorText,
+    count: u64,
+    tell: &mut dyn FnMut(Value),
+) -> Result<Value, Problems> {
+    let (document, scenario) = of.scenario(registry)?;
+    let scenario = scenario.under_deep_search(registry);
+    let mut hunt = Hunt::default();
+    let mut doubt = None;
+
+    for seed in 0..count {
+        let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
+        hunt.add(&run);
+        if let Some((_, found)) = &hunt.found {
+            return Ok(
+                json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{:#}\n", run.resolved) }),
+            );
+        }
+
+        doubt = doubt
+            .or_else(|| run.checks.iter().find(|it| it.verdict != Verdict::Holds).map(|it| it.explanation.clone()));
+        tell(json!({ "runs": hunt.runs }));
+        if hunt.is_hopeless() {
+            break;
+        }
+    }
+
+    let lines = HuntReport { scenario: &scenario, hunt: &hunt }.lines();
+    Ok(json!({ "runs": hunt.runs, "doubt": doubt.filter(|_| hunt.is_inconclusive()), "lines": lines }))
 }
 
 fn check(run: &Run, check: &Check) -> Value {

@@ -5,6 +5,11 @@
 //! fn a_register_survives_its_backups() {
 //!     partita::check_file("scenarios/register.json", 0..200);
 //! }
+//!
+//! #[test]
+//! fn a_register_survives_whatever_it_tolerates() {
+//!     partita::hunt_file("scenarios/register.json", 0..200);
+//! }
 //! ```
 //!
 //! A test first replays its saved failures, and then runs its scenario under many seeds, or many random scenarios. At the first
@@ -33,9 +38,11 @@ mod tests;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::check::Verdict;
-use crate::explore::{Failure, ShrinkError, Shrinking, quietly};
-use crate::report::{Caveats, TraceFile, TraceForm, failed_story, shell_word, shrunk_steps, shrunk_story};
+use crate::check::{Verdict, counted};
+use crate::explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
+use crate::report::{
+    Caveats, HuntReport, TraceFile, TraceForm, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
+};
 use crate::scenario::{Document, Registry, Run, Scenario};
 
 use environment::Environment;
@@ -55,6 +62,15 @@ pub use scenarios::{AnyScenario, any_scenario};
 #[track_caller]
 pub fn check_file(file: impl AsRef<Path>, seeds: Range<u64>) {
     Property::new(Registry::standard()).check_file(file, seeds);
+}
+
+/// Hunts for a failure in a scenario file of built-in kinds: see [`Property::hunt_file`].
+///
+/// # Panics
+/// If a run is refuted, with a report of the shrunk failure.
+#[track_caller]
+pub fn hunt_file(file: impl AsRef<Path>, seeds: Range<u64>) {
+    Property::new(Registry::standard()).hunt_file(file, seeds);
 }
 
 /// Runs random scenarios of built-in kinds: see [`Property::check`].
@@ -148,8 +164,23 @@ impl Property {
     /// invalid.
     #[track_caller]
     pub fn check_file(&self, file: impl AsRef<Path>, seeds: Range<u64>) {
+        self.check_seeds(self.scenario(file.as_ref()), seeds);
+    }
+
+    /// Runs a scenario file under these seeds of the deep search, as `partita hunt` does. The file needs no faults.
+    ///
+    /// # Panics
+    /// If a run is refuted, with a report of the shrunk failure. Also if most runs are inconclusive, or the file is unreadable or
+    /// invalid.
+    #[track_caller]
+    pub fn hunt_file(&self, file: impl AsRef<Path>, seeds: Range<u64>) {
+        self.check_seeds(self.scenario(file.as_ref()).map(|it| it.under_deep_search(&self.registry)), seeds);
+    }
+
+    #[track_caller]
+    fn check_seeds(&self, scenario: Result<Scenario, String>, seeds: Range<u64>) {
         let outcome = Environment::of_process().and_then(|environment| {
-            let scenario = self.scenario(file.as_ref())?;
+            let scenario = scenario?;
             let seeds = environment.seeds(seeds.start, seeds.end.saturating_sub(seeds.start));
             let cases = seeds.map(|seed| Ok(Case { scenario: scenario.clone(), seed }));
             self.test(&environment, cases, &|_| Ok(()))
@@ -174,8 +205,9 @@ impl Property {
     ) {
         let outcome = Environment::of_process().and_then(|environment| {
             let first = crate::kernel::stable_hash_str(&self.name()?);
+            let mut probed = scenarios::ProbedScenarios::new();
             let cases = environment.seeds(first, self.cases).map(|seed| {
-                let scenario = scenarios::drawn(&scenarios, seed, &self.registry)?;
+                let scenario = scenarios::drawn(&scenarios, seed, &self.registry, &mut probed)?;
                 Ok(Case { scenario, seed })
             });
             self.test(&environment, cases, &property)
@@ -210,8 +242,13 @@ impl Property {
         tester.regressions.iter().for_each(Regressions::report_orphans);
         let (mut tally, mut inconclusive) = (CaseTally::default(), None);
         let mut has_warned = false;
+        let mut hunted = None;
         for case in cases {
-            let run = tester.run(&case?)?;
+            let case = case?;
+            let run = tester.run(&case)?;
+            if case.scenario.expectations_set_aside().is_some() {
+                hunted.get_or_insert((case.scenario, Hunt::default())).1.add(&run);
+            }
             if !has_warned {
                 for note in run.details().mistakes.iter().chain(&run.details().spared_by_chaos) {
                     warn(&format!("{}, seed {}: {note}", tester.name, run.seed));
@@ -231,7 +268,26 @@ impl Property {
                 failed_story(&run)
             )),
             None if held == 0 => Err("There was nothing to run: no seeds, or PARTITA_CASES=0.".to_owned()),
+            Some(run) if hunted.as_ref().is_some_and(|(_, hunt)| hunt.is_inconclusive()) => Err(format!(
+                "Only {held} of {} runs put the hypothesis to the test; the first that did not has seed {}:\n\n{}",
+                held + tally.inconclusive,
+                run.seed,
+                failed_story(&run)
+            )),
             _ => {
+                if let Some((scenario, hunt)) = &hunted {
+                    let lines = HuntReport { scenario, hunt }
+                        .lines()
+                        .into_iter()
+                        .map(|(label, line)| format!("\n  {label:<15}{line}"));
+                    inform(&format!(
+                        "{}: no failure in {}{}",
+                        tester.name,
+                        counted(hunt.runs, "seed"),
+                        lines.collect::<String>()
+                    ));
+                    return Ok(());
+                }
                 tally.warnings().iter().for_each(|warning| warn(&format!("{}: {warning}", tester.name)));
                 Ok(())
             }
@@ -333,7 +389,10 @@ impl Tester<'_> {
     fn run(&mut self, case: &Case) -> Result<Run, String> {
         let Case { scenario, seed } = case;
         let run = play(scenario, *seed, self.environment.checks_determinism)?;
-        let Some(failure) = self.failure(&run) else { return Ok(run) };
+        let is_of_load = matches!(run.verdict, Verdict::Refuted(_)) && Hunt::failure_of(&run).is_none();
+        let is_set_aside = is_of_load && scenario.expectations_set_aside().is_some();
+        let Some(failure) = self.failure(&run).filter(|_| !is_set_aside) else { return Ok(run) };
+
         let judge = |run: &Run| self.failure(run);
         let Property { registry, budget, .. } = self.property;
         let head = format!("{}: {failure}, seed {seed} of {:?}", self.name, scenario.title);
@@ -358,12 +417,13 @@ impl Tester<'_> {
         let smaller = Scenario::read(&document, &self.property.registry).map_err(|problems| problems.to_string())?;
         let (digest, text) = (shrunk.run.digest().value(), &document.source().text);
         // The failure is reported even if it cannot be saved.
-        let commands = match self.regressions.as_ref().map(|kept| kept.keep(digest, text)) {
-            Some(Ok(file)) => self.commands(&smaller, smaller.seed, Some(&file))?,
-            Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
-            None => self.commands(scenario, *seed, None)?,
-        };
-        let story = shrunk_story(&shrunk) + &self.complaint(&shrunk.run);
+        let commands =
+            match self.regressions.as_ref().map(|kept| kept.keep_with_original(digest, text, &run.resolved)) {
+                Some(Ok(file)) => self.commands(&smaller, smaller.seed, Some(&file))?,
+                Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
+                None => self.commands(scenario, *seed, None)?,
+            };
+        let story = shrunk_story(&shrunk) + &self.complaint(&shrunk.run) + &other_run_note(&shrunk, *seed);
         Err(format!("{head}\n\n{story}\n{commands}"))
     }
 

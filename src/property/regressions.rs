@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Once;
 use std::{fs, io};
 
+use serde_json::Value;
 use tempfile::NamedTempFile;
 
 use crate::kernel::Arrange;
@@ -74,6 +75,15 @@ impl Regressions {
         paths.map_err(failed)
     }
 
+    /// As [`Self::keep`], and also keeps the run from which the failure was shrunk. Shrinking may have moved on to another bug.
+    pub(super) fn keep_with_original(&self, digest: u64, text: &str, original: &Value) -> Result<PathBuf, String> {
+        let shrunk = self.keep(digest, text)?;
+        let path = shrunk.with_extension("original.json");
+        write_whole(&path, format!("{original:#}\n").as_bytes())
+            .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+        Ok(shrunk)
+    }
+
     /// Writes a failure to a file named after its run's digest, and returns the path.
     pub(super) fn keep(&self, digest: u64, text: &str) -> Result<PathBuf, String> {
         let path = self.folder.join(format!("{}-{digest:016x}.json", self.prefix));
@@ -91,7 +101,8 @@ fn flat(test: &str) -> String {
 
 /// Returns the name of the test that a file belongs to, taken from the file name.
 fn owner(path: &Path) -> Option<&str> {
-    let (owner, digest) = path.file_name()?.to_str()?.strip_suffix(".json")?.rsplit_once('-')?;
+    let stem = path.file_name()?.to_str()?.strip_suffix(".json")?;
+    let (owner, digest) = stem.strip_suffix(".original").unwrap_or(stem).rsplit_once('-')?;
     let is_digest = digest.len() == 16 && digest.chars().all(|c| c.is_ascii_hexdigit());
     is_digest.then_some(owner)
 }

@@ -23,6 +23,7 @@ pub fn any_scenario() -> AnyScenario {
         keys: 1..=4,
         faults: 0..=3,
         families: AnyScenario::FAMILIES.to_vec(),
+        is_deep: false,
     }
 }
 
@@ -37,6 +38,7 @@ pub struct AnyScenario {
     keys: RangeInclusive<u64>,
     faults: RangeInclusive<usize>,
     families: Vec<&'static str>,
+    is_deep: bool,
 }
 
 impl AnyScenario {
@@ -104,6 +106,14 @@ impl AnyScenario {
         self
     }
 
+    /// Leaves faults and load to the deep search of `partita hunt`, which draws what the services tolerate. It ignores
+    /// [`faults`](Self::faults), and starts from the largest numbers of clients and keys.
+    #[must_use]
+    pub const fn deep(mut self) -> Self {
+        self.is_deep = true;
+        self
+    }
+
     fn strategy(&self) -> BoxedStrategy<Value> {
         let service = self.services.keys().next().cloned().unwrap_or_default();
         let latency = prop_oneof![
@@ -111,8 +121,15 @@ impl AnyScenario {
             Just(json!({ "exponential": { "mean": "2ms" } })),
             Just(json!({ "lognormal": { "median": "2ms", "p99": "15ms" } })),
         ];
-        let clients = prop::collection::vec(self.client(&service), self.clients.clone());
-        let faults = match self.families.is_empty() {
+
+        // Each distinct scenario of a deep search needs a probe, so only the latency varies.
+        let is_deep = self.is_deep;
+        let clients = match is_deep {
+            true => Just(vec![client(&service, &self.operations, DEEP_RATE, *self.keys.end()); *self.clients.end()])
+                .boxed(),
+            false => prop::collection::vec(self.client(&service), self.clients.clone()).boxed(),
+        };
+        let faults = match self.families.is_empty() || is_deep {
             true => Just(Vec::new()).boxed(),
             false => prop::collection::vec(self.fault(&service), self.faults.clone()).boxed(),
         };
@@ -121,7 +138,7 @@ impl AnyScenario {
         (latency, clients, faults)
             .prop_map(move |(latency, clients, faults)| {
                 let named = (1..).zip(clients).map(|(number, client)| (format!("client{number}"), client));
-                json!({
+                let mut scenario = json!({
                     "version": 1,
                     "title": "A random scenario",
                     "duration": duration,
@@ -130,7 +147,11 @@ impl AnyScenario {
                     "clients": named.collect::<Map<_, _>>(),
                     "faults": faults,
                     "hypothesis": { "always": hypothesis },
-                })
+                });
+                if is_deep {
+                    scenario["swarm"] = json!("deep");
+                }
+                scenario
             })
             .boxed()
     }
@@ -138,15 +159,7 @@ impl AnyScenario {
     fn client(&self, service: &str) -> BoxedStrategy<Value> {
         let (service, operations) = (service.to_owned(), self.operations.clone());
         (10u64..200, self.keys.clone())
-            .prop_map(move |(rate, keys)| {
-                json!({
-                    "calls": service,
-                    "arrivals": { "poisson": format!("{rate}/s") },
-                    "operations": operations,
-                    "keys": { "uniform": { "count": keys } },
-                    "timeout": "500ms",
-                })
-            })
+            .prop_map(move |(rate, keys)| client(&service, &operations, rate, keys))
             .boxed()
     }
 
@@ -175,6 +188,19 @@ impl AnyScenario {
     }
 }
 
+/// The operations a second of each client from which a deep search starts.
+const DEEP_RATE: u64 = 30;
+
+fn client(service: &str, operations: &Value, rate: u64, keys: u64) -> Value {
+    json!({
+        "calls": service,
+        "arrivals": { "poisson": format!("{rate}/s") },
+        "operations": operations,
+        "keys": { "uniform": { "count": keys } },
+        "timeout": "500ms",
+    })
+}
+
 fn milliseconds(count: u64) -> String {
     format!("{count}ms")
 }
@@ -188,11 +214,17 @@ impl Strategy for AnyScenario {
     }
 }
 
+/// Scenarios of a deep search by their files. A clone shares the result of the probe.
+pub(super) type ProbedScenarios = Vec<(Value, Scenario)>;
+
+const MOST_PROBED: usize = 64;
+
 /// The scenario that a strategy draws with a seed.
 pub(super) fn drawn(
     scenarios: &impl Strategy<Value = Value>,
     seed: u64,
     registry: &Registry,
+    probed: &mut ProbedScenarios,
 ) -> Result<Scenario, String> {
     let mut words = SplitMix64::new(seed);
     let bytes: Vec<u8> = (0..4).flat_map(|_| words.next_u64().to_le_bytes()).collect();
@@ -200,9 +232,18 @@ pub(super) fn drawn(
     let mut runner = TestRunner::new_with_rng(config, TestRng::from_seed(RngAlgorithm::ChaCha, &bytes));
     let tree = scenarios.new_tree(&mut runner).map_err(|reason| format!("no scenario could be drawn: {reason}"))?;
     let mut value = tree.current();
+    if let Some((_, scenario)) = probed.iter().find(|(known, _)| *known == value) {
+        return Ok(scenario.clone());
+    }
+
+    let file = value.clone();
     if let Some(scenario) = value.as_object_mut() {
         scenario.entry("seed").or_insert(json!(seed));
     }
     let document = Document::from_value("random scenario", &value).map_err(|problems| problems.to_string())?;
-    Scenario::read(&document, registry).map_err(|problems| problems.to_string())
+    let scenario = Scenario::read(&document, registry).map_err(|problems| problems.to_string())?;
+    if scenario.expectations_set_aside().is_some() && probed.len() < MOST_PROBED {
+        probed.push((file, scenario.clone()));
+    }
+    Ok(scenario)
 }

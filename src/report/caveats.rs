@@ -12,6 +12,7 @@ pub(crate) struct Caveats {
     /// The runs that hold although a check left out something that could have changed its verdict.
     not_judged: Tally,
     ended_early: Tally,
+    starved: u64,
     has_faults: bool,
     has_effective_faults: bool,
 }
@@ -52,6 +53,7 @@ impl Caveats {
             runs: 1,
             not_judged: Tally::of(run, partial.map(|check| check.name.clone()).collect()),
             ended_early: Tally::of(run, of_early_end.map(|check| check.name.clone()).into_iter().collect()),
+            starved: run.details().exposure.starved_runs,
             has_faults: !run.faults.is_empty(),
             has_effective_faults: run.faults.iter().any(|fault| fault.touched > 0),
         }
@@ -61,6 +63,7 @@ impl Caveats {
         self.runs += other.runs;
         self.not_judged.merge(other.not_judged);
         self.ended_early.merge(other.ended_early);
+        self.starved += other.starved;
         self.has_faults |= other.has_faults;
         self.has_effective_faults |= other.has_effective_faults;
     }
@@ -72,7 +75,10 @@ impl Caveats {
         });
         let is_undisturbed = self.has_faults && !self.has_effective_faults;
         let undisturbed = is_undisturbed.then(|| "no fault had an effect in any run".to_owned());
-        [self.omissions(), ended_early, undisturbed].into_iter().flatten().collect()
+        [self.omissions(), ended_early, undisturbed, starvation_sentence(self.starved, self.runs)]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     /// Returns the sentence on the runs that hold although a check left something out, if there are any.
@@ -87,4 +93,15 @@ pub(crate) fn omissions_sentence(partial: u64, all: u64) -> String {
     let runs = if all == 1 { "the run".to_owned() } else { format!("{partial} of {all} runs") };
     let hold = by_number(partial, "holds", "hold");
     format!("{runs} {hold}, but a check left out something that could have changed the verdict")
+}
+
+/// Returns a warning if most runs answered next to nothing during their generated faults.
+pub(crate) fn starvation_sentence(starved: u64, all: u64) -> Option<String> {
+    (starved * 2 > all).then(|| {
+        format!(
+            "{starved} of {} answered next to nothing in the midst of the random faults, and a system that does not answer cannot \
+             answer wrongly",
+            counted(all, "run")
+        )
+    })
 }

@@ -11,10 +11,12 @@ mod dimensions;
 mod edn;
 mod explored;
 mod fallback;
+mod fault_words;
 mod figures;
 mod findings;
 mod guards;
 mod history;
+mod hunt;
 mod json;
 mod load;
 mod many;
@@ -54,12 +56,13 @@ pub(crate) use brief::labelled_outcome;
 pub use brief::{opening, outcome};
 pub(crate) use caveats::Caveats;
 #[cfg(feature = "cli")]
-pub(crate) use caveats::omissions_sentence;
+pub(crate) use caveats::{omissions_sentence, starvation_sentence};
 pub use corpus::{Replayed, corpus_document, corpus_story};
 pub use coverage::coverage_story;
 pub use edn::{history_edn, imported_edn};
 pub use explored::{exploration_document, exploration_story};
 pub use history::history_lines;
+pub(crate) use hunt::HuntReport;
 pub use json::document;
 pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
@@ -73,8 +76,10 @@ pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, pl
 pub use plot::{Plotted, plots};
 #[cfg(feature = "playground")]
 pub(crate) use remedies::remedies_document;
-pub(crate) use shrunk::shrunk_steps;
+#[cfg(feature = "cli")]
+pub(crate) use screen::line as labelled_line;
 pub use shrunk::{failed_story, shrunk_story};
+pub(crate) use shrunk::{other_run_note, shrunk_steps};
 #[cfg(feature = "cli")]
 pub(crate) use side_by_side::changed_beside;
 pub use side_by_side::{Onlooker, Side, side_by_side, side_by_side_document};

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
+use super::fault_words::{settings, strength, targets, turns};
 use super::findings::full_explanation;
 use crate::check::finding::{Limit, Measure};
 use crate::check::{Class, counted};
@@ -58,6 +59,16 @@ pub(crate) fn shrunk_steps(run: &Run) -> String {
         );
     }
     text
+}
+
+/// Returns a note if shrinking has moved on to another seed than the one that failed first.
+pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> String {
+    if shrunk.run.seed == original_seed {
+        return String::new();
+    }
+    format!(
+        "\nnote: The story is of another run that fails the same check. Test a repair under seed {original_seed} too.\n"
+    )
 }
 
 /// Whether a run is refuted by a share or a limit, and not by a single violation.
@@ -233,15 +244,13 @@ fn faults(run: &Run) -> impl Iterator<Item = StoryLine> {
             let early = if is_short && is_after_load { " early: faults heal when the load has ended" } else { "" };
             StoryLine::new(at, format!("{} \"{}\" is over{early}", fault.kind, fault.id))
         });
-        [StoryLine::new(start, says)].into_iter().chain(over)
-    })
-}
 
-/// Returns the settings of a fault in the resolved scenario, or null.
-fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
-    let entries = run.resolved["faults"].as_array().into_iter().flatten();
-    let settings = entries.filter(|entry| entry["id"] == *fault.id).map(|entry| &entry[fault.kind]).next();
-    settings.unwrap_or(&Value::Null)
+        let turns =
+            turns(run, fault).into_iter().filter(|_| !run.details().is_muted(fault)).map(|(at, node, length)| {
+                StoryLine::new(at, format!("{} \"{}\" hits {node} for {length}", fault.kind, fault.id))
+            });
+        [StoryLine::new(start, says)].into_iter().chain(turns).chain(over)
+    })
 }
 
 /// Describes a fault's effect and its targets.
@@ -260,15 +269,7 @@ fn hit(run: &Run, fault: &FaultReport) -> String {
         let nth = settings["nth"].as_u64().unwrap_or_default();
         return format!("{} {nth} from {} to {} {deed}", word("kind"), word("from"), word("to"));
     }
-    let side = |side: &Value| match side.as_array() {
-        Some(names) => names.iter().filter_map(Value::as_str).collect::<Vec<_>>().join(", "),
-        None => side.as_str().unwrap_or_default().to_owned(),
-    };
-    let targets = match settings["groups"].as_array() {
-        Some(groups) => groups.iter().map(side).collect::<Vec<_>>().join(" | "),
-        None => fault.targets.iter().map(|&node| run.name(node)).collect::<Vec<_>>().join(", "),
-    };
-    format!("{} \"{}\" hits {targets}", fault.kind, fault.id)
+    format!("{} \"{}\" hits {}{}", fault.kind, fault.id, targets(run, fault), strength(settings))
 }
 
 /// The deliveries of the duplicates that faults of single messages made, if the trace was kept.

@@ -4,6 +4,7 @@
 //!
 //! This module uses neither the file system nor the terminal. A file arrives as bytes, and `cli` renders the problems.
 
+mod deep;
 mod explain;
 mod format;
 mod judge;
@@ -43,6 +44,8 @@ pub use model::registry::Registry;
 pub use model::scenario::{Home, Scenario};
 pub use model::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
 pub use observe::coverage::{Aspect, Covered};
+#[doc(hidden)]
+pub use observe::exposure::Exposure;
 pub use observe::gauges::Gauge;
 pub use observe::guard_uses::GuardUse;
 pub use observe::outcome::Run;

@@ -3,6 +3,7 @@
 pub(crate) mod choices;
 pub(crate) mod details;
 mod replica_loads;
+mod snapshots;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,6 +11,7 @@ use partita_check::{Check, Phase};
 use partita_host::{End, EndpointId};
 use partita_kernel::Time;
 
+use crate::deep::{self, ProbeResult};
 use crate::explain::cause::Explainer;
 use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
@@ -20,6 +22,7 @@ use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::observe::coverage::Covered;
 use crate::observe::evidence::ServiceEvidence;
+use crate::observe::exposure::Exposure;
 use crate::observe::finished::FinishedRun;
 use crate::observe::gauges::gauges;
 use crate::observe::outcome::Run;
@@ -103,6 +106,30 @@ impl Scenario {
         if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
     }
 
+    /// Returns the scenario with the values and the recipe that a seed draws, and their description; `None` if it draws neither.
+    fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
+        let mut drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
+
+        if let Some(search) = &self.deep {
+            let profile = deep::profile(self, search, &|probe, options| {
+                let run = Self { cancelled: self.cancelled, ..probe }.complete_run(options, Detail::Figures)?;
+                Ok(ProbeResult { exposure: run.details().exposure, run })
+            })?;
+
+            let (varied, values) = drawn.unzip();
+            let (scenario, recipe) = deep::draw(varied.as_ref().unwrap_or(self), search, profile, seed)?;
+            drawn = Some((scenario, values.into_iter().fold(recipe, |recipe, values| format!("{recipe} {values}"))));
+        }
+
+        if let Some((scenario, _)) = &mut drawn {
+            scenario.cancelled = self.cancelled;
+            scenario.cleared_faults.clone_from(&self.cleared_faults);
+            scenario.is_changed = self.is_changed;
+            scenario.skips_epilogue = self.skips_epilogue;
+        }
+        Ok(drawn)
+    }
+
     /// Starts a run with the values that the seed draws, and passes it to `finish`.
     fn with_active_run(
         &self,
@@ -129,6 +156,7 @@ fn add_epilogue(run: &mut FinishedRun<'_>, awaited: BTreeSet<ServiceIndex>, is_s
         let questions = OpenQuestions::new(run, &services);
         let active = ActiveEpilogue {
             scenario: run.scenario,
+            settle: run.settle,
             simulation,
             injector: run.injector.clone(),
             life_cycles: run.life_cycles.clone(),
@@ -196,7 +224,9 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
             .extend(finished.simulation.exchanges_with_headers().map(|(_, headers)| headers.endpoint()));
     }
     let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
+    let exposure = Exposure::of(&finished);
     finished.recording.attach(RunDetails {
+        exposure,
         findings,
         expectations,
         epilogue_events,

@@ -21,6 +21,7 @@ mod parts;
 mod passes;
 mod pins;
 mod preserved;
+mod races;
 mod search;
 mod settings;
 mod shards;
@@ -112,11 +113,13 @@ impl Shrinking<'_> {
         Original { scripted: original, failure, run }: Original,
         pins: Vec<Pin>,
     ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
+        // A pin may name a fault or an operation, which another run does not have.
+        let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
         let preserved = Preserved::new(&original, &failure, pins);
         let mut shrinker = Shrinker::new(*self, scenario.cancelled(), failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;
-        let is_exhausted = passes::all(&mut shrinker).is_break();
+        let is_exhausted = passes::all(&mut shrinker, generators.as_ref()).is_break();
         shrinker.replay()?;
         let parts = irrelevant::irrelevant(&original, &shrinker.best, &shrinker.run.resolved);
         let shrunk = Shrunk {

@@ -25,6 +25,14 @@ pub(super) fn faults<'s>(shrinker: &mut Shrinker<'s>, ask: Ask<'s>) -> ControlFl
     Continue(())
 }
 
+/// Removes the faults that had no effect, all at once.
+pub(super) fn idle_faults(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    let entries = shrinker.best["faults"].as_array().into_iter().flatten().zip(&shrinker.run.faults);
+    let effective: Value = entries.filter(|(_, report)| report.touched > 0).map(|(entry, _)| entry.clone()).collect();
+    shrinker.keep(|best| with(best, "/faults", effective.clone()))?;
+    Continue(())
+}
+
 pub(super) fn operations<'s>(shrinker: &mut Shrinker<'s>, ask: Ask<'s>) -> ControlFlow<()> {
     let operations = scripts(&shrinker.best);
     ddmin(operations.len(), |part| {

@@ -2,12 +2,15 @@
 
 use std::ops::ControlFlow::{self, Continue};
 
+use partita_scenario::Scenario;
+
 use super::capacities::capacities;
 use super::focus::focus;
 use super::freeze::freeze;
 use super::late::late;
 use super::merge::{merge_clients, merge_faults};
-use super::parts::{clients, contacts, faults, operations, replicas, services};
+use super::parts::{clients, contacts, faults, idle_faults, operations, replicas, services};
+use super::races;
 use super::search::Shrinker;
 use super::settings::{expectations, find_repairs, network, settings};
 use super::times::{end, round, shorten};
@@ -15,8 +18,8 @@ use super::times::{end, round, shorten};
 /// Up to this number of faults, it is worth trying to remove them from the run at its full length.
 const FEW_FAULTS: usize = 16;
 
-/// Repeats all passes until nothing gets smaller or the budget is spent.
-pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+/// Shrinks until nothing gets smaller or the budget is spent. `generators` is the original before its load and faults were drawn.
+pub(super) fn all(shrinker: &mut Shrinker<'_>, generators: Option<&Scenario>) -> ControlFlow<()> {
     expectations(shrinker)?;
     if shrinker.preserved.keeps_system {
         find_repairs(shrinker)?;
@@ -30,7 +33,31 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         }
     }
     end(shrinker)?;
-    focus(shrinker)?;
+
+    // Another run can stand in for this one only if its violation needs no time to recover.
+    if !shrinker.preserved.keeps_system || shrinker.preserved.needs_recovery() {
+        focus(shrinker)?;
+        return until_stable(shrinker);
+    }
+
+    let is_stable = shrinker.within(8, |shrinker| {
+        focus(shrinker)?;
+        until_stable(shrinker)
+    })?;
+    if races::is_large(shrinker) {
+        idle_faults(shrinker)?;
+        if let Some(generators) = generators {
+            races::search_again(shrinker, generators)?;
+        }
+        shrinker.within(4, races::cut_at_random)?;
+    } else if is_stable.is_some() {
+        return Continue(());
+    }
+    until_stable(shrinker)
+}
+
+/// Repeats the passes that remove or simplify one part at a time.
+fn until_stable(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let mut is_first = true;
     loop {
         let before = shrinker.best.clone();

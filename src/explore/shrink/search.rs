@@ -276,8 +276,7 @@ impl<'a> Shrinker<'a> {
             return Break(());
         }
         let changed = change(&self.best);
-        let parts = |size: Size| (size.faults + size.messages + size.operations) as u64;
-        let gone = parts(self.size).saturating_sub(parts(size(&changed)));
+        let gone = self.size.parts().saturating_sub(size(&changed).parts()) as u64;
         let first = changed["seed"].as_u64().unwrap_or_default();
         for other in 1..=(self.seeds * gone).clamp(self.seeds, MOST_SEEDS) {
             let seed = first.wrapping_add(other);
@@ -338,6 +337,25 @@ impl<'a> Shrinker<'a> {
             self.refused.insert(hash);
         }
         Continue(run.filter(|_| is_accepted))
+    }
+
+    /// Runs a smaller candidate without its trace and its causes, outside the budget of runs. Returns its events, and whether it fails
+    /// by the same check.
+    pub(super) fn glance(&self, candidate: &Value) -> ControlFlow<(), (u64, bool)> {
+        if self.is_over() {
+            return Break(());
+        }
+        let is_wanted = ScenarioSize::of(candidate) < self.measure && self.preserved.admits(candidate);
+        let scenario = is_wanted
+            .then(|| self.read(candidate).ok())
+            .flatten()
+            .map(|it| it.for_checks([self.target.check.as_str()]));
+        let run = scenario.and_then(|scenario| scenario.measure(scenario.seed).ok());
+        Continue(run.map_or((0, false), |run| (run.events + run.details().epilogue_events, self.has_target(&run))))
+    }
+
+    pub(super) const fn budget(&self) -> u64 {
+        self.settings.budget
     }
 
     /// Returns the run of a candidate if it fails in the same way. Most do not, which often shows without an epilogue.

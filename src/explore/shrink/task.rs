@@ -49,6 +49,13 @@ pub struct Size {
     pub replicas: u64,
 }
 
+impl Size {
+    /// The number of faults, single messages and operations.
+    pub(super) const fn parts(self) -> usize {
+        self.faults + self.messages + self.operations
+    }
+}
+
 impl fmt::Display for Size {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { faults, messages, operations, clients, replicas } = *self;

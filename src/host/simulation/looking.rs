@@ -95,6 +95,16 @@ impl Simulation {
         !self.is_ready(node) && self.core.parts[node.0 as usize].incarnation > 0 && !self.is_parked(node)
     }
 
+    /// Counts the processes that have started after a crash.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn restarts(&self) -> u64 {
+        let replicas = self.replica_groups().into_iter().flatten();
+        replicas
+            .map(|node| self.core.parts[node.0 as usize].incarnation.saturating_sub((!self.is_up(node)).into()))
+            .sum()
+    }
+
     /// Returns the role and epoch that a live node has last declared.
     #[must_use]
     pub fn role(&self, node: NodeId) -> Option<(&'static str, u64)> {

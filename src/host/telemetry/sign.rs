@@ -1,9 +1,11 @@
 //! Signs: the actions of nodes and clients that a triggered fault waits for.
 
+use std::ops::Range;
+
 use partita_kernel::{EventClass, Span, Time};
 
 use crate::core::Core;
-use crate::{NodeId, NodeSet, Simulation};
+use crate::{NodeId, NodeSet, Simulation, Tag};
 
 /// An observable event that can trigger a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,6 +46,25 @@ pub struct Lookout {
     pub class: EventClass,
 }
 
+/// An event that a generated fault can wait for. The frozen [`Sign`] cannot hold all of them.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Cue {
+    /// An event that a scenario file can name too.
+    Sign(Sign),
+    /// A replica handles an event of this kind, such as a request or the end of a disk operation.
+    Handler(Tag),
+}
+
+impl Cue {
+    fn is(&self, seen: SeenSign<'_>) -> bool {
+        match self {
+            Self::Sign(sign) => sign.is(seen),
+            Self::Handler(wanted) => matches!(seen, SeenSign::Handler(tag) if tag == *wanted),
+        }
+    }
+}
+
 /// A sign as it happens.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum SeenSign<'a> {
@@ -54,6 +75,7 @@ pub(crate) enum SeenSign<'a> {
     Acknowledgement,
     /// A gauge, and its values before and now.
     Gauge(&'a str, u64, u64),
+    Handler(Tag),
 }
 
 impl Sign {
@@ -85,35 +107,46 @@ pub(crate) struct TriggerWatches {
     kinds: Vec<String>,
     /// Whether a gauge trigger is pending.
     watches_gauges: bool,
+    watches_handlers: bool,
 }
 
 #[derive(Clone, Debug)]
 struct AwaitedSign {
-    lookout: Lookout,
-    seen: u64,
+    cue: Cue,
+    at: NodeSet,
+    /// The number of occurrences that are still missing.
+    missing: u64,
+    /// The times at which its token may be due.
+    window: Range<Time>,
+    /// The time from the event to its token.
+    delay: Span,
+    class: EventClass,
+    firing_node: Option<NodeId>,
 }
 
 impl TriggerWatches {
     /// Arms a trigger, and returns its number.
-    pub(crate) fn add(&mut self, lookout: Lookout) -> usize {
-        self.waiting.push(AwaitedSign { lookout, seen: 0 });
-        self.list_kinds();
+    fn add(&mut self, awaited: AwaitedSign) -> usize {
+        self.waiting.push(awaited);
+        self.watch_for(self.waiting.len() - 1);
         self.waiting.len() - 1
     }
 
     /// Counts a sign, and returns the time and class of a token for each trigger that it fires.
     pub(crate) fn see(&mut self, now: Time, node: NodeId, sign: SeenSign<'_>) -> Vec<(Time, EventClass)> {
-        let at = now + REACTION;
         let mut tokens = Vec::new();
-        for (number, AwaitedSign { lookout, seen }) in self.waiting.iter_mut().enumerate() {
-            if at < lookout.until && lookout.at.contains(node) && lookout.sign.is(sign) {
-                *seen += 1;
-                if *seen == lookout.times {
+        for (number, awaited) in self.waiting.iter_mut().enumerate().filter(|(_, awaited)| awaited.missing > 0) {
+            let at = now + awaited.delay;
+            if awaited.window.contains(&at) && awaited.at.contains(node) && awaited.cue.is(sign) {
+                awaited.missing -= 1;
+                if awaited.missing == 0 {
+                    awaited.firing_node = Some(node);
                     self.fired.push((number, at));
-                    tokens.push((at, lookout.class));
+                    tokens.push((at, awaited.class));
                 }
             }
         }
+
         if !tokens.is_empty() {
             self.list_kinds();
         }
@@ -125,17 +158,27 @@ impl TriggerWatches {
         self.watches_gauges
     }
 
+    /// Whether any trigger waits for a [`Cue::Handler`].
+    pub(crate) const fn watches_handlers(&self) -> bool {
+        self.watches_handlers
+    }
+
     fn list_kinds(&mut self) {
         self.kinds.clear();
-        let is_gauge = |it: &AwaitedSign| matches!(it.lookout.sign, Sign::Above { .. }) && it.seen < it.lookout.times;
-        self.watches_gauges = self.waiting.iter().any(is_gauge);
-        for AwaitedSign { lookout, seen } in &self.waiting {
-            if let Sign::Message(kind) = &lookout.sign
-                && *seen < lookout.times
-                && !self.kinds.contains(kind)
-            {
-                self.kinds.push(kind.clone());
-            }
+        self.watches_gauges = false;
+        self.watches_handlers = false;
+        (0..self.waiting.len()).for_each(|number| self.watch_for(number));
+    }
+
+    /// Lets the frequent events through that a trigger still waits for.
+    fn watch_for(&mut self, number: usize) {
+        let awaited = &self.waiting[number];
+        match &awaited.cue {
+            _ if awaited.missing == 0 => {}
+            Cue::Sign(Sign::Message(kind)) if !self.kinds.contains(kind) => self.kinds.push(kind.clone()),
+            Cue::Sign(Sign::Above { .. }) => self.watches_gauges = true,
+            Cue::Sign(_) => {}
+            Cue::Handler(_) => self.watches_handlers = true,
         }
     }
 
@@ -182,7 +225,18 @@ impl Simulation {
     /// Arms a trigger and returns its number. A nanosecond after it fires, a token 0 of its class is due, and [`Self::signs`]
     /// reports it.
     pub fn look_out(&mut self, lookout: Lookout) -> usize {
-        self.core.lookouts.add(lookout)
+        let Lookout { sign, at, times, until, class } = lookout;
+        let cue = Cue::Sign(sign);
+        let window = Time::ZERO..until;
+        self.core.lookouts.add(AwaitedSign {
+            cue,
+            at,
+            missing: times,
+            window,
+            delay: REACTION,
+            class,
+            firing_node: None,
+        })
     }
 
     /// Returns the triggers that have fired since the last call: the number of each, and the time of its token.
@@ -193,5 +247,28 @@ impl Simulation {
     /// Disarms all triggers.
     pub fn stop_looking_out(&mut self) {
         self.core.lookouts.clear();
+    }
+}
+
+#[doc(hidden)]
+impl Simulation {
+    /// As [`Self::look_out`], for the first cue at a service whose token, `delay` later, falls into a window.
+    pub fn await_cue(
+        &mut self,
+        cue: Cue,
+        service: &str,
+        window: Range<Time>,
+        delay: Span,
+        class: EventClass,
+    ) -> usize {
+        let at = self.replicas(service).collect();
+        let delay = delay.max(REACTION);
+        self.core.lookouts.add(AwaitedSign { cue, at, missing: 1, window, delay, class, firing_node: None })
+    }
+
+    /// Returns the node at which a trigger has fired.
+    #[must_use]
+    pub fn firing_node(&self, trigger: usize) -> Option<NodeId> {
+        self.core.lookouts.waiting.get(trigger)?.firing_node
     }
 }

@@ -12,6 +12,9 @@ const MANY = 100;
 /** Runs until a search for a failing seed gives up. */
 const MOST = 2000;
 
+/** Seeds of a hunt. */
+const HUNTED = 500;
+
 /** Runs that shrinking may take. */
 const BUDGET = 1000;
 
@@ -26,7 +29,7 @@ export function seeds(desk) {
     const place = element(
         'div',
         { class: 'seeds' },
-        element('p', { class: 'line' }, 'Seed ', seed, ' ', button('Next seed', 'The same scenario with other random draws', next), ' ', button(`Run ${MANY}`, 'The share of seeds that hold', () => sweep(false)), ' ', button('Find a failing seed', `Tries up to ${MOST} seeds`, () => sweep(true)), ' ', button('Shrink', 'The smallest scenario that fails as this run does', () => shrink())),
+        element('p', { class: 'line' }, 'Seed ', seed, ' ', button('Next seed', 'The same scenario with other random draws', next), ' ', button(`Run ${MANY}`, 'The share of seeds that hold', () => sweep(false)), ' ', button('Find a failing seed', `Tries up to ${MOST} seeds with the faults of this scenario`, () => sweep(true)), ' ', button('Find a failure', 'Draws faults and loads of its own, and shrinks the first failure', () => hunt()), ' ', button('Shrink', 'The smallest scenario that fails as this run does', () => shrink())),
         says,
         squares,
     );
@@ -86,17 +89,35 @@ export function seeds(desk) {
         });
     }
 
-    function shrink() {
+    function hunt() {
         return work(async () => {
-            const of = { name: desk.held.name, text: desk.held.text, seed: desk.held.seed };
-            const reply = await desk.engine.ask({ shrink: { of, budget: BUDGET } }, ({ runs, left }) => (says.textContent = `${runs} runs; left: ${left}`));
-            if (reply.problems || reply.refused) {
-                says.textContent = reply.refused ?? reply.problems[0].says;
-                return;
+            const { name, text } = desk.held;
+            const reply = await desk.engine.ask({ hunt: { of: { name, text }, count: HUNTED } }, ({ runs }) => (says.textContent = `No failure in ${runs} of ${HUNTED} seeds …`));
+            if (reply.problems) {
+                says.textContent = reply.problems[0].says;
+            } else if (reply.failure) {
+                await showShrunk({ name, text: reply.text, seed: reply.seed });
+            } else {
+                const head = reply.doubt ? `The search is inconclusive. ${reply.doubt}` : `No failure in ${reply.runs} seeds.`;
+                const lines = reply.lines.map((/** @type {string[]} */ [label, line]) => element('li', {}, ...withCode(`${label}: ${line}`)));
+                says.replaceChildren(...withCode(head), element('ul', {}, ...lines));
             }
-            await desk.write(reply.text, reply.seed);
-            says.replaceChildren(...withCode(shrunkSummary(reply)), element('pre', {}, ...withCode(reply.steps)));
         });
+    }
+
+    function shrink() {
+        return work(() => showShrunk({ name: desk.held.name, text: desk.held.text, seed: desk.held.seed }));
+    }
+
+    /** Shrinks a failing run, and puts the result into the editor. @param {{ name: string, text: string, seed: string }} of */
+    async function showShrunk(of) {
+        const reply = await desk.engine.ask({ shrink: { of, budget: BUDGET } }, ({ runs, left }) => (says.textContent = `${runs} runs; left: ${left}`));
+        if (reply.problems || reply.refused) {
+            says.textContent = reply.refused ?? reply.problems[0].says;
+            return;
+        }
+        await desk.write(reply.text, reply.seed);
+        says.replaceChildren(...withCode(shrunkSummary(reply)), element('pre', {}, ...withCode(reply.steps)));
     }
     return place;
 }

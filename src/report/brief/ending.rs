@@ -60,7 +60,14 @@ pub(super) fn verdict_lines(
         let compare = |change: String| {
             format!("change:   {} --set-b {}\n", typed(audience, "compare", seed), shell_word(&change))
         };
-        vec![format!("{text}{look}{}", change.map(compare).unwrap_or_default()), text + &look]
+        let change = change.map(compare).unwrap_or_default();
+        let is_worth_a_hunt = run.verdict == Verdict::Holds && scenario.expects_safety();
+        let hunt =
+            if is_worth_a_hunt { format!("hunt:     {}\n", typed(audience, "hunt", None)) } else { String::new() };
+
+        let mut forms = vec![format!("{text}{look}{change}{hunt}"), format!("{text}{look}{change}"), text + &look];
+        forms.dedup();
+        forms
     };
     Part { spare: forms.len(), forms, weight: 2 }
 }

@@ -3,13 +3,12 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use serde_json::Value;
-
 use crate::check::Verdict;
 use crate::explore::needed_faults::{NeededFaults, named_faults};
 use crate::fault::FaultReport;
 use crate::kernel::{Arrange, Gather};
 use crate::report::audience::wrap;
+use crate::report::fault_words::targets;
 use crate::report::findings::brief;
 use crate::report::screen::{Part, more};
 use crate::scenario::Run;
@@ -65,33 +64,4 @@ fn describe(run: &Run, fault: &FaultReport) -> String {
         format!("of {}{}", targets(run, fault), if fault.touched == 0 { "; had no effect" } else { "" })
     };
     format!("{when}: {} \"{}\" {course}", fault.kind, fault.id)
-}
-
-/// The targets of a fault: the sides of a partition, or nodes.
-pub(in crate::report) fn targets(run: &Run, fault: &FaultReport) -> String {
-    let list = |names: Vec<&str>| match names.len() {
-        0 => "no node".to_owned(),
-        1..=6 => names.join(", "),
-        more => format!("{} and {} others", names[..4].join(", "), more - 4),
-    };
-    let plan = run.resolved["faults"].as_array();
-    let written = plan.and_then(|faults| faults.iter().find(|written| written["id"] == fault.id.as_str()));
-    match written.and_then(|written| sides(&written["partition"])) {
-        Some(sides) if sides.len() > 1 => sides.into_iter().map(list).collect::<Vec<_>>().join(" | "),
-        _ => list(fault.targets.iter().map(|&node| run.name(node)).collect()),
-    }
-}
-
-/// Returns the sides of a resolved partition: its groups, or the two ends of links that it cuts in both directions.
-fn sides(partition: &Value) -> Option<Vec<Vec<&str>>> {
-    fn names(side: &Value) -> Option<Vec<&str>> {
-        side.as_array()?.iter().map(Value::as_str).collect()
-    }
-    if let Some(groups) = partition["groups"].as_array() {
-        return groups.iter().map(names).collect();
-    }
-    let [there, back] = partition["links"].as_array()?.as_slice() else { return None };
-    let (one, mut other) = (names(&there["from"])?, names(&there["to"])?);
-    other.retain(|name| !one.contains(name));
-    (there["from"] == back["to"] && there["to"] == back["from"] && !other.is_empty()).then(|| vec![one, other])
 }

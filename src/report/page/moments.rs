@@ -9,8 +9,8 @@ use crate::host::{Key, NodeId, Tag};
 use crate::kernel::{Arrange, Span, Time};
 use crate::scenario::{Run, Scenario, Turn, TurnEvent};
 
-use super::super::brief::timeline::targets;
 use super::super::fallback::first_sentences;
+use super::super::fault_words::targets;
 use super::super::findings::{Printer, brief};
 use super::super::json::integer;
 use super::super::prose::answered;

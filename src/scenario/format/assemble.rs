@@ -191,6 +191,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         chaos: written.breaks.chaos.chaos.clone(),
         kinds,
         varied: None,
+        deep: None,
+        deep_run: None,
         points,
         cancelled: None,
         cleared_faults: Default::default(),

@@ -56,7 +56,7 @@ const ORDER: &str = "crash power restart pause split one-way drift step clog swi
                      switch";
 
 /// Every template, with the name of its family.
-fn templates() -> Vec<(&'static str, &'static FaultTemplate)> {
+pub(crate) fn templates() -> Vec<(&'static str, &'static FaultTemplate)> {
     let templates =
         entries(Timing::Nemesis).flat_map(|entry| entry.chaos.iter().map(|template| (entry.family.name, template)));
     let mut templates: Vec<_> = templates.collect();
@@ -67,7 +67,7 @@ fn templates() -> Vec<(&'static str, &'static FaultTemplate)> {
 }
 
 /// The properties of a service that the templates use.
-fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<'a> {
+pub(crate) fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> ChaosTarget<'a> {
     let calls_it = |client: &&ClientSpec| scenario.services[client.service].name == service.name;
     let clients = scenario.clients.iter().filter(calls_it);
     let objects = clients.clone().map(|client| client.written.workload.objects()).max().unwrap_or_default();
@@ -136,7 +136,7 @@ impl Chaos {
 
     /// Multiplies the durations in a fault's fields by the time factor. Names and service settings are left
     /// unchanged.
-    fn stretch_fields(&self, fields: &mut Value) {
+    pub(crate) fn stretch_fields(&self, fields: &mut Value) {
         for (name, value) in fields.as_object_mut().into_iter().flatten() {
             match value {
                 _ if ["where", "links", "groups", "pattern", "from", "to", "name"].contains(&name.as_str()) => {}

@@ -229,7 +229,7 @@ pub(crate) fn budget(keep: Option<&Spanned<Keep>>, what: &Effect, problems: &mut
 }
 
 /// Whether a nemesis of this name may give a fault this id.
-fn is_of(id: &str, nemesis: &str) -> bool {
+pub(crate) fn is_of(id: &str, nemesis: &str) -> bool {
     let number = id.strip_prefix(nemesis).and_then(|rest| rest.strip_prefix('-'));
     number.is_some_and(|number| number.parse::<u32>().is_ok())
 }

@@ -5,6 +5,7 @@ use serde_json::Value;
 use crate::format::assemble::Base;
 use crate::format::parameters::{FIELDS, VERBATIM};
 use crate::format::written::file;
+use crate::model::deep::DeepSearch;
 use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
 use crate::model::variation::Varied;
@@ -36,6 +37,7 @@ impl Scenario {
         if !vary.is_empty() {
             scenario.varied = Some(Varied::new(document, registry, vary, &mut problems));
         }
+        scenario.deep = scenario.chaos.clone().filter(|chaos| chaos.is_deep).map(|it| DeepSearch::new(it, registry));
         scenario.plotted = grid.iter().flat_map(|grid| grid.plotted.clone()).collect();
         scenario.grid = grid.map(Into::into);
         for control in controls {

@@ -138,7 +138,14 @@ pub(crate) fn generators(
         if problems.len() == before {
             check_made(&nemesis, seed, &written.place, layout, problems);
         }
-        generators.push(Generator { group: nemesis.name.clone(), nemesis, settings, over_by: Time::MAX, surged });
+        generators.push(Generator {
+            group: nemesis.name.clone(),
+            nemesis,
+            settings,
+            over_by: Time::MAX,
+            surged,
+            reaction: None,
+        });
     }
     generators
 }

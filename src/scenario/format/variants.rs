@@ -109,6 +109,19 @@ impl Varied {
         Self(Arc::new(VariedFile { document: document.clone(), registry: registry.clone(), vary }))
     }
 
+    /// Returns the scenario with the first of each value's samples, and that with the last, unless the values conflict.
+    pub(crate) fn extremes(&self) -> Vec<Scenario> {
+        let VariedFile { document, registry, vary } = &*self.0;
+        let samples: Vec<_> =
+            vary.iter().map(|(pointer, values)| (pointer.value.as_str(), values.samples())).collect();
+
+        let ends = [<[Value]>::first, <[Value]>::last].into_iter().filter_map(|end| {
+            let values = samples.iter().filter_map(|(pointer, values)| Some((*pointer, end(values)?)));
+            with(document, registry, values).ok()
+        });
+        ends.collect()
+    }
+
     /// Returns the scenario for a seed, and a description of the drawn values.
     ///
     /// # Errors
@@ -142,7 +155,7 @@ fn with<'a>(
 }
 
 /// Reads the scenario with the values that are written in the document. The error has the sentences of all its problems.
-fn read(document: &Document, registry: &Registry) -> Result<Scenario, String> {
+pub(crate) fn read(document: &Document, registry: &Registry) -> Result<Scenario, String> {
     let says =
         |problems: Problems| problems.iter().map(|problem| problem.says.clone()).collect::<Vec<_>>().join("; ");
     Scenario::read_base(document, registry).map(|base| base.scenario).map_err(says)

@@ -9,6 +9,7 @@ use partita_host::{End, Point};
 use partita_kernel::Gather;
 
 use crate::format::chaos::CHAOS;
+use crate::model::deep::DeepRun;
 use crate::model::memory;
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
@@ -61,6 +62,9 @@ pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     let FinishedRun { scenario, simulation, faults, ended_early, .. } = run;
     let in_epilogue = end_of_epilogue(run).filter(|end| matches!(end, End::Panic { .. } | End::EndlessLoop { .. }));
     let mut findings: Vec<_> = ended_early.iter().chain(in_epilogue).map(|end| early_end(end, run)).collect();
+    if let Some(deep) = scenario.deep_run {
+        findings.extend(vacuous_search(scenario, deep));
+    }
 
     let must_touch = |fault: &&FaultReport| !fault.may_miss && fault.nemesis.is_none();
     findings.extend(faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(idle_fault));
@@ -71,6 +75,30 @@ pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
         simulation.maybes().filter(|(name, point)| point.taken == 0 && has_to_be_taken(name)).map(idle_point),
     );
     findings
+}
+
+/// Returns the finding of a deep run that had no fault to draw, or nothing to check.
+fn vacuous_search(scenario: &Scenario, deep: DeepRun) -> Option<Finding> {
+    if !deep.has_tolerated_fault {
+        let says = "The deep search has no fault to draw, because the kinds of its services tolerate none. Declare the faults to \
+                    test in `Protocol::tolerates`.";
+        return Some(Finding::inconclusive("no tolerated fault", says).of_check(
+            "touched",
+            Phase::Always,
+            "a fault to draw",
+        ));
+    }
+
+    let says = "The deep search has nothing to check: the file expects nothing of safety or liveness, and no kind promises anything \
+                that its clients test. Add an expectation such as \"lost_writes\" to \"always\", or declare `Protocol::promises`.";
+    let finding = || {
+        Finding::inconclusive("nothing was judged", says).of_check(
+            "hypothesis",
+            Phase::Always,
+            "at least one expectation",
+        )
+    };
+    scenario.hypothesis.clauses().is_empty().then(finding)
 }
 
 /// Returns the finding of a complete run that had nothing to judge.
@@ -168,8 +196,9 @@ fn idle_fault(fault: &FaultReport) -> Finding {
 
 /// Returns the findings on nemeses whose faults all had no effect. A single fault of a nemesis may miss.
 fn idle_nemeses(scenario: &Scenario, faults: &[&FaultReport]) -> Vec<Finding> {
-    let nemeses = scenario.nemeses.iter().map(|generator| (generator.nemesis.name.as_str(), 0));
-    // A swarm may leave every family out.
+    let nemeses =
+        scenario.nemeses.iter().filter(|_| scenario.deep_run.is_none()).map(|it| (it.nemesis.name.as_str(), 0));
+    // A swarm may leave every family out, and the cues of a deep recipe may never come.
     let chaos = scenario.chaos.as_ref().filter(|chaos| !chaos.is_swarm).map(|_| (CHAOS, 0));
     let mut touched: BTreeMap<&str, u64> = nemeses.chain(chaos).gather();
     for fault in faults {

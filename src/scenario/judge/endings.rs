@@ -92,8 +92,7 @@ pub(super) fn cut_short(run: &FinishedRun<'_>) -> Text {
 
 /// Names a `settle` after which the first part of the epilogue changed no object any more.
 pub(super) fn sufficient_settle(run: &FinishedRun<'_>) -> Text {
-    let longer =
-        run.scenario.settle + run.ending.epilogue.as_ref().map_or(Span::ZERO, |epilogue| epilogue.stable_after);
+    let longer = run.settle + run.ending.epilogue.as_ref().map_or(Span::ZERO, |epilogue| epilogue.stable_after);
     text!(
         "They agreed after the run: a `settle` of {} suffices.",
         Span::from_millis(longer.as_nanos().div_ceil(1_000_000))

@@ -20,6 +20,8 @@ pub(crate) struct Descriptor {
     pub(crate) per_endpoint: PerEndpoint,
     /// Whether the limit applies to each replica, and not to their mean.
     pub(crate) is_per_replica: bool,
+    /// Whether its limit was chosen for the load and the faults of its file, so that the deep search sets it aside.
+    pub(crate) depends_on_load: bool,
     pub(crate) needs: Needs,
     pub(crate) judged_by: JudgedBy,
 }
@@ -93,6 +95,7 @@ impl Descriptor {
             has_phases: true,
             per_endpoint: PerEndpoint::Always,
             is_per_replica: false,
+            depends_on_load: true,
             needs: Needs { load: true, ..Needs::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
         }
@@ -122,6 +125,26 @@ pub(crate) const fn is_of_final_state(expectation: &Expectation) -> bool {
 /// Whether the epilogue of a run can change the verdict on an expectation.
 pub(crate) const fn reads_epilogue(expectation: &Expectation) -> bool {
     is_of_final_state(expectation) || matches!(expectation, Expectation::Invariants)
+}
+
+/// A limit of zero is a rule. Any other count, such as ten lost writes, is exceeded by enough load and faults.
+fn depends_on_load(expectation: &Expectation) -> bool {
+    use Expectation::{
+        Age, ConflictingReads, Doubled, LostWrites, Queue, Resurrected, StaleReads, TVisibility, VersionsBehind,
+    };
+    match expectation {
+        LostWrites { at_most }
+        | StaleReads { at_most }
+        | VersionsBehind { at_most }
+        | Resurrected { at_most }
+        | ConflictingReads { at_most }
+        | Doubled { at_most } => *at_most > 0,
+        Queue(limits) => [limits.lost, limits.duplicated, limits.reordered, limits.redelivered, limits.unexpected]
+            .iter()
+            .any(|limit| (1..u64::MAX).contains(limit)),
+        Age { .. } | TVisibility { .. } => true,
+        _ => expectation.is_of_load(),
+    }
 }
 
 impl JudgedBy {
@@ -174,6 +197,7 @@ impl From<&Expectation> for Descriptor {
             has_phases: true,
             per_endpoint,
             is_per_replica: false,
+            depends_on_load: depends_on_load(expectation),
             needs,
             judged_by,
         }

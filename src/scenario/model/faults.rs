@@ -1,6 +1,6 @@
 //! The faults that a run draws from its seed, and the faults that heal after its load.
 
-use partita_fault::Nemesis;
+use partita_fault::{Nemesis, Reaction};
 use partita_host::NodeId;
 use partita_kernel::Time;
 use partita_store::Crashes;
@@ -20,6 +20,8 @@ pub(crate) struct Generator {
     pub(crate) over_by: Time,
     /// The clients whose load its faults may multiply; empty for all families but `surge`.
     pub(crate) surged: Vec<NodeId>,
+    /// The event that each of its faults waits for. Only the deep search sets one.
+    pub(crate) reaction: Option<Reaction>,
 }
 
 /// The generated faults of a scenario.
@@ -29,6 +31,8 @@ pub(crate) struct Chaos {
     /// calm up to the level. Otherwise every family is enabled at the level.
     pub(crate) is_swarm: bool,
     pub(crate) level: Intensity,
+    /// Whether the seed draws a recipe of the deep search, of which a swarm at this level is one.
+    pub(crate) is_deep: bool,
     /// The services that get faults; all if it is empty.
     pub(crate) services: Vec<String>,
     /// The factor on the length of each fault, and on the times within it.
@@ -36,6 +40,10 @@ pub(crate) struct Chaos {
 }
 
 impl Chaos {
+    /// The deep search in all services.
+    pub(crate) const DEEP: Self =
+        Self { is_swarm: true, level: Intensity::Harsh, is_deep: true, services: Vec::new(), time_factor: 1.0 };
+
     /// Whether a service gets faults.
     pub(crate) fn targets(&self, service: &str) -> bool {
         self.services.is_empty() || self.services.iter().any(|name| name == service)

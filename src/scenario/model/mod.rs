@@ -6,6 +6,7 @@ pub(crate) mod client;
 pub(crate) mod connections;
 pub(crate) mod consumers;
 pub(crate) mod controls;
+pub(crate) mod deep;
 pub(crate) mod deployable;
 pub(crate) mod descriptor;
 pub(crate) mod expected_verdict;

@@ -187,7 +187,7 @@ impl Registry {
         );
         let own = name.to_owned();
         let settings = object(read).map(move |judge| {
-            let mut descriptor = Descriptor::new(&own, judge);
+            let mut descriptor = Descriptor { depends_on_load: false, ..Descriptor::new(&own, judge) };
             descriptor.needs.notes = true;
             descriptor
         });

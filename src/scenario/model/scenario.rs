@@ -14,6 +14,7 @@ use partita_store::{Declaration, HealthChecks};
 
 use crate::model::client::WrittenClient;
 use crate::model::controls::Control;
+use crate::model::deep::{DeepRun, DeepSearch};
 use crate::model::deployable::Deployable;
 use crate::model::descriptor::JudgedBy;
 use crate::model::expected_verdict::ExpectedVerdict;
@@ -98,6 +99,10 @@ pub struct Scenario {
     pub(crate) kinds: Services,
     /// The file, if a seed draws some of its values.
     pub(crate) varied: Option<Varied>,
+    /// The search from which a seed draws the scenario of its run, under `"swarm": "deep"`.
+    pub(crate) deep: Option<Arc<DeepSearch>>,
+    /// Present if a deep search has drawn this scenario.
+    pub(crate) deep_run: Option<DeepRun>,
     /// The points of `Context::maybe` that are switched on.
     pub(crate) points: Vec<Switch>,
     /// A flag that cancels the scenario's runs when it is set.

@@ -6,7 +6,7 @@ use partita_check::finding::Text;
 use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, NodeSet, Simulation, SpanTrees};
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 use partita_load::{History, Recording};
 
 use crate::model::observations::BatchProgress;
@@ -26,6 +26,8 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) scenario: &'a Scenario,
     pub(crate) seed: u64,
     pub(crate) draws: Draws,
+    /// The scenario's `settle`, with the grace of a deep run.
+    pub(crate) settle: Span,
     /// Why the run ended early, if it did.
     pub(crate) ended_early: Option<End>,
     /// The nodes in their final state, with the host's measures.
@@ -106,6 +108,7 @@ impl<'a> FinishedRun<'a> {
             figures: OnceCell::new(),
             seed: active.seed,
             draws: active.draws,
+            settle: active.settle,
             excess: active.excess,
             frozen: active.frozen,
             life_cycles: active.life_cycles,

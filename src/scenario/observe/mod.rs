@@ -6,6 +6,7 @@ pub(crate) mod demand;
 pub(crate) mod elections;
 pub(crate) mod endpoints;
 pub(crate) mod evidence;
+pub(crate) mod exposure;
 pub(crate) mod figures;
 pub(crate) mod finished;
 pub(crate) mod gauges;

@@ -10,7 +10,7 @@ use partita_kernel::Gather;
 use partita_load::ScriptedOperation;
 
 use crate::format::clients::BATCH;
-use crate::format::faults::explicit;
+use crate::format::faults::{explicit, is_of};
 use crate::observe::finished::FinishedRun;
 use crate::observe::outcome::Run;
 use crate::run::active::Draws;
@@ -25,11 +25,16 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     // The schema path is relative to the original file, and the resolved file is stored elsewhere.
     resolved.as_object_mut().and_then(|resolved| resolved.shift_remove("$schema"));
     resolved["seed"] = json!(seed);
+    if run.settle != scenario.settle {
+        resolved["settle"] = json!(run.settle.to_string());
+    }
     let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
-    let mut generated = plan.faults.iter().skip(scenario.plan.faults.len());
+    let mut generated = plan.faults.iter().skip(scenario.plan.faults.len()).peekable();
     for (number, (generator, count)) in counts.iter().enumerate() {
-        let entries: Vec<_> = generated.by_ref().take(*count).map(|fault| generator.entry(fault)).collect();
-        if *count > 0 && number < scenario.nemeses.len() {
+        // The faults whose cues never came are missing.
+        let own = std::iter::from_fn(|| generated.next_if(|fault| is_of(&fault.id, &generator.nemesis.name)));
+        let entries: Vec<_> = own.take(*count).map(|fault| generator.entry(fault)).collect();
+        if (*count > 0 || scenario.deep_run.is_some()) && number < scenario.nemeses.len() {
             resolved["nemesis"].as_object_mut().and_then(|nemeses| nemeses.shift_remove(&generator.nemesis.name));
         }
         resolved["faults"].as_array_mut().into_iter().for_each(|faults| faults.extend(entries.iter().cloned()));

@@ -10,6 +10,7 @@ use partita_kernel::Time;
 use partita_load::History;
 
 use crate::explain::findings::ExplainedFinding;
+use crate::observe::exposure::Exposure;
 use crate::observe::outcome::Run;
 
 /// The results of a run that only Partita's own reports and searches read.
@@ -23,6 +24,8 @@ pub struct RunDetails {
     pub epilogue_events: u64,
     /// Whether something was still open, but the scenario was run [for other checks](crate::Scenario::for_checks).
     pub has_skipped_epilogue: bool,
+    /// How hard the run has tested its system. Only a deep run counts more than whether it was starved.
+    pub exposure: Exposure,
     /// The span trees of the requests, if the run kept its trace.
     pub spans: Option<SpanTrees>,
     /// The note that says where the slowest requests spent their time. Short reports leave it out.
@@ -54,6 +57,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     expectations: Vec::new(),
     epilogue_events: 0,
     has_skipped_epilogue: false,
+    exposure: Exposure::NONE,
     spans: None,
     latency_note: None,
     mistakes: Vec::new(),

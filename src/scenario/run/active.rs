@@ -19,6 +19,7 @@ use crate::model::scenario::Scenario;
 use crate::run::clients::client_settings;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
+use crate::run::grace::Grace;
 use crate::run::life_cycles::LifeCycles;
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
@@ -33,24 +34,6 @@ const END_OF_RECOVERY: u64 = 2;
 const END_OF_DRAIN: u64 = 3;
 
 impl Scenario {
-    /// Returns the scenario with the values that a seed draws, and their description; `None` if it draws none.
-    pub(crate) fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
-        let drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
-        Ok(drawn.map(|(scenario, description)| {
-            let cleared_faults = self.cleared_faults.clone();
-            (
-                Self {
-                    cancelled: self.cancelled,
-                    cleared_faults,
-                    is_changed: self.is_changed,
-                    skips_epilogue: self.skips_epilogue,
-                    ..scenario
-                },
-                description,
-            )
-        }))
-    }
-
     /// Starts a run of the scenario without drawing its varied values. `drawn` describes the values that the seed has already
     /// drawn.
     pub(crate) fn start_run(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
@@ -90,6 +73,10 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) recovery: Option<Recovery>,
     /// Compares the replicas while clients probe for liveness. The settling stage then continues with this state.
     comparison: Option<Box<Settling>>,
+    /// The wait for elections and backlogs, before the scenario's `settle` begins to count.
+    grace: Option<Box<Grace>>,
+    /// The scenario's `settle`, with the grace that the run has had.
+    pub(crate) settle: Span,
     /// The replicas that `heal` has stopped because they are outside the core.
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
@@ -177,6 +164,12 @@ impl<'a> ActiveRun<'a> {
             .muting(&scenario.muted)
             .never_healing(&scenario.permanent)
             .exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
+        let mut first = scenario.plan.faults.len();
+        for (generator, count) in &generated {
+            generator.reaction.iter().for_each(|it| injector.react(first..first + count, it, generator.nemesis.stop));
+            first += count;
+        }
+
         let end = Time::ZERO + scenario.duration;
         let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
         simulation.plan_periods(&window_ends, scenario.hypothesis.within);
@@ -202,6 +195,8 @@ impl<'a> ActiveRun<'a> {
             drain_deadline: scenario.drain_deadline(),
             recovery: None,
             comparison: None,
+            grace: None,
+            settle: scenario.settle,
             frozen: Vec::new(),
             life_cycles,
             excess,
@@ -310,10 +305,15 @@ impl<'a> ActiveRun<'a> {
     pub(crate) fn next_step(&mut self) -> Step {
         match (&mut self.stage, &mut self.comparison) {
             (RunStage::Settling(settling), _) | (RunStage::Recovery(_), Some(settling)) => {
-                if let Some(step) = self.simulation.run_until(settling.next_look()) {
-                    return step;
+                let look = settling.next_look();
+                match self.simulation.run_until(look) {
+                    // The end of the run is not scheduled before the grace is over.
+                    Some(Step::Ended(End::Quiet)) if self.grace.is_some() => {}
+                    Some(step) => return step,
+                    None => {}
                 }
                 settling.look(self.scenario, &self.simulation);
+                self.follow_grace(look);
                 Step::Ran
             }
             (RunStage::Load, _) if self.simulation.now() >= Time::ZERO + self.scenario.duration => self.drain(),
@@ -372,11 +372,26 @@ impl<'a> ActiveRun<'a> {
         if let RunStage::Recovery(probing) = std::mem::replace(&mut self.stage, settling) {
             self.recovery = Some(probing.finish(self.scenario, &self.simulation, &self.reach));
         }
-        self.schedule_end();
+
+        let lost = || lost_machines(self.scenario, &self.injector.report(&self.simulation));
+        self.grace = Grace::begin(self.scenario, &self.simulation, lost).map(Box::new);
+        if self.grace.is_none() {
+            self.schedule_end();
+        }
+    }
+
+    /// Schedules the end of the run once the grace is over.
+    fn follow_grace(&mut self, now: Time) {
+        let Some(grace) = &mut self.grace else { return };
+        let Some(length) = grace.length_if_over(self.scenario, &mut self.simulation, now) else { return };
+
+        self.settle = self.settle + length;
+        self.simulation.schedule_token(grace.start + self.settle, class::CHECK, END_OF_RUN);
+        self.grace = None;
     }
 
     fn schedule_end(&mut self) {
-        let end = self.simulation.now() + self.scenario.settle;
+        let end = self.simulation.now() + self.settle;
         self.simulation.schedule_token(end, class::CHECK, END_OF_RUN);
     }
 

@@ -93,6 +93,7 @@ pub(crate) type AwaitedServices<'a> = &'a dyn Fn(&SystemState) -> BTreeSet<Servi
 /// An epilogue in progress.
 pub(crate) struct ActiveEpilogue<'a> {
     pub(crate) scenario: &'a Scenario,
+    pub(crate) settle: Span,
     pub(crate) simulation: Simulation,
     pub(crate) injector: Injector,
     pub(crate) life_cycles: LifeCycles,
@@ -232,7 +233,7 @@ impl ActiveEpilogue<'_> {
             at_stores: self
                 .simulation
                 .longest_pending_wait(&stores)
-                .max(scenario.settle)
+                .max(self.settle)
                 .clamp(known.at_stores, LONGEST_BOUND),
             upstream: self.simulation.longest_pending_wait(&others).clamp(known.upstream, LONGEST_BOUND),
             session: session.min(LONGEST_BOUND),

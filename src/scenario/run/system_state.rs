@@ -12,6 +12,7 @@ use crate::model::scenario::Scenario;
 /// The key, version and value of each object on a replica.
 pub(crate) type Entries = Vec<(Key, u64, Value)>;
 
+#[derive(Clone)]
 pub(crate) struct SystemState {
     pub(crate) at: Time,
     /// The replicas of each service.
@@ -20,7 +21,7 @@ pub(crate) struct SystemState {
     pub(crate) unsettled: Vec<ServiceIndex>,
 }
 
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct ReplicaState {
     pub(crate) node: NodeId,
     pub(crate) process: ProcessState,
@@ -45,7 +46,7 @@ pub(crate) enum ProcessState {
 }
 
 /// A request that a replica has acknowledged and not yet passed on: a message, a write behind a cache, or a hint.
-#[derive(PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct HeldRequest {
     /// The consumer group that still has to process the request.
     pub(crate) group: Option<Arc<str>>,

@@ -19,13 +19,11 @@ pub(crate) struct WrittenChaos {
 
 /// Reads the fields `chaos` and `swarm`. A scenario may have at most one of them.
 pub(crate) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
-    let everywhere =
-        |is_swarm| level().map(move |level| Chaos { is_swarm, level, services: Vec::new(), time_factor: 1.0 });
     let doc = "Every family of faults that the services tolerate, at this level.";
-    let preset = fields.maybe("chaos", doc, either(everywhere(false), object(preset)));
+    let preset = fields.maybe("chaos", doc, either(levels(false), object(preset)));
     let doc = "A random subset of these families, each with a random intensity up to this level, and other values \
-     of the file; cannot be combined with `chaos`.";
-    let swarm = fields.maybe("swarm", doc, either(everywhere(true).map(|it| (Some(it), Vec::new())), object(swarm)));
+     of the file; or `deep`, the search of `partita hunt`. Cannot be combined with `chaos`.";
+    let swarm = fields.maybe("swarm", doc, either(levels(true).map(|it| (Some(it), Vec::new())), object(swarm)));
     let (preset, swarm) = (preset.flatten(), swarm.flatten());
     if preset.is_some() && swarm.is_some() {
         fields.refuse("swarm", "a scenario has \"chaos\" or a \"swarm\", not both");
@@ -35,14 +33,15 @@ pub(crate) fn chaos(fields: &mut Fields<'_>) -> WrittenChaos {
 }
 
 fn preset(fields: &mut Fields<'_>) -> Option<Chaos> {
-    let level = fields.required("level", "The intensity of the faults.", level());
+    let level = fields.required("level", "The intensity of the faults.", levels(false));
     let (services, time_factor) = scope(fields)?;
     let (services, time_factor) = (services.unwrap_or_default(), time_factor.unwrap_or(1.0));
-    Some(Chaos { is_swarm: false, level: level?, services, time_factor })
+    Some(Chaos { services, time_factor, ..level? })
 }
 
 fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Chaos>, WrittenVariation)> {
-    let level = fields.maybe("level", "The highest intensity of the faults; without it there are none.", level());
+    let level =
+        fields.maybe("level", "The highest intensity of the faults; without it there are none.", levels(true));
     let scope = scope(fields);
     let doc = "Values of the file that the seed draws, by JSON Pointer: one of a list, or a number from a range on \
                a logarithmic scale. Not `/seed`, `/version`, `/swarm` or `/sweep`.";
@@ -53,20 +52,23 @@ fn swarm(fields: &mut Fields<'_>) -> Option<(Option<Chaos>, WrittenVariation)> {
         fields.refuse(field, "a swarm without a \"level\" has no faults: add one, such as \"level\": \"harsh\"");
     }
     let (services, time_factor) = (services.unwrap_or_default(), time_factor.unwrap_or(1.0));
-    Some((level.map(|level| Chaos { is_swarm: true, level, services, time_factor }), vary?))
+    Some((level.map(|level| Chaos { services, time_factor, ..level }), vary?))
 }
 
 /// Reads the fields `of` and `time_factor`.
 fn scope(fields: &mut Fields<'_>) -> Option<(Option<Vec<String>>, Option<f64>)> {
     let services = either(service_name().map(|name| vec![name]), non_empty_list(service_name()));
     let services = fields.maybe("of", "The services that get faults, with their clients; by default all.", services);
-    let doc = "Multiplies the length of each fault and the times within it, but not the interval between faults; by default 1.";
+    let doc = "Multiplies the length of each fault and the times within it, but not the interval between faults; under `deep`, the time scales. By default 1.";
     let time_factor = fields.maybe("time_factor", doc, number(0.01..=1_000.0));
     Some((services?, time_factor?))
 }
 
-fn level() -> Shape<Intensity> {
-    one_of([("calm", Intensity::Calm), ("realistic", Intensity::Realistic), ("harsh", Intensity::Harsh)])
+/// Reads a level as its preset for all services.
+fn levels(is_swarm: bool) -> Shape<Chaos> {
+    let usual = [Intensity::Calm, Intensity::Realistic, Intensity::Harsh];
+    let usual = usual.map(|level| (name(level), Chaos { is_swarm, level, is_deep: false, ..Chaos::DEEP }));
+    one_of(usual.into_iter().chain(is_swarm.then_some(("deep", Chaos::DEEP))))
 }
 
 impl Chaos {

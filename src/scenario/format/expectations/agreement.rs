@@ -49,6 +49,7 @@ fn descriptor(name: &str, comparison: StoreComparison) -> Descriptor {
         has_phases: comparison.is_by_operation,
         is_per_replica: false,
         per_endpoint: if comparison.is_by_operation { PerEndpoint::Always } else { PerEndpoint::Never },
+        depends_on_load: false,
         needs: Needs::default(),
         judged_by: JudgedBy::Stores(comparison),
     }

@@ -1,0 +1,347 @@
+//! `partita hunt`: the search for a failure that nobody has written into the file.
+
+use std::ops::Range;
+use std::path::PathBuf;
+use std::sync::atomic::Ordering;
+use std::time::Duration;
+
+use clap::Args;
+use indicatif::{ProgressBar, ProgressStyle};
+use serde_json::{Value, json};
+
+use crate::check::{Verdict, counted};
+use crate::explore::{CorpusEntry, Hunt, Shrunk, check_determinism};
+use crate::kernel::Span;
+use crate::report::{HuntReport, failed_story, integer, labelled_line, other_run_note, shell_word, shrunk_steps};
+use crate::scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
+
+use super::destinations::{self, Destination};
+use super::ending::{INTERRUPTED, TimeLimit, interrupted, never_cancelled};
+use super::many::{self, Jobs};
+use super::nondeterminism::{self, DivergentRuns};
+use super::output::{CommandError, Output, OutputFormat};
+use super::timed::quietly;
+use super::{corpus, files, shrink, writing};
+
+/// The number of seeds, unless `--seeds` or `--time` sets the budget.
+const SEEDS: u64 = 2_000;
+
+/// Searches for a failure under faults and loads that it draws itself.
+///
+/// The file needs no faults. Each seed draws those that the services tolerate, and is judged for safety, invariants, panics and
+/// liveness after healing. The first failure is repeated, shrunk and told as a story. Exit code: 0 if none is found; 1 if one is; 3 if
+/// most runs are inconclusive; 4 if two runs of a seed differ; 130 if interrupted, with the failure so far.
+#[derive(Args)]
+pub(super) struct HuntArguments {
+    /// A scenario file, the name of a bundled scenario, or - for standard input.
+    #[arg(value_name = "FILE|NAME")]
+    scenario: String,
+    /// The seeds, without the end; by default 0..2000, or as many as fit into --time.
+    #[arg(long, value_name = "A..B", value_parser = many::seeds)]
+    seeds: Option<Range<u64>>,
+    /// Starts no further seed after this time, such as 60s. A failure is still shrunk.
+    #[arg(long, value_name = "DURATION", value_parser = shrink::duration)]
+    time: Option<Span>,
+    /// Overrides a value of the scenario, such as '/network/loss="5%"', or a parameter, such as rate=80/s. May be repeated.
+    #[arg(long = "set", value_name = "/POINTER=JSON")]
+    changes: Vec<String>,
+    /// Writes the failure as a scenario file, which `run` repeats.
+    #[arg(long, value_name = "BUG.json")]
+    out: Option<PathBuf>,
+    /// Adds the failure to this corpus, as it was found and as it was shrunk.
+    #[arg(long, value_name = "FILE")]
+    corpus: Option<PathBuf>,
+    /// Reports the failure as it was found.
+    #[arg(long)]
+    no_shrink: bool,
+    #[command(flatten)]
+    parallel: Jobs,
+    /// The output format.
+    #[arg(long, value_enum, default_value = "human")]
+    format: OutputFormat,
+}
+
+/// A failure that has been repeated.
+struct Catch {
+    original: Run,
+    shrunk: Option<Shrunk>,
+}
+
+impl Catch {
+    fn file(&self) -> &Value {
+        self.shrunk.as_ref().map_or(&self.original.resolved, |shrunk| &shrunk.scenario)
+    }
+
+    fn story(&self) -> String {
+        match &self.shrunk {
+            Some(shrunk) => shrunk_steps(&shrunk.run) + &other_run_note(shrunk, self.original.seed),
+            None => failed_story(&self.original),
+        }
+    }
+}
+
+pub(super) fn hunt(
+    registry: &Registry,
+    arguments: &HuntArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let scenario = files::scenario(registry, &arguments.scenario, &arguments.changes)?.under_deep_search(registry);
+    output.warn(&scenario.warnings);
+    arguments.check_destinations()?;
+
+    let (hunt, elapsed) = search(&scenario, arguments)?;
+    let mut outcome = HuntOutcome {
+        arguments,
+        report: HuntReport { scenario: &scenario, hunt: &hunt },
+        elapsed,
+        catch: None,
+        doubt: None,
+    };
+
+    // A hunt that finds nothing repeats one seed too, because a nondeterministic node makes its result worthless.
+    let repeated = match &hunt.found {
+        // The failure is kept even after an interrupt.
+        Some((seed, _)) => Some((scenario.clone().cancelled_by(never_cancelled()), *seed)),
+        None if hunt.runs == 0 || interrupted().load(Ordering::Relaxed) => None,
+        None => Some((
+            scenario.clone(),
+            hunt.inconclusive_seed.filter(|_| hunt.is_inconclusive()).unwrap_or(arguments.seeds().start),
+        )),
+    };
+
+    match repeated.map(|(scenario, seed)| crate::explore::quietly(|| check_determinism(&scenario, seed))) {
+        Some(Ok((mut run, second, Some(difference)))) => {
+            run.verdict = Verdict::Nondeterministic;
+            let runs = DivergentRuns {
+                name: &arguments.scenario,
+                changes: &arguments.changes,
+                runs: [&run, &second],
+                found: &difference,
+            };
+            return Ok(nondeterminism::report(runs, None, arguments.format, output));
+        }
+        Some(Ok((run, ..))) if hunt.found.is_some() => {
+            outcome.catch = Some(keep(registry, &scenario, run, arguments, output)?)
+        }
+        Some(Ok((run, ..))) => outcome.doubt = hunt.is_inconclusive().then_some(run),
+        None | Some(Err(RunError::Cancelled)) => {}
+        Some(Err(error)) => return Err(CommandError::usage(format!("error: this scenario cannot run: {error}"))),
+    }
+
+    let text = match arguments.format {
+        OutputFormat::Json => format!("{:#}\n", outcome.document()),
+        OutputFormat::Human => outcome.text(&output.program, output.width),
+    };
+    output.say(&text);
+
+    if interrupted().load(Ordering::Relaxed) {
+        output.hint("interrupted: this is the result so far");
+        return Ok(INTERRUPTED);
+    }
+    Ok(outcome.verdict().exit_code())
+}
+
+impl HuntArguments {
+    fn seeds(&self) -> Range<u64> {
+        self.seeds.clone().unwrap_or(0..if self.time.is_some() { u64::MAX } else { SEEDS })
+    }
+
+    fn check_destinations(&self) -> Result<(), CommandError> {
+        let out = self.out.iter().map(|path| Destination::scenario("--out", path));
+        let corpus = self.corpus.iter().map(|path| Destination::corpus("--corpus", path));
+        destinations::check_all(out.chain(corpus), None, &|_| false)?;
+        self.corpus.iter().try_for_each(|path| corpus::check_entries(path))
+    }
+
+    /// Returns this command for other seeds.
+    fn command(&self, program: &str, seeds: &Range<u64>) -> String {
+        let seeds = format!("{}..{}", seeds.start, seeds.end);
+        let changes = self.changes.iter().flat_map(|change| ["--set", change]);
+        let words = [program, "hunt", &self.scenario].into_iter().chain(changes).chain(["--seeds", &seeds]);
+        words.map(shell_word).collect::<Vec<_>>().join(" ")
+    }
+}
+
+fn search(scenario: &Scenario, arguments: &HuntArguments) -> Result<(Hunt, Duration), CommandError> {
+    let time = TimeLimit::new(arguments.time);
+    let scenario = scenario.clone().cancelled_by(time.cancelled());
+    let seeds = arguments.seeds();
+
+    // The bar draws nothing unless the standard error is a terminal.
+    let template = if arguments.time.is_some() {
+        "{spinner} {pos} seeds in {elapsed}; {msg}"
+    } else {
+        "{bar:30} {pos}/{len} seeds, {eta} left; {msg}"
+    };
+    let bar = ProgressBar::new(seeds.end - seeds.start)
+        .with_style(ProgressStyle::with_template(template).expect("the template is right"));
+    let watch = |hunt: &Hunt| {
+        bar.set_position(hunt.runs);
+        bar.set_message(counted(hunt.exposure.faults, "fault"));
+    };
+
+    let result = quietly(|| Hunt::run(&scenario, seeds, arguments.parallel.count(), &|| time.is_over(), watch));
+    bar.finish_and_clear();
+    result
+}
+
+/// Shrinks a failure, and writes it wherever the user wants it.
+fn keep(
+    registry: &Registry,
+    scenario: &Scenario,
+    original: Run,
+    arguments: &HuntArguments,
+    output: &mut Output<'_>,
+) -> Result<Catch, CommandError> {
+    if Hunt::failure_of(&original).is_none() {
+        let says = format!(
+            "error: seed {} failed once, but not when it was repeated: a node is nondeterministic",
+            original.seed
+        );
+        return Err(CommandError::usage(says));
+    }
+    let mut catch = Catch { original, shrunk: None };
+
+    if !arguments.no_shrink && !interrupted().load(Ordering::Relaxed) {
+        // A second interrupt ends the process at once, so the failure is saved before it is shrunk.
+        if let Some(path) = arguments.out.as_ref().filter(|path| !writing::is_stream(path)) {
+            output.written(writing::write(path, format!("{:#}\n", catch.file()).as_bytes()));
+        }
+        match shrink::with_progress(registry, scenario, catch.original.seed) {
+            Ok(shrunk) => catch.shrunk = Some(shrunk),
+            Err(error) => output.hint(&format!("seed {} cannot be shrunk: {error}", catch.original.seed)),
+        }
+    }
+
+    if let Some(path) = &arguments.out {
+        output.written(writing::write(path, format!("{:#}\n", catch.file()).as_bytes()));
+    }
+    if let Some(path) = &arguments.corpus {
+        let files =
+            [&catch.original.resolved].into_iter().chain(catch.shrunk.as_ref().map(|shrunk| &shrunk.scenario));
+        let entries: Result<Vec<_>, _> =
+            files.map(|file| corpus_entry(registry, &arguments.scenario, file)).collect();
+        let added = entries.and_then(|entries| corpus::add(path, |_| entries, output));
+        output.written(added);
+    }
+    Ok(catch)
+}
+
+/// The entry has the resolved scenario, so that it stays the same run when the search draws other recipes.
+fn corpus_entry(registry: &Registry, name: &str, file: &Value) -> Result<CorpusEntry, CommandError> {
+    let read = Document::from_value(name, file).and_then(|document| Scenario::read(&document, registry));
+    let scenario = read.map_err(|problems| CommandError::Problems(Box::new(problems)))?;
+    let (run, _) = quietly(|| scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }))?;
+    Ok(CorpusEntry::of_run(name, &scenario, &run))
+}
+
+struct HuntOutcome<'a> {
+    arguments: &'a HuntArguments,
+    report: HuntReport<'a>,
+    elapsed: Duration,
+    catch: Option<Catch>,
+    /// One of the inconclusive runs, if they decide the hunt.
+    doubt: Option<Run>,
+}
+
+impl HuntOutcome<'_> {
+    fn verdict(&self) -> Verdict {
+        match &self.catch {
+            Some(catch) => catch.original.verdict,
+            None if self.report.hunt.is_inconclusive() => Verdict::Inconclusive,
+            None => Verdict::Holds,
+        }
+    }
+
+    fn text(&self, program: &str, width: usize) -> String {
+        let hunt = self.report.hunt;
+        let seconds = format!("{:.1}s", self.elapsed.as_secs_f64());
+        let Some((catch, (seed, failure))) = self.catch.as_ref().zip(hunt.found.as_ref()) else {
+            return self.text_without_failure(program, width, &seconds);
+        };
+
+        let anomaly = failure.anomaly.as_ref().map(|anomaly| format!(" ({anomaly})")).unwrap_or_default();
+        let size = catch.shrunk.as_ref().map(|Shrunk { after, .. }| {
+            format!(
+                "; shrunk to {} and {}",
+                counted(after.faults + after.messages, "fault"),
+                counted(after.operations, "operation")
+            )
+        });
+        let head = format!(
+            "REFUTED ({})  {}{anomaly}, under seed {seed}, after {seconds}{}",
+            failure.class,
+            failure.name(),
+            size.unwrap_or_default()
+        );
+
+        let next = match &self.arguments.out {
+            Some(path) => {
+                let run = format!(
+                    "{} run {}",
+                    shell_word(program),
+                    shell_word(&files::operand(&path.display().to_string()))
+                );
+                format!("again:    {run}")
+            }
+            None => format!("keep:     {} --out bug.json", self.arguments.command(program, &(*seed..seed + 1))),
+        };
+        format!("{head}\n\n{}\n{next}\n", catch.story().trim_start_matches('\n'))
+    }
+
+    fn text_without_failure(&self, program: &str, width: usize, seconds: &str) -> String {
+        let hunt = self.report.hunt;
+        let seeds = counted(hunt.runs, "seed");
+        let mut text = match self.verdict() {
+            _ if hunt.runs == 0 => return format!("INCONCLUSIVE  No run had ended after {seconds}.\n"),
+            Verdict::Holds => format!("HOLDS  No failure in {seeds}, after {seconds}.\n\n"),
+            _ => format!("INCONCLUSIVE  No failure in {seeds}, but too few of them tested the system.\n\n"),
+        };
+        text.extend(
+            self.report.lines().iter().map(|(label, line)| labelled_line(&format!("  {label:<15}"), line, width)),
+        );
+
+        if let Some(run) = &self.doubt {
+            for check in run.checks.iter().filter(|check| check.verdict != Verdict::Holds) {
+                text.push('\n');
+                text +=
+                    &labelled_line("  ", &format!("Seed {}, {}: {}", run.seed, check.name, check.explanation), width);
+            }
+            return text;
+        }
+
+        let end = self.arguments.seeds().start + hunt.runs;
+        let further = end..end.saturating_add(9 * hunt.runs);
+        if !further.is_empty() {
+            text += &format!("\nlonger:   {}\n", self.arguments.command(program, &further));
+        }
+        text
+    }
+
+    fn document(&self) -> Value {
+        let HuntReport { scenario, hunt } = self.report;
+        let failure = self.catch.as_ref().zip(hunt.found.as_ref()).map(|(catch, (seed, failure))| {
+            let shrunk = catch.shrunk.as_ref().map(|Shrunk { after, runs, run, .. }| {
+                json!({ "seed": integer(run.seed), "runs": runs, "faults": after.faults + after.messages, "operations": after.operations })
+            });
+            json!({
+                "seed": integer(*seed), "check": failure.name(), "class": failure.class, "anomaly": failure.anomaly,
+                "recipe": catch.original.chaos, "shrunk": shrunk, "story": catch.story(), "scenario": catch.file(),
+            })
+        });
+
+        json!({
+            "scenario": self.arguments.scenario,
+            "verdict": self.verdict().name(),
+            "runs": hunt.runs,
+            "inconclusive": hunt.inconclusive,
+            "partly_judged": hunt.partly_judged,
+            "events": hunt.events,
+            "judged": hunt.checks,
+            "set_aside": scenario.expectations_set_aside(),
+            "exposure": hunt.exposure,
+            "never_reached": self.report.unreached_paths(),
+            "failure": failure,
+        })
+    }
+}

@@ -1,0 +1,190 @@
+//! The hunt: seeds of the deep search in ascending order, up to the first failure.
+//!
+//! Results are taken in the order of their seeds, so they do not depend on the number of threads.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::mpsc;
+
+use partita_check::{Class, Verdict};
+use partita_host::End;
+use partita_scenario::{Exposure, Run, RunError, Scenario};
+
+use super::quiet::quietly;
+use super::row::Failure;
+
+/// A hunt without a check or a fault makes this many runs, which may still find a panic or a race.
+const VACUOUS_RUNS: u64 = 64;
+
+/// The result of a hunt so far.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct Hunt {
+    /// The number of runs, including the one that failed.
+    pub runs: u64,
+    /// The events of these runs and of their epilogues.
+    pub events: u64,
+    /// The number of runs that did not test all expectations.
+    pub inconclusive: u64,
+    /// The seed of one of them.
+    pub inconclusive_seed: Option<u64>,
+    /// Whether a run has met code that cannot be simulated, which ends the hunt.
+    pub is_unsupported: bool,
+    /// The number of runs that hold although a check left out something that could have changed its verdict.
+    pub partly_judged: u64,
+    /// The sums over all runs.
+    pub exposure: Exposure,
+    /// The names of the checks that were judged, in the order of their first appearance.
+    pub checks: Vec<String>,
+    /// The rare paths that some run has reached.
+    pub reached: BTreeSet<String>,
+    /// The lowest failing seed, and its failure.
+    pub found: Option<(u64, Failure)>,
+}
+
+impl Hunt {
+    /// Returns the failure of a run if a hunt looks for it. Availability and latency depend on the load, which the search has changed.
+    #[must_use]
+    pub fn failure_of(run: &Run) -> Option<Failure> {
+        let is_wanted = matches!(run.verdict, Verdict::Refuted(Class::Safety | Class::Crash | Class::Liveness));
+        Failure::of_run(run).filter(|_| is_wanted)
+    }
+
+    /// Hunts on `jobs` threads until the first failure, the last seed, or until `is_over`. `watch` sees each new result.
+    ///
+    /// # Errors
+    /// If the scenario of a seed cannot be run.
+    pub fn run(
+        scenario: &Scenario,
+        seeds: Range<u64>,
+        jobs: usize,
+        is_over: &(dyn Fn() -> bool + Sync),
+        mut watch: impl FnMut(&Self),
+    ) -> Result<Self, RunError> {
+        let next = &AtomicU64::new(seeds.start);
+        let end = &AtomicU64::new(seeds.end);
+        let (send, receive) = mpsc::channel();
+        let mut hunt = Self::default();
+        let mut waiting = BTreeMap::new();
+
+        std::thread::scope(|scope| {
+            let count = usize::try_from(seeds.end.saturating_sub(seeds.start)).unwrap_or(usize::MAX);
+            for _ in 0..jobs.min(scenario.runs_at_once()).min(count).max(1) {
+                let send = send.clone();
+                scope.spawn(move || quietly(|| work(scenario, next, end, is_over, &send)));
+            }
+            drop(send);
+
+            for (seed, result) in receive {
+                waiting.insert(seed, result);
+                while let Some(result) = waiting.remove(&(seeds.start + hunt.runs)).filter(|_| !hunt.is_decided()) {
+                    hunt.merge(result?);
+                    watch(&hunt);
+                }
+                if hunt.is_decided() {
+                    break;
+                }
+            }
+            Ok(())
+        })?;
+
+        // A cancelled run leaves a gap, and a failure behind it is still worth keeping.
+        for result in waiting.into_values() {
+            if !hunt.is_decided() {
+                hunt.merge(result?);
+            }
+        }
+        Ok(hunt)
+    }
+
+    /// Adds the next run.
+    pub fn add(&mut self, run: &Run) {
+        self.merge(Self::of(run));
+    }
+
+    /// Whether the hunt has neither found a failure nor tested its expectations in at least half of its runs.
+    #[must_use]
+    pub const fn is_inconclusive(&self) -> bool {
+        self.found.is_none() && (self.runs == 0 || self.inconclusive * 2 > self.runs || self.is_unsupported)
+    }
+
+    /// Whether further seeds are pointless: the code cannot be simulated, or many runs had no check or no fault.
+    #[must_use]
+    pub const fn is_hopeless(&self) -> bool {
+        self.is_unsupported
+            || self.runs >= VACUOUS_RUNS
+                && self.inconclusive == self.runs
+                && (self.checks.is_empty() || self.exposure.faults == 0)
+    }
+
+    const fn is_decided(&self) -> bool {
+        self.found.is_some() || self.is_hopeless()
+    }
+
+    fn of(run: &Run) -> Self {
+        let details = run.details();
+        let failure = Self::failure_of(run);
+        let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
+        let is_partial = run.verdict == Verdict::Holds && details.checks_with_decisive_omissions().next().is_some();
+
+        Self {
+            runs: 1,
+            events: run.events + details.epilogue_events,
+            inconclusive: is_inconclusive.into(),
+            inconclusive_seed: is_inconclusive.then_some(run.seed),
+            is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
+            partly_judged: is_partial.into(),
+            exposure: details.exposure,
+            checks: run
+                .checks
+                .iter()
+                .take(details.expectations.iter().sum())
+                .map(|check| check.name.clone())
+                .collect(),
+            reached: run.covered.paths.clone(),
+            found: failure.map(|failure| (run.seed, failure)),
+        }
+    }
+
+    fn merge(&mut self, next: Self) {
+        self.runs += next.runs;
+        self.events += next.events;
+        self.inconclusive += next.inconclusive;
+        self.inconclusive_seed = self.inconclusive_seed.filter(|_| !next.is_unsupported).or(next.inconclusive_seed);
+        self.is_unsupported |= next.is_unsupported;
+        self.partly_judged += next.partly_judged;
+        self.exposure += next.exposure;
+        self.reached.extend(next.reached);
+        self.found = self.found.take().or(next.found);
+
+        for check in next.checks {
+            if !self.checks.contains(&check) {
+                self.checks.push(check);
+            }
+        }
+    }
+}
+
+/// Runs the next seeds below `end`, and lowers `end` to the first that decides the hunt.
+fn work(
+    scenario: &Scenario,
+    next: &AtomicU64,
+    end: &AtomicU64,
+    is_over: &dyn Fn() -> bool,
+    results: &mpsc::Sender<(u64, Result<Hunt, RunError>)>,
+) {
+    let advance = |seed: u64| (seed < end.load(Ordering::Relaxed) && !is_over()).then(|| seed + 1);
+    while let Ok(seed) = next.fetch_update(Ordering::Relaxed, Ordering::Relaxed, advance) {
+        let result = scenario.measure(seed).map(|run| Hunt::of(&run));
+        match &result {
+            Err(RunError::Cancelled) => return,
+            Ok(hunt) if !hunt.is_decided() => {}
+            _ => _ = end.fetch_min(seed, Ordering::Relaxed),
+        }
+
+        if results.send((seed, result)).is_err() {
+            return;
+        }
+    }
+}

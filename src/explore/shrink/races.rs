@@ -1,0 +1,184 @@
+//! Shrinking of races, on which the other passes make little progress.
+//!
+//! The fate of a message depends on its number on its link, so the removal of one operation redraws all later fates, and delta
+//! debugging becomes a lottery. These passes buy cheaper tickets: they search again in shorter runs, and try large random cuts
+//! under fresh seeds. Both may end at another run that fails in the same way.
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow::{self, Break, Continue};
+
+use partita_kernel::{Draw, Span, SplitMix64};
+use partita_scenario::{RunOptions, Scenario, scripted};
+use serde_json::{Value, json};
+
+use super::edit::{SHORTEST, faults, scripts, span, span_at, with, with_scripts};
+use super::parts::idle_faults;
+use super::search::Shrinker;
+use super::times::end;
+
+/// Each pass may spend this many events for each run of the budget, so 1.5 million by default.
+const EVENTS_PER_RUN: u64 = 750;
+
+/// Reading, judging and explaining a candidate take about as long as this many events.
+const OVERHEAD: u64 = 400;
+
+/// A scenario with at most this many faults and operations is left to the other passes.
+const FEW_PARTS: usize = 8;
+
+/// The lengths of the shorter runs, in thousandths of the original.
+const SHORTER: [u64; 2] = [125, 250];
+
+pub(super) fn is_large(shrinker: &Shrinker<'_>) -> bool {
+    shrinker.size().parts() > FEW_PARTS
+}
+
+/// Runs the generators of the original at a fraction of its length under new seeds, and keeps the smallest failure.
+pub(super) fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario) -> ControlFlow<()> {
+    let events = shrinker.budget().saturating_mul(EVENTS_PER_RUN).min(MOST_EVENTS) / 4;
+    let mut seeds = SplitMix64::new(shrinker.run.seed);
+
+    for permille in SHORTER {
+        let mut short = original.shortened(permille).for_checks([shrinker.target().check.as_str()]);
+        short.settle = span_at(&shrinker.best, "/settle").unwrap_or(short.settle);
+        short.resolved["settle"] = json!(short.settle.to_string());
+        if Some(short.duration) >= span_at(&shrinker.best, "/duration") {
+            break;
+        }
+
+        let mut spent = 0;
+        let mut failures = 0;
+        while spent < events && failures < ENOUGH_FAILURES && is_large(shrinker) {
+            if shrinker.is_over() {
+                return Break(());
+            }
+            let Ok(run) = short.run(RunOptions { seed: seeds.below(SEEDS), keep_trace: false }) else { break };
+            spent += run.events + run.details().epilogue_events + OVERHEAD;
+
+            if shrinker.is_alike(&run) {
+                failures += 1;
+                shrinker.keep(|best| with(&scripted(&run), "/hypothesis", best["hypothesis"].clone()))?;
+            }
+        }
+        end(shrinker)?;
+    }
+    Continue(())
+}
+
+const MOST_EVENTS: u64 = 50_000_000;
+const ENOUGH_FAILURES: u64 = 4;
+
+/// New seeds are below this number, so that people can type them.
+const SEEDS: u64 = 1_000_000;
+
+#[derive(Clone, Copy)]
+enum Move {
+    RemovePrefix,
+    RemoveInterval,
+    DropOperations,
+    DropFaults,
+}
+
+/// Tries random cuts, with an equal share of the events for each kind. Only the successful ones count as runs of the budget.
+pub(super) fn cut_at_random(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    let mut spent =
+        [Move::RemovePrefix, Move::RemoveInterval, Move::DropOperations, Move::DropFaults].map(|it| (it, 0));
+    let share = shrinker.budget().saturating_mul(EVENTS_PER_RUN).min(MOST_EVENTS) / spent.len() as u64;
+    let mut draws = SplitMix64::new(shrinker.run.seed ^ shrinker.runs);
+
+    while let Some((next, events)) =
+        spent.iter_mut().filter(|(_, events)| *events < share).min_by_key(|(_, events)| *events)
+    {
+        if !is_large(shrinker) {
+            break;
+        }
+        let mut candidate = next.applied(shrinker, &mut draws);
+        if draws.below(2) == 0 {
+            candidate["seed"] = json!(draws.below(SEEDS));
+        }
+
+        let (cost, fails) = shrinker.glance(&candidate)?;
+        *events += cost + OVERHEAD;
+        if fails && shrinker.fails(candidate)? {
+            end(shrinker)?;
+            idle_faults(shrinker)?;
+        }
+    }
+    Continue(())
+}
+
+impl Move {
+    fn applied(self, shrinker: &Shrinker<'_>, draws: &mut SplitMix64) -> Value {
+        let best = &shrinker.best;
+        let duration = span_at(best, "/duration").unwrap_or_default().as_nanos().max(20);
+        let percent = draws.log_uniform(8, 100);
+
+        match self {
+            Self::RemovePrefix => without_interval(best, Span::ZERO, Span::from_nanos(draws.below(duration))),
+            Self::RemoveInterval => {
+                let length = draws.log_uniform(duration / 20, duration * 3 / 4);
+                without_interval(best, Span::from_nanos(draws.below(duration - length)), Span::from_nanos(length))
+            }
+            Self::DropFaults => {
+                with(best, "/faults", faults(best).filter(|_| draws.below(150) >= percent).cloned().collect())
+            }
+            Self::DropOperations => {
+                let history = shrinker.run.history();
+                let named = shrinker.named().into_iter().map(|index| &history.operations[index]);
+                let named: BTreeSet<_> =
+                    named.map(|it| (history.clients[it.client as usize].as_str(), Some(it.number))).collect();
+
+                let mut operations = scripts(best);
+                operations.retain(|(client, it)| {
+                    named.contains(&(client.as_str(), it["number"].as_u64())) || draws.below(100) >= percent
+                });
+                with_scripts(best, &operations)
+            }
+        }
+    }
+}
+
+/// Removes an interval of time and closes the gap. A fault that reaches into the interval gets shorter.
+fn without_interval(scenario: &Value, from: Span, length: Span) -> Value {
+    let until = from + length;
+    let moved = |time: Span| if time < until { time.min(from) } else { time - length };
+    let survives = |settings: &mut Value| {
+        let Some(at) = span(&settings["at"]) else { return true };
+        settings["at"] = json!(moved(at).to_string());
+
+        let Some(lasts) = span(&settings["for"]) else { return !(from..until).contains(&at) };
+        let left = moved(at + lasts) - moved(at);
+        settings["for"] = json!(left.to_string());
+        !left.is_zero()
+    };
+
+    let mut operations = scripts(scenario);
+    operations.retain_mut(|(_, operation)| survives(operation));
+    let mut cut = with_scripts(scenario, &operations);
+    if let Some(faults) = cut["faults"].as_array_mut() {
+        faults
+            .retain_mut(|fault| fault.as_object_mut().into_iter().flatten().all(|(_, settings)| survives(settings)));
+    }
+
+    let duration = moved(span_at(scenario, "/duration").unwrap_or_default());
+    cut["duration"] = json!(duration.max(SHORTEST).to_string());
+    cut
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cut_closes_its_gap() {
+        let scenario = |duration: &str, operations: &[&str], faults: &[(&str, &str)]| {
+            let script: Vec<_> = operations.iter().map(|at| json!({ "at": at })).collect();
+            let faults: Vec<_> =
+                faults.iter().map(|(at, lasts)| json!({ "id": "x", "pause": { "at": at, "for": lasts } })).collect();
+            json!({ "duration": duration, "clients": { "a": { "operations": { "script": script } } }, "faults": faults })
+        };
+        let long = scenario("10s", &["1s", "3s", "7s"], &[("0s", "9s"), ("3s", "1s"), ("4s", "3s"), ("8s", "1s")]);
+
+        let cut = without_interval(&long, Span::from_secs(2), Span::from_secs(3));
+        assert_eq!(cut, scenario("7s", &["1s", "4s"], &[("0s", "6s"), ("2s", "2s"), ("5s", "1s")]));
+    }
+}

@@ -1,0 +1,103 @@
+//! The targets and the effects of a fault in words, from its entry in the resolved scenario.
+
+use serde_json::Value;
+
+use crate::fault::FaultReport;
+use crate::kernel::{Span, Time};
+use crate::scenario::{Run, duration};
+
+/// The settings that say when and where a fault acts, or that do not change what it does to a system.
+const UNSAID: [&str; 12] =
+    ["at", "for", "where", "links", "groups", "from", "to", "steps", "cut", "note", "up", "every"];
+
+/// Returns the settings of a fault in the resolved scenario, or null.
+pub(super) fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
+    let mut entries = run.resolved["faults"].as_array().into_iter().flatten();
+    entries.find(|entry| entry["id"] == *fault.id).map_or(&Value::Null, |entry| &entry[fault.kind])
+}
+
+/// Returns the targets of a fault: the sides of a partition, links with their direction, or nodes.
+pub(super) fn targets(run: &Run, fault: &FaultReport) -> String {
+    let settings = settings(run, fault);
+    let sides: Option<Vec<_>> = settings["groups"].as_array().and_then(|groups| groups.iter().map(names).collect());
+    let pairs = settings["links"].as_array().map_or(std::slice::from_ref(settings), Vec::as_slice);
+    let links: Option<Vec<_>> = pairs.iter().map(|pair| Some((names(&pair["from"])?, names(&pair["to"])?))).collect();
+
+    match (sides, links) {
+        (Some(sides), _) if sides.len() > 1 => sides.iter().map(|side| list(side)).collect::<Vec<_>>().join(" | "),
+        (_, Some(links)) if links.iter().any(|(from, to)| from != to && !from.is_empty() && !to.is_empty()) => {
+            links_in_words(fault, &links)
+        }
+        _ => list(&fault.targets.iter().map(|&node| run.name(node)).collect::<Vec<_>>()),
+    }
+}
+
+fn names(side: &Value) -> Option<Vec<&str>> {
+    side.as_array()?.iter().map(Value::as_str).collect()
+}
+
+fn list(names: &[&str]) -> String {
+    match names.len() {
+        0 => "no node".to_owned(),
+        1..=6 => names.join(", "),
+        more => format!("{} and {} others", names[..4].join(", "), more - 4),
+    }
+}
+
+/// Lists one end of some links. A single node at the other end has no link to itself.
+fn end(own: &[&str], other: &[&str]) -> String {
+    let names: Vec<_> = own.iter().copied().filter(|&name| other != [name] || own.len() == 1).collect();
+    list(&names)
+}
+
+fn links_in_words(fault: &FaultReport, links: &[(Vec<&str>, Vec<&str>)]) -> String {
+    const LISTED: usize = 6;
+
+    if let [(one, other), back] = links
+        && (other, one) == (&back.0, &back.1)
+    {
+        let rest: Vec<_> = other.iter().copied().filter(|name| !one.contains(name)).collect();
+        return match fault.kind {
+            "partition" if !rest.is_empty() => format!("{} | {}", list(one), list(&rest)),
+            _ => format!("the links between {} and {}", end(one, other), end(other, one)),
+        };
+    }
+
+    let each = links.iter().take(LISTED).map(|(from, to)| format!("from {} to {}", end(from, to), end(to, from)));
+    let more = if links.len() > LISTED { "; and others" } else { "" };
+    format!("the links {}{more}", each.collect::<Vec<_>>().join("; "))
+}
+
+/// Returns the settings that say what a fault does, such as ` (share 30%, add 20ms)`, or nothing.
+pub(super) fn strength(settings: &Value) -> String {
+    let fields = settings.as_object().into_iter().flatten().filter(|(name, _)| !UNSAID.contains(&name.as_str()));
+    let phrases = fields.filter_map(|(name, value)| match value {
+        Value::Bool(is_set) if name != "on" => is_set.then(|| name.clone()),
+        _ if *value == "0s"
+            || value.as_f64() == Some(1.0) && ["factor", "share"].contains(&name.as_str())
+            || *value == "100%" =>
+        {
+            None
+        }
+        Value::String(text) => Some(format!("{name} {text}")),
+        Value::Object(_) => value["exponential"]["mean"].as_str().map(|mean| format!("{name} about {mean}")),
+        _ => Some(format!("{name} {value}")),
+    });
+
+    let phrases: Vec<_> = phrases.collect();
+    if phrases.is_empty() { String::new() } else { format!(" ({})", phrases.join(", ")) }
+}
+
+/// Returns the turns of a fault with a timetable that began before it ended: the time, the node and the length of each.
+pub(super) fn turns<'a>(run: &'a Run, fault: &FaultReport) -> Vec<(Time, &'a str, Span)> {
+    let span = |value: &Value| duration(value.as_str()?).ok();
+    let end = fault.end.unwrap_or(run.simulated);
+
+    let steps = settings(run, fault)["steps"].as_array().into_iter().flatten();
+    let turns = steps.filter_map(|step| {
+        let from = fault.start? + span(&step["from"])?;
+        let until = (fault.start? + span(&step["until"])?).min(end);
+        (from <= end).then_some((from, step["node"].as_str()?, until.since(from)))
+    });
+    turns.collect()
+}

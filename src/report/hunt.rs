@@ -1,0 +1,81 @@
+//! The account of a hunt: what it has judged, and how hard it has looked.
+
+use std::collections::BTreeSet;
+
+use crate::check::{by_number, counted};
+use crate::explore::Hunt;
+use crate::scenario::{Exposure, Scenario};
+use crate::store::Tolerance;
+
+use super::caveats::{omissions_sentence, starvation_sentence};
+
+/// The largest number of rare paths that a report names.
+const NAMED_PATHS: usize = 3;
+
+pub(crate) struct HuntReport<'a> {
+    pub(crate) scenario: &'a Scenario,
+    pub(crate) hunt: &'a Hunt,
+}
+
+impl HuntReport<'_> {
+    /// Returns the lines of a hunt without a failure, each with its label.
+    pub(crate) fn lines(&self) -> Vec<(&'static str, String)> {
+        let Hunt { runs, inconclusive, partly_judged, exposure, ref checks, .. } = *self.hunt;
+        let mut lines = Vec::new();
+
+        if !checks.is_empty() {
+            lines.push(("judged", checks.join(", ")));
+        }
+        if let Some(names) = self.scenario.expectations_set_aside().filter(|names| !names.is_empty()) {
+            let depend = by_number(names.len() as u64, "depends", "depend");
+            lines.push((
+                "set aside",
+                format!("{}, which {depend} on the file's own load and faults", names.join(", ")),
+            ));
+        }
+
+        lines.push(("tested with", exposure_in_words(exposure)));
+        let spared: Vec<_> = self
+            .scenario
+            .services()
+            .filter(|(_, kind)| kind.tolerates() == Tolerance::NOTHING)
+            .map(|it| it.0)
+            .collect();
+        if !spared.is_empty() {
+            lines.push(("no faults in", format!("{}: `Protocol::tolerates` declares none", spared.join(", "))));
+        }
+        lines.extend(self.unreached_in_words().map(|words| ("never reached", words)));
+
+        if inconclusive > 0 {
+            lines.push(("inconclusive", format!("{inconclusive} of {}", counted(runs, "run"))));
+        }
+        if partly_judged > 0 {
+            lines.push(("partly judged", omissions_sentence(partly_judged, runs)));
+        }
+        lines.extend(starvation_sentence(exposure.starved_runs, runs).map(|sentence| ("warning", sentence)));
+        lines
+    }
+
+    /// Returns the rare paths that the kinds declare, and that no run has reached.
+    pub(crate) fn unreached_paths(&self) -> BTreeSet<&'static str> {
+        let declared = self.scenario.services().flat_map(|(_, kind)| kind.rare_paths());
+        declared.copied().filter(|&path| !self.hunt.reached.contains(path)).collect()
+    }
+
+    fn unreached_in_words(&self) -> Option<String> {
+        let paths = self.unreached_paths();
+        let named: Vec<_> = paths.iter().take(NAMED_PATHS).map(|path| format!("\"{path}\"")).collect();
+        let among = if paths.len() > NAMED_PATHS { ", among them" } else { ":" };
+        (!paths.is_empty()).then(|| format!("{}{among} {}", counted(paths.len(), "rare path"), named.join(", ")))
+    }
+}
+
+fn exposure_in_words(Exposure { faults, answered_under_faults, leader_changes, restarts, .. }: Exposure) -> String {
+    format!(
+        "{}, {} answered during them, {} of leader, {}",
+        counted(faults, "fault"),
+        counted(answered_under_faults, "operation"),
+        counted(leader_changes, "change"),
+        counted(restarts, "restart")
+    )
+}

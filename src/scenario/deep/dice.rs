@@ -1,0 +1,64 @@
+//! The random choices of a recipe.
+
+use partita_kernel::{Draw, Purpose, Span, Stream, Streams};
+
+const DEEP: Purpose = Purpose::new("deep");
+
+pub(super) struct Dice(Stream);
+
+impl Dice {
+    pub(super) fn new(seed: u64) -> Self {
+        Self(Streams::new(seed).open(DEEP, "recipe").expect("the first stream has none to clash with"))
+    }
+
+    pub(super) fn one_in(&mut self, count: u64) -> bool {
+        self.0.below(count) == 0
+    }
+
+    pub(super) fn percent(&mut self, percent: u64) -> bool {
+        self.0.below(100) < percent
+    }
+
+    /// Returns one of at least one choice.
+    pub(super) fn pick<T: Copy>(&mut self, choices: &[T]) -> T {
+        choices[self.0.below(choices.len() as u64) as usize]
+    }
+
+    /// Returns one of the choices, whose weights must not all be zero.
+    pub(super) fn weighted<T: Copy>(&mut self, choices: &[(T, u64)]) -> T {
+        self.try_weighted(choices).expect("a choice has a weight")
+    }
+
+    pub(super) fn try_weighted<T: Copy>(&mut self, choices: &[(T, u64)]) -> Option<T> {
+        let total: u64 = choices.iter().map(|(_, weight)| weight).sum();
+        let mut left = self.0.below(total.max(1));
+        for &(choice, weight) in choices {
+            if left < weight {
+                return Some(choice);
+            }
+            left -= weight;
+        }
+        None
+    }
+
+    pub(super) fn log_uniform(&mut self, low: u64, high: u64) -> u64 {
+        self.0.log_uniform(low, high)
+    }
+
+    /// Returns between `low` and `high` thousandths of a span, on a logarithmic scale.
+    pub(super) fn share(&mut self, span: Span, low: u64, high: u64) -> Span {
+        share(span, self.log_uniform(low, high))
+    }
+}
+
+/// Returns so many thousandths of a span, rounded down to two significant digits, and at least a nanosecond.
+pub(super) fn share(span: Span, permille: u64) -> Span {
+    let nanos = (span.as_nanos().saturating_mul(permille) / 1_000).max(1);
+    let unit = 10u64.pow(nanos.ilog10().saturating_sub(1));
+    Span::from_nanos(nanos / unit * unit)
+}
+
+/// Returns how many times `part` fits into `whole`.
+pub(super) fn ratio(whole: Span, part: Span) -> u64 {
+    whole.as_nanos() / part.as_nanos().max(1)
+}

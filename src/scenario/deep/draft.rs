@@ -1,0 +1,147 @@
+//! The scenario file of a recipe while it is written.
+
+use partita_fault::Reaction;
+use partita_kernel::Span;
+use partita_store::Tolerance;
+use serde_json::{Value, json};
+
+use crate::deep::dice::share;
+use crate::deep::hypothesis;
+use crate::deep::theme::Theme;
+use crate::format::chaos::CHAOS;
+use crate::format::intensity::ChaosTarget;
+use crate::format::variants;
+use crate::model::deep::{DeepRun, DeepSearch, SystemProfile};
+use crate::model::scenario::{Scenario, ServiceSpec};
+use crate::reader::document::Document;
+use crate::run::error::RunError;
+
+/// The limit of events under a drawn load, which the file's limit was not chosen for. Only a storm of messages reaches it.
+const MOST_EVENTS: u64 = 2_000_000;
+
+/// The facts from which the faults of a recipe are drawn.
+pub(super) struct Stage<'a> {
+    pub(super) profile: &'a SystemProfile,
+    pub(super) targets: &'a [ChaosTarget<'a>],
+    pub(super) theme: &'a Theme,
+    pub(super) scale: Span,
+    pub(super) duration: Span,
+}
+
+impl Stage<'_> {
+    /// Returns the time from which no fault starts. The load goes on for a while, so that reads can see what the faults have left.
+    pub(super) fn end_of_faults(&self) -> Span {
+        self.duration - self.scale.times(4).min(share(self.duration, 250))
+    }
+
+    pub(super) fn has_leader(&self, target: &ChaosTarget<'_>) -> bool {
+        target.replicas > 1 && self.profile.services_with_leader.contains(target.name)
+    }
+}
+
+/// Returns the services that get faults.
+pub(super) fn targets<'a>(base: &'a Scenario, search: &'a DeepSearch) -> impl Iterator<Item = &'a ServiceSpec> {
+    base.services.iter().filter(|it| search.scope.targets(&it.name) && it.what.tolerates() != Tolerance::NOTHING)
+}
+
+pub(super) struct Draft<'a> {
+    pub(super) base: &'a Scenario,
+    pub(super) search: &'a DeepSearch,
+    pub(super) profile: &'a SystemProfile,
+    pub(super) file: Value,
+    /// For each drawn nemesis, the event that its faults wait for. A file cannot say that.
+    reactions: Vec<Option<Reaction>>,
+    phrases: Vec<String>,
+}
+
+impl<'a> Draft<'a> {
+    /// Begins with the system and the load of a file, without its faults, and with the expectations that the search judges.
+    pub(super) fn new(base: &'a Scenario, search: &'a DeepSearch, profile: &'a SystemProfile) -> Self {
+        const REPLACED: [&str; 10] = [
+            "faults",
+            "nemesis",
+            "chaos",
+            "swarm",
+            "hypothesis",
+            "only_measures",
+            "expected_verdict",
+            "question",
+            "answer",
+            "warm_up",
+        ];
+        let fields = base.resolved.as_object().into_iter().flatten();
+        let mut file: Value = fields
+            .filter(|(name, _)| !REPLACED.contains(&name.as_str()))
+            .map(|(name, value)| (name.clone(), value.clone()))
+            .collect();
+
+        file["hypothesis"] = json!({ "always": hypothesis::judged(base, profile) });
+        file["faults"] = json!([]);
+        for (_, point) in file["maybe"].as_object_mut().into_iter().flatten() {
+            if !point.is_object() {
+                *point = json!({ "ratio": point.take() });
+            }
+            point["may_miss"] = json!(true);
+        }
+        Self { base, search, profile, file, reactions: Vec::new(), phrases: Vec::new() }
+    }
+
+    pub(super) fn describe(&mut self, phrase: String) {
+        self.phrases.push(phrase);
+    }
+
+    pub(super) fn description(&self) -> String {
+        format!("Deep search: {}.", self.phrases.join("; "))
+    }
+
+    pub(super) fn set_load(&mut self, clients: Value, duration: Span) {
+        self.file["clients"] = clients;
+        self.file["duration"] = json!(duration.to_string());
+        self.file["limits"]["events"] = json!(MOST_EVENTS);
+    }
+
+    pub(super) fn keep_own_faults(&mut self) {
+        for field in ["faults", "nemesis", "warm_up"] {
+            self.file[field].clone_from(&self.base.resolved[field]);
+        }
+        self.file["faults"].as_array_mut().into_iter().flatten().for_each(|fault| fault["may_miss"] = json!(true));
+        self.describe("the file's load and faults".to_owned());
+    }
+
+    pub(super) fn add_harsh_swarm(&mut self) {
+        let services: Vec<_> = targets(self.base, self.search).map(|service| service.name.as_str()).collect();
+        if !services.is_empty() {
+            self.file["swarm"] =
+                json!({ "level": "harsh", "of": services, "time_factor": self.search.scope.time_factor });
+        }
+        self.describe("the file's load under a harsh swarm".to_owned());
+    }
+
+    pub(super) fn add_fault(&mut self, mut fault: Value) {
+        fault["may_miss"] = json!(true);
+        self.file["faults"].as_array_mut().expect("a draft has a list of faults").push(fault);
+    }
+
+    /// Adds a nemesis, whose faults get ids such as `cut2-7`.
+    pub(super) fn add_nemesis(&mut self, name: &str, nemesis: Value, reaction: Option<Reaction>) {
+        self.reactions.push(reaction);
+        self.file["nemesis"][format!("{name}{}", self.reactions.len())] = nemesis;
+    }
+
+    pub(super) fn into_scenario(self) -> Result<Scenario, RunError> {
+        let read = variants::read(&Document::without_text(&self.file), &self.search.registry);
+        let mut scenario = read.map_err(|says| {
+            RunError::Drawn(format!("the drawn scenario is invalid: {says}. {}", self.description()))
+        })?;
+
+        for (generator, reaction) in scenario.nemeses.iter_mut().zip(self.reactions) {
+            generator.belongs_to(CHAOS);
+            generator.reaction = reaction;
+        }
+
+        let slowest = self.profile.main_scales.iter().copied().fold(Span::from_millis(1), Span::max);
+        let has_tolerated_fault = targets(self.base, self.search).next().is_some();
+        scenario.deep_run = Some(DeepRun { recovery_step: slowest.times(2), has_tolerated_fault });
+        Ok(scenario)
+    }
+}

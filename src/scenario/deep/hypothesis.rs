@@ -1,0 +1,100 @@
+//! The expectations that a deep search judges: safety, invariants, and liveness after healing.
+
+use partita_check::{Expectation, Phase};
+use partita_host::ReadPreference;
+use partita_store::Promise;
+use serde_json::{Value, json};
+
+use crate::model::deep::SystemProfile;
+use crate::model::descriptor::JudgedBy;
+use crate::model::faults::Heal;
+use crate::model::hypothesis::Clause;
+use crate::model::indices::ServiceIndex;
+use crate::model::scenario::Scenario;
+
+/// The lists of a hypothesis, in the order of its clauses.
+const LISTS: [&str; 4] = ["/before", "/during", "/after/hold", "/always"];
+
+/// Returns the file's expectations that hold under any load and any tolerated faults; without any, the promises of its kinds.
+pub(super) fn judged(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {
+    let lists = LISTS.into_iter().filter_map(|list| base.resolved["hypothesis"].pointer(list)?.as_array());
+    let mut judged = Vec::new();
+    for (written, clause) in lists.flatten().zip(base.hypothesis.clauses()) {
+        if is_judged(&clause) && !judged.contains(written) {
+            judged.push(written.clone());
+        }
+    }
+
+    if judged.is_empty() {
+        judged = base.service_indices().flat_map(|service| promised(base, service)).collect();
+        judged.retain(|expectation| !profile.untestable.contains(expectation));
+    }
+    judged
+}
+
+pub(super) fn has_own(base: &Scenario) -> bool {
+    base.hypothesis.clauses().iter().any(is_judged)
+}
+
+pub(super) fn names_set_aside(base: &Scenario) -> Vec<String> {
+    let mut names = Vec::new();
+    for clause in base.hypothesis.clauses().iter().filter(|clause| !is_judged(clause)) {
+        let subject = clause.subject_name().map(|subject| format!(":{subject}")).unwrap_or_default();
+        let phase = if clause.what.depends_on_load { String::new() } else { format!(" ({})", clause.phase.name()) };
+        let name = format!("{}{subject}{phase}", clause.what.name);
+        if !names.contains(&name) {
+            names.push(name);
+        }
+    }
+    names
+}
+
+/// A deep run has faults throughout. A file that expects no stale read before or after its faults may well accept one during them.
+fn is_judged(clause: &Clause) -> bool {
+    let is_of_end =
+        clause.what.needs.healing || matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::Invariants));
+    !clause.what.depends_on_load && (is_of_end || matches!(clause.phase, Phase::Always | Phase::During))
+}
+
+/// Returns the expectations for the invariants of a service, and for what it promises to the clients that call it directly.
+fn promised(base: &Scenario, index: ServiceIndex) -> Vec<Value> {
+    let service = base.service(index);
+    let clients = || base.clients.iter().filter(|client| client.service == index.0).map(|client| &client.written);
+    let promises = if clients().next().is_some() { service.what.promises() } else { Vec::new() };
+
+    // A client can waive a promise: it reads from any replica, asks fewer of them, or repeats a write that is applied again.
+    let has_usual_quorums = !clients().any(|client| client.has_own_quorums());
+    let mut written =
+        base.clients.iter().map(|client| &base.resolved["clients"][&client.name]).chain([&base.resolved["services"]]);
+    let is_ordered = has_usual_quorums
+        && base.clients.iter().all(|client| client.written.reads == ReadPreference::default())
+        && (service.what.applies_once() || !written.any(resends_writes));
+
+    let names = promises.into_iter().filter_map(|promise| match promise {
+        Promise::Durable => has_usual_quorums.then_some("lost_writes"),
+        Promise::Convergent => (base.heal != Heal::Nothing).then_some("convergence"),
+        _ if !is_ordered => None,
+        Promise::Linearizable => Some("linearizable"),
+        Promise::Fresh => Some("stale_reads"),
+        Promise::StrictSerializable => Some("strict_serializable"),
+        Promise::SnapshotIsolation => Some("snapshot_isolation"),
+        Promise::ReadCommitted => Some("read_committed"),
+        _ => None,
+    });
+    let mut expectations: Vec<_> = names.map(|name| json!({ "of": service.name, name: {} })).collect();
+
+    // The invariants of a store behind other services say nothing about those services.
+    if service.what.has_invariants() && (clients().next().is_some() || base.clients.is_empty()) {
+        expectations.push(json!({ "of": service.name, "invariants": {} }));
+    }
+    expectations
+}
+
+/// Whether a client, a service or one of their guards may send a write again that has already taken effect.
+fn resends_writes(settings: &Value) -> bool {
+    match settings {
+        Value::Object(fields) => settings["resend_writes"] == true || fields.values().any(resends_writes),
+        Value::Array(items) => items.iter().any(resends_writes),
+        _ => false,
+    }
+}

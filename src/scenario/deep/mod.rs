@@ -1,0 +1,116 @@
+//! The deep search: each seed draws a recipe of load, standing conditions and repeated faults, at the system's own time scale.
+//!
+//! No single recipe finds every bug. Many faults reveal lost data and hide stale reads; impatient clients reach more states and hide a
+//! missing deduplication. So the seeds draw from a portfolio. The generator knows no kind and no bug: it reads what kinds declare
+//! and what a probe has observed. A recipe is written as a scenario file and read again, so its run is a run like any other.
+
+mod conditions;
+mod dice;
+mod draft;
+mod hypothesis;
+mod load;
+mod probe;
+mod rules;
+mod scales;
+mod shortened;
+mod theme;
+mod trace_facts;
+
+use partita_kernel::Span;
+
+use crate::format::chaos::subject;
+use crate::model::deep::{DeepSearch, SystemProfile};
+use crate::model::faults::Chaos;
+use crate::model::registry::Registry;
+use crate::model::scenario::Scenario;
+use crate::run::error::RunError;
+use dice::Dice;
+use draft::{Draft, Stage};
+use load::LoadRecipe;
+pub(crate) use probe::{ProbeResult, profile};
+use theme::Theme;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Strategy {
+    /// Drawn faults under a drawn load.
+    Recipe,
+    /// The file's load and length, with its own faults or else with drawn ones.
+    OwnLoad,
+    HarshSwarm,
+}
+
+const STRATEGIES: [(Strategy, u64); 3] = [(Strategy::Recipe, 6), (Strategy::OwnLoad, 1), (Strategy::HarshSwarm, 1)];
+
+#[doc(hidden)]
+impl Scenario {
+    /// Returns this scenario under `"swarm": "deep"`. It keeps `of` and `vary`, and replaces any other level.
+    #[must_use]
+    pub fn under_deep_search(mut self, registry: &Registry) -> Self {
+        let services = self.chaos.as_ref().map(|chaos| chaos.services.clone()).unwrap_or_default();
+        self.deep.get_or_insert_with(|| DeepSearch::new(Chaos { services, ..Chaos::DEEP }, registry));
+        self
+    }
+
+    /// Whether the file has an expectation that a deep search judges.
+    #[must_use]
+    pub fn expects_safety(&self) -> bool {
+        hypothesis::has_own(self)
+    }
+
+    /// Returns the names of the expectations that its deep search does not judge, or `None` if it has no such search.
+    #[must_use]
+    pub fn expectations_set_aside(&self) -> Option<Vec<String>> {
+        self.deep.as_ref().map(|_| hypothesis::names_set_aside(self))
+    }
+}
+
+/// Returns the scenario that a seed runs, and a description of its recipe. `base` has the values that `vary` has drawn.
+pub(crate) fn draw(
+    base: &Scenario,
+    search: &DeepSearch,
+    profile: &SystemProfile,
+    seed: u64,
+) -> Result<(Scenario, String), RunError> {
+    let mut dice = Dice::new(seed);
+    let mut draft = Draft::new(base, search, profile);
+    let theme = Theme::draw(&mut dice);
+    let has_own_faults = !base.plan.faults.is_empty() || !base.nemeses.is_empty();
+
+    match (dice.weighted(&STRATEGIES), &profile.failed_probe) {
+        (strategy, Some(file)) if seed == probe::SEED || strategy == Strategy::HarshSwarm && dice.one_in(2) => {
+            draft.file.clone_from(file);
+            draft.describe("the scenario of the probe".to_owned());
+        }
+        (Strategy::HarshSwarm, _) => draft.add_harsh_swarm(),
+        (Strategy::OwnLoad, _) if has_own_faults => draft.keep_own_faults(),
+        (Strategy::OwnLoad, _) => {
+            let scale = scales::draw(base, search, profile, &mut dice).min(dice::share(base.duration, 160));
+            draft.describe(format!("{} under the file's load, at a time scale of {scale}", theme.name));
+            add_faults(&mut draft, theme, scale, base.duration, &mut dice);
+        }
+        (Strategy::Recipe, _) => {
+            let scale = scales::draw(base, search, profile, &mut dice);
+            let duration = load::duration_with_scripts(base, scales::draw_length(profile, scale, &mut dice), scale);
+            draft.describe(format!("{} for {duration}, at a time scale of {scale}", theme.name));
+
+            let load = LoadRecipe::draw(base, profile, theme, scale, &mut dice);
+            draft.describe(load.to_string());
+            draft.set_load(load.clients(base, duration), duration);
+            add_faults(&mut draft, theme, scale, duration, &mut dice);
+        }
+    }
+
+    let set_aside = hypothesis::names_set_aside(base);
+    if !set_aside.is_empty() {
+        draft.describe(format!("not judged: {}", set_aside.join(", ")));
+    }
+    let description = draft.description();
+    Ok((draft.into_scenario()?, description))
+}
+
+fn add_faults(draft: &mut Draft<'_>, theme: &Theme, scale: Span, duration: Span, dice: &mut Dice) {
+    let targets: Vec<_> = draft::targets(draft.base, draft.search).map(|it| subject(it, draft.base)).collect();
+    let stage = Stage { profile: draft.profile, targets: &targets, theme, scale, duration };
+    conditions::add(draft, &stage, dice);
+    rules::add(draft, &stage, dice);
+}

@@ -1,0 +1,63 @@
+//! The time scale and the length of a recipe.
+//!
+//! A fault that ends before any timeout tests little, and one that lasts a hundred timeouts wastes events.
+
+use partita_kernel::Span;
+use serde_json::Value;
+
+use crate::deep::dice::{Dice, ratio, share};
+use crate::model::deep::{DeepSearch, SystemProfile};
+use crate::model::scenario::Scenario;
+use crate::reader::units::duration;
+
+/// The lengths of runs in time scales, with their weights.
+pub(super) const USUAL_LENGTH: u64 = 24;
+const LENGTHS: [(u64, u64); 2] = [(USUAL_LENGTH, 4), (96, 1)];
+
+/// A run is shortened to about this many events, but not below the shortest length.
+const AFFORDABLE_EVENTS: u64 = 50_000;
+const SHORTEST_LENGTH: u64 = 6;
+
+/// A longer duration among the settings, such as a retention of seven days, is no time scale.
+pub(super) const LONGEST: Span = Span::from_secs(300);
+
+pub(super) fn draw(base: &Scenario, search: &DeepSearch, profile: &SystemProfile, dice: &mut Dice) -> Span {
+    let main = dice.pick(&profile.main_scales);
+
+    // A store with a leader lives by its failover. In an application, a lease or the timeout of a call matters as much.
+    let is_one_group = base.services.len() == 1 && !profile.services_with_leader.is_empty();
+    let others: Vec<_> = profile.other_scales.iter().map(|&scale| (scale, weight(profile, scale))).collect();
+    let other = dice.try_weighted(&others).filter(|_| dice.percent(if is_one_group { 12 } else { 50 }));
+
+    share(other.unwrap_or(main), (search.scope.time_factor * 1_000.0) as u64).max(Span::from_micros(1))
+}
+
+/// A scale is drawn less often the more idle events its runs have.
+fn weight(profile: &SystemProfile, scale: Span) -> u64 {
+    let events = ratio(scale.times(SHORTEST_LENGTH), profile.event_interval);
+    if events > 4 * AFFORDABLE_EVENTS { 0 } else { 1_000_000 / (events + 3_000) }
+}
+
+pub(super) fn draw_length(profile: &SystemProfile, scale: Span, dice: &mut Dice) -> Span {
+    let affordable = ratio(profile.event_interval.times(AFFORDABLE_EVENTS), scale);
+    let shortest = if profile.main_scales.iter().any(|&main| scale <= main) { USUAL_LENGTH } else { SHORTEST_LENGTH };
+    scale.times(dice.weighted(&LENGTHS).min(affordable.max(shortest)))
+}
+
+/// Collects the durations among the settings of a service. The probe does not see a timer that never fires, such as a lease.
+pub(super) fn add_durations(settings: &Value, durations: &mut Vec<Span>) {
+    match settings {
+        Value::String(text) => durations.extend(duration(text).ok()),
+        Value::Array(items) => items.iter().for_each(|item| add_durations(item, durations)),
+        Value::Object(fields) => fields.values().for_each(|field| add_durations(field, durations)),
+        _ => {}
+    }
+}
+
+/// Returns the durations that suit as time scales, in descending order, each less than half of the one before.
+pub(super) fn distinct(mut durations: Vec<Span>, hop: Span) -> Vec<Span> {
+    durations.retain(|scale| (hop.times(5)..=LONGEST).contains(scale));
+    durations.sort_unstable_by(|one, other| other.cmp(one));
+    durations.dedup_by(|shorter, longer| shorter.times(2) >= *longer);
+    durations
+}

@@ -1,0 +1,87 @@
+//! How hard a run has tested its system. A store that answers nothing cannot answer wrongly.
+
+use std::collections::BTreeMap;
+use std::ops::AddAssign;
+
+use partita_check::{LEADER, Phase};
+use partita_kernel::{Span, Time};
+use serde::Serialize;
+
+use crate::observe::finished::FinishedRun;
+
+/// A run is starved if it answers fewer than one in this many operations in the middle of its generated faults.
+const STARVED_BELOW: usize = 20;
+
+/// The counts of one run, or the sums of many.
+#[derive(Clone, Copy, Default, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Exposure {
+    /// The faults that had an effect.
+    pub faults: u64,
+    /// The operations that got their answer while a fault was active.
+    pub answered_under_faults: u64,
+    /// The times that a group of replicas got another leader, or the same one in a new epoch.
+    pub leader_changes: u64,
+    /// The starts of replicas, besides the first of each.
+    pub restarts: u64,
+    /// The runs that answered next to nothing while generated faults were active.
+    pub starved_runs: u64,
+}
+
+impl Exposure {
+    pub(crate) const NONE: Self =
+        Self { faults: 0, answered_under_faults: 0, leader_changes: 0, restarts: 0, starved_runs: 0 };
+
+    pub(crate) fn of(run: &FinishedRun<'_>) -> Self {
+        let is_starved = is_starved(run);
+        if run.scenario.deep_run.is_none() {
+            return Self { starved_runs: is_starved.into(), ..Self::NONE };
+        }
+
+        let answered = run.history().operations.iter().filter(|operation| operation.outcome.is_answered());
+        Self {
+            faults: run.faults.iter().filter(|fault| fault.touched > 0).count() as u64,
+            answered_under_faults: answered.filter(|it| run.windows.contains(Phase::During, it.completed)).count()
+                as u64,
+            leader_changes: leader_changes(run),
+            restarts: run.simulation.restarts(),
+            starved_runs: is_starved.into(),
+        }
+    }
+}
+
+impl AddAssign for Exposure {
+    fn add_assign(&mut self, other: Self) {
+        self.faults += other.faults;
+        self.answered_under_faults += other.answered_under_faults;
+        self.leader_changes += other.leader_changes;
+        self.restarts += other.restarts;
+        self.starved_runs += other.starved_runs;
+    }
+}
+
+fn leader_changes(run: &FinishedRun<'_>) -> u64 {
+    let groups = run.simulation.replica_groups();
+    let mut leaders = BTreeMap::new();
+    let mut changes = 0;
+    for taken in run.simulation.roles().iter().filter(|taken| taken.role == LEADER) {
+        let group = groups.iter().position(|replicas| replicas.contains(&taken.node));
+        let leader = (taken.node, taken.epoch);
+        changes += u64::from(leaders.insert(group, leader).is_some_and(|earlier| earlier != leader));
+    }
+    changes
+}
+
+/// Judges the middle three fifths of the time of the generated faults. At its ends, few of them overlap.
+fn is_starved(run: &FinishedRun<'_>) -> bool {
+    let generated = || run.faults.iter().filter(|fault| fault.nemesis.is_some() && fault.started);
+    let Some(first) = generated().filter_map(|fault| fault.start).min() else { return false };
+    let last = generated().map(|fault| fault.end.unwrap_or(Time::MAX)).fold(first, Time::max);
+    let fifth = Span::from_nanos(last.min(Time::ZERO + run.scenario.duration).since(first).as_nanos() / 5);
+    let middle = first + fifth..first + fifth.times(4);
+
+    let operations = &run.history().operations;
+    let due = operations.iter().filter(|it| middle.contains(&it.intended)).count();
+    let answered = operations.iter().filter(|it| middle.contains(&it.completed) && it.outcome.is_answered()).count();
+    answered * STARVED_BELOW < due
+}
