@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::check::{Verdict, counted};
 use crate::explore::{CorpusEntry, Hunt, Shrunk, check_determinism};
 use crate::kernel::Span;
-use crate::report::{HuntReport, failed_story, integer, labelled_line, other_run_note, shell_word, shrunk_steps};
+use crate::report::{HuntReport, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap};
 use crate::scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
 
 use super::destinations::{self, Destination};
@@ -297,15 +297,12 @@ impl HuntOutcome<'_> {
             Verdict::Holds => format!("HOLDS  No failure in {seeds}, after {seconds}.\n\n"),
             _ => format!("INCONCLUSIVE  No failure in {seeds}, but too few of them tested the system.\n\n"),
         };
-        text.extend(
-            self.report.lines().iter().map(|(label, line)| labelled_line(&format!("  {label:<15}"), line, width)),
-        );
+        text += &self.report.table(width);
 
         if let Some(run) = &self.doubt {
             for check in run.checks.iter().filter(|check| check.verdict != Verdict::Holds) {
                 text.push('\n');
-                text +=
-                    &labelled_line("  ", &format!("Seed {}, {}: {}", run.seed, check.name, check.explanation), width);
+                wrap(&mut text, &format!("Seed {}, {}: {}", run.seed, check.name, check.explanation), "  ", width);
             }
             return text;
         }

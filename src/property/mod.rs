@@ -104,6 +104,8 @@ const CASES: u64 = 64;
 const BUDGET: u64 = 2_000;
 /// The number of runs between two lines on the progress of shrinking.
 const PROGRESS_EVERY: u64 = 250;
+/// The width of the account of a hunt, in columns.
+const WIDTH: usize = 110;
 
 impl Property {
     /// A test of scenarios with these kinds of service.
@@ -276,15 +278,13 @@ impl Property {
             )),
             _ => {
                 if let Some((scenario, hunt)) = &hunted {
-                    let lines = HuntReport { scenario, hunt }
-                        .lines()
-                        .into_iter()
-                        .map(|(label, line)| format!("\n  {label:<15}{line}"));
+                    let table = HuntReport { scenario, hunt }.table(WIDTH);
                     inform(&format!(
-                        "{}: no failure in {}{}",
+                        "{}: no failure in {}
+{}",
                         tester.name,
                         counted(hunt.runs, "seed"),
-                        lines.collect::<String>()
+                        table.trim_end()
                     ));
                     return Ok(());
                 }

@@ -7,8 +7,8 @@ use crate::kernel::{Span, Time};
 use crate::scenario::{Run, duration};
 
 /// The settings that say when and where a fault acts, or that do not change what it does to a system.
-const UNSAID: [&str; 12] =
-    ["at", "for", "where", "links", "groups", "from", "to", "steps", "cut", "note", "up", "every"];
+const UNSAID: [&str; 11] =
+    ["at", "for", "where", "links", "groups", "from", "to", "steps", "note", "every", "length"];
 
 /// Returns the settings of a fault in the resolved scenario, or null.
 pub(super) fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
@@ -18,18 +18,32 @@ pub(super) fn settings<'a>(run: &'a Run, fault: &FaultReport) -> &'a Value {
 
 /// Returns the targets of a fault: the sides of a partition, links with their direction, or nodes.
 pub(super) fn targets(run: &Run, fault: &FaultReport) -> String {
+    sides_or_links(run, fault).unwrap_or_else(|| list(&nodes(run, fault)))
+}
+
+/// As [`targets`], with every node of a fault on nodes.
+pub(super) fn all_targets(run: &Run, fault: &FaultReport) -> String {
+    let nodes = nodes(run, fault);
+    sides_or_links(run, fault).unwrap_or_else(|| if nodes.is_empty() { list(&nodes) } else { nodes.join(", ") })
+}
+
+fn nodes<'a>(run: &'a Run, fault: &FaultReport) -> Vec<&'a str> {
+    fault.targets.iter().map(|&node| run.name(node)).collect()
+}
+
+/// Returns `None` if the nodes say it all, as for the links among some replicas.
+fn sides_or_links(run: &Run, fault: &FaultReport) -> Option<String> {
     let settings = settings(run, fault);
     let sides: Option<Vec<_>> = settings["groups"].as_array().and_then(|groups| groups.iter().map(names).collect());
     let pairs = settings["links"].as_array().map_or(std::slice::from_ref(settings), Vec::as_slice);
     let links: Option<Vec<_>> = pairs.iter().map(|pair| Some((names(&pair["from"])?, names(&pair["to"])?))).collect();
 
-    match (sides, links) {
-        (Some(sides), _) if sides.len() > 1 => sides.iter().map(|side| list(side)).collect::<Vec<_>>().join(" | "),
-        (_, Some(links)) if links.iter().any(|(from, to)| from != to && !from.is_empty() && !to.is_empty()) => {
-            links_in_words(fault, &links)
-        }
-        _ => list(&fault.targets.iter().map(|&node| run.name(node)).collect::<Vec<_>>()),
+    if let Some(sides) = sides.filter(|sides| sides.len() > 1) {
+        return Some(sides.iter().map(|side| list(side)).collect::<Vec<_>>().join(" | "));
     }
+    let links =
+        links.filter(|links| links.iter().any(|(from, to)| from != to && !from.is_empty() && !to.is_empty()))?;
+    Some(links_in_words(fault, &links))
 }
 
 fn names(side: &Value) -> Option<Vec<&str>> {
@@ -79,6 +93,7 @@ pub(super) fn strength(settings: &Value) -> String {
         {
             None
         }
+        _ if name == "cut" => (*value == "send").then(|| "messages under way still arrive".to_owned()),
         Value::String(text) => Some(format!("{name} {text}")),
         Value::Object(_) => value["exponential"]["mean"].as_str().map(|mean| format!("{name} about {mean}")),
         _ => Some(format!("{name} {value}")),

@@ -7,6 +7,7 @@ use crate::explore::Hunt;
 use crate::scenario::{Exposure, Scenario};
 use crate::store::Tolerance;
 
+use super::audience::wrap;
 use super::caveats::{omissions_sentence, starvation_sentence};
 
 /// The largest number of rare paths that a report names.
@@ -54,6 +55,20 @@ impl HuntReport<'_> {
         }
         lines.extend(starvation_sentence(exposure.starved_runs, runs).map(|sentence| ("warning", sentence)));
         lines
+    }
+
+    /// Returns [`Self::lines`] as a table of two columns.
+    pub(crate) fn table(&self, width: usize) -> String {
+        const LABELS: usize = 15;
+
+        let mut table = String::new();
+        for (label, line) in self.lines() {
+            let mut wrapped = String::new();
+            wrap(&mut wrapped, &line, "", width.saturating_sub(LABELS + 2));
+            let labels = [label].into_iter().chain(std::iter::repeat(""));
+            table.extend(labels.zip(wrapped.lines()).map(|(label, line)| format!("  {label:<LABELS$}{line}\n")));
+        }
+        table
     }
 
     /// Returns the rare paths that the kinds declare, and that no run has reached.

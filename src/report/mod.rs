@@ -76,8 +76,6 @@ pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, pl
 pub use plot::{Plotted, plots};
 #[cfg(feature = "playground")]
 pub(crate) use remedies::remedies_document;
-#[cfg(feature = "cli")]
-pub(crate) use screen::line as labelled_line;
 pub use shrunk::{failed_story, shrunk_story};
 pub(crate) use shrunk::{other_run_note, shrunk_steps};
 #[cfg(feature = "cli")]

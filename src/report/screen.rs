@@ -95,7 +95,7 @@ pub(super) fn more(count: usize, noun: &str) -> String {
 }
 
 /// Joins a label and a text in one line, or wraps them if they are too long for one.
-pub(crate) fn line(begins: &str, says: &str, width: usize) -> String {
+pub(super) fn line(begins: &str, says: &str, width: usize) -> String {
     let whole = format!("{begins}{says}");
     if columns(&whole) <= width {
         return whole + "\n";

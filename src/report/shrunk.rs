@@ -67,7 +67,7 @@ pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> String {
         return String::new();
     }
     format!(
-        "\nnote: The story is of another run that fails the same check. Test a repair under seed {original_seed} too.\n"
+        "\nnote: The story is of another run that fails the same check. Test a repair on the original too (seed {original_seed}).\n"
     )
 }
 

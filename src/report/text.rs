@@ -11,6 +11,7 @@ use crate::scenario::{Run, Scenario};
 
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line, wrap};
 use super::brief::{opening, outcome, was_not_started};
+use super::fault_words::all_targets;
 use super::figures::{early, quantity, words};
 use super::findings::{Printer, full_explanation};
 use super::history::is_custom_result;
@@ -228,7 +229,6 @@ pub(super) fn broke(text: &mut String, run: &Run) {
                 writeln!(text, "{head:<9} {} \"{}\" was due at {start}; the run ended first", fault.kind, fault.id);
             continue;
         }
-        let names: Vec<_> = fault.targets.iter().map(|&node| run.name(node)).collect();
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
         if run.details().is_muted(fault) {
             let _ = writeln!(text, "{head:<9} {} \"{}\" from {start} to {end}: muted", fault.kind, fault.id);
@@ -240,7 +240,7 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             fault.kind,
             fault.id,
             start,
-            if names.is_empty() { "no node".to_owned() } else { names.join(", ") },
+            all_targets(run, fault),
             counted(fault.touched, "effect"),
             if fault.touched > 0 { format!(" ({})", fault.tally) } else { String::new() },
         );

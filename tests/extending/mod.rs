@@ -5,3 +5,4 @@ mod kind;
 mod library;
 mod model;
 mod properties;
+mod sequencer;

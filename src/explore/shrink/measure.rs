@@ -27,6 +27,8 @@ pub(super) struct ScenarioSize {
     digits: u64,
     /// The sum of all start times and durations, in nanoseconds.
     times: u128,
+    /// The number of long numbers in scripts.
+    long_numbers: u64,
 }
 
 /// The default latency of messages.
@@ -47,6 +49,7 @@ impl ScenarioSize {
             latency: scenario["network"]["latency"] != PLAIN_LATENCY,
             digits: times.iter().map(|&nanos| digits(nanos)).sum(),
             times: times.iter().map(|&nanos| u128::from(nanos)).sum(),
+            long_numbers: long_numbers(&scenario["clients"]),
         }
     }
 }
@@ -82,4 +85,16 @@ fn digits(mut number: u64) -> u64 {
         number /= 10;
     }
     number.checked_ilog10().map_or(0, |log| u64::from(log) + 1)
+}
+
+/// A number from this size on is hard to read.
+pub(super) const LONG: u64 = 1_000_000;
+
+/// Counts the long numbers in a part of a scenario.
+fn long_numbers(value: &Value) -> u64 {
+    match value {
+        Value::Array(items) => items.iter().map(long_numbers).sum(),
+        Value::Number(number) => (number.as_u64() >= Some(LONG)).into(),
+        _ => members(value).map(|(_, member)| long_numbers(member)).sum(),
+    }
 }

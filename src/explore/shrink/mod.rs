@@ -17,6 +17,7 @@ mod late;
 mod lineage;
 mod measure;
 mod merge;
+mod numbers;
 mod parts;
 mod passes;
 mod pins;

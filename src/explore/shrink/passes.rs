@@ -9,6 +9,7 @@ use super::focus::focus;
 use super::freeze::freeze;
 use super::late::late;
 use super::merge::{merge_clients, merge_faults};
+use super::numbers::small_numbers;
 use super::parts::{clients, contacts, faults, idle_faults, operations, replicas, services};
 use super::races;
 use super::search::Shrinker;
@@ -34,8 +35,8 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>, generators: Option<&Scenario>) ->
     }
     end(shrinker)?;
 
-    // Another run can stand in for this one only if its violation needs no time to recover.
-    if !shrinker.preserved.keeps_system || shrinker.preserved.needs_recovery() {
+    // Another run can stand in for this one only if more time would not undo its violation.
+    if !shrinker.preserved.is_final {
         focus(shrinker)?;
         return until_stable(shrinker);
     }
@@ -85,6 +86,7 @@ fn until_stable(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         settings(shrinker)?;
         shorten(shrinker)?;
         round(shrinker)?;
+        small_numbers(shrinker)?;
         if shrinker.best == before {
             merge_faults(shrinker)?;
             late(shrinker)?;

@@ -37,10 +37,15 @@ const IRREVOCABLE: [&str; 22] = [
     "versions_behind",
 ];
 
+/// The checks of the final state that are refuted for safety only once the epilogue has shown that waiting does not help.
+const PROVEN_BY_EPILOGUE: [&str; 3] = ["agree", "doubled", "lost_writes"];
+
 /// The parts of the original scenario that every smaller one keeps.
 pub(super) struct Preserved {
     /// Whether the settings of services and clients stay. A setting that the failure does not need may be one that its repair needs.
     pub(super) keeps_system: bool,
+    /// Whether no later event could undo the violation.
+    pub(super) is_final: bool,
     /// The lower bound of `duration`.
     pub(super) shortest: Span,
     /// The upper bounds of times, if the failure may be one of the final state.
@@ -66,7 +71,10 @@ impl Preserved {
             let latency = timing.latency.or(Some(Span::MAX));
             Timing { delay: timing.delay.max(half_of_settle), latency, ..timing }
         });
-        Self { keeps_system, shortest: shortest.min(span_of("/duration")), latest, pins }
+
+        let is_proven = failure.class == Class::Safety.name() && PROVEN_BY_EPILOGUE.contains(&check);
+        let is_final = is_proven || keeps_system && !needs_recovery;
+        Self { keeps_system, is_final, shortest: shortest.min(span_of("/duration")), latest, pins }
     }
 
     /// Whether the failure may be one of the final state, so that the system keeps its time and its means to recover.

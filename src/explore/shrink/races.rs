@@ -11,13 +11,14 @@ use partita_kernel::{Draw, Span, SplitMix64};
 use partita_scenario::{RunOptions, Scenario, scripted};
 use serde_json::{Value, json};
 
-use super::edit::{SHORTEST, faults, scripts, span, span_at, with, with_scripts};
+use super::edit::{faults, members, scripts, span, span_at, with, with_scripts};
 use super::parts::idle_faults;
 use super::search::Shrinker;
 use super::times::end;
 
-/// Each pass may spend this many events for each run of the budget, so 1.5 million by default.
+/// The cuts may spend this many events for each run of the budget, so 1.5 million by default, and the search half as many.
 const EVENTS_PER_RUN: u64 = 750;
+const MOST_EVENTS: u64 = 50_000_000;
 
 /// Reading, judging and explaining a candidate take about as long as this many events.
 const OVERHEAD: u64 = 400;
@@ -27,6 +28,12 @@ const FEW_PARTS: usize = 8;
 
 /// The lengths of the shorter runs, in thousandths of the original.
 const SHORTER: [u64; 2] = [125, 250];
+
+/// The search at one length ends after this many failures.
+const ENOUGH_FAILURES: u64 = 4;
+
+/// New seeds are below this number, so that people can type them.
+const SEEDS: u64 = 1_000_000;
 
 pub(super) fn is_large(shrinker: &Shrinker<'_>) -> bool {
     shrinker.size().parts() > FEW_PARTS
@@ -41,7 +48,7 @@ pub(super) fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario) -> 
         let mut short = original.shortened(permille).for_checks([shrinker.target().check.as_str()]);
         short.settle = span_at(&shrinker.best, "/settle").unwrap_or(short.settle);
         short.resolved["settle"] = json!(short.settle.to_string());
-        if Some(short.duration) >= span_at(&shrinker.best, "/duration") {
+        if short.duration >= last_start(&shrinker.best) {
             break;
         }
 
@@ -56,7 +63,9 @@ pub(super) fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario) -> 
 
             if shrinker.is_alike(&run) {
                 failures += 1;
-                shrinker.keep(|best| with(&scripted(&run), "/hypothesis", best["hypothesis"].clone()))?;
+                let mut candidate = with(&scripted(&run), "/hypothesis", shrinker.best["hypothesis"].clone());
+                keep_time_to_recover(shrinker, &mut candidate);
+                shrinker.keep(|_| candidate.clone())?;
             }
         }
         end(shrinker)?;
@@ -64,11 +73,17 @@ pub(super) fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario) -> 
     Continue(())
 }
 
-const MOST_EVENTS: u64 = 50_000_000;
-const ENOUGH_FAILURES: u64 = 4;
+/// Returns the start of the last operation or fault.
+fn last_start(scenario: &Value) -> Span {
+    let of_faults = faults(scenario).flat_map(members).filter_map(|(_, settings)| span(&settings["at"]));
+    let of_operations = scripts(scenario).into_iter().filter_map(|(_, operation)| span(&operation["at"]));
+    of_faults.chain(of_operations).max().unwrap_or_default()
+}
 
-/// New seeds are below this number, so that people can type them.
-const SEEDS: u64 = 1_000_000;
+fn keep_time_to_recover(shrinker: &Shrinker<'_>, candidate: &mut Value) {
+    let duration = span_at(candidate, "/duration").unwrap_or_default();
+    candidate["duration"] = json!(duration.max(shrinker.preserved.shortest).to_string());
+}
 
 #[derive(Clone, Copy)]
 enum Move {
@@ -92,6 +107,7 @@ pub(super) fn cut_at_random(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
             break;
         }
         let mut candidate = next.applied(shrinker, &mut draws);
+        keep_time_to_recover(shrinker, &mut candidate);
         if draws.below(2) == 0 {
             candidate["seed"] = json!(draws.below(SEEDS));
         }
@@ -109,7 +125,7 @@ pub(super) fn cut_at_random(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
 impl Move {
     fn applied(self, shrinker: &Shrinker<'_>, draws: &mut SplitMix64) -> Value {
         let best = &shrinker.best;
-        let duration = span_at(best, "/duration").unwrap_or_default().as_nanos().max(20);
+        let duration = last_start(best).as_nanos().max(20);
         let percent = draws.log_uniform(8, 100);
 
         match self {
@@ -160,7 +176,7 @@ fn without_interval(scenario: &Value, from: Span, length: Span) -> Value {
     }
 
     let duration = moved(span_at(scenario, "/duration").unwrap_or_default());
-    cut["duration"] = json!(duration.max(SHORTEST).to_string());
+    cut["duration"] = json!(duration.to_string());
     cut
 }
 

@@ -125,8 +125,8 @@ impl LoadRecipe {
                 json!({ "read": weight("read"), "append": weight("write").max(weight("compare_and_set")) });
         }
 
-        // Keys in sequence stand for new objects, such as orders, and a transaction needs its choice of several.
-        if written["keys"].get("sequential").is_some() || written["operations"].get("transaction").is_some() {
+        // Keys in sequence stand for new objects, such as orders. A transaction needs a choice of several.
+        if written["keys"].get("sequential").is_some() || operation_names(written).any(|name| name == "transaction") {
             return;
         }
         match self.keys {
@@ -137,6 +137,11 @@ impl LoadRecipe {
     }
 
     fn set_patience(&self, written: &mut Value, client: &ClientSpec) {
+        // A lock stays with a client that has given up on it, and the rest of the run would test nothing.
+        if operation_names(written).any(|name| name == "acquire") {
+            return;
+        }
+
         let own = &client.written;
         let Some(attempt) = self.attempt_timeout else {
             // Fifty quick attempts at a dead node would be most of the run's events.

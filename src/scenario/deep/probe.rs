@@ -178,8 +178,10 @@ impl Probe<'_> {
     /// Finds out which changes of the load the healthy system takes. A kind may claim appends and ignore them, or ignore keys.
     fn try_loads(&self, profile: &mut SystemProfile) -> Result<(), RunError> {
         let plain = light_load(profile);
-        let usual = self.healthy_run(profile, plain, None)?.run;
-        let works = |load: LoadRecipe, has_effect: fn(&Run) -> bool| match self.healthy_run(profile, load, None) {
+        let usual = self.run_draft(self.healthy_draft(profile, plain))?.run;
+        let works = |load: LoadRecipe, has_effect: fn(&Run) -> bool| match self
+            .run_draft(self.healthy_draft(profile, load))
+        {
             Ok(ProbeResult { run, .. }) => Ok(is_as_healthy(&run, &usual) && has_effect(&run)),
             // The lints of a file refuse some changes, such as keys in other shards.
             Err(RunError::Drawn(_)) => Ok(false),
@@ -200,14 +202,13 @@ impl Probe<'_> {
     }
 
     fn harmless_points(&self, profile: &SystemProfile) -> Result<Vec<&'static str>, RunError> {
-        let load = light_load(profile);
-        let usual = self.healthy_run(profile, load, None)?;
+        let usual = self.run_with_point(profile, None)?;
 
         let mut harmless = Vec::new();
         for point in points::all(draft::targets(self.base, self.search).map(|service| service.what.rare_points())) {
-            let tried = self.healthy_run(profile, load, Some(point.name))?;
+            let tried = self.run_with_point(profile, Some(point.name))?;
             let is_quiet = tried.exposure.leader_changes <= usual.exposure.leader_changes
-                && tried.run.census.sent * 2 <= usual.run.census.sent * 3;
+                && tried.run.census.sent * 4 <= usual.run.census.sent * 5;
             if is_quiet && is_as_healthy(&tried.run, &usual.run) {
                 harmless.push(point.name);
             }
@@ -215,22 +216,29 @@ impl Probe<'_> {
         Ok(harmless)
     }
 
-    fn healthy_run(
-        &self,
-        profile: &SystemProfile,
-        load: LoadRecipe,
-        point: Option<&str>,
-    ) -> Result<ProbeResult, RunError> {
+    /// Runs only the load, because nothing is judged.
+    fn run_with_point(&self, profile: &SystemProfile, point: Option<&str>) -> Result<ProbeResult, RunError> {
+        let mut draft = self.healthy_draft(profile, light_load(profile));
+        draft.file["hypothesis"] = json!({});
+        draft.file["heal"] = json!("nothing");
+        draft.file["settle"] = json!("0s");
+
+        if let Some(point) = point {
+            draft.file["maybe"][point] = json!({ "ratio": "100%", "may_miss": true });
+        }
+        self.run_draft(draft)
+    }
+
+    fn healthy_draft<'p>(&'p self, profile: &'p SystemProfile, load: LoadRecipe) -> Draft<'p> {
         let scale = longest_main_scale(profile);
         let duration = load::duration_with_scripts(self.base, scale.times(scales::USUAL_LENGTH / 2), scale);
         let mut draft = Draft::new(self.base, self.search, profile);
         draft.set_load(load.clients(self.base, duration), duration);
-        draft.file["settle"] = json!(self.base.settle.min(scale.times(20)).to_string());
-        draft.file["limits"]["events"] = json!(5 * MOST_EVENTS);
+        draft.file["limits"]["events"] = json!(10 * MOST_EVENTS);
+        draft
+    }
 
-        if let Some(point) = point {
-            draft.file["maybe"][point] = json!({ "ratio": "100%", "stop": duration.to_string(), "may_miss": true });
-        }
+    fn run_draft(&self, draft: Draft<'_>) -> Result<ProbeResult, RunError> {
         (self.run)(draft.into_scenario()?, RunOptions { seed: SEED, keep_trace: false })
     }
 }

@@ -84,7 +84,8 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
     // Faults have to alternate with progress, so the rules slow down if together they would leave nothing running.
     let pressure: u64 =
         rules.iter().map(|rule| ratio((rule.length + share(stage.scale, 500)).times(100), rule.every)).sum();
-    let slowdown = (1_000 * pressure / dice.pick(&stage.theme.pressure)).max(1_000);
+    let bearable = dice.pick(&stage.theme.pressure) * targets.len().min(2) as u64;
+    let slowdown = (1_000 * pressure / bearable).max(1_000);
 
     for Rule { name, mut nemesis, every, reaction, words, .. } in rules {
         let shortest = share(stage.duration, 1_000 / MOST_REPEATS);
@@ -115,6 +116,7 @@ fn draw_rule(stage: &Stage<'_>, target: &ChaosTarget<'_>, action: Action, dice: 
 
     let (length, every) = match action {
         Action::Restart => (dice.share(stage.scale, 1, 300), dice.share(stage.scale, 300, 3_000)),
+        _ if dice.one_in(6) => (dice.share(stage.scale, 3_000, 8_000), dice.share(stage.scale, 4_000, 8_000)),
         _ => (dice.share(stage.scale, 700, 3_000), dice.share(stage.scale, 1_000, 4_000)),
     };
     nemesis["for"] = around(length);
@@ -174,9 +176,11 @@ fn fault(
     }
 
     let disk_keeps = dice.pick(&["nothing", "nothing", "some"]);
+    // With `send`, the messages that are already under way still arrive.
+    let cut = dice.pick(&["send", "send_and_arrival"]);
     match action {
-        Action::Cut => ("cut", json!({ "partition": { "groups": [whom, "rest"] } })),
-        Action::OneWayCut => ("oneway", json!({ "partition": { "links": links } })),
+        Action::Cut => ("cut", json!({ "partition": { "groups": [whom, "rest"], "cut": cut } })),
+        Action::OneWayCut => ("oneway", json!({ "partition": { "links": links, "cut": cut } })),
         Action::Restart => ("restart", json!({ "crash": { "where": whom, "disk_keeps": disk_keeps } })),
         Action::Crash => {
             ("crash", json!({ "crash": { "where": whom, "disk_keeps": disk_keeps, "silent": dice.one_in(2) } }))

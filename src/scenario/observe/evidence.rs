@@ -412,7 +412,9 @@ fn violations(simulation: &Simulation, service: &str) -> Vec<(&'static str, Stri
     let of_service = simulation.violations().iter().filter(|violation| replicas.contains(&violation.node));
     of_service
         .map(|Violation { at, node, breach, .. }| {
-            (breach.invariant, format!("At {at}, on {}: {}", simulation.name(*node), breach.explanation))
+            // The words of an invariant are its author's, with or without a full stop.
+            let stop = if breach.explanation.ends_with(['.', '!', '?']) { "" } else { "." };
+            (breach.invariant, format!("At {at}, on {}: {}{stop}", simulation.name(*node), breach.explanation))
         })
         .collect()
 }
