@@ -143,3 +143,12 @@ fn a_remedy_can_be_applied_and_a_trial_that_panicked_is_passed_over() {
     let remedies = reply["search"]["remedies"].as_array().expect("the search ends");
     assert!(remedies.iter().all(|remedy| remedy["edits"][0] != *edit));
 }
+
+#[test]
+fn a_hunt_answers_with_a_scenario_that_fails() {
+    let of = json!({ "name": UNSYNCED, "changes": [{ "at": "/faults" }, { "at": "/services/store/single/sync", "value": "always" }, { "at": "/duration", "value": "2s" }] });
+    let (found, _) = ask(&json!({ "hunt": { "of": of, "count": 64 } }));
+    let (reply, _) =
+        ask(&json!({ "run": { "sides": [{ "name": "found", "text": found["text"], "seed": found["seed"] }] } }));
+    assert_eq!(reply["sides"][0]["verdict"], "refuted", "{found}");
+}

@@ -57,6 +57,16 @@ const TABLE: &[Row] = &[
             Report("--trace binary={}"),
         ],
     },
+    Row {
+        command: "hunt",
+        verdicts: &[
+            ("small.json --seeds 0..2", 0),
+            ("lost.json --no-shrink", 1),
+            ("lost.json --no-shrink --format json", 1),
+        ],
+        work: "endless.json",
+        outputs: &[Scenario("--out {}"), Corpus("--corpus {}")],
+    },
     prints(
         "why",
         &[("small.json", 0), ("lost.json --runs 9", 1), ("lost.json --runs 9 --format json", 1), ("idle.json", 3)],

@@ -53,6 +53,17 @@ fn a_run_that_is_under_way_is_given_up() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_interrupted_hunt_keeps_its_failure() {
+    let folder = Folder::new("interrupted-hunt");
+    folder.write("race.json", support::text_of("tests/explore/hunting/shrink-stalls.json"));
+
+    let printed = interrupted(&folder, "hunt race.json --out bug.json", |_| folder.path("bug.json").exists());
+    assert!(printed.stdout.starts_with("REFUTED"), "{}", printed.stdout);
+    folder.run("run bug.json --no-why", 1);
+}
+
+#[test]
 #[cfg(debug_assertions)]
 fn an_interrupted_search_for_remedies_prints_what_it_has() {
     let folder = Folder::new("interrupted-why");

@@ -11,6 +11,7 @@ mod every_command;
 mod explore;
 mod exports;
 mod history;
+mod hunt;
 #[cfg(target_os = "linux")]
 mod interruption;
 mod kept_work;

@@ -2,6 +2,7 @@
 
 mod coverage;
 mod exhaustive;
+mod hunting;
 mod intervals;
 mod needed_faults;
 mod priorities;

@@ -86,7 +86,7 @@ fn a_hunt_finds_a_number_that_was_answered_before_its_sync() {
     let folder = crate::support::program::Folder::new("sequencer");
     let file = serde_json::json!({
         "version": 1, "title": "Numbers", "duration": "1s", "services": { "ids": { "sequencer": {} } },
-        "clients": { "app": { "calls": "ids", "arrivals": { "poisson": "20/s" }, "operations": { "OPNAME": 1 } } },
+        "clients": { "app": { "calls": "ids", "arrivals": { "poisson": "20/s" }, "operations": { "custom": { "generate": {} } } } },
         "hypothesis": { "always": ["unique_ids"] },
     });
     folder.write("ids.json", file.to_string());

@@ -52,7 +52,7 @@ fn run(file: &Json) -> Run {
 }
 
 /// Returns a system that keeps every acknowledged write, under faults that damage no disk and often last to the end.
-fn sound_system(case: u64) -> Json {
+pub fn sound_system(case: u64) -> Json {
     let mut system = Surroundings::new(case);
     let kind = system.pick(&["single", "raft", "raft", "primary_replica", "quorum", "majority_register"]);
     let failover = system.percent(70);

@@ -12,6 +12,7 @@ mod fates;
 mod generator;
 mod guards;
 mod harms;
+mod hunting;
 mod loads;
 mod locks;
 mod measures;

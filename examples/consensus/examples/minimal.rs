@@ -127,3 +127,14 @@ fn the_lease_is_refuted() {
     let verdict = |seed| scenario.run(RunOptions { seed, keep_trace: false }).unwrap().verdict;
     assert!((0..200).any(|seed| verdict(seed) == partita::check::Verdict::Refuted(partita::check::Class::Safety)));
 }
+
+#[test]
+fn a_hunt_finds_the_stale_read() {
+    let arguments = ["minimal", "hunt", "examples/minimal.json", "--set", "/faults=[]"].map(Into::into);
+    let mut story = Vec::new();
+    assert_eq!(partita::cli::run_with(&registry(), arguments, &mut story, &mut std::io::sink(), false), 1);
+
+    let story = String::from_utf8(story).unwrap();
+    assert!(story.contains("linearizable"), "{story}");
+    println!("{story}");
+}

@@ -1,0 +1,189 @@
+//! Generates and checks `docs/safeguards.md`: what it costs to find the removal of each safeguard.
+//!
+//!     cargo run --profile ci --example safeguards -- renew           # the whole page, as `.ci/renew` does
+//!     cargo run --profile ci --example safeguards -- renew raft      # the rows of a kind, a safeguard, a file or a table
+//!     cargo run --profile ci --example safeguards -- replay          # checks the page, for `.ci/run`
+//!     cargo run --profile ci --example safeguards -- sample          # also shrinks, for `.ci/run full`
+//!
+//! The tables are called `hunted`, `scripted` and `intact`. This is an example and no command, because it is about the built-in kinds.
+
+mod catalogue;
+mod measure;
+mod summary;
+
+use std::process::ExitCode;
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use catalogue::Safeguard;
+use measure::{Broken, DEEP, Level, Outcome, inconclusive_runs, path};
+use summary::{CHECK, FIRST_SEED, SIZE, STEPS};
+
+/// The allocator of the program: with the system's, runs spend a third of their time on memory.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+const PAGE: &str = "docs/safeguards.md";
+
+/// The number of seeds of each intact file that a check of the page runs.
+const SAMPLE: u64 = 20;
+
+enum Row {
+    Removed(Safeguard, Level),
+    /// A file, and its number of seeds.
+    Intact(&'static str, u64),
+}
+
+impl Row {
+    fn all() -> Vec<Self> {
+        let intact = catalogue::INTACT.into_iter().map(|(file, seeds)| Self::Intact(file, seeds));
+        let hunted = catalogue::hunted().into_iter().map(|safeguard| Self::Removed(safeguard, DEEP));
+        let scripted = catalogue::scripted().into_iter().map(|safeguard| Self::Removed(safeguard, None));
+        intact.chain(hunted).chain(scripted).collect()
+    }
+
+    const fn table(&self) -> &'static str {
+        match self {
+            Self::Removed(_, Some(_)) => "hunted",
+            Self::Removed(_, None) => "scripted",
+            Self::Intact(..) => "intact",
+        }
+    }
+
+    /// The first cells, which identify the row.
+    fn key(&self) -> Vec<String> {
+        match self {
+            Self::Removed(it, _) => [it.kind, it.name, it.file].map(|name| format!("`{name}`")).into(),
+            Self::Intact(file, seeds) => vec![format!("`{file}`"), seeds.to_string()],
+        }
+    }
+
+    fn recorded(&self, page: &str) -> Option<Vec<String>> {
+        let cells =
+            |line: &str| line.trim_matches('|').split('|').map(|cell| cell.trim().to_owned()).collect::<Vec<_>>();
+        page.lines().map(cells).find(|cells| cells.starts_with(&self.key()))
+    }
+
+    fn measured(&self) -> Outcome<Vec<String>> {
+        let mut cells = self.key();
+        match self {
+            Self::Intact(file, seeds) => cells.push(inconclusive_runs(file, DEEP, *seeds)?.to_string()),
+            Self::Removed(safeguard, level) => {
+                let broken = Broken::new(safeguard, *level)?;
+                let (seed, check) = broken.first_failure()?;
+                cells.extend([seed.to_string(), check]);
+                cells.extend(broken.shrunk(seed)?);
+
+                for level in [DEEP, Some("harsh")].into_iter().filter(|_| level.is_some()) {
+                    cells.extend(Broken::new(safeguard, level)?.cost()?);
+                }
+            }
+        }
+        eprintln!("{}", cells.join(" | "));
+        Ok(cells)
+    }
+
+    fn check(&self, page: &str, shrinks: bool) -> Outcome<()> {
+        let cells = self.recorded(page).ok_or("the page lacks this row")?;
+        let broken = match self {
+            Self::Intact(file, _) => return inconclusive_runs(file, DEEP, SAMPLE).map(drop),
+            Self::Removed(safeguard, level) => Broken::new(safeguard, *level)?,
+        };
+
+        let seed = cells[FIRST_SEED].parse().map_err(|_| "the page has no seed")?;
+        let check = broken.failed_check(seed)?;
+        if check.as_ref() != Some(&cells[CHECK]) {
+            return Err(format!("the page says that seed {seed} fails {}, but found {check:?}", cells[CHECK]));
+        }
+
+        match shrinks.then(|| broken.shrunk(seed)).transpose()? {
+            Some(shrunk) if shrunk != cells[SIZE..=STEPS] => Err(format!("the failure now shrinks to {shrunk:?}")),
+            _ => Ok(()),
+        }
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "this is where the command line is read")]
+fn main() -> ExitCode {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let problems = match arguments.split_first().map(|(command, names)| (command.as_str(), names)) {
+        Some(("renew", names)) => renew(names),
+        Some(("replay", [])) => check(false),
+        Some(("sample", [])) => check(true),
+        _ => vec!["usage: safeguards renew [NAME...] | replay | sample".to_owned()],
+    };
+
+    problems.iter().for_each(|problem| eprintln!("{problem}"));
+    if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+fn read_page() -> String {
+    std::fs::read_to_string(path(PAGE)).unwrap_or_default()
+}
+
+/// Returns the differences between the page and a few runs.
+fn check(shrinks: bool) -> Vec<String> {
+    let page = read_page();
+    let mut results = in_parallel(&Row::all(), |row| {
+        row.check(&page, shrinks).map_err(|says| format!("{}: {says}", row.key().join(" ")))
+    });
+
+    let mut files: Vec<_> = catalogue::scripted().iter().map(|safeguard| safeguard.file).collect();
+    files.dedup();
+    results.extend(in_parallel(&files, |file| {
+        inconclusive_runs(file, None, SAMPLE).map(drop).map_err(|says| format!("{file}: {says}"))
+    }));
+    results.into_iter().filter_map(Result::err).collect()
+}
+
+/// Measures the named rows, or all, and writes the page. Returns the problems, whose rows are left out.
+fn renew(names: &[String]) -> Vec<String> {
+    let rows = Row::all();
+    let is_named = |row: &Row, name: &String| row.table() == name || row.key().contains(&format!("`{name}`"));
+    if let Some(unknown) = names.iter().find(|name| !rows.iter().any(|row| is_named(row, name))) {
+        return vec![format!("no kind, safeguard, file or table is called {unknown}")];
+    }
+
+    let results = in_parallel(&rows, |row| {
+        let is_wanted = names.is_empty() || names.iter().any(|name| is_named(row, name));
+        is_wanted.then(|| row.measured().inspect_err(|says| eprintln!("{}: {says}", row.key().join(" "))))
+    });
+
+    let earlier = read_page();
+    let cells = |(row, result): (&Row, Option<Outcome<_>>)| {
+        Some((row.table(), result.map_or_else(|| row.recorded(&earlier), Result::ok)?))
+    };
+    let known: Vec<_> = rows.iter().zip(results).filter_map(cells).collect();
+    let rows_of = |table: &str| known.iter().filter(|it| it.0 == table).map(|it| &it.1).collect::<Vec<_>>();
+    let table =
+        |table: &str| rows_of(table).iter().map(|cells| format!("| {} |\n", cells.join(" | "))).collect::<String>();
+
+    let page = format!(
+        include_str!("page.txt"),
+        summary = summary::summary(&rows_of("hunted")),
+        hunted = table("hunted"),
+        scripted = table("scripted"),
+        intact = table("intact"),
+    );
+    let missing =
+        (known.len() < rows.len()).then(|| format!("the page lacks {} of its rows", rows.len() - known.len()));
+    missing.into_iter().chain(std::fs::write(path(PAGE), page).err().map(|error| error.to_string())).collect()
+}
+
+/// Returns the results of all tasks in their order, made on as many threads as there are processors.
+fn in_parallel<T: Sync, R: Send + Sync>(tasks: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    let results: Vec<_> = tasks.iter().map(|_| OnceLock::new()).collect();
+    let next = AtomicUsize::new(0);
+
+    std::thread::scope(|scope| {
+        for _ in 0..std::thread::available_parallelism().map_or(1, usize::from) {
+            scope.spawn(|| {
+                while let Some((task, result)) = tasks.iter().zip(&results).nth(next.fetch_add(1, Ordering::Relaxed))
+                {
+                    result.get_or_init(|| work(task));
+                }
+            });
+        }
+    });
+    results.into_iter().filter_map(OnceLock::into_inner).collect()
+}

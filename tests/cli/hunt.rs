@@ -1,0 +1,82 @@
+//! `partita hunt`, and sweeps under `deep`.
+
+use serde_json::{Value, json};
+
+use crate::support::program::Folder;
+
+/// A node that answers before its sync, without a fault or an expectation of safety.
+const UNSYNCED: &str = r#"{
+    "version": 1, "title": "An early answer", "duration": "1s",
+    "services": { "db": { "single": { "without": ["sync_before_ack"] } } },
+    "clients": { "app": { "calls": "db", "arrivals": { "poisson": "30/s" }, "operations": { "read": 1, "write": 1 } } },
+    "hypothesis": { "always": [{ "availability": { "at_least": "90%" } }] }
+}"#;
+
+const REPAIR: &str = "--set /services/db/single/without=[]";
+
+fn folder(test: &str) -> Folder {
+    let folder = Folder::new(test);
+    folder.write("db.json", UNSYNCED);
+    folder
+}
+
+#[test]
+fn the_kept_failure_repeats_and_its_repair_passes() {
+    let folder = folder("hunt-keeps");
+    folder.check(
+        "hunt db.json --out bug.json --corpus kept.jsonl",
+        1,
+        "again:    partita run bug.json",
+        "2 runs kept",
+    );
+
+    folder.run("run bug.json", 1);
+    folder.run("corpus run kept.jsonl", 0);
+    assert_ne!(folder.command(&format!("run bug.json {REPAIR}")).output().unwrap().status.code(), Some(1));
+}
+
+#[test]
+fn the_result_does_not_depend_on_the_jobs() {
+    let folder = folder("hunt-jobs");
+    let [one, five] = [1, 5].map(|jobs| {
+        folder.run(&format!("hunt db.json --seeds 1..200 --no-shrink --format json --jobs {jobs}"), 1).stdout
+    });
+    assert_eq!(one, five);
+
+    let document: Value = serde_json::from_str(&one).unwrap();
+    assert_eq!(document["runs"], document["failure"]["seed"]);
+    assert_eq!(document["set_aside"], json!(["availability"]));
+}
+
+#[test]
+fn a_pass_says_what_it_judged_and_how_hard_it_looked() {
+    let stdout = folder("hunt-holds").run(&format!("hunt db.json {REPAIR} --seeds 0..8"), 0).stdout;
+    for part in [
+        "No failure in 8 seeds",
+        "linearizable",
+        "set aside      availability",
+        "answered during them",
+        "--seeds 8..80",
+    ] {
+        assert!(stdout.contains(part), "{stdout}");
+    }
+}
+
+#[test]
+fn a_hunt_without_a_check_is_inconclusive() {
+    let handler = r#"--set /services/db={"handler":{"steps":[{"work":"1ms"}]}}"#;
+    let stdout = folder("hunt-vacuous").run(&format!("hunt db.json {handler} --seeds 0..3"), 3).stdout;
+    assert!(stdout.contains("`Protocol::promises`"), "{stdout}");
+}
+
+#[test]
+fn a_deep_sweep_in_shards_has_the_bytes_of_one_in_one_piece() {
+    let folder = folder("hunt-shards");
+    let sweep = format!(r#"sweep db.json {REPAIR} --set /swarm="deep" --seeds 0..6"#);
+    for rest in ["--out whole", "--out one --shard 1/2", "--out two --shard 2/2"] {
+        folder.command(&format!("{sweep} {rest}")).output().unwrap();
+    }
+
+    folder.command("collect one two --out joined").output().unwrap();
+    assert_eq!(folder.read("joined/results.csv"), folder.read("whole/results.csv"));
+}

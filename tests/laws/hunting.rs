@@ -1,0 +1,52 @@
+//! Laws of the deep search. Its resolved scenarios are ordinary files, so the other laws carry over to its runs.
+
+use partita::check::{Class, Verdict};
+use serde_json::{Value as Json, json};
+
+use super::fates::sound_system;
+use super::{for_all, for_all_from, remove};
+use crate::support::{self, by_tier};
+
+fn seeds(file: &Json) -> std::ops::Range<u64> {
+    let count = by_tier(1, 2, 8);
+    let first = file["seed"].as_u64().expect("a seed") * count;
+    first..first + count
+}
+
+#[test]
+fn a_hunt_does_not_refute_a_sound_system() {
+    for_all_from(sound_system, |file| {
+        let mut file = file.clone();
+        remove(&mut file, &["faults", "limits", "heal"]);
+        file["swarm"] = json!("deep");
+        file["settle"] = json!("5s");
+        let scenario = support::read(&file);
+
+        let mut has_held = false;
+        for seed in seeds(&file) {
+            let run = support::run(&scenario, seed);
+            let refuted = run.checks.iter().find(|check| check.verdict.class().is_some());
+            assert_eq!(refuted.map(|check| &check.explanation), None, "seed {seed}");
+            has_held |= run.verdict == Verdict::Holds;
+        }
+        has_held
+    });
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
+    for_all(|file| {
+        let mut file = file.clone();
+        remove(&mut file, &["faults", "hypothesis"]);
+        file["swarm"] = json!("deep");
+        let scenario = support::read(&file);
+
+        for seed in seeds(&file) {
+            let run = support::run(&scenario, seed);
+            assert!(!matches!(run.verdict.class(), Some(Class::Safety | Class::Crash)), "seed {seed}");
+            assert_eq!(support::run_file(&run.resolved, seed).digest().value(), run.digest().value(), "seed {seed}");
+        }
+        true
+    });
+}
