@@ -64,12 +64,13 @@ pub(super) struct HuntArguments {
 /// A failure that has been repeated.
 struct Catch {
     original: Run,
+    original_file: Value,
     shrunk: Option<Shrunk>,
 }
 
 impl Catch {
     fn file(&self) -> &Value {
-        self.shrunk.as_ref().map_or(&self.original.resolved, |shrunk| &shrunk.scenario)
+        self.shrunk.as_ref().map_or(&self.original_file, |shrunk| &shrunk.scenario)
     }
 
     fn story(&self) -> String {
@@ -200,7 +201,8 @@ fn keep(
         );
         return Err(CommandError::usage(says));
     }
-    let mut catch = Catch { original, shrunk: None };
+    let mut catch =
+        Catch { original_file: original.details().for_keeping(&original.resolved), original, shrunk: None };
 
     if !arguments.no_shrink && !interrupted().load(Ordering::Relaxed) {
         // A second interrupt ends the process at once, so the failure is saved before it is shrunk.
@@ -217,8 +219,7 @@ fn keep(
         output.written(writing::write(path, format!("{:#}\n", catch.file()).as_bytes()));
     }
     if let Some(path) = &arguments.corpus {
-        let files =
-            [&catch.original.resolved].into_iter().chain(catch.shrunk.as_ref().map(|shrunk| &shrunk.scenario));
+        let files = [&catch.original_file].into_iter().chain(catch.shrunk.as_ref().map(|shrunk| &shrunk.scenario));
         let entries: Result<Vec<_>, _> =
             files.map(|file| corpus_entry(registry, &arguments.scenario, file)).collect();
         let added = entries.and_then(|entries| corpus::add(path, |_| entries, output));
@@ -260,16 +261,19 @@ impl HuntOutcome<'_> {
             return self.text_without_failure(program, width, &seconds);
         };
 
+        let failure = catch.shrunk.as_ref().map_or(failure, |shrunk| &shrunk.failure);
         let anomaly = failure.anomaly.as_ref().map(|anomaly| format!(" ({anomaly})")).unwrap_or_default();
-        let size = catch.shrunk.as_ref().map(|Shrunk { after, .. }| {
+        let size = catch.shrunk.as_ref().map(|Shrunk { after, run, .. }| {
+            let taken = run.points.iter().filter(|(_, point)| point.taken > 0).count();
+            let points = if taken == 0 { String::new() } else { format!(", {}", counted(taken, "point")) };
             format!(
-                "; shrunk to {} and {}",
+                "; shrunk to {}{points} and {}",
                 counted(after.faults + after.messages, "fault"),
                 counted(after.operations, "operation")
             )
         });
         let head = format!(
-            "REFUTED ({})  {}{anomaly}, under seed {seed}, after {seconds}{}",
+            "REFUTED ({})  {}{anomaly}, under seed {seed}, found in {seconds}{}",
             failure.class,
             failure.name(),
             size.unwrap_or_default()
@@ -332,6 +336,7 @@ impl HuntOutcome<'_> {
             "verdict": self.verdict().name(),
             "runs": hunt.runs,
             "inconclusive": hunt.inconclusive,
+            "inconclusive_seed": hunt.inconclusive_seed.map(integer),
             "partly_judged": hunt.partly_judged,
             "events": hunt.events,
             "judged": hunt.checks,

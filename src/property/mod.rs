@@ -417,12 +417,15 @@ impl Tester<'_> {
         let smaller = Scenario::read(&document, &self.property.registry).map_err(|problems| problems.to_string())?;
         let (digest, text) = (shrunk.run.digest().value(), &document.source().text);
         // The failure is reported even if it cannot be saved.
-        let commands =
-            match self.regressions.as_ref().map(|kept| kept.keep_with_original(digest, text, &run.resolved)) {
-                Some(Ok(file)) => self.commands(&smaller, smaller.seed, Some(&file))?,
-                Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
-                None => self.commands(scenario, *seed, None)?,
-            };
+        let commands = match self
+            .regressions
+            .as_ref()
+            .map(|kept| kept.keep_with_original(digest, text, &run.details().for_keeping(&run.resolved)))
+        {
+            Some(Ok(file)) => self.commands(&smaller, smaller.seed, Some(&file))?,
+            Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
+            None => self.commands(scenario, *seed, None)?,
+        };
         let story = shrunk_story(&shrunk) + &self.complaint(&shrunk.run) + &other_run_note(&shrunk, *seed);
         Err(format!("{head}\n\n{story}\n{commands}"))
     }

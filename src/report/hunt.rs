@@ -47,8 +47,8 @@ impl HuntReport<'_> {
         }
         lines.extend(self.unreached_in_words().map(|words| ("never reached", words)));
 
-        if inconclusive > 0 {
-            lines.push(("inconclusive", format!("{inconclusive} of {}", counted(runs, "run"))));
+        if let Some(seed) = self.hunt.inconclusive_seed {
+            lines.push(("inconclusive", format!("{inconclusive} of {}, such as seed {seed}", counted(runs, "run"))));
         }
         if partly_judged > 0 {
             lines.push(("partly judged", omissions_sentence(partly_judged, runs)));

@@ -183,7 +183,8 @@ impl StoryLine {
 /// nothing else happens is one step.
 fn steps(run: &Run, inner: Vec<(Time, String)>) -> Vec<StoryLine> {
     let inner = inner.into_iter().map(|(at, says)| StoryLine::new(at, says));
-    let mut steps: Vec<StoryLine> = faults(run).chain(duplicates(run)).chain(leaders(run)).chain(inner).collect();
+    let mut steps: Vec<StoryLine> =
+        faults(run).chain(duplicates(run)).chain(points(run)).chain(leaders(run)).chain(inner).collect();
     let history = run.history();
     let mut instants: Vec<Time> = steps.iter().map(|step| step.at).collect();
     instants.extend(history.operations.iter().flat_map(|operation| [operation.invoked, operation.completed]));
@@ -299,11 +300,31 @@ fn duplicates(run: &Run) -> impl Iterator<Item = StoryLine> {
     })
 }
 
-/// Returns a step for each new leader, if the run kept its trace.
+/// Returns a step for the first use of each point, if the run kept its trace.
+fn points(run: &Run) -> impl Iterator<Item = StoryLine> {
+    run.points.iter().filter_map(|(name, point)| {
+        let mut uses =
+            run.trace.records().iter().filter(|record| Tag::from_number(record.fact.tag) == Some(Tag::Maybe));
+        let first = uses.find(|record| run.trace.label(record.label) == name)?.fact;
+        let repeats = if point.taken > 1 { format!(" (the first of {} uses)", point.taken) } else { String::new() };
+        Some(StoryLine::new(first.time, format!("{} takes the point {name}{repeats}", run.name(NodeId(first.a)))))
+    })
+}
+
+/// Returns a step for each new leader, if the run kept its trace. Of a long series of elections after all else, only the first remain.
 fn leaders(run: &Run) -> impl Iterator<Item = StoryLine> {
+    const LATE_LEADERS: usize = 3;
+    let operations = run.history().operations.iter().map(|operation| operation.completed);
+    let last = operations
+        .chain(run.faults.iter().filter_map(|fault| fault.end))
+        .chain(climax(run))
+        .max()
+        .unwrap_or(Time::MAX);
+
     let roles = run.trace.records().iter().filter(|record| Tag::from_number(record.fact.tag) == Some(Tag::Role));
     let leaders = roles.filter(|record| run.trace.label(record.label) == "leader");
-    leaders.map(|record| {
+    let shown = leaders.clone().filter(|record| record.fact.time <= last).count() + LATE_LEADERS;
+    leaders.take(shown).map(|record| {
         let says = format!("{} becomes leader, epoch {}", run.name(NodeId(record.fact.a)), record.fact.c);
         StoryLine::new(record.fact.time, says)
     })

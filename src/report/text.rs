@@ -43,7 +43,7 @@ pub(crate) fn details_with_needed(
     let mut text = String::new();
     let paint = Paint(audience.colour);
     if !was_not_started(run) {
-        happened(&mut text, scenario, run);
+        happened(&mut text, scenario.drawn(run.seed).as_ref().unwrap_or(scenario), run);
         if let Some(chaos) = &run.chaos {
             wrap(&mut text, chaos, "", audience.width);
         }

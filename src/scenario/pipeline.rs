@@ -7,7 +7,7 @@ mod snapshots;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Phase};
+use partita_check::{Check, Class, Phase};
 use partita_host::{End, EndpointId};
 use partita_kernel::Time;
 
@@ -122,6 +122,8 @@ impl Scenario {
         }
 
         if let Some((scenario, _)) = &mut drawn {
+            // The scenario has been read from a file with `vary` or `deep`, but must not draw again.
+            debug_assert!(scenario.varied.is_none() && scenario.deep.is_none());
             scenario.cancelled = self.cancelled;
             scenario.cleared_faults.clone_from(&self.cleared_faults);
             scenario.is_changed = self.is_changed;
@@ -224,9 +226,13 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
             .extend(finished.simulation.exchanges_with_headers().map(|(_, headers)| headers.endpoint()));
     }
     let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
+    let is_unsafe = matches!(Check::verdict_of(&checks).class(), Some(Class::Safety | Class::Crash));
+    let redelivery = finished.scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
+    let ample_settle = redelivery.map(|redelivery| finished.settle + finished.scenario.duration + redelivery);
     let exposure = Exposure::of(&finished);
     finished.recording.attach(RunDetails {
         exposure,
+        ample_settle,
         findings,
         expectations,
         epilogue_events,

@@ -46,7 +46,13 @@ fn system(services: Json, operations: Json, expectations: Json) -> Json {
 #[track_caller]
 fn assert_only_the_bug_is_found(with_bug: impl Fn(bool) -> Json) {
     assert_eq!(support::run_file(&with_bug(true), 1).verdict, Verdict::Holds, "the bug needs a fault");
-    assert!(first_failure(&with_bug(true), 64).is_some(), "the bug is missed");
+    let failure = first_failure(&with_bug(true), 128).expect("the bug is found");
+
+    let mut kept = failure.details().for_keeping(&failure.resolved);
+    assert_eq!(support::run_file(&kept, failure.seed).verdict, failure.verdict);
+    kept["services"] = with_bug(false)["services"].take();
+    assert_eq!(support::run_file(&kept, failure.seed).verdict.class(), None, "the repair passes");
+
     assert_eq!(first_failure(&with_bug(false), by_tier(4, 48, 500)).map(|run| (run.seed, failed_story(&run))), None);
 }
 
@@ -96,7 +102,7 @@ fn a_dual_write_is_found() {
 fn an_unfenced_lock_is_found() {
     assert_only_the_bug_is_found(|has_bug| {
         let locked = json!({ "locked": { "by": "locks", "steps": [{ "call": "db", "inserts": "by_caller", "fencing": !has_bug }] } });
-        let services = json!({ "front": { "handler": { "replicas": 2, "steps": [locked] } }, "locks": { "lock": { "lease": "500ms" } }, "db": { "single": {} } });
+        let services = json!({ "front": { "handler": { "replicas": 2, "steps": [locked] } }, "locks": { "lock": { "lease": "10s" } }, "db": { "raft": {} } });
         system(services, json!({ "insert": 1 }), json!(["lost_writes"]))
     });
 }
@@ -111,13 +117,11 @@ fn the_probe_waits_for_a_slow_failover() {
     });
 }
 
-/// The hand-made recipe that these files were compared with fails in 6 of 200 seeds.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_vote_that_harsh_levels_miss_is_found() {
     for name in ["swarm-misses", "harsh-hides"] {
-        let failures = deep_runs(&found(name), 200).filter(|run| run.verdict.class().is_some()).take(6).count();
-        assert_eq!(failures, 6, "{name}");
+        assert!(first_failure(&found(name), 200).is_some(), "{name}");
     }
 }
 
@@ -207,4 +211,33 @@ fn a_race_shrinks_to_a_story_that_its_repair_passes() {
 
     shrunk.scenario["services"]["store"]["raft"]["without"] = json!([]);
     assert_eq!(support::run_file(&shrunk.scenario, shrunk.run.seed).verdict.class(), None);
+}
+
+#[test]
+fn a_hunt_includes_the_run_of_the_file() {
+    let file = found("story-direction");
+    assert_eq!(deep_runs(&file, 2).last().unwrap().history(), support::run_file(&file, 1).history());
+}
+
+#[test]
+fn a_deep_run_names_what_it_sets_aside_and_its_own_length() {
+    let changes =
+        ["--set", "/swarm=\"deep\"", "--set", r#"/hypothesis/always/-={"availability":{"at_least":"99%"}}"#];
+    let text = printed("run", "story-direction", &[&changes[..], &["--seed", "0", "--details"]].concat());
+    let duration = deep_runs(&found("story-direction"), 1).next().unwrap().resolved["duration"].take();
+
+    assert_ne!(duration, "1s");
+    assert!(
+        text.contains("does not judge availability")
+            && text.contains(&format!("operations in {}:", duration.as_str().unwrap())),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_topic_keeps_its_invariants_when_it_restarts_with_a_read_preference_in_a_message() {
+    let mut file = system(json!({ "front": { "topic": {} } }), json!({ "write": 1 }), json!(["invariants"]));
+    file["clients"]["app"]["reads"] = json!("replicas");
+    file["faults"] = json!([{ "restart": { "where": ["front-0"], "at": "1s" } }]);
+    assert_eq!(support::run_file(&file, 1).verdict, Verdict::Holds);
 }

@@ -116,11 +116,13 @@ impl Shrinking<'_> {
     ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
         // A pin may name a fault or an operation, which another run does not have.
         let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
+        let settle_to_keep = run.details().for_keeping(&Value::Null)["settle"].take();
         let preserved = Preserved::new(&original, &failure, pins);
         let mut shrinker = Shrinker::new(*self, scenario.cancelled(), failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;
         let is_exhausted = passes::all(&mut shrinker, generators.as_ref()).is_break();
+        shrinker.lengthen_settle(settle_to_keep);
         shrinker.replay()?;
         let parts = irrelevant::irrelevant(&original, &shrinker.best, &shrinker.run.resolved);
         let shrunk = Shrunk {

@@ -10,7 +10,7 @@ use super::freeze::freeze;
 use super::late::late;
 use super::merge::{merge_clients, merge_faults};
 use super::numbers::small_numbers;
-use super::parts::{clients, contacts, faults, idle_faults, operations, replicas, services};
+use super::parts::{clients, contacts, faults, operations, replicas, services};
 use super::races;
 use super::search::Shrinker;
 use super::settings::{expectations, find_repairs, network, settings};
@@ -46,11 +46,7 @@ pub(super) fn all(shrinker: &mut Shrinker<'_>, generators: Option<&Scenario>) ->
         until_stable(shrinker)
     })?;
     if races::is_large(shrinker) {
-        idle_faults(shrinker)?;
-        if let Some(generators) = generators {
-            races::search_again(shrinker, generators)?;
-        }
-        shrinker.within(4, races::cut_at_random)?;
+        races::shrink(shrinker, generators)?;
     } else if is_stable.is_some() {
         return Continue(());
     }

@@ -26,6 +26,9 @@ const OVERHEAD: u64 = 400;
 /// A scenario with at most this many faults and operations is left to the other passes.
 const FEW_PARTS: usize = 8;
 
+/// With more faults and operations than this, the passes try harder.
+const UNREADABLE: usize = 30;
+
 /// The lengths of the shorter runs, in thousandths of the original.
 const SHORTER: [u64; 2] = [125, 250];
 
@@ -39,10 +42,36 @@ pub(super) fn is_large(shrinker: &Shrinker<'_>) -> bool {
     shrinker.size().parts() > FEW_PARTS
 }
 
+/// `generators` is the original before its load and faults were drawn.
+pub(super) fn shrink(shrinker: &mut Shrinker<'_>, generators: Option<&Scenario>) -> ControlFlow<()> {
+    idle_faults(shrinker)?;
+    search_and_cut(shrinker, generators, 1)?;
+
+    // A story of another anomaly of the same history is better than none. The anomaly of an invariant or a panic names its bug.
+    for effort in [2, 4] {
+        if shrinker.size().parts() <= UNREADABLE {
+            break;
+        }
+        if !shrinker.named().is_empty() {
+            shrinker.accept_any_anomaly();
+        }
+        search_and_cut(shrinker, generators, effort)?;
+    }
+    Continue(())
+}
+
+fn search_and_cut(shrinker: &mut Shrinker<'_>, generators: Option<&Scenario>, effort: u64) -> ControlFlow<()> {
+    let events = shrinker.budget().saturating_mul(EVENTS_PER_RUN).min(MOST_EVENTS) * effort;
+    if let Some(generators) = generators {
+        search_again(shrinker, generators, events / 4, effort)?;
+    }
+    shrinker.within(4, |shrinker| cut_at_random(shrinker, events))?;
+    Continue(())
+}
+
 /// Runs the generators of the original at a fraction of its length under new seeds, and keeps the smallest failure.
-pub(super) fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario) -> ControlFlow<()> {
-    let events = shrinker.budget().saturating_mul(EVENTS_PER_RUN).min(MOST_EVENTS) / 4;
-    let mut seeds = SplitMix64::new(shrinker.run.seed);
+fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, round: u64) -> ControlFlow<()> {
+    let mut seeds = SplitMix64::new(shrinker.run.seed ^ round);
 
     for permille in SHORTER {
         let mut short = original.shortened(permille).for_checks([shrinker.target().check.as_str()]);
@@ -94,11 +123,11 @@ enum Move {
 }
 
 /// Tries random cuts, with an equal share of the events for each kind. Only the successful ones count as runs of the budget.
-pub(super) fn cut_at_random(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+fn cut_at_random(shrinker: &mut Shrinker<'_>, events: u64) -> ControlFlow<()> {
     let mut spent =
         [Move::RemovePrefix, Move::RemoveInterval, Move::DropOperations, Move::DropFaults].map(|it| (it, 0));
-    let share = shrinker.budget().saturating_mul(EVENTS_PER_RUN).min(MOST_EVENTS) / spent.len() as u64;
-    let mut draws = SplitMix64::new(shrinker.run.seed ^ shrinker.runs);
+    let share = events / spent.len() as u64;
+    let mut draws = SplitMix64::new(shrinker.run.seed ^ events);
 
     while let Some((next, events)) =
         spent.iter_mut().filter(|(_, events)| *events < share).min_by_key(|(_, events)| *events)

@@ -48,6 +48,7 @@ pub(super) struct Shrinker<'a> {
     repairs: Vec<(String, Value)>,
     /// Whether the original fails only with its faults, so that a smaller scenario must not fail without them.
     needs_faults: bool,
+    accepts_any_anomaly: bool,
     pub(super) runs: u64,
     /// The run count at which the current pass has to end.
     last: u64,
@@ -98,6 +99,7 @@ impl<'a> Shrinker<'a> {
             needed: BTreeSet::new(),
             repairs: Vec::new(),
             needs_faults: false,
+            accepts_any_anomaly: false,
             runs: 0,
             last,
             seeds: SEEDS_AT_FIRST,
@@ -354,6 +356,25 @@ impl<'a> Shrinker<'a> {
         Continue(run.map_or((0, false), |run| (run.events + run.details().epilogue_events, self.has_target(&run))))
     }
 
+    /// Gives the best scenario this `settle`, unless it is null or the failure then changes.
+    pub(super) fn lengthen_settle(&mut self, settle: Value) {
+        if settle.is_null() {
+            return;
+        }
+        let mut longer = self.best.clone();
+        longer["settle"] = settle;
+        if let Some(run) = self.play(&longer, true).ok().filter(|run| self.is_alike(run)) {
+            self.best = longer;
+            self.run = run;
+        }
+    }
+
+    /// From now on accepts any violation of the same check, whatever its anomaly and its cause.
+    pub(super) fn accept_any_anomaly(&mut self) {
+        self.accepts_any_anomaly = true;
+        self.refused.clear();
+    }
+
     pub(super) const fn budget(&self) -> u64 {
         self.settings.budget
     }
@@ -388,7 +409,7 @@ impl<'a> Shrinker<'a> {
     pub(super) fn is_alike(&self, run: &Run) -> bool {
         self.has_target(run)
             && (self.clause.is_none() || refuted_clause(run) == self.clause)
-            && largest_cause(run) == self.cause
+            && (self.accepts_any_anomaly || largest_cause(run) == self.cause)
     }
 
     /// Whether a run fails by the same check, on the same service, with the same class and kind of anomaly. If only
@@ -398,6 +419,9 @@ impl<'a> Shrinker<'a> {
         if failure.service.is_none() && self.target.service.is_some() {
             let check = Failure::deciding(run.verdict, &run.checks);
             failure.service = check.and_then(|check| check.service.clone());
+        }
+        if self.accepts_any_anomaly {
+            failure.anomaly.clone_from(&self.target.anomaly);
         }
         failure.is_like(&self.target)
     }

@@ -51,7 +51,7 @@ pub(super) fn network(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
 }
 
 /// The texts of a scenario, which have no effect on its run.
-const TEXTS: [&str; 3] = ["/story", "/answer", "/question"];
+const TEXTS: [&str; 4] = ["/note", "/story", "/answer", "/question"];
 /// The settings that are part of the property.
 const OF_PROPERTY: [&str; 5] = ["/settle", "/warm_up", "/final_reads", "/heal", "/limits"];
 /// The settings that describe the surroundings of the system.

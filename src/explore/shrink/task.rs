@@ -75,7 +75,7 @@ impl fmt::Display for Size {
 pub struct Shrunk {
     /// The scenario, complete and without generators.
     pub scenario: Value,
-    /// Its failure, the same as the original's; it names no service if no other called service is left.
+    /// Its failure, which is the original's. Only a long race may end with another anomaly of the same check. It names no service if no other called service is left.
     pub failure: Failure,
     /// Its run, with its trace.
     pub run: Run,

@@ -50,6 +50,11 @@ pub(crate) fn document(sides: &[Side<'_>]) -> Value {
 
 fn run(side: &Side<'_>) -> Value {
     let Side { name, scenario, run } = *side;
+
+    // The seed may have drawn another length and other clients.
+    let drawn = scenario.drawn(run.seed);
+    let scenario = drawn.as_ref().unwrap_or(scenario);
+
     let mut texts = TextPool::default();
     let evidence: BTreeSet<usize> = run.checks.iter().flat_map(evidence).gather();
     let shown = shown(run, &evidence);

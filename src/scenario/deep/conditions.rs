@@ -26,10 +26,22 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
     }
 
     for target in stage.targets {
-        if among(target) && dice.percent(theme.late_messages) {
+        let has_messages = among(target)
+            && stage
+                .profile
+                .cues
+                .iter()
+                .any(|it| it.service == target.name && matches!(it.cue, Cue::Sign(Sign::Message(_))));
+        if has_messages && dice.percent(theme.jitter) {
+            add_jitter(draft, stage, target, dice);
+        }
+        if has_messages && dice.percent(theme.loss) {
+            add_loss(draft, stage, target, dice);
+        }
+        if has_messages && dice.percent(theme.late_messages) {
             add_late_messages(draft, stage, target, dice);
         }
-        if among(target) && dice.percent(theme.copies) {
+        if has_messages && dice.percent(theme.copies) {
             add_copies(draft, stage, target, dice);
         }
         if target.tolerance.pauses && !target.is_in_front && dice.percent(theme.slow_disks) {
@@ -66,6 +78,24 @@ fn speed_up_network(draft: &mut Draft<'_>, stage: &Stage<'_>) {
         draft.file["network"]["latency"] = exponential(share(stage.profile.hop, 50));
         draft.describe("a fast network".to_owned());
     }
+}
+
+/// Lets the messages of concurrent operations interleave in any order, even on a network with a constant latency.
+fn add_jitter(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {
+    let delay = dice.share(stage.profile.hop, 500, 4_000);
+    add_standing_fault(
+        draft,
+        stage,
+        "latency",
+        json!({ "links": { "among": target.all() }, "add": exponential(delay) }),
+    );
+    draft.describe(format!("jitter in {} (about {delay})", target.name));
+}
+
+fn add_loss(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {
+    let share = dice.pick(&["5%", "15%", "30%"]);
+    add_standing_fault(draft, stage, "loss", json!({ "links": { "among": target.all() }, "share": share }));
+    draft.describe(format!("lost messages in {} ({share})", target.name));
 }
 
 fn add_late_messages(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {

@@ -5,9 +5,9 @@ use partita_kernel::Span;
 use partita_store::Tolerance;
 use serde_json::{Value, json};
 
-use crate::deep::dice::share;
-use crate::deep::hypothesis;
+use crate::deep::dice::{ratio, share};
 use crate::deep::theme::Theme;
+use crate::deep::{hypothesis, scales};
 use crate::format::chaos::CHAOS;
 use crate::format::intensity::ChaosTarget;
 use crate::format::variants;
@@ -77,6 +77,7 @@ impl<'a> Draft<'a> {
 
         file["hypothesis"] = json!({ "always": hypothesis::judged(base, profile) });
         file["faults"] = json!([]);
+        file["limits"]["events"] = json!(base.limits.events.max(MOST_EVENTS));
         for (_, point) in file["maybe"].as_object_mut().into_iter().flatten() {
             if !point.is_object() {
                 *point = json!({ "ratio": point.take() });
@@ -98,6 +99,15 @@ impl<'a> Draft<'a> {
         self.file["clients"] = clients;
         self.file["duration"] = json!(duration.to_string());
         self.file["limits"]["events"] = json!(MOST_EVENTS);
+    }
+
+    /// Ends a storm of messages early, which would cost as much as hundreds of other seeds. A backlog may need many more events.
+    pub(super) fn limit_storms(&mut self, duration: Span) {
+        let idle = ratio(duration + self.base.settle + self.base.longest_timeout(), self.profile.event_interval);
+        if scales::redelivery(self.base).is_zero() {
+            let limit = self.profile.events.max(3_000).saturating_mul(100).saturating_add(idle.saturating_mul(10));
+            self.file["limits"]["events"] = json!(limit.min(1 << 36));
+        }
     }
 
     pub(super) fn keep_own_faults(&mut self) {
@@ -141,7 +151,11 @@ impl<'a> Draft<'a> {
 
         let slowest = self.profile.main_scales.iter().copied().fold(Span::from_millis(1), Span::max);
         let has_tolerated_fault = targets(self.base, self.search).next().is_some();
-        scenario.deep_run = Some(DeepRun { recovery_step: slowest.times(2), has_tolerated_fault });
+        scenario.deep_run = Some(DeepRun {
+            recovery_step: slowest.times(2),
+            redelivery: scales::redelivery(self.base),
+            has_tolerated_fault,
+        });
         Ok(scenario)
     }
 }

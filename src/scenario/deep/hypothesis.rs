@@ -1,14 +1,11 @@
 //! The expectations that a deep search judges: safety, invariants, and liveness after healing.
 
-use partita_check::{Expectation, Phase};
 use partita_host::ReadPreference;
 use partita_store::Promise;
 use serde_json::{Value, json};
 
 use crate::model::deep::SystemProfile;
-use crate::model::descriptor::JudgedBy;
 use crate::model::faults::Heal;
-use crate::model::hypothesis::Clause;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 
@@ -20,7 +17,7 @@ pub(super) fn judged(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {
     let lists = LISTS.into_iter().filter_map(|list| base.resolved["hypothesis"].pointer(list)?.as_array());
     let mut judged = Vec::new();
     for (written, clause) in lists.flatten().zip(base.hypothesis.clauses()) {
-        if is_judged(&clause) && !judged.contains(written) {
+        if clause.is_judged_under_deep() && !judged.contains(written) {
             judged.push(written.clone());
         }
     }
@@ -30,30 +27,6 @@ pub(super) fn judged(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {
         judged.retain(|expectation| !profile.untestable.contains(expectation));
     }
     judged
-}
-
-pub(super) fn has_own(base: &Scenario) -> bool {
-    base.hypothesis.clauses().iter().any(is_judged)
-}
-
-pub(super) fn names_set_aside(base: &Scenario) -> Vec<String> {
-    let mut names = Vec::new();
-    for clause in base.hypothesis.clauses().iter().filter(|clause| !is_judged(clause)) {
-        let subject = clause.subject_name().map(|subject| format!(":{subject}")).unwrap_or_default();
-        let phase = if clause.what.depends_on_load { String::new() } else { format!(" ({})", clause.phase.name()) };
-        let name = format!("{}{subject}{phase}", clause.what.name);
-        if !names.contains(&name) {
-            names.push(name);
-        }
-    }
-    names
-}
-
-/// A deep run has faults throughout. A file that expects no stale read before or after its faults may well accept one during them.
-fn is_judged(clause: &Clause) -> bool {
-    let is_of_end =
-        clause.what.needs.healing || matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::Invariants));
-    !clause.what.depends_on_load && (is_of_end || matches!(clause.phase, Phase::Always | Phase::During))
 }
 
 /// Returns the expectations for the invariants of a service, and for what it promises to the clients that call it directly.

@@ -21,6 +21,7 @@ pub(super) const HEAVY: u64 = 10;
 /// A long run has at most about this many generated operations.
 const MOST_OPERATIONS: u64 = 300;
 
+const FEWEST_OPERATIONS: u64 = 40;
 const PATIENT_ATTEMPTS: u32 = 12;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -66,7 +67,10 @@ impl LoadRecipe {
         scale: Span,
         dice: &mut Dice,
     ) -> Self {
-        let interval = share(scale, 1_000 / dice.pick(&theme.operations));
+        // The probe has tried no higher rate than that of the shortest main scale.
+        let shortest = profile.main_scales.iter().copied().fold(Span::MAX, Span::min);
+        let interval = share(scale, 1_000 / dice.pick(&theme.operations)).max(share(shortest, 1_000 / HEAVY));
+        let interval = interval.min(share(scale, 100).max(shortest));
         let has_appends = profile.takes_appends && may_append(base) && dice.percent(theme.appends);
         let has_many_keys = profile.takes_many_keys && !has_appends;
 
@@ -76,8 +80,7 @@ impl LoadRecipe {
 
         Self {
             interval,
-            may_exceed_rate: profile.takes_more_load
-                && profile.main_scales.iter().any(|&main| scale.times(2) >= main),
+            may_exceed_rate: profile.takes_more_load,
             attempt_timeout: is_impatient.then_some(attempt_timeout),
             has_separate_readers: dice.percent(theme.separate_readers),
             has_appends,
@@ -89,6 +92,16 @@ impl LoadRecipe {
                 KeyChoice::Own
             },
         }
+    }
+
+    /// Returns the time in which the clients start enough operations for a check.
+    pub(super) fn shortest_run(&self, base: &Scenario) -> Span {
+        let generated = base.clients.iter().filter(|client| is_generated(client));
+        let rate: f64 =
+            generated.map(|client| lowest_rate(&base.resolved["clients"][&client.name]["arrivals"])).sum();
+        let own =
+            if self.may_exceed_rate || rate == 0.0 { Span::ZERO } else { Span::from_nanos((1e9 / rate) as u64) };
+        share(self.interval.max(own).times(FEWEST_OPERATIONS).min(base.duration), 1_000)
     }
 
     /// Returns the field `clients` for a run of this length.

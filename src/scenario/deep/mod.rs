@@ -54,13 +54,13 @@ impl Scenario {
     /// Whether the file has an expectation that a deep search judges.
     #[must_use]
     pub fn expects_safety(&self) -> bool {
-        hypothesis::has_own(self)
+        self.hypothesis.has_any_for_deep()
     }
 
     /// Returns the names of the expectations that its deep search does not judge, or `None` if it has no such search.
     #[must_use]
     pub fn expectations_set_aside(&self) -> Option<Vec<String>> {
-        self.deep.as_ref().map(|_| hypothesis::names_set_aside(self))
+        self.deep.as_ref().map(|_| self.hypothesis.set_aside_under_deep())
     }
 }
 
@@ -73,7 +73,8 @@ pub(crate) fn draw(
 ) -> Result<(Scenario, String), RunError> {
     let mut dice = Dice::new(seed);
     let mut draft = Draft::new(base, search, profile);
-    let theme = Theme::draw(&mut dice);
+    let scale = scales::draw(base, search, profile, &mut dice);
+    let theme = Theme::draw(profile, scale, base.has_calls_between_services(), &mut dice);
     let has_own_faults = !base.plan.faults.is_empty() || !base.nemeses.is_empty();
 
     match (dice.weighted(&STRATEGIES), &profile.failed_probe) {
@@ -81,29 +82,28 @@ pub(crate) fn draw(
             draft.file.clone_from(file);
             draft.describe("the scenario of the probe".to_owned());
         }
+        // The run that `partita run` makes of the file is among those of its hunt.
+        _ if seed == base.seed && has_own_faults => draft.keep_own_faults(),
         (Strategy::HarshSwarm, _) => draft.add_harsh_swarm(),
         (Strategy::OwnLoad, _) if has_own_faults => draft.keep_own_faults(),
         (Strategy::OwnLoad, _) => {
-            let scale = scales::draw(base, search, profile, &mut dice).min(dice::share(base.duration, 160));
+            let scale = scale.min(dice::share(base.duration, 160));
             draft.describe(format!("{} under the file's load, at a time scale of {scale}", theme.name));
             add_faults(&mut draft, theme, scale, base.duration, &mut dice);
         }
         (Strategy::Recipe, _) => {
-            let scale = scales::draw(base, search, profile, &mut dice);
-            let duration = load::duration_with_scripts(base, scales::draw_length(profile, scale, &mut dice), scale);
-            draft.describe(format!("{} for {duration}, at a time scale of {scale}", theme.name));
-
             let load = LoadRecipe::draw(base, profile, theme, scale, &mut dice);
+            let length = scales::draw_length(profile, scale, &mut dice).max(load.shortest_run(base));
+            let duration = load::duration_with_scripts(base, length, scale);
+
+            draft.describe(format!("{} for {duration}, at a time scale of {scale}", theme.name));
             draft.describe(load.to_string());
             draft.set_load(load.clients(base, duration), duration);
+            draft.limit_storms(duration);
             add_faults(&mut draft, theme, scale, duration, &mut dice);
         }
     }
 
-    let set_aside = hypothesis::names_set_aside(base);
-    if !set_aside.is_empty() {
-        draft.describe(format!("not judged: {}", set_aside.join(", ")));
-    }
     let description = draft.description();
     Ok((draft.into_scenario()?, description))
 }

@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 use crate::deep::dice::share;
 use crate::deep::draft::{self, Draft};
 use crate::deep::load::{self, KeyChoice, LoadRecipe};
+use crate::deep::scales;
 use crate::deep::trace_facts::{TraceFacts, median};
-use crate::deep::{hypothesis, scales};
 use crate::format::points;
 use crate::model::deep::{DeepSearch, SystemProfile};
 use crate::model::scenario::{Scenario, ServiceSpec};
@@ -65,6 +65,13 @@ pub(crate) fn profile<'s>(
     }
     profile.other_scales = scales::distinct(std::mem::take(&mut profile.other_scales), profile.hop);
 
+    // A timeout in the code of a kind shows neither in its settings nor, if it never fires, in the trace.
+    for guess in [8, 40].map(|factor| longest_main_scale(&profile).times(factor)) {
+        if guess <= scales::LONGEST && profile.other_scales.iter().all(|&known| known.times(3) < guess) {
+            profile.other_scales.push(guess);
+        }
+    }
+
     for probe in &probes {
         probe.try_loads(&mut profile)?;
     }
@@ -91,6 +98,7 @@ impl Probe<'_> {
             let has_failed = matches!(run.verdict, Verdict::Refuted(Class::Safety | Class::Crash));
             if has_failed || self.has_seen_all(&facts) || duration >= LONGEST || run.events >= MOST_EVENTS {
                 self.note_untestable(profile, &file, &run);
+                profile.events = profile.events.max(run.events);
                 self.add_facts(profile, facts);
                 if has_failed {
                     profile.failed_probe.get_or_insert(file);
@@ -137,7 +145,7 @@ impl Probe<'_> {
     }
 
     fn note_untestable(&self, profile: &mut SystemProfile, file: &Value, run: &Run) {
-        if hypothesis::has_own(self.base) || run.ended_early.is_some() {
+        if self.base.hypothesis.has_any_for_deep() || run.ended_early.is_some() {
             return;
         }
         // Each default expectation names its service, so it has one check.
@@ -162,6 +170,7 @@ impl Probe<'_> {
             .main_scales
             .extend(of_failovers.chain(without_failover).map(|scale| share(scale.max(of_requests), 1_000)));
 
+        profile.has_failover |= !facts.failovers.is_empty();
         profile.other_scales.extend(facts.timers);
         for service in &self.base.services {
             let kind = self.base.kind_of(&service.name).unwrap_or_default();

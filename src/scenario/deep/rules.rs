@@ -2,7 +2,7 @@
 
 use partita_check::LEADER;
 use partita_fault::Reaction;
-use partita_host::{Cue, Sign};
+use partita_host::{Cue, Sign, Tag};
 use partita_kernel::Span;
 use partita_store::Crashes;
 use serde_json::{Value, json};
@@ -47,7 +47,7 @@ fn actions(theme: &Theme, target: &ChaosTarget<'_>) -> [(Action, u64); 10] {
         (Action::OneWayCut, 2 * theme.cuts, tolerance.partitions),
         (Action::Restart, 3 * theme.restarts, may_crash),
         (Action::Crash, 1, may_crash),
-        (Action::Pause, if has_peers(target) { 1 } else { 3 }, tolerance.pauses),
+        (Action::Pause, theme.pauses * if has_peers(target) { 1 } else { 4 }, tolerance.pauses),
         (Action::Clog, 1, tolerance.messages),
         (Action::Delay, 1 + theme.cuts, tolerance.messages),
         (Action::Loss, 1, tolerance.messages),
@@ -72,8 +72,10 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
         targets = vec![dice.pick(&targets)];
     }
 
+    let has_rotation = dice.percent(stage.theme.rotation) && add_rotation(draft, stage, dice.pick(&targets), dice);
+
     let mut rules = Vec::new();
-    for _ in 0..dice.weighted(&stage.theme.rules) {
+    for _ in u64::from(has_rotation)..dice.weighted(&stage.theme.rules) {
         let target = dice.pick(&targets);
         match dice.weighted(&actions(stage.theme, target)) {
             Action::Other => rules.extend(draw_template(stage, target, dice)),
@@ -98,6 +100,29 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
     }
 }
 
+/// Adds a fault that moves on a few messages after it has ended. So the replica that returns has begun to catch up, and has not finished,
+/// when the next one goes. Returns whether the service tolerates that.
+fn add_rotation(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) -> bool {
+    let choices = [
+        (Action::Cut, 2 * u64::from(target.tolerance.partitions)),
+        (Action::Crash, (target.tolerance.crashes == Crashes::All).into()),
+    ];
+    let Some(action) = dice.try_weighted(&choices).filter(|_| has_peers(target)) else { return false };
+    let whom = if stage.has_leader(target) && dice.percent(65) { "leader" } else { "one" };
+    let (name, mut nemesis) = fault(stage, target, action, json!({ whom: { "of": target.name } }), dice);
+
+    let length = dice.share(stage.scale, 1_000, 2_500).max(share(stage.duration, 1_000 / MOST_REPEATS));
+    let gap = dice.share(stage.scale, 10, 400);
+    nemesis["every"] = json!(share(length, 500).to_string());
+    nemesis["for"] = around(length);
+    nemesis["gap"] = json!({ "exponential": { "mean": gap.to_string() } });
+    nemesis["stop"] = json!(stage.end_of_faults().to_string());
+
+    draft.add_nemesis(name, nemesis, None);
+    draft.describe(format!("rotating {name} of {} ({whom}) for {length}, about {gap} apart", target.name));
+    true
+}
+
 /// A nemesis whose interval is not final yet.
 struct Rule {
     name: &'static str,
@@ -110,7 +135,11 @@ struct Rule {
 }
 
 fn draw_rule(stage: &Stage<'_>, target: &ChaosTarget<'_>, action: Action, dice: &mut Dice) -> Rule {
-    let cue = dice.percent(stage.theme.cue).then(|| draw_cue(stage, target, dice)).flatten();
+    // A handler is idle most of the time, so a fault at a random instant rarely meets a request.
+    let cue = dice
+        .percent(if target.is_in_front { 70 } else { stage.theme.cue })
+        .then(|| draw_cue(stage, target, dice))
+        .flatten();
     let whom = if cue.is_some() && dice.percent(60) { "one" } else { draw_selector(stage, target, action, dice) };
     let (name, mut nemesis) = fault(stage, target, action, json!({ whom: { "of": target.name } }), dice);
 
@@ -136,12 +165,17 @@ fn around(mean: Span) -> Value {
     json!({ "uniform": { "low": share(mean, 500).to_string(), "high": share(mean, 1_500).to_string() } })
 }
 
-/// Draws an election in four of ten cases, and otherwise any event that the probe has seen, the rare ones more often.
+/// Often draws an election or the answer to a call, and otherwise any event that the probe has seen, the rare ones more often.
 fn draw_cue<'a>(stage: &Stage<'a>, target: &ChaosTarget<'_>, dice: &mut Dice) -> Option<&'a ObservedCue> {
     let cues = || stage.profile.cues.iter().filter(|cue| cue.service == target.name);
     let election = cues().find(|it| matches!(&it.cue, Cue::Sign(Sign::Role(role)) if role == LEADER));
     if election.is_some() && stage.has_leader(target) && dice.percent(40) {
         return election;
+    }
+
+    let answer = cues().find(|it| it.cue == Cue::Handler(Tag::Answer));
+    if answer.is_some() && dice.percent(50) {
+        return answer;
     }
 
     let weight = |cue: &ObservedCue| ratio(cue.interval.times(100), stage.scale).clamp(9, 200).isqrt();

@@ -16,7 +16,7 @@ const LENGTHS: [(u64, u64); 2] = [(USUAL_LENGTH, 4), (96, 1)];
 
 /// A run is shortened to about this many events, but not below the shortest length.
 const AFFORDABLE_EVENTS: u64 = 50_000;
-const SHORTEST_LENGTH: u64 = 6;
+const SHORTEST_LENGTH: u64 = 8;
 
 /// A longer duration among the settings, such as a retention of seven days, is no time scale.
 pub(super) const LONGEST: Span = Span::from_secs(300);
@@ -25,9 +25,9 @@ pub(super) fn draw(base: &Scenario, search: &DeepSearch, profile: &SystemProfile
     let main = dice.pick(&profile.main_scales);
 
     // A store with a leader lives by its failover. In an application, a lease or the timeout of a call matters as much.
-    let is_one_group = base.services.len() == 1 && !profile.services_with_leader.is_empty();
+    let is_one_group = base.services.len() == 1 && profile.has_failover;
     let others: Vec<_> = profile.other_scales.iter().map(|&scale| (scale, weight(profile, scale))).collect();
-    let other = dice.try_weighted(&others).filter(|_| dice.percent(if is_one_group { 12 } else { 50 }));
+    let other = dice.try_weighted(&others).filter(|_| dice.percent(if is_one_group { 8 } else { 50 }));
 
     share(other.unwrap_or(main), (search.scope.time_factor * 1_000.0) as u64).max(Span::from_micros(1))
 }
@@ -35,7 +35,13 @@ pub(super) fn draw(base: &Scenario, search: &DeepSearch, profile: &SystemProfile
 /// A scale is drawn less often the more idle events its runs have.
 fn weight(profile: &SystemProfile, scale: Span) -> u64 {
     let events = ratio(scale.times(SHORTEST_LENGTH), profile.event_interval);
-    if events > 4 * AFFORDABLE_EVENTS { 0 } else { 1_000_000 / (events + 3_000) }
+    if events > 4 * AFFORDABLE_EVENTS {
+        return 0;
+    }
+
+    // The runs at a main scale already outlast the timers up to that length.
+    let is_outlasted = profile.main_scales.iter().any(|&main| scale <= main.times(2));
+    100_000 / (events + 3_000).isqrt() / if is_outlasted { 3 } else { 1 }
 }
 
 pub(super) fn draw_length(profile: &SystemProfile, scale: Span, dice: &mut Dice) -> Span {
@@ -60,4 +66,18 @@ pub(super) fn distinct(mut durations: Vec<Span>, hop: Span) -> Vec<Span> {
     durations.sort_unstable_by(|one, other| other.cmp(one));
     durations.dedup_by(|shorter, longer| shorter.times(2) >= *longer);
     durations
+}
+
+/// Returns twice the sum of the longest durations among the settings of each consumer and of its source.
+pub(super) fn redelivery(base: &Scenario) -> Span {
+    let mut total = Span::ZERO;
+    for consumer in &base.services {
+        let Some(source) = consumer.what.declaration().takes_from() else { continue };
+        let mut durations = Vec::new();
+        for name in [consumer.name.as_str(), source] {
+            add_durations(&base.resolved["services"][name], &mut durations);
+        }
+        total = total + durations.into_iter().filter(|&duration| duration <= LONGEST).max().unwrap_or_default();
+    }
+    total.times(2)
 }

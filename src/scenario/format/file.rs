@@ -11,7 +11,7 @@ use crate::model::scenario::Scenario;
 use crate::model::variation::Varied;
 use crate::reader::document::Document;
 use crate::reader::parameter_schema::with_references;
-use crate::reader::problem::Problems;
+use crate::reader::problem::{Place, Problem, Problems};
 
 impl Scenario {
     /// Parses a scenario. `name` is the file name in error messages.
@@ -38,6 +38,7 @@ impl Scenario {
             scenario.varied = Some(Varied::new(document, registry, vary, &mut problems));
         }
         scenario.deep = scenario.chaos.clone().filter(|chaos| chaos.is_deep).map(|it| DeepSearch::new(it, registry));
+        scenario.warn_of_expectations_set_aside(document);
         scenario.plotted = grid.iter().flat_map(|grid| grid.plotted.clone()).collect();
         scenario.grid = grid.map(Into::into);
         for control in controls {
@@ -52,6 +53,17 @@ impl Scenario {
             }
         }
         if problems.is_empty() { Ok(scenario) } else { Err(problems) }
+    }
+
+    fn warn_of_expectations_set_aside(&mut self, document: &Document) {
+        let Some(swarm) = document.tree().get("swarm").filter(|_| self.deep.is_some()) else { return };
+        let names = self.hypothesis.set_aside_under_deep();
+        if !names.is_empty() {
+            let place = Place { pointer: "/swarm".to_owned(), span: swarm.span.clone() };
+            let says =
+                format!("the deep search changes the load and the faults, so it does not judge {}", names.join(", "));
+            self.warnings.add(Problem::new(&place, says).help("the other levels judge all expectations"));
+        }
     }
 
     /// The JSON Schema of scenario files with these kinds of service.

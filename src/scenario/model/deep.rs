@@ -29,6 +29,8 @@ impl DeepSearch {
 pub(crate) struct DeepRun {
     /// The time in which a healthy system elects a leader or finishes a request.
     pub(crate) recovery_step: Span,
+    /// A time within which a sound system delivers a message again; zero if it has no consumers.
+    pub(crate) redelivery: Span,
     pub(crate) has_tolerated_fault: bool,
 }
 
@@ -36,13 +38,16 @@ pub(crate) struct DeepRun {
 pub(crate) struct SystemProfile {
     /// The times to a new leader; without any, a multiple of the delay of messages. Never empty.
     pub(crate) main_scales: Vec<Span>,
-    /// The timers and the durations among the settings.
+    pub(crate) has_failover: bool,
+    /// The timers, the durations among the settings, and multiples of a main scale.
     pub(crate) other_scales: Vec<Span>,
     /// The mean delay of a message.
     pub(crate) hop: Span,
     /// The latency of the slowest answer without faults.
     pub(crate) slowest_answer: Span,
-    /// The mean time between two events.
+    /// The events of the longest run with a failover.
+    pub(crate) events: u64,
+    /// The mean time between two events of the idle system.
     pub(crate) event_interval: Span,
     pub(crate) cues: Vec<ObservedCue>,
     pub(crate) services_with_leader: BTreeSet<String>,

@@ -3,7 +3,7 @@
 use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use crate::model::descriptor::{Descriptor, Needs};
+use crate::model::descriptor::{Descriptor, JudgedBy, Needs};
 use crate::reader::input::Spanned;
 
 /// The expectations of a run.
@@ -37,6 +37,13 @@ pub(crate) struct Clause {
 pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
 
 impl Clause {
+    /// A deep run has faults throughout. A file that expects no stale read before or after its faults may well accept one during them.
+    pub(crate) fn is_judged_under_deep(&self) -> bool {
+        let is_of_end =
+            self.what.needs.healing || matches!(self.what.judged_by, JudgedBy::EachService(Expectation::Invariants));
+        !self.what.depends_on_load && (is_of_end || matches!(self.phase, Phase::Always | Phase::During))
+    }
+
     /// Returns the subject as it appears after the colon in the name of the check, such as `shoppers/checkout`.
     pub(crate) fn subject_name(&self) -> Option<String> {
         let shard = self.shard.as_ref().map(|shard| shard.value.to_string());
@@ -61,6 +68,25 @@ impl Hypothesis {
             clauses.insert(clauses.len().min(*place), clause.clone());
         }
         clauses
+    }
+
+    /// Returns the names of the expectations that the deep search does not judge.
+    pub(crate) fn set_aside_under_deep(&self) -> Vec<String> {
+        let mut names = Vec::new();
+        for clause in self.clauses().iter().filter(|clause| !clause.is_judged_under_deep()) {
+            let subject = clause.subject_name().map(|subject| format!(":{subject}")).unwrap_or_default();
+            let phase =
+                if clause.what.depends_on_load { String::new() } else { format!(" ({})", clause.phase.name()) };
+            let name = format!("{}{subject}{phase}", clause.what.name);
+            if !names.contains(&name) {
+                names.push(name);
+            }
+        }
+        names
+    }
+
+    pub(crate) fn has_any_for_deep(&self) -> bool {
+        self.clauses().iter().any(Clause::is_judged_under_deep)
     }
 
     /// Returns the evidence that a run has to gather.

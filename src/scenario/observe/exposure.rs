@@ -83,5 +83,8 @@ fn is_starved(run: &FinishedRun<'_>) -> bool {
     let operations = &run.history().operations;
     let due = operations.iter().filter(|it| middle.contains(&it.intended)).count();
     let answered = operations.iter().filter(|it| middle.contains(&it.completed) && it.outcome.is_answered()).count();
+
+    // Clients that are down have no operation due.
     answered * STARVED_BELOW < due
+        || answered == 0 && operations.len() >= STARVED_BELOW && fifth.times(15) >= run.scenario.duration
 }

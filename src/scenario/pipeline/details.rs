@@ -6,8 +6,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_check::Check;
 use partita_fault::FaultReport;
 use partita_host::{EndpointId, ReplicaLoad, SpanTrees};
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 use partita_load::History;
+use serde_json::Value;
 
 use crate::explain::findings::ExplainedFinding;
 use crate::observe::exposure::Exposure;
@@ -26,6 +27,8 @@ pub struct RunDetails {
     pub has_skipped_epilogue: bool,
     /// How hard the run has tested its system. Only a deep run counts more than whether it was starved.
     pub exposure: Exposure,
+    /// The `settle` that a repair may need, if a deep run with consumers has violated safety.
+    pub(crate) ample_settle: Option<Span>,
     /// The span trees of the requests, if the run kept its trace.
     pub spans: Option<SpanTrees>,
     /// The note that says where the slowest requests spent their time. Short reports leave it out.
@@ -58,6 +61,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     epilogue_events: 0,
     has_skipped_epilogue: false,
     exposure: Exposure::NONE,
+    ample_settle: None,
     spans: None,
     latency_note: None,
     mistakes: Vec::new(),
@@ -73,6 +77,17 @@ static NO_DETAILS: RunDetails = RunDetails {
 };
 
 impl RunDetails {
+    /// Returns a scenario of this run's failure in the form in which it is kept. A deep run settles only as long as it has to, but a
+    /// system that loses a message needs no time to deliver it again, and its repair does.
+    #[must_use]
+    pub fn for_keeping(&self, file: &Value) -> Value {
+        let mut kept = file.clone();
+        if let Some(settle) = self.ample_settle {
+            kept["settle"] = settle.to_string().into();
+        }
+        kept
+    }
+
     /// Whether a fault was muted, so that it defined the phases but had no effect.
     #[must_use]
     pub fn is_muted(&self, fault: &FaultReport) -> bool {

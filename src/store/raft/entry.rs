@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::log::{RecordReader, put_number, put_value};
 use crate::tombstones::{put_key, read_key};
 use partita_host::{IdempotencyKey, Key, Request, Value};
+use partita_kernel::stable_hash;
 
 use super::lock::LockStep;
 use super::membership::Members;
@@ -244,6 +245,16 @@ impl Entry {
                 operation.size_bytes().saturating_add(TERM_AND_KIND + IDEMPOTENCY_KEY)
             }
         }
+    }
+
+    /// Returns a hash that a restart does not change. The disk has only those headers of a message that its consumers get.
+    pub(super) fn durable_hash(&self) -> u64 {
+        if !matches!(self.command, RaftCommand::Queue(..) | RaftCommand::Topic(..)) {
+            return stable_hash(self);
+        }
+        let mut bytes = Vec::new();
+        self.encode(&mut bytes);
+        stable_hash(&Self::decode(&mut RecordReader::new(&bytes)).expect("an entry can be read again"))
     }
 
     pub(super) fn encode(&self, bytes: &mut Vec<u8>) {

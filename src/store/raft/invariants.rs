@@ -135,7 +135,7 @@ impl RaftInvariants {
         let standing = || self.committed.get((before.index as usize).wrapping_sub(1)).map(|entry| entry.fingerprint);
         let mut fingerprint = known.or_else(standing).unwrap_or(0);
         for (index, entry) in replica.log.from(seen.end() + 1) {
-            fingerprint = stable_hash(&(fingerprint, entry));
+            fingerprint = stable_hash(&(fingerprint, entry.durable_hash()));
             seen.fingerprints.push(fingerprint);
             if *self.prefixes.entry((index, entry.term)).or_insert(fingerprint) != fingerprint {
                 let explanation = format!(

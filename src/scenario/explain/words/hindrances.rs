@@ -68,12 +68,18 @@ impl Account<'_, '_> {
         until: Time,
     ) -> Option<Text> {
         let hindrance = |interval| self.explainer.hindrance(replica, Some(writer), interval);
-        let found = hindrance(served).or_else(|| hindrance((served.0, until)));
+        let during_write = hindrance(served);
+        let when = if during_write.is_some() {
+            "At the time of that write"
+        } else {
+            "For most of the time since that write"
+        };
+        let found = during_write.or_else(|| hindrance((served.0, until)));
         let is_stopped = found.as_ref().is_some_and(|it| it.impairment.is_stop());
         let overload = (!is_stopped).then(|| self.busy_replica(replica, writer, (served.0, until))).flatten();
         // A slow link does not explain a busy replica.
         let found = found.filter(|it| overload.is_none() || it.impairment == Impairment::Degraded);
-        let fault = found.map(|it| text!("At that time, {}.", self.impairment(&it)));
+        let fault = found.map(|it| text!("{}, {}.", when, self.impairment(&it)));
         Some(Text::from(overload).then(fault)).filter(|it| !it.is_empty())
     }
 
