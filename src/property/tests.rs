@@ -76,9 +76,10 @@ fn a_failure_is_shrunk_kept_and_replayed_first() {
     ] {
         assert!(told.contains(part), "no {part:?} in:\n{told}");
     }
-    let files: Vec<_> =
+    let mut files: Vec<_> =
         std::fs::read_dir(&kept).expect("a folder").map(|entry| entry.expect("an entry").path()).collect();
-    assert_eq!(files.len(), 1, "{files:?}");
+    files.sort();
+    assert_eq!(files[1..], [files[0].with_extension("original.json")]);
     let name = files[0].file_name().and_then(|name| name.to_str()).expect("UTF-8");
     assert!(name.starts_with("mine-it-works-"), "{name}");
     // A test that finds nothing itself still fails on its kept failure. A test with another name does not.
@@ -360,6 +361,17 @@ mod random {
     }
 
     #[test]
+    fn a_deep_search_finds_an_answer_before_its_sync() {
+        let store =
+            |without: &[&str]| any_scenario().service("store", json!({ "single": { "without": without } })).deep();
+        let property = Property::new(Registry::standard()).regressions(folder("deep")).budget(50);
+        property.clone().cases(6).check(store(&[]), |_| Ok(()));
+
+        let told = story(|| property.check(store(&["sync_before_ack"]), |_| Ok(()))).expect("it is found");
+        assert!(told.contains("sync_before_ack"), "{told}");
+    }
+
+    #[test]
     fn a_property_of_ones_own_is_shrunk_too() {
         let property = Property::new(Registry::standard()).regressions(folder("own"));
         let few = |run: &Run| match run.history().operations.len() {
@@ -390,7 +402,7 @@ mod random {
             for test in 0..10 {
                 let first = crate::kernel::stable_hash_str(&format!("tests::number_{test}"));
                 for seed in (0..20).map(|place| first.wrapping_add(place)) {
-                    let drawn = drawn(&strategy, seed, &Registry::standard());
+                    let drawn = drawn(&strategy, seed, &Registry::standard(), &mut Vec::new());
                     assert!(drawn.is_ok(), "{milliseconds}ms, seed {seed}: {}", drawn.err().unwrap_or_default());
                 }
             }
@@ -404,8 +416,8 @@ mod random {
             let strategy = any_scenario().service("store", json!({ "quorum": {} })).milliseconds(500);
             let strategy = strategy.faults(1..=2, [family]);
             for seed in 0..2 {
-                let scenario = drawn(&strategy, seed, &Registry::standard()).expect("it is right");
-                let again = drawn(&strategy, seed, &Registry::standard()).expect("it is right");
+                let scenario = drawn(&strategy, seed, &Registry::standard(), &mut Vec::new()).expect("it is right");
+                let again = drawn(&strategy, seed, &Registry::standard(), &mut Vec::new()).expect("it is right");
                 assert_eq!(scenario.resolved, again.resolved);
                 assert!(scenario.resolved["faults"].to_string().contains(family));
                 let run = scenario.run(crate::scenario::RunOptions { seed, keep_trace: false }).expect("a run");

@@ -45,6 +45,15 @@ impl HuntReport<'_> {
         if !spared.is_empty() {
             lines.push(("no faults in", format!("{}: `Protocol::tolerates` declares none", spared.join(", "))));
         }
+        let outside: Vec<_> = self
+            .scenario
+            .services()
+            .map(|it| it.0)
+            .filter(|name| self.scenario.is_outside_deep_search(name))
+            .collect();
+        if !outside.is_empty() {
+            lines.push(("no faults in", format!("{}: not named in `of`", outside.join(", "))));
+        }
         lines.extend(self.unreached_in_words().map(|words| ("never reached", words)));
 
         if let Some(seed) = self.hunt.inconclusive_seed {

@@ -111,6 +111,11 @@ fn happened(text: &mut String, run: &Run) {
         protocol_steps(run, climax(run).or(outer.last().map(|step| step.at)).unwrap_or(Time::MAX));
     let all = steps(run, inner);
     list(text, &all, (0..all.len()).collect());
+
+    let stopped: Vec<_> = run.details().outside_the_core.iter().map(|&node| run.name(node)).collect();
+    if !stopped.is_empty() {
+        let _ = writeln!(text, "     When the load had ended, `\"heal\": \"core\"` stopped {}.", stopped.join(", "));
+    }
     if left_out > 0 {
         let _ = writeln!(text, "     The story omits {left_out} of the notes and calls; the trace has all of them.");
     }

@@ -117,13 +117,12 @@ impl Scenario {
             })?;
 
             let (varied, values) = drawn.unzip();
-            let (scenario, recipe) = deep::draw(varied.as_ref().unwrap_or(self), search, profile, seed)?;
+            let (mut scenario, recipe) = deep::draw(varied.as_ref().unwrap_or(self), search, profile, seed)?;
+            scenario.warnings = self.warnings.clone();
             drawn = Some((scenario, values.into_iter().fold(recipe, |recipe, values| format!("{recipe} {values}"))));
         }
 
         if let Some((scenario, _)) = &mut drawn {
-            // The scenario has been read from a file with `vary` or `deep`, but must not draw again.
-            debug_assert!(scenario.varied.is_none() && scenario.deep.is_none());
             scenario.cancelled = self.cancelled;
             scenario.cleared_faults.clone_from(&self.cleared_faults);
             scenario.is_changed = self.is_changed;
@@ -247,6 +246,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         endpoint_names,
         endpoints_of_calls,
         first_violation: finished.simulation.violations().first().map(|violation| violation.at),
+        outside_the_core: std::mem::take(&mut finished.frozen),
         muted: finished.scenario.muted.clone(),
         permanent: finished.scenario.permanent.clone(),
     });

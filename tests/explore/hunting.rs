@@ -102,7 +102,7 @@ fn a_dual_write_is_found() {
 fn an_unfenced_lock_is_found() {
     assert_only_the_bug_is_found(|has_bug| {
         let locked = json!({ "locked": { "by": "locks", "steps": [{ "call": "db", "inserts": "by_caller", "fencing": !has_bug }] } });
-        let services = json!({ "front": { "handler": { "replicas": 2, "steps": [locked] } }, "locks": { "lock": { "lease": "10s" } }, "db": { "raft": {} } });
+        let services = json!({ "front": { "handler": { "replicas": 2, "steps": [locked] } }, "locks": { "lock": { "lease": "1s" } }, "db": { "raft": {} } });
         system(services, json!({ "insert": 1 }), json!(["lost_writes"]))
     });
 }
@@ -240,4 +240,16 @@ fn a_topic_keeps_its_invariants_when_it_restarts_with_a_read_preference_in_a_mes
     file["clients"]["app"]["reads"] = json!("replicas");
     file["faults"] = json!([{ "restart": { "where": ["front-0"], "at": "1s" } }]);
     assert_eq!(support::run_file(&file, 1).verdict, Verdict::Holds);
+}
+
+#[test]
+fn write_skew_is_found_in_a_file_with_one_key() {
+    assert_only_the_bug_is_found(|has_bug| {
+        let without: &[&str] = if has_bug { &["read_validation"] } else { &[] };
+        system(
+            json!({ "front": { "transactional": { "without": without } } }),
+            json!({ "transaction": 1 }),
+            json!(["serializable"]),
+        )
+    });
 }

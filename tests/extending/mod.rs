@@ -6,3 +6,4 @@ mod library;
 mod model;
 mod properties;
 mod sequencer;
+mod tolerances;

@@ -133,6 +133,6 @@ fn the_failure_that_a_property_test_keeps_passes_once_the_code_is_repaired() {
     std::fs::write(&file, given_up_rumour().to_string()).expect("a file");
     let test = |has_bug| Property::new(rumour::registry(has_bug)).regressions(&kept).check_file(&file, 0..1);
     assert!(std::panic::catch_unwind(|| test(true)).is_err());
-    assert_eq!(std::fs::read_dir(&kept).expect("a folder").count(), 1);
+    assert_eq!(std::fs::read_dir(&kept).expect("a folder").count(), 2, "the shrunk failure, and the original");
     test(false);
 }

@@ -162,6 +162,9 @@ fn conclude(
 fn warnings(scenario: &Scenario, caveats: &Caveats) -> Vec<String> {
     let expects_panic = scenario.expected_verdict() == ExpectedVerdict::Refuted(Some(Class::Crash));
     let mut warnings = caveats.warnings(expects_panic);
+    if let Some(names) = scenario.expectations_set_aside().filter(|names| !names.is_empty()) {
+        warnings.push(format!("the deep search does not judge {}", names.join(", ")));
+    }
     warnings.extend(scenario.only_measures().then(|| "it only measures, so no expectation was judged".to_owned()));
     warnings
 }

@@ -98,7 +98,7 @@ impl Simulation {
     /// Counts the processes that have started after a crash.
     #[doc(hidden)]
     #[must_use]
-    pub fn restarts(&self) -> u64 {
+    pub fn restarted_processes(&self) -> u64 {
         let replicas = self.replica_groups().into_iter().flatten();
         replicas
             .map(|node| self.core.parts[node.0 as usize].incarnation.saturating_sub((!self.is_up(node)).into()))

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use crate::check::{Quantity, Verdict, counted};
+use crate::fault::FaultReport;
 use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line};
 use crate::report::screen::{Part, line};
 use crate::report::visible::Paint;
@@ -25,8 +26,14 @@ pub(super) fn verdict_lines(
     let (idle, others): (Vec<_>, Vec<_>) =
         checks.partition(|check| run.details().finding(check).finding.check == "touched");
     written.extend(others.iter().map(|check| check.verdict));
-    let idle =
-        if idle.is_empty() { String::new() } else { format!(" {} had no effect.", counted(idle.len(), "fault")) };
+    let is_idle = |fault: &&FaultReport| {
+        let name = fault.nemesis.as_ref().unwrap_or(&fault.id);
+        idle.iter().any(|check| run.details().finding(check).finding.subject.name.as_ref() == Some(name))
+    };
+    let idle = match run.faults.iter().filter(is_idle).count() {
+        0 => String::new(),
+        count => format!(" {} had no effect.", counted(count, "fault")),
+    };
 
     let holds = match (written.iter().filter(|&&verdict| verdict == Verdict::Holds).count(), written.len()) {
         _ if !has_started => "Nothing was tested.".to_owned(),

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 
 use crate::deep::dice::{Dice, ratio, share};
 use crate::deep::draft::{self, Draft, Stage};
+use crate::format::chaos::CHAOS;
 use crate::format::intensity::{ChaosTarget, among};
 use crate::format::points;
 use crate::reader::units::duration;
@@ -67,7 +68,7 @@ fn exponential(mean: Span) -> Value {
 fn add_standing_fault(draft: &mut Draft<'_>, stage: &Stage<'_>, family: &str, mut settings: Value) {
     settings["at"] = json!("0s");
     settings["for"] = json!(stage.end_of_faults().to_string());
-    draft.add_fault(json!({ family: settings }));
+    draft.add_fault(json!({ family: settings, "nemesis": CHAOS }));
 }
 
 /// Lets messages overtake disks and timers. They also overtake each other, so all services have to tolerate that.

@@ -29,8 +29,23 @@ pub(super) enum KeyChoice {
     Own,
     /// All operations meet on one object.
     One,
-    /// Few objects are written twice, so that no overwrite hides a loss.
+    /// Operations meet often, and also on different objects, as write skew needs.
+    Few,
+    /// Hardly any object is written twice, so that no overwrite hides a loss.
     Many,
+}
+
+impl KeyChoice {
+    fn draw(base: &Scenario, profile: &SystemProfile, theme: &Theme, has_appends: bool, dice: &mut Dice) -> Self {
+        let mut names =
+            base.clients.iter().flat_map(|client| operation_names(&base.resolved["clients"][&client.name]));
+        if dice.percent(theme.one_key) && !names.any(|name| name == "transaction") {
+            return Self::One;
+        }
+
+        let more = u64::from(profile.takes_many_keys);
+        dice.weighted(&[(Self::Own, 1), (Self::Few, more), (Self::Many, if has_appends { 0 } else { more })])
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -72,7 +87,6 @@ impl LoadRecipe {
         let interval = share(scale, 1_000 / dice.pick(&theme.operations)).max(share(shortest, 1_000 / HEAVY));
         let interval = interval.min(share(scale, 100).max(shortest));
         let has_appends = profile.takes_appends && may_append(base) && dice.percent(theme.appends);
-        let has_many_keys = profile.takes_many_keys && !has_appends;
 
         // The probes for liveness inherit the timeout, so a healthy system has to answer well within it.
         let attempt_timeout = scale.max(share(profile.slowest_answer, 2_000));
@@ -84,13 +98,7 @@ impl LoadRecipe {
             attempt_timeout: is_impatient.then_some(attempt_timeout),
             has_separate_readers: dice.percent(theme.separate_readers),
             has_appends,
-            keys: if dice.percent(theme.one_key) {
-                KeyChoice::One
-            } else if has_many_keys && dice.one_in(2) {
-                KeyChoice::Many
-            } else {
-                KeyChoice::Own
-            },
+            keys: KeyChoice::draw(base, profile, theme, has_appends, dice),
         }
     }
 
@@ -138,15 +146,17 @@ impl LoadRecipe {
                 json!({ "read": weight("read"), "append": weight("write").max(weight("compare_and_set")) });
         }
 
-        // Keys in sequence stand for new objects, such as orders. A transaction needs a choice of several.
-        if written["keys"].get("sequential").is_some() || operation_names(written).any(|name| name == "transaction") {
+        // Keys in sequence stand for new objects, such as orders.
+        if written["keys"].get("sequential").is_some() {
             return;
         }
-        match self.keys {
-            KeyChoice::Own => {}
-            KeyChoice::One => written["keys"] = json!("single"),
-            KeyChoice::Many => written["keys"] = json!({ "uniform": { "count": operations.clamp(8, 200) / 2 } }),
-        }
+        let count = match self.keys {
+            KeyChoice::Own => return,
+            KeyChoice::One => 1,
+            KeyChoice::Few => 3,
+            KeyChoice::Many => operations.clamp(8, 200) / 2,
+        };
+        written["keys"] = json!({ "uniform": { "count": count } });
     }
 
     fn set_patience(&self, written: &mut Value, client: &ClientSpec) {
@@ -200,6 +210,7 @@ impl fmt::Display for LoadRecipe {
             (self.has_separate_readers, "readers apart from writers"),
             (self.has_appends, "appends in place of writes"),
             (self.keys == KeyChoice::One, "one key"),
+            (self.keys == KeyChoice::Few, "three keys"),
             (self.keys == KeyChoice::Many, "many keys"),
         ];
         write!(f, "up to one operation in {}", self.interval)?;

@@ -51,6 +51,12 @@ impl Scenario {
         self
     }
 
+    /// Whether `of` leaves a service out of its deep search.
+    #[must_use]
+    pub fn is_outside_deep_search(&self, service: &str) -> bool {
+        self.deep.as_ref().is_some_and(|search| !search.scope.targets(service))
+    }
+
     /// Whether the file has an expectation that a deep search judges.
     #[must_use]
     pub fn expects_safety(&self) -> bool {
@@ -110,6 +116,10 @@ pub(crate) fn draw(
 
 fn add_faults(draft: &mut Draft<'_>, theme: &Theme, scale: Span, duration: Span, dice: &mut Dice) {
     let targets: Vec<_> = draft::targets(draft.base, draft.search).map(|it| subject(it, draft.base)).collect();
+    if targets.is_empty() {
+        return;
+    }
+
     let stage = Stage { profile: draft.profile, targets: &targets, theme, scale, duration };
     conditions::add(draft, &stage, dice);
     rules::add(draft, &stage, dice);

@@ -64,9 +64,7 @@ const fn has_peers(target: &ChaosTarget<'_>) -> bool {
 
 pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
     let mut targets: Vec<_> = stage.targets.iter().collect();
-    if targets.is_empty() {
-        return;
-    }
+
     // A bug inside one service needs its faults to meet there.
     if dice.one_in(3) {
         targets = vec![dice.pick(&targets)];

@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 
 use partita_host::ZoneId;
 use partita_kernel::{Arrange, Draw, Purpose, Span, Stream, Streams, Time};
-use partita_store::Crashes;
+use partita_store::{Crashes, Tolerance};
 
 use crate::format::faults::{Timing, entries};
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, Knob};
@@ -194,7 +194,9 @@ impl Chaos {
                     nemesis["for"] = json!({ "exponential": { "mean": lasts.to_string(), "floor": "1ms" } });
                     described += &format!(" for {lasts}");
                 }
-                if template.one_at_a_time {
+                // Drifts add up, and two would exceed a bound that each of them keeps.
+                let is_bounded = family == "clock_drift" && subject.tolerance.drift_ppb != Tolerance::ANY_DRIFT;
+                if template.one_at_a_time || is_bounded {
                     nemesis["gap"] = json!("1ms");
                 }
                 // A time factor changes the strengths that are times; the faults of the run have their real values.

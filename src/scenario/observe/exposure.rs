@@ -20,7 +20,7 @@ pub struct Exposure {
     pub faults: u64,
     /// The operations that got their answer while a fault was active.
     pub answered_under_faults: u64,
-    /// The times that a group of replicas got another leader, or the same one in a new epoch.
+    /// The times that a group of replicas got another leader.
     pub leader_changes: u64,
     /// The starts of replicas, besides the first of each.
     pub restarts: u64,
@@ -44,7 +44,7 @@ impl Exposure {
             answered_under_faults: answered.filter(|it| run.windows.contains(Phase::During, it.completed)).count()
                 as u64,
             leader_changes: leader_changes(run),
-            restarts: run.simulation.restarts(),
+            restarts: run.simulation.restarted_processes(),
             starved_runs: is_starved.into(),
         }
     }
@@ -66,8 +66,7 @@ fn leader_changes(run: &FinishedRun<'_>) -> u64 {
     let mut changes = 0;
     for taken in run.simulation.roles().iter().filter(|taken| taken.role == LEADER) {
         let group = groups.iter().position(|replicas| replicas.contains(&taken.node));
-        let leader = (taken.node, taken.epoch);
-        changes += u64::from(leaders.insert(group, leader).is_some_and(|earlier| earlier != leader));
+        changes += u64::from(leaders.insert(group, taken.node).is_some_and(|earlier| earlier != taken.node));
     }
     changes
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Check;
 use partita_fault::FaultReport;
-use partita_host::{EndpointId, ReplicaLoad, SpanTrees};
+use partita_host::{EndpointId, NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Span, Time};
 use partita_load::History;
 use serde_json::Value;
@@ -48,6 +48,8 @@ pub struct RunDetails {
     pub endpoints_of_calls: Vec<Option<EndpointId>>,
     /// The time at which a replica first violated an invariant.
     pub first_violation: Option<Time>,
+    /// The replicas that `heal` has stopped because they are outside the core.
+    pub outside_the_core: Vec<NodeId>,
     /// The ids of the muted faults.
     pub(crate) muted: BTreeSet<String>,
     /// The ids of the permanent crashes.
@@ -72,6 +74,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     endpoint_names: BTreeMap::new(),
     endpoints_of_calls: Vec::new(),
     first_violation: None,
+    outside_the_core: Vec::new(),
     muted: BTreeSet::new(),
     permanent: BTreeSet::new(),
 };

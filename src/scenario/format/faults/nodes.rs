@@ -115,7 +115,6 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         chaos: &[FaultTemplate {
             lasts_ms: Some([2_000, 5_000, 10_000]),
             strength: Some(([50, 500, 50_000], "ppm too fast")),
-            one_at_a_time: true,
             ..template(
                 "drift",
                 |of| of.tolerance.drift_ppb >= PPM,
