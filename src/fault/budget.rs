@@ -77,14 +77,18 @@ pub(super) fn granted(
     let mut order: Vec<_> = wanted.iter().collect();
     draws.shuffle(&mut order);
 
-    let rolling = &out.rolling;
+    let (rolling, held) = (&out.rolling, &out.nodes);
     let mut out: NodeSet = out.nodes.iter().chain(out.recovering(simulation)).collect();
     let may_go = |node: &NodeId| {
         let fits = services.iter().find(|replicas| replicas.contains(node)).is_none_or(|replicas| {
             let is_in = |replica: &NodeId| !out.contains(*replica);
             let left = replicas.iter().filter(|replica| is_in(replica)).count();
             let rolls = |turns: &&NodeSet| turns.iter().any(|turn| is_in(&turn) && replicas.contains(&turn));
-            out.contains(*node) || left > keep.of(replicas.len()) + rolling.iter().filter(rolls).count()
+            let turns = rolling.iter().filter(rolls).count();
+            let needed = keep.of(replicas.len()) + turns;
+
+            // To keep a recovering replica out would take the place that a rolling fault waits for.
+            if out.contains(*node) { held.contains(*node) || turns == 0 || left >= needed } else { left > needed }
         });
         if fits {
             out.insert(*node);

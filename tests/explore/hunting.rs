@@ -102,7 +102,7 @@ fn a_dual_write_is_found() {
 fn an_unfenced_lock_is_found() {
     assert_only_the_bug_is_found(|has_bug| {
         let locked = json!({ "locked": { "by": "locks", "steps": [{ "call": "db", "inserts": "by_caller", "fencing": !has_bug }] } });
-        let services = json!({ "front": { "handler": { "replicas": 2, "steps": [locked] } }, "locks": { "lock": { "lease": "1s" } }, "db": { "raft": {} } });
+        let services = json!({ "front": { "handler": { "replicas": 2, "steps": [locked] } }, "locks": { "lock": { "lease": "300ms" } }, "db": { "raft": {} } });
         system(services, json!({ "insert": 1 }), json!(["lost_writes"]))
     });
 }
