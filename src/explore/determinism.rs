@@ -1,4 +1,5 @@
-//! The determinism check: runs a scenario twice with the same seed and compares both runs in full.
+//! The determinism check: runs a scenario twice with the same seed and compares both runs in full, and then with a run
+//! that keeps no trace.
 
 use partita_kernel::Trace;
 use partita_scenario::{Run, RunError, RunOptions, Scenario};
@@ -17,6 +18,8 @@ pub struct Difference {
 
 /// Runs a scenario twice with full traces. Returns both runs, and their difference if there is one.
 ///
+/// If they agree, a third run without a trace has to agree too. A trace calls `Debug`, which may have side effects.
+///
 /// # Errors
 /// If the scenario cannot be run.
 pub fn check_determinism(scenario: &Scenario, seed: u64) -> Result<(Run, Run, Option<Difference>), RunError> {
@@ -31,7 +34,15 @@ pub fn check_determinism(scenario: &Scenario, seed: u64) -> Result<(Run, Run, Op
         ("final state", first.final_state == second.final_state),
         ("end", first.ended_early == second.ended_early && first.simulated == second.simulated),
     ];
-    let what: Vec<_> = same.into_iter().filter(|(_, same)| !same).map(|(what, _)| what).collect();
+    let mut what: Vec<_> = same.into_iter().filter(|(_, same)| !same).map(|(what, _)| what).collect();
+
+    if what.is_empty() {
+        let untraced = quietly(|| scenario.measure(seed))?;
+        if untraced.digest().value() != first.digest().value() {
+            what.push("digest, if only one of them keeps a trace");
+        }
+    }
+
     let event = first_difference(&first.trace, &second.trace);
     let difference = (!what.is_empty()).then_some(Difference { what, event });
     Ok((first, second, difference))

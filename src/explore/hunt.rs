@@ -44,10 +44,11 @@ pub struct Hunt {
 }
 
 impl Hunt {
-    /// Returns the failure of a run if a hunt looks for it. Availability and latency depend on the load, which the search has changed.
+    /// Returns the failure of a run if a hunt looks for it. Availability and latency depend on the load, which most seeds change.
     #[must_use]
     pub fn failure_of(run: &Run) -> Option<Failure> {
-        let is_wanted = matches!(run.verdict, Verdict::Refuted(Class::Safety | Class::Crash | Class::Liveness));
+        let is_wanted = matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness)
+            || run.details().only_reorders_tasks;
         Failure::of_run(run).filter(|_| is_wanted)
     }
 
@@ -127,6 +128,7 @@ impl Hunt {
         let failure = Self::failure_of(run);
         let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
         let is_partial = run.verdict == Verdict::Holds && details.checks_with_decisive_omissions().next().is_some();
+        let judged_under_faults = if details.only_reorders_tasks { 0 } else { details.expectations.iter().sum() };
 
         Self {
             runs: 1,
@@ -136,12 +138,7 @@ impl Hunt {
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
             partly_judged: is_partial.into(),
             exposure: details.exposure,
-            checks: run
-                .checks
-                .iter()
-                .take(details.expectations.iter().sum())
-                .map(|check| check.name.clone())
-                .collect(),
+            checks: run.checks.iter().take(judged_under_faults).map(|check| check.name.clone()).collect(),
             reached: run.covered.paths.clone(),
             found: failure.map(|failure| (run.seed, failure)),
         }

@@ -380,6 +380,8 @@ impl Builder {
             spans: None,
             misuse: None,
             panic: None,
+            remarks: Vec::new(),
+            is_isolated: crate::ambient::is_isolated(),
             notes: None,
             outages: Default::default(),
             directory,

@@ -135,6 +135,9 @@ pub(crate) struct Core {
     pub(crate) misuse: Option<crate::MisuseLog>,
     /// The panic that has ended the run.
     pub(crate) panic: Option<crate::SeenPanic>,
+    pub(crate) remarks: Vec<crate::Remark>,
+    /// Whether the standard library reads the clocks of nodes.
+    pub(crate) is_isolated: bool,
     /// The notes of nodes, if they are kept.
     pub(crate) notes: Option<Vec<(Time, NodeId, String)>>,
     pub(crate) outages: crate::telemetry::world::LinkOutages,

@@ -36,6 +36,7 @@
 mod context;
 mod context_advanced;
 
+mod ambient;
 mod builder;
 mod calls;
 mod chance;
@@ -57,6 +58,7 @@ mod rules;
 mod service;
 mod simulation;
 mod switches;
+mod tasks;
 mod telemetry;
 
 #[cfg(test)]
@@ -66,6 +68,8 @@ mod tests;
 #[cfg(test)]
 extern crate self as partita_host;
 
+#[doc(hidden)]
+pub use ambient::Ambient;
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
 pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
 #[doc(hidden)]
@@ -121,6 +125,8 @@ pub use rules::ServiceRules;
 pub use service::Birth;
 pub use simulation::{Limits, Simulation, Step};
 pub use switches::SwitchId;
+#[doc(hidden)]
+pub use tasks::{Remark, TaskPoint};
 pub use telemetry::accounts::{GuardAccount, StateTime};
 #[doc(hidden)]
 pub use telemetry::footprint::Footprint;

@@ -64,6 +64,10 @@ pub trait Node: Clone + 'static {
     /// The key of a timer. Setting a key again replaces its pending timer.
     type Timer: Copy + Ord + Debug + Hash + 'static;
 
+    /// Whether the node runs tasks, whose order the [points for tasks](crate::TaskPoint) choose.
+    #[doc(hidden)]
+    const HAS_TASKS: bool = false;
+
     /// Called once after every start and restart, before anything else. By default the node is ready at once.
     fn start(&mut self, cx: &mut Context<'_, Self>) {
         cx.ready();
@@ -108,6 +112,19 @@ pub trait Node: Clone + 'static {
     #[inline(always)]
     fn postpones(&mut self, timer: Self::Timer, is_busy: bool, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
         let _ = (timer, is_busy, monotonic_now);
+        None
+    }
+
+    /// Calls `inspect`, which checks invariants, in the environment of the node's own code.
+    #[doc(hidden)]
+    #[inline(always)]
+    fn inside_runtime<T>(&self, inspect: impl FnOnce() -> T) -> T {
+        inspect()
+    }
+
+    /// Lists the unfinished tasks of the node in words.
+    #[doc(hidden)]
+    fn waiting_tasks(&self) -> Option<String> {
         None
     }
 

@@ -7,7 +7,7 @@ use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::fmt;
 use std::panic::{AssertUnwindSafe, PanicHookInfo, catch_unwind, set_hook, take_hook};
-use std::sync::Once;
+use std::sync::{Once, OnceLock};
 
 /// A panic as its hook saw it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -24,6 +24,9 @@ thread_local! {
     static HAS_PANICKED: Cell<bool> = const { Cell::new(false) };
     static FIRST: RefCell<Option<SeenPanic>> = const { RefCell::new(None) };
 }
+
+/// Whether a panic that begins now replaces an earlier one.
+static SUPERSEDES: OnceLock<fn() -> bool> = OnceLock::new();
 
 /// Returns the message in the payload of a panic, or a placeholder if the payload is not a string.
 #[must_use]
@@ -48,10 +51,25 @@ impl SeenPanic {
             message: panic_message(panic.payload()).to_owned(),
             location: panic.location().map(ToString::to_string),
         };
+        if HAS_PANICKED.get() && !SUPERSEDES.get().is_some_and(|supersedes| supersedes()) {
+            return;
+        }
+
         // A thread that is ending may have dropped its locals.
-        if FIRST.try_with(|first| _ = first.borrow_mut().get_or_insert_with(seen)).is_ok() {
+        if FIRST.try_with(|first| first.replace(Some(seen()))).is_ok() {
             HAS_PANICKED.set(true);
         }
+    }
+
+    /// Lets a panic replace an earlier one if `supersedes` says so. A task that still runs has caught its earlier panics.
+    pub fn supersede_if(supersedes: fn() -> bool) {
+        SUPERSEDES.get_or_init(|| supersedes);
+    }
+
+    /// Returns the message of the panic that has not been taken yet.
+    #[must_use]
+    pub fn pending_message() -> Option<String> {
+        FIRST.with_borrow(|first| Some(first.as_ref()?.message.clone()))
     }
 
     /// Calls `act`. If a panic leaves it, returns the first one that nobody has [taken](Self::take).
@@ -78,9 +96,10 @@ impl SeenPanic {
         });
     }
 
-    /// Whether this thread has panicked since the last [`Self::take`].
+    /// Whether this thread has a panic that has not been taken yet.
     #[inline(always)]
-    pub(crate) fn is_pending() -> bool {
+    #[must_use]
+    pub fn is_pending() -> bool {
         HAS_PANICKED.get()
     }
 

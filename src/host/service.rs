@@ -75,6 +75,7 @@ pub(crate) trait ErasedService {
     /// Reschedules a node's timers after its clock has changed, and returns how many moved.
     fn reschedule(&mut self, core: &mut Core, node: NodeId) -> u64;
     fn observe(&self, node: NodeId, view: &mut View);
+    fn waiting_tasks(&self, node: NodeId) -> Option<String>;
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount>;
     /// Returns the applied requests in order, as far as a watch knows them.
     fn applied(&self) -> Cow<'_, [Request]>;
@@ -130,7 +131,17 @@ impl<N: Node> ReplicaGroup<N> {
             return false;
         };
         let Some((timer, cause)) = timers.get(handle) else { return false };
-        let Some(next) = state.postpones(timer, is_busy, || core.monotonic(node).as_nanos()) else { return false };
+
+        if N::HAS_TASKS {
+            core.lend_clocks(node);
+        }
+        let Some(next) = state.postpones(timer, is_busy, || core.monotonic(node).as_nanos()) else {
+            if N::HAS_TASKS {
+                core.count_lent_readings(node);
+            }
+            return false;
+        };
+
         timers.remove(timer);
         timers.set(core, node, timer, Deadline::Monotonic(next), cause);
         true
@@ -157,13 +168,17 @@ impl<N: Node> ReplicaGroup<N> {
         let (local, first, count) = (self.local(node), self.first, self.count());
         let Some(state) = &mut self.nodes[local] else { return };
         let timers = &mut self.timers[local];
+
+        core.lend_clocks(node);
         let mut cx = Context { core, messages: &mut self.messages, timers, terms, expires, me: node, first, count };
         handler(state, &mut cx);
+        core.count_lent_readings(node);
+
         if SeenPanic::is_pending() {
             core.note_caught_panic(node);
         }
         if let Some(watcher) = &mut self.watcher {
-            let breaches = watcher.look(node, state, &World::of(core));
+            let breaches = state.inside_runtime(|| watcher.look(node, state, &World::of(core)));
             if !breaches.is_empty() {
                 core.note_breaches(node, breaches);
             }
@@ -180,7 +195,10 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         let replica = node.0 - self.first;
         let birth = Birth { id: node, replica, replicas: self.count(), incarnation, settings };
         core.record(Tag::Start, (node, node, incarnation, 0), core.moment.record, String::new);
+
+        core.lend_clocks(node);
         self.nodes[local] = Some((self.factory)(birth));
+        core.count_lent_readings(node);
         self.run(core, node, Node::start);
     }
 
@@ -267,6 +285,8 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         self.timers[local].clear();
         let accounts = self.guards(node, core.monotonic(node));
         core.accounts.extend(accounts.into_iter().map(|account| (node, account)));
+
+        core.lend_clocks(node);
         self.nodes[local] = None;
         // A runtime catches the panics of the destructors of its tasks.
         if SeenPanic::is_pending() {
@@ -295,6 +315,10 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
         if let Some(state) = &self.nodes[self.local(node)] {
             state.observe(view);
         }
+    }
+
+    fn waiting_tasks(&self, node: NodeId) -> Option<String> {
+        self.nodes[self.local(node)].as_ref()?.waiting_tasks()
     }
 
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount> {

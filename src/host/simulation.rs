@@ -161,6 +161,7 @@ impl Simulation {
         core.spans.iter_mut().for_each(|spans| **spans = SpanRecorder::default());
         core.misuse.iter_mut().for_each(|misuse| *misuse = Default::default());
         core.panic = None;
+        core.remarks.clear();
         core.notes.iter_mut().for_each(Vec::clear);
         core.outages = Default::default();
         core.directory.reset();

@@ -29,9 +29,11 @@ impl HuntReport<'_> {
         }
         if let Some(names) = self.scenario.expectations_set_aside().filter(|names| !names.is_empty()) {
             let depend = by_number(names.len() as u64, "depends", "depend");
+            let has_tasks = self.scenario.services().any(|(_, kind)| kind.has_tasks());
+            let exception = if has_tasks { " (judged only in the seeds that just reorder tasks)" } else { "" };
             lines.push((
                 "set aside",
-                format!("{}, which {depend} on the file's own load and faults", names.join(", ")),
+                format!("{}, which {depend} on the file's own load and faults{exception}", names.join(", ")),
             ));
         }
 

@@ -7,4 +7,6 @@ A node, or a library in it, uses something outside its context. The usual causes
   iterating a HashMap or HashSet      use a BTreeMap or a fixed hasher, or sort the library's output
   Instant::now, SystemTime::now       pass in cx.monotonic_now(), or drive the library by ticks; in async code, tokio::time::Instant
   a static, a thread-local, a thread  keep all state in the node, and do all work in its callbacks
-  an address in a Debug output        print an id instead";
+  an address in a Debug output        print an id instead
+  a side effect of Debug or a log     remove it; building a HashMap is one, because it changes the order of all later ones
+On Linux, the package partita-std puts the first three under the seed: call partita_std::enable().";

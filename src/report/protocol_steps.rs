@@ -1,4 +1,4 @@
-//! The steps of a story that happen inside the system: the notes of nodes, and the calls between services.
+//! The steps of a story that happen inside the system: the notes and remarks of nodes, and the calls between services.
 
 use std::collections::BTreeMap;
 
@@ -8,8 +8,9 @@ use crate::scenario::Run;
 
 use super::visible::visible;
 
-/// The largest number of these steps in one story.
+/// The largest number of notes and calls in one story, and that of remarks.
 const MOST: usize = 60;
+const MOST_REMARKS: usize = 30;
 
 /// The longest note that a story shows in full, in characters.
 const LONGEST_NOTE: usize = 200;
@@ -23,24 +24,55 @@ pub(super) fn protocol_steps(run: &Run, climax: Time) -> (Vec<(Time, String)>, u
         steps = notes(run, true);
     }
     steps.extend(calls(run));
-    steps.arrange_by_key(|&(at, _)| at);
-    let left_out = steps.len().saturating_sub(MOST);
-    let first = steps.partition_point(|&(at, _)| at <= climax).saturating_sub(MOST);
-    (steps.into_iter().skip(first).take(MOST).collect(), left_out)
+    steps.arrange_by_key(|step| step.at);
+    let total = steps.len() + run.details().remarks.len();
+
+    let major = around(remarks(run, false), climax, MOST_REMARKS);
+    let minor = around(remarks(run, true), climax, MOST_REMARKS - major.len());
+    let mut shown: Vec<_> = [around(steps, climax, MOST), major, minor].into_iter().flatten().collect();
+    shown.arrange_by_key(|step| (step.at, step.order));
+
+    let left_out = total - shown.len();
+    (shown.into_iter().map(|step| (step.at, step.says)).collect(), left_out)
+}
+
+struct InnerStep {
+    at: Time,
+    /// The order within an instant: by the number of earlier records, and then by the number of a remark.
+    order: (usize, usize),
+    says: String,
+}
+
+/// Returns the last `most` steps up to the climax, and fills any remaining room with the next ones.
+fn around(steps: Vec<InnerStep>, climax: Time, most: usize) -> Vec<InnerStep> {
+    let first = steps.partition_point(|step| step.at <= climax).saturating_sub(most);
+    steps.into_iter().skip(first).take(most).collect()
+}
+
+fn remarks(run: &Run, is_minor: bool) -> Vec<InnerStep> {
+    let remarks = run.details().remarks.iter().enumerate().filter(|(_, remark)| remark.is_minor == is_minor);
+    remarks
+        .map(|(number, remark)| InnerStep {
+            at: remark.at,
+            order: (remark.records_before, number),
+            says: format!("{} {}", run.name(remark.node), one_line(&remark.predicate)),
+        })
+        .collect()
 }
 
 /// A note that a node has made one or more times in a row.
 struct RepeatedNote<'a> {
     node: NodeId,
     text: &'a str,
+    first_record: usize,
     first: Time,
     last: Time,
     times: usize,
 }
 
-fn notes(run: &Run, merges_repeats: bool) -> Vec<(Time, String)> {
+fn notes(run: &Run, merges_repeats: bool) -> Vec<InnerStep> {
     let (mut notes, mut latest) = (Vec::<RepeatedNote<'_>>::new(), BTreeMap::<NodeId, usize>::new());
-    for record in run.trace.records() {
+    for (number, record) in run.trace.records().iter().enumerate() {
         let (node, at) = (NodeId(record.fact.a), record.fact.time);
         match Tag::from_number(record.fact.tag) {
             // After a restart, the same note is not a repetition.
@@ -55,15 +87,16 @@ fn notes(run: &Run, merges_repeats: bool) -> Vec<(Time, String)> {
                     (note.last, note.times) = (at, note.times + 1);
                 } else {
                     latest.insert(node, notes.len());
-                    notes.push(RepeatedNote { node, text, first: at, last: at, times: 1 });
+                    notes.push(RepeatedNote { node, text, first_record: number, first: at, last: at, times: 1 });
                 }
             }
             _ => {}
         }
     }
-    let step = |RepeatedNote { node, text, first, last, times }| {
+    let step = |RepeatedNote { node, text, first_record, first, last, times }| {
         let repeats = if times > 1 { format!(" ({times} times, the last at {last})") } else { String::new() };
-        (first, format!("{} notes: {}{repeats}", run.name(node), one_line(text)))
+        let says = format!("{} notes: {}{repeats}", run.name(node), one_line(text));
+        InnerStep { at: first, order: (first_record, usize::MAX), says }
     };
     notes.into_iter().map(step).collect()
 }
@@ -78,12 +111,13 @@ fn one_line(text: &str) -> String {
 }
 
 /// Returns the calls of replicas, except for the polls and acknowledgements of workers.
-fn calls(run: &Run) -> impl Iterator<Item = (Time, String)> {
+fn calls(run: &Run) -> impl Iterator<Item = InnerStep> {
     let is_replica = |node: NodeId| run.homes.get(node.0 as usize).is_some_and(|home| home.service.is_some());
     let calls = run.exchanges.iter().filter(move |call| is_replica(call.caller) && !call.asked.0.is_of_worker());
     calls.map(|call| {
         let (caller, callee) = (run.name(call.caller), run.name(call.callee));
-        (call.made, format!("{caller} calls {callee}: {}, {}", call.asked.0, outcome(call)))
+        let says = format!("{caller} calls {callee}: {}, {}", call.asked.0, outcome(call));
+        InnerStep { at: call.made, order: (usize::MAX, 0), says }
     })
 }
 

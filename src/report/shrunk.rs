@@ -11,7 +11,7 @@ use crate::check::finding::{Limit, Measure};
 use crate::check::{Class, counted};
 use crate::explore::Shrunk;
 use crate::fault::FaultReport;
-use crate::host::{NodeId, Passage, SentMessage, Tag};
+use crate::host::{NodeId, Passage, SentMessage, Tag, TaskPoint};
 use crate::kernel::{Arrange, Gather, Span, Time};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, duration};
@@ -116,8 +116,21 @@ fn happened(text: &mut String, run: &Run) {
     if !stopped.is_empty() {
         let _ = writeln!(text, "     When the load had ended, `\"heal\": \"core\"` stopped {}.", stopped.join(", "));
     }
-    if left_out > 0 {
+
+    // The explanation of `liveness` lists them itself.
+    for (node, tasks) in
+        run.details().waiting_tasks.iter().filter(|_| run.verdict.class() == Some(Class::Availability))
+    {
+        let _ = writeln!(text, "     At the end, these tasks of {} still wait: {tasks}.", run.name(*node));
+    }
+
+    if left_out > 0 && run.details().remarks.is_empty() {
         let _ = writeln!(text, "     The story omits {left_out} of the notes and calls; the trace has all of them.");
+    } else if left_out > 0 {
+        let _ = writeln!(
+            text,
+            "     The story omits {left_out} of the steps inside nodes; the trace has all notes and calls."
+        );
     }
 }
 
@@ -305,9 +318,11 @@ fn duplicates(run: &Run) -> impl Iterator<Item = StoryLine> {
     })
 }
 
-/// Returns a step for the first use of each point, if the run kept its trace.
+/// Returns a step for the first use of each point, if the run kept its trace. The points for tasks have remarks instead.
 fn points(run: &Run) -> impl Iterator<Item = StoryLine> {
-    run.points.iter().filter_map(|(name, point)| {
+    let of_kinds =
+        run.points.iter().filter(|(name, _)| TaskPoint::ALL.iter().all(|point| point.name() != name.as_str()));
+    of_kinds.filter_map(|(name, point)| {
         let mut uses =
             run.trace.records().iter().filter(|record| Tag::from_number(record.fact.tag) == Some(Tag::Maybe));
         let first = uses.find(|record| run.trace.label(record.label) == name)?.fact;

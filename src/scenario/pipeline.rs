@@ -8,7 +8,7 @@ mod snapshots;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Check, Class, Phase};
-use partita_host::{End, EndpointId};
+use partita_host::{Ambient, End, EndpointId, NodeId};
 use partita_kernel::Time;
 
 use crate::deep::{self, ProbeResult};
@@ -66,7 +66,7 @@ impl Scenario {
         &self,
         options: RunOptions,
         records_requests: bool,
-        watch: &dyn Fn(Time),
+        watch: &(dyn Fn(Time) + Sync),
     ) -> Result<Run, RunError> {
         self.with_active_run(options, |mut active| {
             active.simulation.keep_spans(records_requests);
@@ -132,15 +132,18 @@ impl Scenario {
     }
 
     /// Starts a run with the values that the seed draws, and passes it to `finish`.
-    fn with_active_run(
+    fn with_active_run<T: Send>(
         &self,
         options: RunOptions,
-        finish: impl FnOnce(ActiveRun<'_>) -> Run,
-    ) -> Result<Run, RunError> {
-        Ok(match self.draw(options.seed)? {
-            None => finish(self.start_run(options, None)?),
-            Some((scenario, description)) => finish(scenario.start_run(options, Some(description))?),
-        })
+        finish: impl FnOnce(ActiveRun<'_>) -> T + Send,
+    ) -> Result<T, RunError> {
+        // Drawing builds JSON maps. On the thread of the run they would shift the keys of every `HashMap`, and the resolved scenario,
+        // which draws nothing, would not repeat the run.
+        let (drawn, description) = self.draw(options.seed)?.unzip();
+        let scenario = drawn.as_ref().unwrap_or(self);
+        let chaos = scenario.draw_chaos(options.seed)?;
+
+        Ambient::isolated(options.seed, || Ok(finish(scenario.start_run(options, chaos, description)?)))
     }
 }
 
@@ -229,7 +232,11 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let redelivery = finished.scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
     let ample_settle = redelivery.map(|redelivery| finished.settle + finished.scenario.duration + redelivery);
     let exposure = Exposure::of(&finished);
+    let waiting_tasks = waiting_tasks(&finished);
     finished.recording.attach(RunDetails {
+        remarks: finished.simulation.take_remarks(),
+        waiting_tasks,
+        only_reorders_tasks: finished.scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
         exposure,
         ample_settle,
         findings,
@@ -251,6 +258,12 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         permanent: finished.scenario.permanent.clone(),
     });
     public_run(finished, checks, all_notes, detail)
+}
+
+fn waiting_tasks(run: &FinishedRun<'_>) -> Vec<(NodeId, String)> {
+    let simulation = run.latest_simulation();
+    let nodes = simulation.nodes().filter(|_| has_trace(run));
+    nodes.filter_map(|node| Some((node, simulation.waiting_tasks(node)?))).collect()
 }
 
 fn has_trace(run: &FinishedRun<'_>) -> bool {

@@ -7,11 +7,16 @@ use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::Ordering::Relaxed;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
+use partita::host::SeenPanic;
 use tokio::runtime::{Builder, Handle, Runtime};
+
+use crate::hooks::Hooks;
+use crate::schedule::Preemptions;
+use crate::{journal, tasks};
 
 /// The polls within one event after which the tasks count as spinning. Each living task adds [`POLLS_PER_TASK`].
 const MOST_POLLS: u64 = 200_000;
@@ -19,6 +24,20 @@ const POLLS_PER_TASK: u64 = 20;
 
 /// The most tasks that tokio polls between two polls of the future of `block_on`. This is its default.
 const EVENT_INTERVAL: u32 = 61;
+
+const USES_IO: &str = "used a socket, a signal or a child process through tokio, and a simulated process has none. Send and call through \
+                       `Host`, and leave out the handling of signals.";
+
+/// Parts of the messages with which tokio panics for code that is correct on another runtime, each with the explanation to give instead.
+const MISSING_FEATURES: [(&str, &str); 3] = [
+    ("but IO is disabled", USES_IO),
+    ("there is no signal driver running", USES_IO),
+    (
+        "only when running on the multi-threaded runtime",
+        "called `block_in_place`, which needs a second thread. Call the closure directly, and use `Host::compute` for the time that it \
+         takes.",
+    ),
+];
 
 /// The reason why a process cannot go on.
 pub(crate) enum Stop {
@@ -31,36 +50,41 @@ pub(crate) enum Stop {
 pub(crate) struct Executor {
     /// It is `None` after [`Self::shut_down`].
     runtime: Option<Runtime>,
+    pub(crate) handle: Handle,
+    pub(crate) hooks: Arc<Hooks>,
     /// The node's monotonic time at the start of the runtime, and at its last event.
     origin: u64,
     now: u64,
-    signals: Arc<Signals>,
-}
-
-/// What the hooks of the runtime have seen.
-#[derive(Default)]
-struct Signals {
-    polls: AtomicU64,
-    wants_thread: AtomicBool,
+    /// The inputs that have been delivered since the tasks last ran.
+    collected: u64,
+    /// Whether the process has exited, and only waits for the host to drop it.
+    pub(crate) has_exited: bool,
 }
 
 impl Executor {
-    pub(crate) fn new(seed: [u8; 8], now: u64) -> Result<Self, Stop> {
+    pub(crate) fn new(seed: [u8; 8], now: u64, keeps_remarks: bool) -> Result<Self, Stop> {
         if Handle::try_current().is_ok() {
             let says = "cannot start its runtime inside another one. Use #[test] and a plain `fn main`, not #[tokio::test] or \
                         #[tokio::main].";
             return Err(Stop::Unsupported(says.to_owned()));
         }
-        let (mut builder, signals) = (Builder::new_current_thread(), Arc::<Signals>::default());
-        let hook = Arc::clone(&signals);
+        SeenPanic::supersede_if(tasks::is_in_polled_task);
+
+        let hooks = Arc::new(Hooks::new(u64::from_le_bytes(seed), keeps_remarks));
+        let mut builder = Builder::new_current_thread();
+        builder.enable_time().start_paused(true).event_interval(EVENT_INTERVAL);
+        unstable::configure(&mut builder, seed, &hooks)?;
+
         // tokio asks for the name before it starts a thread, so none is ever started.
-        builder.enable_time().start_paused(true).event_interval(EVENT_INTERVAL).thread_name_fn(move || {
-            hook.wants_thread.store(true, Ordering::Relaxed);
+        let of_threads = Arc::clone(&hooks);
+        builder.thread_name_fn(move || {
+            of_threads.wants_thread.store(true, Relaxed);
             std::panic::resume_unwind(Box::new("a simulated process has no threads"))
         });
-        unstable::configure(&mut builder, seed, Arc::clone(&signals))?;
+
         let runtime = builder.build().expect("a runtime without I/O needs no resources");
-        Ok(Self { runtime: Some(runtime), origin: now, now, signals })
+        let handle = runtime.handle().clone();
+        Ok(Self { runtime: Some(runtime), handle, hooks, origin: now, now, collected: 0, has_exited: false })
     }
 
     /// Returns the first instant after `now` that is a whole number of ticks after the start. tokio counts its milliseconds from the
@@ -69,43 +93,58 @@ impl Executor {
         now.saturating_add(tick - (now - self.origin) % tick)
     }
 
+    /// Sets the preemptions for this event, and for the ticks up to the next one.
+    #[inline]
+    pub(crate) fn allow(&self, preemptions: Preemptions) {
+        if preemptions.yields || preemptions.stalls || self.hooks.is_scheduled.load(Relaxed) {
+            let mut schedule = self.hooks.schedule();
+            schedule.allowed = preemptions;
+            self.hooks.is_scheduled.store(schedule.is_active(), Relaxed);
+        }
+    }
+
+    /// Calls `deliver` inside the runtime, and runs no task. Returns whether this is the first input that waits.
+    pub(crate) fn collect(&mut self, deliver: impl FnOnce()) -> bool {
+        self.runtime.as_ref().expect("it was not shut down").block_on(async { deliver() });
+        self.collected += 1;
+        self.collected == 1
+    }
+
     /// Advances the clock, calls `deliver` inside the runtime, and runs the tasks until all wait. Returns whether any task ran.
     pub(crate) fn run(&mut self, now: u64, deliver: impl FnOnce()) -> Result<bool, Stop> {
+        let Some(runtime) = self.runtime.as_ref().filter(|_| !self.has_exited) else { return Ok(false) };
         let elapsed = Duration::from_nanos(now - std::mem::replace(&mut self.now, now));
-        let (runtime, signals) = (self.runtime.as_ref().expect("it was not shut down"), &*self.signals);
-        let (metrics, mut deliver) = (runtime.metrics(), Some(deliver));
-        signals.polls.store(0, Ordering::Relaxed);
-        let mut polls_before = 0;
-        // tokio polls this again only after it has fired the due timers and woken the tasks that yielded.
-        let until_idle = poll_fn(|cx| {
-            let polls = signals.polls.load(Ordering::Relaxed);
-            // tokio notices a panic of the last task of a full interval only in the next one.
-            let was_full = polls - std::mem::replace(&mut polls_before, polls) >= u64::from(EVENT_INTERVAL);
-            if let Some(deliver) = deliver.take() {
-                advance(elapsed);
-                deliver();
-            } else if !was_full && unstable::runnable_tasks(&metrics) == 0 {
-                return Poll::Ready(true);
-            } else if polls > MOST_POLLS + POLLS_PER_TASK * metrics.num_alive_tasks() as u64 {
-                return Poll::Ready(false);
-            }
-            cx.waker().wake_by_ref();
-            Poll::Pending
+
+        let hooks = &*self.hooks;
+        hooks.polls.store(0, Relaxed);
+        hooks.stalled_polls.store(0, Relaxed);
+        if let Some(mut schedule) = hooks.active_schedule() {
+            schedule.now = now;
+            schedule.end_turns();
+        }
+
+        let _events = hooks.keeps_remarks.then(journal::capture_events);
+        let collected = std::mem::take(&mut self.collected);
+        if hooks.keeps_remarks && collected > 1 {
+            journal::add(format!("takes in {collected} inputs before it runs its tasks"));
+        }
+
+        let until_idle = until_idle(runtime, hooks, || {
+            advance(elapsed);
+            deliver();
         });
-        let outcome = catch_unwind(AssertUnwindSafe(|| runtime.block_on(until_idle)));
-        let polls = signals.polls.load(Ordering::Relaxed);
-        match outcome {
-            _ if signals.wants_thread.load(Ordering::Relaxed) => Err(Stop::Unsupported(
+        match catch_unwind(AssertUnwindSafe(|| runtime.block_on(until_idle))) {
+            _ if hooks.wants_thread.load(Relaxed) => Err(Stop::Unsupported(
                 "called `spawn_blocking`, directly or through `tokio::fs` or a name lookup, and the timing of a thread cannot be \
                  repeated. Call the closure directly, and use `Host::compute` for the time that it takes."
                     .to_owned(),
             )),
-            Ok(true) => Ok(polls > 0),
+            Ok(true) => Ok(hooks.polls.load(Relaxed) > 0 || collected > 1),
             Ok(false) => Err(Stop::Unsupported(format!(
                 "polled its tasks more than {MOST_POLLS} times without waiting for anything, as a loop around `yield_now` does. \
                  Simulated time passes only while all tasks wait, so make that loop sleep or wait for a notification."
             ))),
-            Err(panic) => Err(Stop::Panic(panic)),
+            Err(panic) => Err(missing_feature().map_or(Stop::Panic(panic), Stop::Unsupported)),
         }
     }
 
@@ -113,6 +152,47 @@ impl Executor {
     pub(crate) fn shut_down(&mut self) {
         self.runtime.take().into_iter().for_each(Runtime::shutdown_background);
     }
+}
+
+/// Calls `begin`, and completes with `true` when all tasks wait or are stalled, or with `false` if they spin.
+fn until_idle(runtime: &Runtime, hooks: &Hooks, begin: impl FnOnce()) -> impl Future<Output = bool> {
+    let metrics = runtime.metrics();
+    let mut begin = Some(begin);
+    let mut polls_before = 0;
+    let mut free_polls_before = 0;
+    let mut stalled_rounds = 0;
+
+    // tokio polls this again only after it has fired the due timers and woken the tasks that yielded.
+    poll_fn(move |cx| {
+        let polls = hooks.polls.load(Relaxed);
+        let polls_of_round = polls - std::mem::replace(&mut polls_before, polls);
+        let free_polls = polls - hooks.stalled_polls.load(Relaxed);
+        let was_stalled = free_polls == std::mem::replace(&mut free_polls_before, free_polls) && polls_of_round > 0;
+
+        // A stalled task is always runnable. After one round of such tasks alone, a timer may still have woken another one.
+        stalled_rounds = if was_stalled { stalled_rounds + 1 } else { 0 };
+
+        // tokio notices a panic of the last task of a full interval only in the next one.
+        let was_full = polls_of_round >= u64::from(EVENT_INTERVAL);
+
+        if let Some(begin) = begin.take() {
+            begin();
+        } else if stalled_rounds > 1 || !was_full && unstable::runnable_tasks(&metrics) == 0 {
+            return Poll::Ready(true);
+        } else if polls > MOST_POLLS + POLLS_PER_TASK * metrics.num_alive_tasks() as u64 {
+            return Poll::Ready(false);
+        }
+
+        cx.waker().wake_by_ref();
+        Poll::Pending
+    })
+}
+
+/// Explains the pending panic, if tokio has raised it because this runtime lacks a feature.
+#[cold]
+fn missing_feature() -> Option<String> {
+    let message = SeenPanic::pending_message()?;
+    MISSING_FEATURES.iter().find(|(part, _)| message.contains(part)).map(|(_, explanation)| (*explanation).to_owned())
 }
 
 /// Advances the paused clock of the current runtime. The first poll of tokio's function does that; the rest of it only yields.
@@ -126,14 +206,16 @@ fn advance(by: Duration) {
 mod unstable {
     use tokio::runtime::{RngSeed, RuntimeMetrics, UnhandledPanic};
 
-    use super::{Arc, Builder, Ordering, Signals, Stop};
+    use super::{Arc, Builder, Hooks, Stop};
 
-    pub(super) fn configure(builder: &mut Builder, seed: [u8; 8], signals: Arc<Signals>) -> Result<(), Stop> {
+    pub(super) fn configure(builder: &mut Builder, seed: [u8; 8], hooks: &Arc<Hooks>) -> Result<(), Stop> {
         builder.rng_seed(RngSeed::from_bytes(&seed)).unhandled_panic(UnhandledPanic::ShutdownRuntime);
-        // Only one thread counts, so a load and a store are enough.
-        builder.on_before_task_poll(move |_| {
-            signals.polls.store(signals.polls.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
-        });
+
+        let [spawns, ends, before, after] = [(); 4].map(|()| Arc::clone(hooks));
+        builder.on_task_spawn(move |task| spawns.spawned(task.id(), task.spawned_at()));
+        builder.on_task_terminate(move |task| ends.terminated(task.id()));
+        builder.on_before_task_poll(move |task| before.before_poll(task.id()));
+        builder.on_after_task_poll(move |task| after.after_poll(task.id()));
         Ok(())
     }
 
@@ -146,9 +228,9 @@ mod unstable {
 mod unstable {
     use tokio::runtime::RuntimeMetrics;
 
-    use super::{Arc, Builder, Signals, Stop};
+    use super::{Arc, Builder, Hooks, Stop};
 
-    pub(super) fn configure(_: &mut Builder, _: [u8; 8], _: Arc<Signals>) -> Result<(), Stop> {
+    pub(super) fn configure(_: &mut Builder, _: [u8; 8], _: &Arc<Hooks>) -> Result<(), Stop> {
         let says = "runs on tokio, whose `select!` can be seeded only with an unstable feature. Put the two lines `[build]` and \
                     `rustflags = [\"--cfg\", \"tokio_unstable\"]` into .cargo/config.toml, and unset RUSTFLAGS, which overrides them.";
         Err(Stop::Unsupported(says.to_owned()))

@@ -7,6 +7,7 @@ use partita::host::{Context, Message, NodeId, Reply, Request, RequestId, Terms, 
 
 use crate::calls::OutgoingCall;
 use crate::envelope::{Envelope, Purpose, RpcId};
+use crate::narration::AwaitedCall;
 use crate::node::AsyncNode;
 use crate::output::{Output, Shared, result, span};
 
@@ -99,12 +100,24 @@ impl<M: Message + Send> Host<M> {
         terms: Terms,
         timeout: Duration,
     ) -> impl Future<Output = Reply> + Send + use<M> {
-        let (service, timeout, parent) = (service.to_owned(), span(timeout), self.request);
-        result(
-            self.shared.ask(|reply| {
-                Output::Call(Box::new(OutgoingCall { service, request, terms, timeout, parent, reply }))
-            }),
-        )
+        let awaited = AwaitedCall::new(self.shared.keeps_remarks, service, &request);
+        let reply = self.shared.ask(|reply| {
+            let service = service.to_owned();
+            Output::Call(Box::new(OutgoingCall {
+                service,
+                request,
+                terms,
+                timeout: span(timeout),
+                parent: self.request,
+                reply,
+            }))
+        });
+
+        async move {
+            let reply = result(reply).await;
+            awaited.complete();
+            reply
+        }
     }
 
     /// Occupies a core of this machine for `work`, after waiting for a free one. Code itself takes no simulated time.
@@ -144,7 +157,7 @@ impl<M: Message + Send> Host<M> {
     }
 
     /// Sets the closure that [reports the state](partita::host::Node::observe) of this process to checks such as `convergence` and
-    /// `lost_writes`. It runs outside the runtime while all tasks wait, so it must not wait for a lock that a task holds.
+    /// `lost_writes`. It sees tokio's clock, and runs while every task is at an `await`, so it must not wait for a lock.
     pub fn observe(&self, observer: impl Fn(&mut View) + Send + 'static) {
         self.shared.push(Output::Observe(Box::new(observer)));
     }

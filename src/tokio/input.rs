@@ -6,7 +6,8 @@ use crate::envelope::{Envelope, Purpose, RpcId};
 use crate::host::Host;
 use crate::output::Output;
 
-/// The inputs of a process in the order of their arrival. If the program drops it, requests are refused as unsupported.
+/// The inputs of a process in the order of their arrival. If the program drops it before its first input, requests are refused as
+/// unsupported. If it does so later, the replica is unavailable.
 pub type Inbox<M> = tokio::sync::mpsc::UnboundedReceiver<Input<M>>;
 
 /// An input of a process.

@@ -1,13 +1,20 @@
 #![doc = include_str!("README.md")]
+// Without the flag no runtime starts, and nothing calls the hooks.
+#![cfg_attr(not(tokio_unstable), allow(dead_code))]
 
 mod calls;
 mod envelope;
 mod executor;
+mod hooks;
 mod host;
 mod input;
+mod journal;
+mod narration;
 mod node;
 mod output;
 mod process;
+mod schedule;
+mod tasks;
 #[cfg(test)]
 mod tests;
 

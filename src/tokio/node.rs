@@ -6,17 +6,20 @@ use std::time::Duration;
 
 use partita::host::{
     CallError, CallId, ComputationId, Context, DiskId, DiskResult, Message, NoClone, Node, NodeId, NotDone, Reply,
-    Request, RequestId, View,
+    Request, RequestId, TaskPoint, View,
 };
-use partita::kernel::Span;
+use partita::kernel::{Span, stable_hash};
 
 use crate::calls::SiteTicket;
 use crate::envelope::{Envelope, Purpose};
 use crate::executor::Stop;
 use crate::host::Host;
 use crate::input::{Caller, Inbox, Input, Responder};
+use crate::narration::Narrator;
 use crate::output::{Output, span};
 use crate::process::Process;
+use crate::schedule::Preemptions;
+use crate::tasks::spawn_main;
 
 /// A replica that runs an async program. Return it from [`Protocol::node`](partita::store::Protocol::node).
 ///
@@ -46,6 +49,8 @@ pub enum Timer {
     /// tokio does not tell the next deadline of a paused runtime, so the node polls.
     TokioTimer,
     CallDeadline(SiteTicket),
+    /// The inputs of an instant have all been delivered.
+    CollectedInputs,
 }
 
 impl From<SiteTicket> for Timer {
@@ -60,7 +65,7 @@ impl<M: Message + Send> AsyncNode<M> {
     where
         F: Future<Output = ()> + Send + 'static,
     {
-        let main: Main<M> = Box::new(move |host, inbox| drop(tokio::spawn(main(host, inbox))));
+        let main: Main<M> = Box::new(move |host, inbox| spawn_main(main(host, inbox)));
         Self { tick: Span::from_millis(1), state: NoClone::new(ProcessState::New(main)) }
     }
 
@@ -83,10 +88,13 @@ impl<M: Message + Send> AsyncNode<M> {
     #[must_use]
     #[track_caller]
     pub fn exposed<T: 'static>(&self) -> Option<&T> {
-        let ProcessState::Running(process) = &*self.state else { return None };
-        let exposed = process.exposed.as_ref()?.downcast_ref();
+        let exposed = self.process()?.exposed.as_ref()?.downcast_ref();
         assert!(exposed.is_some(), "the value given to `Host::expose` is not a `{}`", type_name::<T>());
         exposed
+    }
+
+    fn process(&self) -> Option<&Process<M>> {
+        if let ProcessState::Running(process) = &*self.state { Some(process) } else { None }
     }
 
     /// Lets a running process handle an event, and ends the run if that fails.
@@ -96,6 +104,10 @@ impl<M: Message + Send> AsyncNode<M> {
         event: impl FnOnce(&mut Process<M>, &mut Context<'_, Self>) -> Result<(), Stop>,
     ) {
         let ProcessState::Running(process) = &mut *self.state else { return };
+        let yields = cx.maybe(TaskPoint::Yield.name());
+        let stalls = cx.maybe(TaskPoint::Stall.name());
+        process.executor.allow(Preemptions { yields, stalls });
+
         if let Err(stop) = event(process, cx) {
             self.stop(stop, cx);
         }
@@ -104,11 +116,14 @@ impl<M: Message + Send> AsyncNode<M> {
     #[cold]
     fn stop(&mut self, stop: Stop, cx: &mut Context<'_, Self>) {
         // The notes up to here are part of the story.
-        if let ProcessState::Running(process) = &*self.state {
-            let outputs = std::mem::take(&mut process.host.shared.queues().outputs);
+        if let Some(process) = self.process() {
+            let _runtime = process.executor.handle.enter();
+            let outputs = std::mem::take(&mut process.host.shared.with_remarks().outputs);
             for output in outputs {
-                if let Output::Act(action) = output {
-                    action(cx);
+                match output {
+                    Output::Act(action) => action(cx),
+                    Output::Remark(entry) => cx.internals().remark(entry.predicate, entry.is_minor),
+                    _ => {}
                 }
             }
         }
@@ -119,7 +134,7 @@ impl<M: Message + Send> AsyncNode<M> {
     }
 
     fn set_tick(&self, cx: &mut Context<'_, Self>) {
-        if let ProcessState::Running(process) = &*self.state {
+        if let Some(process) = self.process() {
             let now = cx.monotonic_now();
             let next = process.executor.next_tick(now, self.tick.as_nanos());
             cx.set_timer(Timer::TokioTimer, Span::from_nanos(next - now));
@@ -131,6 +146,8 @@ impl<M: Message + Send> Node for AsyncNode<M> {
     type Message = Envelope<M>;
     type Timer = Timer;
 
+    const HAS_TASKS: bool = true;
+
     fn start(&mut self, cx: &mut Context<'_, Self>) {
         let ProcessState::New(main) = std::mem::replace(&mut *self.state, ProcessState::Stopped) else { return };
         let (process, inbox) = match Process::new(cx) {
@@ -140,13 +157,14 @@ impl<M: Message + Send> Node for AsyncNode<M> {
         let host = process.host.clone();
         *self.state = ProcessState::Running(Box::new(process));
         cx.ready();
-        self.handle(cx, |process, cx| process.run(cx, |_| main(host, inbox)));
+        self.handle(cx, |process, cx| process.run_now(cx, || main(host, inbox)));
         self.set_tick(cx);
     }
 
     fn receive(&mut self, from: NodeId, envelope: &Envelope<M>, cx: &mut Context<'_, Self>) {
         let message = envelope.message.clone();
         self.handle(cx, |process, cx| {
+            process.has_listened = process.has_listened || !process.inbox.is_closed();
             process.run(cx, |(host, inbox)| match envelope.purpose {
                 Purpose::OneWay => _ = inbox.send(Input::Message(from, message)),
                 Purpose::Request(id) => {
@@ -164,9 +182,22 @@ impl<M: Message + Send> Node for AsyncNode<M> {
         let terms = cx.terms().clone();
         self.handle(cx, |process, cx| {
             if process.inbox.is_closed() {
-                cx.reply(id, Reply::NotDone(NotDone::Unsupported));
+                cx.internals().note_closed_inbox();
+                cx.reply(
+                    id,
+                    Reply::NotDone(if process.has_listened { NotDone::Unavailable } else { NotDone::Unsupported }),
+                );
                 return Ok(());
             }
+            process.has_listened = true;
+
+            if let Some(narrator) = &mut process.narrator {
+                narrator.request(id, request, &terms);
+            }
+            if let (Some(mut schedule), Some(key)) = (process.executor.hooks.active_schedule(), terms.idempotency) {
+                schedule.tie_to(stable_hash(&key));
+            }
+
             process.run(cx, |(host, inbox)| {
                 let caller = Caller { host: Host { request: Some(id), ..host.clone() }, id, terms };
                 _ = inbox.send(Input::Request(request.clone(), caller));
@@ -191,6 +222,7 @@ impl<M: Message + Send> Node for AsyncNode<M> {
                 _ = process.recovery.take().map(|waiting| waiting.send(records));
             }
             while let Some(durable) = log.release() {
+                process.narrator.iter_mut().for_each(Narrator::durable);
                 _ = durable.send(());
             }
             process.run(cx, |_| ())
@@ -219,6 +251,7 @@ impl<M: Message + Send> Node for AsyncNode<M> {
         self.handle(cx, |process, cx| match timer {
             // The tasks have run in `postpones`.
             Timer::TokioTimer => process.failed_tick.take().map_or_else(|| process.carry_out_all(cx), Err),
+            Timer::CollectedInputs => process.run_now(cx, || ()),
             Timer::CallDeadline(ticket) => {
                 process.calls.woken(ticket, cx);
                 process.run(cx, |_| ())
@@ -227,12 +260,19 @@ impl<M: Message + Send> Node for AsyncNode<M> {
         self.set_tick(cx);
     }
 
+    fn inside_runtime<T>(&self, inspect: impl FnOnce() -> T) -> T {
+        let _runtime = self.process().map(|process| process.executor.handle.enter());
+        inspect()
+    }
+
+    fn waiting_tasks(&self) -> Option<String> {
+        self.process()?.executor.hooks.tasks().in_words()
+    }
+
     fn observe(&self, view: &mut View) {
-        match &*self.state {
-            ProcessState::Running(process) if process.observer.is_some() => {
-                process.observer.iter().for_each(|observer| observer(view));
-            }
-            _ => view.hides_objects(),
+        match self.process().and_then(|process| process.observer.as_ref()) {
+            Some(observer) => self.inside_runtime(|| observer(view)),
+            None => view.hides_objects(),
         }
     }
 }

@@ -10,7 +10,9 @@ use tokio::sync::oneshot;
 
 use crate::calls::OutgoingCall;
 use crate::envelope::{Envelope, RpcId};
+use crate::journal;
 use crate::node::AsyncNode;
+use crate::tasks::is_dropping_after_panic;
 
 pub(crate) type ContextAction<M> = Box<dyn FnOnce(&mut Context<'_, AsyncNode<M>>) + Send>;
 pub(crate) type Observer = Box<dyn Fn(&mut View) + Send>;
@@ -25,6 +27,7 @@ pub(crate) enum Output<M: Message + Send> {
     Replace(Vec<Vec<u8>>, oneshot::Sender<()>),
     Observe(Observer),
     Expose(Box<dyn Any + Send>),
+    Remark(journal::Entry),
     /// An action that wakes no task.
     Act(ContextAction<M>),
     /// An action for whose result a task waits.
@@ -37,6 +40,7 @@ pub(crate) struct Shared<M: Message + Send> {
     pub(crate) replicas: Vec<NodeId>,
     pub(crate) incarnation: u64,
     pub(crate) seed: u64,
+    pub(crate) keeps_remarks: bool,
     pub(crate) queues: Mutex<Queues<M>>,
 }
 
@@ -54,7 +58,18 @@ impl<M: Message + Send> Shared<M> {
     }
 
     pub(crate) fn push(&self, output: Output<M>) {
-        self.queues().outputs.push(output);
+        if !is_dropping_after_panic() {
+            self.with_remarks().outputs.push(output);
+        }
+    }
+
+    /// Returns the queues, after adding the remarks that were made since the last output.
+    pub(crate) fn with_remarks(&self) -> MutexGuard<'_, Queues<M>> {
+        let mut queues = self.queues();
+        if self.keeps_remarks {
+            queues.outputs.extend(journal::take().into_iter().map(Output::Remark));
+        }
+        queues
     }
 
     /// Queues an output at once, and returns the future of its result.

@@ -2,17 +2,22 @@
 
 use std::any::Any;
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 
-use partita::host::{ComputationId, Context, Message, SpanId};
+use partita::host::{ComputationId, Context, Message, SpanId, TaskPoint};
+use partita::kernel::Span;
 use partita::store::WriteAheadLog;
+use tokio::runtime::Handle;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::calls::Calls;
 use crate::executor::{Executor, Stop};
 use crate::host::Host;
 use crate::input::{Inbox, Input};
-use crate::node::AsyncNode;
+use crate::journal;
+use crate::narration::Narrator;
+use crate::node::{AsyncNode, Timer};
 use crate::output::{Observer, Output, Queues, Shared};
 
 /// The most times that tasks may resume within one event, after results that take no simulated time.
@@ -31,18 +36,23 @@ pub(crate) struct Process<M: Message + Send> {
     pub(crate) recovery: Option<oneshot::Sender<Vec<Vec<u8>>>>,
     pub(crate) observer: Option<Observer>,
     pub(crate) exposed: Option<Box<dyn Any + Send>>,
+    pub(crate) narrator: Option<Narrator>,
+    /// Whether the inbox has taken any input.
+    pub(crate) has_listened: bool,
     /// The failure of a tick, until the tick has a record.
     pub(crate) failed_tick: Option<Stop>,
 }
 
 impl<M: Message + Send> Process<M> {
     pub(crate) fn new(cx: &mut Context<'_, AsyncNode<M>>) -> Result<(Self, Inbox<M>), Stop> {
-        let executor = Executor::new(cx.random_seed(), cx.monotonic_now())?;
+        let keeps_remarks = cx.internals().keeps_remarks();
+        let executor = Executor::new(cx.random_seed(), cx.monotonic_now(), keeps_remarks)?;
         let shared = Shared {
             me: cx.me(),
             replicas: cx.replicas().collect(),
             incarnation: cx.internals().incarnation(),
             seed: u64::from_le_bytes(cx.random_seed()),
+            keeps_remarks,
             queues: Mutex::new(Queues { outputs: Vec::new(), rpcs: BTreeMap::new(), rpcs_begun: 0 }),
         };
         let (inbox, receiver) = mpsc::unbounded_channel();
@@ -57,18 +67,32 @@ impl<M: Message + Send> Process<M> {
             recovery: None,
             observer: None,
             exposed: None,
+            narrator: keeps_remarks.then(Narrator::default),
+            has_listened: false,
             failed_tick: None,
         };
         Ok((process, receiver))
     }
 
-    /// Calls `deliver` inside the runtime, runs the tasks, and carries out their outputs.
+    /// Calls `deliver` inside the runtime, runs the tasks, and carries out their outputs. If the inputs of this instant are collected, the
+    /// tasks run a nanosecond later instead.
     pub(crate) fn run(
         &mut self,
         cx: &mut Context<'_, AsyncNode<M>>,
         deliver: impl FnOnce((&Host<M>, &mpsc::UnboundedSender<Input<M>>)),
     ) -> Result<(), Stop> {
-        self.executor.run(cx.monotonic_now(), || deliver((&self.host, &self.inbox)))?;
+        let deliver = || deliver((&self.host, &self.inbox));
+        if !cx.maybe(TaskPoint::Collect.name()) {
+            self.executor.run(cx.monotonic_now(), deliver)?;
+        } else if self.executor.collect(deliver) {
+            cx.set_timer(Timer::CollectedInputs, Span::from_nanos(1));
+        }
+        self.carry_out_all(cx)
+    }
+
+    /// Calls `begin` inside the runtime, runs the tasks at once, and carries out their outputs.
+    pub(crate) fn run_now(&mut self, cx: &mut Context<'_, AsyncNode<M>>, begin: impl FnOnce()) -> Result<(), Stop> {
+        self.executor.run(cx.monotonic_now(), begin)?;
         self.carry_out_all(cx)
     }
 
@@ -76,7 +100,7 @@ impl<M: Message + Send> Process<M> {
     pub(crate) fn carry_out_all(&mut self, cx: &mut Context<'_, AsyncNode<M>>) -> Result<(), Stop> {
         for _ in 0..MOST_ROUNDS {
             let spare = std::mem::take(&mut self.spare_outputs);
-            let mut outputs = std::mem::replace(&mut self.host.shared.queues().outputs, spare);
+            let mut outputs = std::mem::replace(&mut self.host.shared.with_remarks().outputs, spare);
             let may_wake = outputs.iter().any(|output| matches!(output, Output::Call(_) | Output::Ask(_)));
             outputs.drain(..).for_each(|output| self.carry_out(output, cx));
             self.spare_outputs = outputs;
@@ -91,6 +115,15 @@ impl<M: Message + Send> Process<M> {
     }
 
     fn carry_out(&mut self, output: Output<M>, cx: &mut Context<'_, AsyncNode<M>>) {
+        if let Some(predicate) = self.narrator.as_mut().and_then(|narrator| narrator.output(&output)) {
+            cx.internals().remark(predicate, false);
+        }
+
+        // These run code of the program: a closure, or the destructor of the value that they replace.
+        let handle = matches!(output, Output::Observe(_) | Output::Expose(_) | Output::Ask(_))
+            .then(|| self.executor.handle.clone());
+        let _runtime = handle.as_ref().map(Handle::enter);
+
         match output {
             Output::Send(to, envelope) => cx.send(to, envelope),
             Output::Reply(id, reply) => cx.reply(id, reply),
@@ -116,7 +149,12 @@ impl<M: Message + Send> Process<M> {
             }
             Output::Observe(observer) => self.observer = Some(observer),
             Output::Expose(state) => self.exposed = Some(state),
-            Output::Act(action) | Output::Ask(action) => action(cx),
+            Output::Remark(entry) => cx.internals().remark(entry.predicate, entry.is_minor),
+            Output::Act(action) => action(cx),
+            Output::Ask(action) => {
+                action(cx);
+                self.executor.has_exited = cx.internals().has_exited();
+            }
         }
     }
 
@@ -130,9 +168,18 @@ impl<M: Message + Send> Process<M> {
 }
 
 impl<M: Message + Send> Drop for Process<M> {
-    /// Queued outputs may hold a `Host`, which holds the queue. Emptying the queue breaks that cycle.
     fn drop(&mut self) {
         self.executor.shut_down();
-        let _outputs = std::mem::take(&mut self.host.shared.queues().outputs);
+
+        // Queued outputs may hold a `Host`, which holds the queue. Emptying the queue breaks that cycle.
+        let _runtime = self.executor.handle.enter();
+        let values = (self.observer.take(), self.exposed.take());
+        let _ = catch_unwind(AssertUnwindSafe(|| {
+            drop(values);
+            let _outputs = std::mem::take(&mut self.host.shared.queues().outputs);
+        }));
+
+        // A crashed process has nothing more to tell.
+        journal::take();
     }
 }

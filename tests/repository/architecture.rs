@@ -25,7 +25,7 @@ const LAYERS: [&[&str]; 10] = [
     &["scenario", "import"],
     &["explore"],
     &["report", "property", "course"],
-    &["cli", "playground", "prelude", "tokio"],
+    &["cli", "playground", "prelude", "std", "tokio"],
 ];
 
 /// Modules that may use a module of their own layer.

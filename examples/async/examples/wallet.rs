@@ -9,7 +9,8 @@ use partita_tokio::{AsyncNode, Host, Inbox, Input};
 const TIMEOUT: Duration = Duration::from_millis(100);
 
 async fn serve(_: Host<Infallible>, mut inbox: Inbox<Infallible>) {
-    while let Some(Input::Request(request, caller)) = inbox.recv().await {
+    while let Some(input) = inbox.recv().await {
+        let Input::Request(request, caller) = input else { continue };
         tokio::spawn(async move {
             let reply = handle(caller.host(), request).await;
             caller.reply(reply);
@@ -58,10 +59,12 @@ fn main() -> std::process::ExitCode {
 }
 
 #[test]
-fn the_story_shows_the_race() {
-    let scenario =
-        partita::scenario::Scenario::parse("wallet.json", include_bytes!("wallet.json"), &registry()).unwrap();
-    let story = partita::report::shrunk_story(&partita::explore::shrink(&scenario, 1, &registry(), 2_000).unwrap());
-    assert_eq!(story.matches("notes: adds 1 to a balance of 0").count(), 2, "{story}");
-    assert!(include_str!("../../../docs/async.md").contains(&story), "the guide quotes this story:\n{story}");
+fn the_commands_of_the_guide_show_the_race() {
+    let outputs = guide::run_commands("cargo run -- ", &registry());
+    assert_eq!(outputs.len(), 2);
+    assert_eq!(outputs[0].matches("notes: adds 1 to a balance of 0").count(), 2, "{}", outputs[0]);
+    guide::assert_quotes_steps(&outputs[0]);
 }
+
+#[cfg(test)]
+mod guide;

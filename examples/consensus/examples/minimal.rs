@@ -136,5 +136,4 @@ fn a_hunt_finds_the_stale_read() {
 
     let story = String::from_utf8(story).unwrap();
     assert!(story.contains("linearizable"), "{story}");
-    println!("{story}");
 }

@@ -148,6 +148,13 @@ impl Ailments {
     }
 }
 
+impl crate::internals::Internals<'_> {
+    /// Whether the process has [exited](crate::Context::exit).
+    pub fn has_exited(&mut self) -> bool {
+        self.core.part(self.me).ails.death.as_ref().is_some_and(|death| death.fault == ITSELF)
+    }
+}
+
 impl Core {
     /// Kills a node's process if the handler that has just run was fatal, and returns whether it was.
     pub(crate) fn falls_ill(&mut self, node: NodeId) -> bool {

@@ -61,6 +61,7 @@ impl Simulation {
         }
 
         let Some(service) = self.services.get(self.core.nodes[node.0 as usize].service as usize) else { return view };
+        self.core.lend_clocks(node);
         if let Err(panic) = SeenPanic::catch(|| service.observe(node, &mut view)) {
             self.panic_in_observe.get_or_init(|| (node, panic));
             view.hides_objects();

@@ -47,7 +47,12 @@ impl Simulation {
         SeenPanic::catch(|| act(self)).unwrap_or_else(|panic| {
             let message = self.core.panic.insert(panic).message.clone();
             let CurrentEvent { node, record, .. } = self.core.moment;
-            let end = End::Panic { node, record, message };
+
+            // A panic after a busy wait is due to the leap of the clock that has ended the wait.
+            self.core.count_lent_readings(node);
+            let unsupported = self.core.ended.take().filter(|end| matches!(end, End::Unsupported { .. }));
+            let end = unsupported.unwrap_or(End::Panic { node, record, message });
+
             self.core.ended = Some(end.clone());
             T::from(Step::Ended(end))
         })

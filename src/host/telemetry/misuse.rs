@@ -20,6 +20,8 @@ pub struct MisuseLog {
     extra_replies: BTreeMap<NodeId, ExtraReply>,
     /// The first panic that each node has caught, with its time.
     caught_panics: BTreeMap<NodeId, (Time, SeenPanic)>,
+    /// The first time at which each async node has refused a request because its program had dropped its inbox.
+    closed_inboxes: BTreeMap<NodeId, Time>,
 }
 
 /// The first reply of a node to a request that it had already answered.
@@ -69,6 +71,12 @@ impl MisuseLog {
         self.extra_replies.get(&node).copied()
     }
 
+    /// The first time at which a node has refused a request because it had dropped its inbox.
+    #[must_use]
+    pub fn closed_inbox(&self, node: NodeId) -> Option<Time> {
+        self.closed_inboxes.get(&node).copied()
+    }
+
     /// The first panic that a node has caught, with its time.
     #[must_use]
     pub fn caught_panic(&self, node: NodeId) -> Option<&(Time, SeenPanic)> {
@@ -88,6 +96,14 @@ impl Core {
 }
 
 impl Internals<'_> {
+    /// Records that the node refuses a request because its program has dropped its inbox.
+    pub fn note_closed_inbox(&mut self) {
+        let now = self.core.now();
+        if let Some(misuse) = &mut self.core.misuse {
+            misuse.closed_inboxes.entry(self.me).or_insert(now);
+        }
+    }
+
     /// Ends the run with [`End::Unsupported`] when the handler returns.
     pub fn end_as_unsupported(&mut self, explanation: String) {
         self.core.ended.get_or_insert(End::Unsupported { node: self.me, explanation });

@@ -175,11 +175,7 @@ fn add_points(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
     for point in known {
         let is_harmless = stage.profile.harmless_points.contains(&point.name);
         let percent = if is_harmless { dice.pick(&[0, 50, 100]) } else { dice.pick(&[0, 0, 0, 0, 3, 15]) };
-
-        if percent > 0 && draft.file["maybe"].get(point.name).is_none() {
-            draft.file["maybe"][point.name] = json!({ "ratio": format!("{percent}%"), "stop": stage.end_of_faults().to_string(), "may_miss": true });
-            draft.describe(format!("{} {percent}%", point.name));
-        }
+        draft.add_point(point.name, percent, stage.end_of_faults());
     }
 }
 

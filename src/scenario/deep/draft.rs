@@ -49,6 +49,7 @@ pub(super) struct Draft<'a> {
     pub(super) search: &'a DeepSearch,
     pub(super) profile: &'a SystemProfile,
     pub(super) file: Value,
+    pub(super) only_reorders_tasks: bool,
     /// For each drawn nemesis, the event that its faults wait for. A file cannot say that.
     reactions: Vec<Option<Reaction>>,
     phrases: Vec<String>,
@@ -84,7 +85,7 @@ impl<'a> Draft<'a> {
             }
             point["may_miss"] = json!(true);
         }
-        Self { base, search, profile, file, reactions: Vec::new(), phrases: Vec::new() }
+        Self { base, search, profile, file, only_reorders_tasks: false, reactions: Vec::new(), phrases: Vec::new() }
     }
 
     pub(super) fn describe(&mut self, phrase: String) {
@@ -116,6 +117,21 @@ impl<'a> Draft<'a> {
         }
         self.file["faults"].as_array_mut().into_iter().flatten().for_each(|fault| fault["may_miss"] = json!(true));
         self.describe("the file's load and faults".to_owned());
+    }
+
+    pub(super) fn keep_own_faults_and_hypothesis(&mut self) {
+        self.keep_own_faults();
+        self.file["hypothesis"].clone_from(&self.base.resolved["hypothesis"]);
+        self.only_reorders_tasks = true;
+    }
+
+    /// Switches a point on, unless the file sets it.
+    pub(super) fn add_point(&mut self, name: &str, percent: u64, stop: Span) {
+        if percent > 0 && self.file["maybe"].get(name).is_none() {
+            self.file["maybe"][name] =
+                json!({ "ratio": format!("{percent}%"), "stop": stop.to_string(), "may_miss": true });
+            self.describe(format!("{name} {percent}%"));
+        }
     }
 
     pub(super) fn add_harsh_swarm(&mut self) {
@@ -155,6 +171,7 @@ impl<'a> Draft<'a> {
             recovery_step: slowest.times(2),
             redelivery: scales::redelivery(self.base),
             has_tolerated_fault,
+            only_reorders_tasks: self.only_reorders_tasks,
         });
         Ok(scenario)
     }

@@ -12,6 +12,7 @@ mod load;
 mod probe;
 mod rules;
 mod scales;
+mod schedules;
 mod shortened;
 mod theme;
 mod trace_facts;
@@ -87,9 +88,14 @@ pub(crate) fn draw(
         (strategy, Some(file)) if seed == probe::SEED || strategy == Strategy::HarshSwarm && dice.one_in(2) => {
             draft.file.clone_from(file);
             draft.describe("the scenario of the probe".to_owned());
+            return described(draft);
         }
         // The run that `partita run` makes of the file is among those of its hunt.
-        _ if seed == base.seed && has_own_faults => draft.keep_own_faults(),
+        _ if seed == base.seed && has_own_faults => {
+            draft.keep_own_faults();
+            return described(draft);
+        }
+        _ if schedules::is_only_change(&draft, &mut dice) => draft.keep_own_faults_and_hypothesis(),
         (Strategy::HarshSwarm, _) => draft.add_harsh_swarm(),
         (Strategy::OwnLoad, _) if has_own_faults => draft.keep_own_faults(),
         (Strategy::OwnLoad, _) => {
@@ -110,6 +116,11 @@ pub(crate) fn draw(
         }
     }
 
+    schedules::add(&mut draft, &mut dice);
+    described(draft)
+}
+
+fn described(draft: Draft<'_>) -> Result<(Scenario, String), RunError> {
     let description = draft.description();
     Ok((draft.into_scenario()?, description))
 }

@@ -48,6 +48,15 @@ pub(crate) fn mistakes(run: &FinishedRun<'_>) -> Vec<String> {
                 first.at,
             ));
         }
+
+        if let Some((at, node)) = replicas.iter().filter_map(|&node| Some((misuse.closed_inbox(node)?, node))).min() {
+            notes.push(format!(
+                "{} refused requests from {at} on, because its program had dropped its inbox. Check that the loop around \
+                 `inbox.recv()` goes on after every kind of input.",
+                simulation.name(node)
+            ));
+        }
+
         let caught = replicas.iter().filter_map(|&node| Some((node, misuse.caught_panic(node)?)));
         if let Some((node, (at, panic))) = caught.min_by_key(|(_, (at, _))| *at) {
             notes.push(format!("{} caught a panic at {at}: {panic}.", simulation.name(node)));

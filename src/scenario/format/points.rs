@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
+use partita_host::TaskPoint;
 use partita_kernel::{Gather, Span, Time};
 use partita_store::RarePoint;
 
@@ -62,7 +63,7 @@ pub(crate) fn switches(
     let of_kinds = services.unwrap_or_default().iter().map(|service| service.rare_points());
     if of_kinds.len() > 0 && of_kinds.clone().all(|points| !points.is_empty()) {
         let known = all(of_kinds);
-        let names = || known.iter().map(|point| point.name);
+        let names = || known.iter().map(|point| point.name).chain(TaskPoint::ALL.map(TaskPoint::name));
         for (name, _) in written.iter().filter(|(name, _)| !names().any(|known| known == name.value)) {
             problems.add(Problem::unknown_name(&name.place, "point", &name.value, names().collect::<Vec<_>>()));
         }

@@ -32,6 +32,8 @@ pub(crate) struct DeepRun {
     /// A time within which a sound system delivers a message again; zero if it has no consumers.
     pub(crate) redelivery: Span,
     pub(crate) has_tolerated_fault: bool,
+    /// Whether the run has the file's own load, faults and hypothesis.
+    pub(crate) only_reorders_tasks: bool,
 }
 
 #[derive(Default)]

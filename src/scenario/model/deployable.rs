@@ -66,6 +66,11 @@ pub trait Deployable: Send + Sync {
     fn rare_paths(&self) -> &'static [&'static str];
     /// Its points. See [`Protocol::rare_points`].
     fn rare_points(&self) -> &'static [RarePoint];
+    /// Whether its nodes run async tasks.
+    #[doc(hidden)]
+    fn has_tasks(&self) -> bool {
+        false
+    }
     /// Its roles. See [`Protocol::roles`].
     fn roles(&self) -> &'static [&'static str];
     /// Whether it recovers. See [`Protocol::recovers`].
@@ -256,6 +261,10 @@ impl<P: Protocol> Deployable for Deployment<P> {
 
     fn rare_points(&self) -> &'static [RarePoint] {
         P::rare_points()
+    }
+
+    fn has_tasks(&self) -> bool {
+        <P::Node as partita_host::Node>::HAS_TASKS
     }
 
     fn roles(&self) -> &'static [&'static str] {

@@ -5,7 +5,7 @@
 
 use std::collections::VecDeque;
 
-use partita_host::{Delivery, End, NodeId};
+use partita_host::{Ambient, Delivery, End, NodeId};
 use partita_kernel::{Span, Time};
 
 use super::{Detail, conclude};
@@ -75,7 +75,13 @@ impl Scenario {
     /// # Errors
     /// Fails in the same cases as [`Self::run`].
     pub fn begin(&self, seed: u64, within: Span) -> Result<RunInProgress<'_>, RunError> {
-        let mut active = self.start_run(RunOptions { seed, keep_trace: false }, None)?;
+        if Ambient::is_enabled() {
+            return Err(RunError::NotCloneable(
+                "the random state that `partita_std::enable` controls cannot be cloned".to_owned(),
+            ));
+        }
+
+        let mut active = self.start_run(RunOptions { seed, keep_trace: false }, self.draw_chaos(seed)?, None)?;
         active.simulation.keep_messages();
         Ok(RunInProgress {
             active,

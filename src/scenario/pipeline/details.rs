@@ -50,6 +50,12 @@ pub struct RunDetails {
     pub first_violation: Option<Time>,
     /// The replicas that `heal` has stopped because they are outside the core.
     pub outside_the_core: Vec<NodeId>,
+    /// The remarks of async nodes, if the run kept its trace.
+    pub remarks: Vec<partita_host::Remark>,
+    /// The unfinished tasks of each async node at the end, if the run kept its trace.
+    pub waiting_tasks: Vec<(NodeId, String)>,
+    /// Whether the deep search has changed nothing but the order of tasks, so that all expectations apply.
+    pub only_reorders_tasks: bool,
     /// The ids of the muted faults.
     pub(crate) muted: BTreeSet<String>,
     /// The ids of the permanent crashes.
@@ -75,6 +81,9 @@ static NO_DETAILS: RunDetails = RunDetails {
     endpoints_of_calls: Vec::new(),
     first_violation: None,
     outside_the_core: Vec::new(),
+    remarks: Vec::new(),
+    waiting_tasks: Vec::new(),
+    only_reorders_tasks: false,
     muted: BTreeSet::new(),
     permanent: BTreeSet::new(),
 };

@@ -15,19 +15,17 @@ impl Scenario {
         &self,
         seed: u64,
         instants: &[Time],
-        mut look: impl FnMut(Time, &Simulation, &[(NodeId, GuardAccount)]),
+        mut look: impl FnMut(Time, &Simulation, &[(NodeId, GuardAccount)]) + Send,
     ) -> Result<(), RunError> {
-        let drawn = self.draw(seed)?;
-        let scenario = drawn.as_ref().map_or(self, |(scenario, _)| scenario);
-        let mut active = scenario.start_run(RunOptions { seed, keep_trace: false }, None)?;
-        let mut is_over = false;
-        for &instant in instants {
-            while !is_over && active.simulation.next_event().is_some_and(|next| next <= instant) {
-                let step = if active.is_idle() { active.next_step() } else { active.simulation.run_one() };
-                is_over = active.follow(step).is_some();
+        self.with_active_run(RunOptions { seed, keep_trace: false }, |mut active| {
+            let mut is_over = false;
+            for &instant in instants {
+                while !is_over && active.simulation.next_event().is_some_and(|next| next <= instant) {
+                    let step = if active.is_idle() { active.next_step() } else { active.simulation.run_one() };
+                    is_over = active.follow(step).is_some();
+                }
+                look(instant, &active.simulation, &active.load.guards(instant));
             }
-            look(instant, &active.simulation, &active.load.guards(instant));
-        }
-        Ok(())
+        })
     }
 }

@@ -34,11 +34,19 @@ const END_OF_RECOVERY: u64 = 2;
 const END_OF_DRAIN: u64 = 3;
 
 impl Scenario {
+    pub(crate) fn draw_chaos(&self, seed: u64) -> Result<Option<DrawnChaos>, RunError> {
+        let chaos = self.chaos.as_ref().map(|chaos| chaos.draw(self, seed)).transpose();
+        chaos.map_err(|problems| RunError::Drawn(problems.to_string()))
+    }
+
     /// Starts a run of the scenario without drawing its varied values. `drawn` describes the values that the seed has already
     /// drawn.
-    pub(crate) fn start_run(&self, options: RunOptions, drawn: Option<String>) -> Result<ActiveRun<'_>, RunError> {
-        let chaos = self.chaos.as_ref().map(|chaos| chaos.draw(self, options.seed)).transpose();
-        let chaos = chaos.map_err(|problems| RunError::Drawn(problems.to_string()))?;
+    pub(crate) fn start_run(
+        &self,
+        options: RunOptions,
+        chaos: Option<DrawnChaos>,
+        drawn: Option<String>,
+    ) -> Result<ActiveRun<'_>, RunError> {
         let mut simulation = self.simulation(options, chaos.as_ref()).map_err(RunError::Build)?;
         simulation.keep_spans(true);
         simulation.keep_misuse(true);

@@ -182,6 +182,8 @@ fn pending(simulation: &Simulation) -> Vec<(String, Vec<String>)> {
         } else if !simulation.is_ready(node) {
             reasons.push("its own readiness".to_owned());
         }
+        reasons.extend(simulation.waiting_tasks(node).map(|tasks| format!("something to wake its tasks ({tasks})")));
+
         if !reasons.is_empty() {
             pending.push((simulation.name(node).to_owned(), reasons));
         }

@@ -1,0 +1,85 @@
+//! What the host offers to nodes that run tasks: the points that choose their order, and remarks for the story of a failure.
+
+use partita_kernel::Time;
+
+use crate::internals::Internals;
+use crate::{NodeId, Simulation};
+
+/// A point that changes the order of tasks. No kind declares these points, so `chaos` and ordinary swarms do not draw them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum TaskPoint {
+    /// The inputs of one instant are all delivered before any task runs.
+    Collect,
+    /// A task stops for some ticks, while the others go on.
+    Stall,
+    /// A task lets others run at an operation that could have completed.
+    Yield,
+}
+
+impl TaskPoint {
+    /// All of them, sorted by name.
+    pub const ALL: [Self; 3] = [Self::Collect, Self::Stall, Self::Yield];
+
+    /// Returns its name in `maybe`.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Collect => "tasks.collect",
+            Self::Stall => "tasks.stall",
+            Self::Yield => "tasks.yield",
+        }
+    }
+}
+
+/// A step of a story that is no record of the trace, so that more logging leaves the digest as it is.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Remark {
+    /// The time.
+    pub at: Time,
+    /// The number of records of the trace before it.
+    pub records_before: usize,
+    /// The node.
+    pub node: NodeId,
+    /// A sentence without its subject, which is the node.
+    pub predicate: String,
+    /// Whether a long story leaves it out first.
+    pub is_minor: bool,
+}
+
+impl Internals<'_> {
+    /// Whether the run keeps its trace, and with it remarks. The node's behaviour must not depend on it.
+    #[must_use]
+    pub const fn keeps_remarks(&self) -> bool {
+        self.core.trace.is_keeping()
+    }
+
+    /// Adds a [`Remark`].
+    pub fn remark(&mut self, predicate: String, is_minor: bool) {
+        if self.keeps_remarks() {
+            let records_before = self.core.trace.records().len();
+            self.core.remarks.push(Remark {
+                at: self.core.now(),
+                records_before,
+                node: self.me,
+                predicate,
+                is_minor,
+            });
+        }
+    }
+}
+
+#[doc(hidden)]
+impl Simulation {
+    /// Takes the remarks of all nodes, in chronological order.
+    pub fn take_remarks(&mut self) -> Vec<Remark> {
+        std::mem::take(&mut self.core.remarks)
+    }
+
+    /// Returns a list in words of the unfinished tasks of a node, if it has any.
+    #[must_use]
+    pub fn waiting_tasks(&self, node: NodeId) -> Option<String> {
+        self.services.get(self.core.nodes[node.0 as usize].service as usize)?.waiting_tasks(node)
+    }
+}

@@ -1,0 +1,102 @@
+//! Three functions of glibc, which answer from the run or else forward. This file has all of Partita's unsafe code.
+//!
+//! The linker prefers a program's own definition to that of a shared library. Allocators and locks call these functions, so they neither
+//! allocate nor lock.
+
+use std::ffi::{CStr, c_int, c_long, c_uint, c_void};
+use std::sync::atomic::{AtomicPtr, Ordering};
+
+use libc::{clockid_t, timespec};
+use partita::host::Ambient;
+
+use crate::run_thread::entropy;
+
+const NANOS_PER_SECOND: u64 = 1_000_000_000;
+
+type ClockGettime = unsafe extern "C" fn(clockid_t, *mut timespec) -> c_int;
+type Syscall = unsafe extern "C" fn(c_long, ...) -> c_long;
+
+/// Returns the address of glibc's own function, which is never null. Threads that race store the same value.
+fn original(cache: &AtomicPtr<c_void>, name: &CStr) -> *mut c_void {
+    let mut address = cache.load(Ordering::Relaxed);
+    if address.is_null() {
+        // SAFETY: The name ends with a zero, and `RTLD_NEXT` is a valid handle.
+        address = unsafe { libc::dlsym(libc::RTLD_NEXT, name.as_ptr()) };
+        if address.is_null() {
+            std::process::abort();
+        }
+        cache.store(address, Ordering::Relaxed);
+    }
+    address
+}
+
+fn original_clock_gettime() -> ClockGettime {
+    static CACHE: AtomicPtr<c_void> = AtomicPtr::new(std::ptr::null_mut());
+    // SAFETY: The address is that of glibc's function, which has this signature.
+    unsafe { std::mem::transmute::<*mut c_void, ClockGettime>(original(&CACHE, c"clock_gettime")) }
+}
+
+fn original_syscall() -> Syscall {
+    static CACHE: AtomicPtr<c_void> = AtomicPtr::new(std::ptr::null_mut());
+    // SAFETY: The address is that of glibc's function, which has this signature.
+    unsafe { std::mem::transmute::<*mut c_void, Syscall>(original(&CACHE, c"syscall")) }
+}
+
+// SAFETY: It has the signature and the contract of the function that it replaces.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn clock_gettime(clock: clockid_t, out: *mut timespec) -> c_int {
+    let simulated = match clock {
+        _ if out.is_null() => None,
+        libc::CLOCK_REALTIME | libc::CLOCK_REALTIME_COARSE => Ambient::wall_nanos(),
+        libc::CLOCK_MONOTONIC | libc::CLOCK_MONOTONIC_COARSE | libc::CLOCK_MONOTONIC_RAW | libc::CLOCK_BOOTTIME => {
+            Ambient::monotonic_nanos()
+        }
+        _ => None,
+    };
+    let Some(nanos) = simulated else {
+        // SAFETY: The arguments are the caller's, who has met the same contract.
+        return unsafe { original_clock_gettime()(clock, out) };
+    };
+
+    let time = timespec { tv_sec: (nanos / NANOS_PER_SECOND) as i64, tv_nsec: (nanos % NANOS_PER_SECOND) as i64 };
+    // SAFETY: The caller passes a pointer to a writable `timespec`.
+    unsafe { out.write(time) };
+    0
+}
+
+// SAFETY: It has the signature and the contract of the function that it replaces.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn getrandom(out: *mut c_void, length: usize, flags: c_uint) -> isize {
+    let Some(bytes) = entropy(length).filter(|_| !out.is_null()) else {
+        // SAFETY: The system call takes the same arguments as the function.
+        return unsafe { original_syscall()(libc::SYS_getrandom, out, length, flags as usize) } as isize;
+    };
+
+    for (offset, byte) in bytes.enumerate() {
+        // SAFETY: The caller passes `length` writable bytes, and the offset is below that. They may be uninitialised, so no slice is made.
+        unsafe { out.cast::<u8>().wrapping_add(offset).write(byte) };
+    }
+    length as isize
+}
+
+/// `getrandom` 0.2, and with it `rand` 0.8, makes the system call through this function.
+// SAFETY: The original is variadic, which stable Rust cannot define. On both supported targets, variadic integers are passed like named
+// ones, and glibc's own function also reads six of them, however many the caller has passed.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn syscall(
+    number: c_long,
+    a: *mut c_void,
+    b: usize,
+    c: usize,
+    d: usize,
+    e: usize,
+    f: usize,
+) -> c_long {
+    if number == libc::SYS_getrandom {
+        // SAFETY: The function takes the same arguments as the system call.
+        return unsafe { getrandom(a, b, c as c_uint) } as c_long;
+    }
+
+    // SAFETY: The arguments are the caller's, and the kernel ignores those that a system call does not take.
+    unsafe { original_syscall()(number, a, b, c, d, e, f) }
+}

@@ -1,0 +1,57 @@
+#![doc = include_str!("README.md")]
+#![allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "this package makes them deterministic")]
+
+#[cfg(all(
+    target_os = "linux",
+    target_env = "gnu",
+    target_pointer_width = "64",
+    any(target_arch = "x86_64", target_arch = "aarch64"),
+    not(target_feature = "crt-static")
+))]
+mod glibc;
+mod run_thread;
+#[cfg(test)]
+mod tests;
+
+use std::env::consts::{ARCH, OS};
+use std::hash::{BuildHasher, RandomState};
+use std::sync::OnceLock;
+use std::time::{Duration, Instant, SystemTime};
+
+use partita::host::{Ambient, WALL_EPOCH_NANOS};
+
+/// Puts the standard library under the seed in all later runs of scenarios in this process. Further calls do nothing.
+///
+/// `Instant` and `SystemTime` then read the clocks of the node whose code runs. Each run gets a fresh thread, on which the operating
+/// system's entropy follows from the seed.
+///
+/// # Panics
+/// On any platform but x86-64 or AArch64 Linux with a dynamically linked glibc, or if a test of the hooks fails.
+#[track_caller]
+pub fn enable() {
+    static UNCONTROLLED: OnceLock<Option<&str>> = OnceLock::new();
+
+    Ambient::enable(run_thread::isolate);
+    if let Some(source) = UNCONTROLLED.get_or_init(uncontrolled_source) {
+        panic!(
+            "partita-std cannot control {source} in this program, which was built for {OS} on {ARCH}. It needs Linux on x86_64 or \
+             aarch64 with a dynamically linked glibc: not musl, and not `crt-static`. Run the tests in such a container, or remove the \
+             call of `partita_std::enable`."
+        );
+    }
+}
+
+/// Tests the hooks, and names the first thing that they miss.
+fn uncontrolled_source() -> Option<&'static str> {
+    let sample =
+        |seed: u64| Ambient::isolated(seed, || (Instant::now(), SystemTime::now(), RandomState::new().hash_one(0)));
+    let [(instant, wall, hash), (later_instant, _, same_hash), (_, _, other_hash)] = [1, 1, 2].map(sample);
+
+    [
+        ("`Instant`", instant == later_instant),
+        ("`SystemTime`", wall == SystemTime::UNIX_EPOCH + Duration::from_nanos(WALL_EPOCH_NANOS)),
+        ("`HashMap`", hash == same_hash && hash != other_hash),
+    ]
+    .into_iter()
+    .find_map(|(source, is_controlled)| (!is_controlled).then_some(source))
+}
