@@ -48,7 +48,7 @@ impl Jobs {
 pub(super) struct Effort {
     #[command(flatten)]
     pub(super) parallel: Jobs,
-    /// Checks determinism by running the first seed and one in N others twice; 0 turns that off.
+    /// Checks determinism by repeating the first seed and one in N others; 0 turns that off.
     #[arg(long, value_name = "N", default_value_t = 20)]
     recheck: u64,
     /// The confidence level of the intervals.

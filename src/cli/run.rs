@@ -67,7 +67,7 @@ pub(super) struct RunArguments {
     /// Writes every operation into the resolved scenario as a script, in place of the random load.
     #[arg(long, requires = "out")]
     script: bool,
-    /// Runs the scenario twice, and checks that both runs are identical.
+    /// Repeats the run, with and without a trace, and checks that all runs are identical.
     #[arg(long)]
     check_determinism: bool,
     /// Prints the full report: percentiles, message counts, all expectations and notes.

@@ -22,7 +22,7 @@
 //! |---|---|
 //! | `PARTITA_SEED` | the first seed: a number, or a commit hash to get new seeds on each commit |
 //! | `PARTITA_CASES` | the number of runs |
-//! | `PARTITA_CHECK_DETERMINISM` | `1` makes every run twice and compares the two |
+//! | `PARTITA_CHECK_DETERMINISM` | `1` repeats every run and compares the results |
 //! | `PARTITA_REGRESSIONS` | the folder of saved failures instead of `tests/regressions`; `none` disables replaying and saving |
 //! | `PARTITA_TRACE` | the file for the trace of a failing run, as JSON lines |
 

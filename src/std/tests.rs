@@ -1,1 +1,210 @@
+//! Plain and async nodes that use the standard library, and report what they see as notes.
 
+use std::collections::HashSet;
+use std::convert::Infallible;
+use std::fmt;
+use std::time::{Duration, Instant, SystemTime};
+
+use partita::check::Verdict;
+use partita::explore::check_determinism;
+use partita::host::{Tag, WALL_EPOCH_NANOS};
+use partita::prelude::*;
+use partita::scenario::{Run, RunOptions, Scenario};
+use partita_tokio::AsyncNode;
+use serde_json::{Value as Json, json};
+
+/// A message whose `Debug` builds a map.
+#[derive(Clone, Hash)]
+struct Chatty;
+
+impl fmt::Debug for Chatty {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        HashSet::<u8>::new().fmt(f)
+    }
+}
+
+impl Message for Chatty {
+    fn kind(&self) -> &'static str {
+        "chatty"
+    }
+}
+
+type Sample = fn(Instant, &mut Context<'_, Sampler>) -> String;
+
+/// Notes a sample every 400 ms.
+#[derive(Clone)]
+struct Sampler {
+    born: Instant,
+    sample: Sample,
+}
+
+impl Node for Sampler {
+    type Message = Chatty;
+    type Timer = ();
+
+    fn start(&mut self, cx: &mut Context<'_, Self>) {
+        cx.ready();
+        cx.set_timer((), Span::from_millis(400));
+    }
+
+    fn timer(&mut self, (): (), cx: &mut Context<'_, Self>) {
+        let sample = (self.sample)(self.born, cx);
+        cx.note(&sample);
+        cx.set_timer((), Span::from_millis(400));
+    }
+}
+
+struct Kind<F>(F);
+
+impl<N: Node, F: Fn() -> N + Send + Sync + 'static> Protocol for Kind<F> {
+    type Node = N;
+
+    fn node(&self, _: Birth) -> N {
+        self.0()
+    }
+
+    fn tolerates(&self) -> Tolerance {
+        Tolerance::asynchronous(Crashes::All)
+    }
+}
+
+fn scenario<N: Node>(node: impl Fn() -> N + Copy + Send + Sync + 'static, fields: Json) -> Scenario {
+    crate::enable();
+    let mut file = json!({
+        "version": 1, "title": "Std", "duration": "1s", "settle": "0s", "only_measures": true, "services": { "app": { "kind": {} } },
+    });
+    file.as_object_mut().unwrap().extend(fields.as_object().cloned().unwrap());
+
+    let registry = Registry::standard().with("kind", "A test.", 1..=9, move |_| Some(Kind(node)));
+    Scenario::parse("std.json", file.to_string().as_bytes(), &registry)
+        .unwrap_or_else(|problems| panic!("{problems}"))
+}
+
+fn sampling(sample: Sample, fields: Json) -> Scenario {
+    scenario(move || Sampler { born: Instant::now(), sample }, fields)
+}
+
+fn run(scenario: &Scenario, seed: u64) -> Run {
+    scenario.run(RunOptions { seed, keep_trace: true }).unwrap()
+}
+
+fn notes(run: &Run) -> Vec<String> {
+    let notes = run.trace.records().iter().filter(|record| record.fact.tag == Tag::Note as u8);
+    notes.map(|record| run.trace.label(record.label).to_owned()).collect()
+}
+
+fn wall_clock() -> Duration {
+    SystemTime::UNIX_EPOCH.elapsed().unwrap() - Duration::from_nanos(WALL_EPOCH_NANOS)
+}
+
+fn step_of_three_seconds() -> Json {
+    json!({ "faults": [{ "clock_step": { "where": ["app-0"], "at": "500ms", "by": "3s" } }] })
+}
+
+#[test]
+fn each_node_reads_its_own_clocks() {
+    let mut fields = step_of_three_seconds();
+    fields["services"] = json!({ "app": { "kind": { "replicas": 2 } } });
+    let run = run(&sampling(|born, _| format!("{:?} {:?}", born.elapsed(), wall_clock()), fields), 1);
+
+    assert_eq!(notes(&run), ["400ms 400ms", "400ms 400ms", "800ms 3.8s", "800ms 800ms"]);
+    assert_eq!(run.faults[0].touched, 1);
+}
+
+#[test]
+fn a_reading_before_a_panic_counts_for_its_fault() {
+    let sample: Sample = |_, _| {
+        assert!(wall_clock().as_secs() < 3, "the token has expired");
+        String::new()
+    };
+    let run = run(&sampling(sample, step_of_three_seconds()), 1);
+
+    assert!(run.checks.iter().any(|check| check.explanation.contains("the token has expired (")));
+    assert_eq!(run.faults[0].touched, 1);
+}
+
+#[test]
+fn tasks_read_the_same_clock_through_tokio_and_the_standard_library() {
+    let node = || {
+        AsyncNode::<Infallible>::new(|host, _| async move {
+            let born = Instant::now();
+            tokio::time::sleep_until((born + Duration::from_millis(700)).into()).await;
+            host.note(format!("{:?} {:?}", born.elapsed(), wall_clock()));
+        })
+    };
+    let run = run(&scenario(node, step_of_three_seconds()), 1);
+
+    assert_eq!(notes(&run), ["700ms 3.7s"]);
+    assert_eq!(run.faults[0].touched, 1);
+}
+
+const HASH_ORDER: Sample = |_, _| format!("{:?}", (0..30).collect::<HashSet<_>>());
+
+#[test]
+fn maps_and_generators_follow_the_seed() {
+    for sample in [HASH_ORDER, |_, _| rand::random::<u64>().to_string(), |_, _| rand_08::random::<u64>().to_string()]
+    {
+        let scenario = sampling(sample, json!({}));
+        let [first, again, other] = [1, 1, 2].map(|seed| notes(&run(&scenario, seed)));
+        assert!(first == again && first != other && first[0] != first[1], "{first:?} {again:?} {other:?}");
+    }
+}
+
+#[test]
+fn a_resolved_scenario_repeats_the_order_of_maps() {
+    for (swarm, seed) in ["harsh", "deep"].into_iter().flat_map(|swarm| (0..8).map(move |seed| (swarm, seed))) {
+        let fields = json!({
+            "swarm": swarm, "duration": "2s", "settle": "1s", "only_measures": false,
+            "services": { "app": { "kind": {} }, "db": { "single": {} } },
+            "clients": { "users": { "calls": "db", "arrivals": { "poisson": "5/s" }, "operations": { "read": 1, "write": 1 } } },
+            "hypothesis": { "always": ["lost_writes", { "liveness": { "within": "1s" } }] },
+        });
+        let (original, _, difference) = check_determinism(&sampling(HASH_ORDER, fields), seed).unwrap();
+        assert_eq!(difference, None);
+
+        let mut resolved = original.resolved.clone();
+        resolved["only_measures"] = json!(false);
+        assert!(!notes(&original).is_empty());
+        assert_eq!(notes(&run(&sampling(HASH_ORDER, resolved), seed)), notes(&original), "{swarm}, seed {seed}");
+    }
+}
+
+#[test]
+fn a_map_that_only_a_trace_builds_is_noticed() {
+    let sample: Sample = |born, cx| {
+        cx.send(cx.me(), Chatty);
+        HASH_ORDER(born, cx)
+    };
+    let (.., difference) = check_determinism(&sampling(sample, json!({})), 1).unwrap();
+    assert_eq!(difference.unwrap().what, ["digest, if only one of them keeps a trace"]);
+}
+
+#[test]
+fn a_busy_wait_is_named_and_gets_no_verdict() {
+    let sample: Sample = |born, _| {
+        while born.elapsed() < Duration::from_secs(60) {}
+        panic!("it has timed out")
+    };
+    let run = run(&sampling(sample, json!({})), 1);
+
+    assert_eq!(run.verdict, Verdict::Inconclusive);
+    assert!(run.checks.iter().any(|check| check.explanation.contains("read the clock more than")));
+}
+
+#[test]
+fn exploration_is_refused() {
+    let error = sampling(HASH_ORDER, json!({})).begin(1, Span::ZERO).err().unwrap();
+    assert!(error.to_string().contains("`partita_std::enable`"), "{error}");
+}
+
+#[test]
+fn other_threads_keep_real_time_and_entropy() {
+    run(&sampling(HASH_ORDER, json!({})), 1);
+
+    let start = Instant::now();
+    std::thread::sleep(Duration::from_millis(2));
+    assert!(start.elapsed() >= Duration::from_millis(2));
+
+    let draw = || std::thread::spawn(|| [rand::random::<u64>(), rand_08::random()]).join().unwrap();
+    assert!(draw().into_iter().zip(draw()).all(|(one, other)| one != other));
+}

@@ -27,16 +27,15 @@ const EVENT_INTERVAL: u32 = 61;
 
 const USES_IO: &str = "used a socket, a signal or a child process through tokio, and a simulated process has none. Send and call through \
                        `Host`, and leave out the handling of signals.";
+const BLOCKS_IN_PLACE: &str = "called `block_in_place`, which needs a second thread. Call the closure directly, and use \
+                               `Host::compute` for the time that it takes.";
 
-/// Parts of the messages with which tokio panics for code that is correct on another runtime, each with the explanation to give instead.
-const MISSING_FEATURES: [(&str, &str); 3] = [
+/// Parts of the messages with which versions of tokio panic for code that is correct on another runtime, each with the explanation to give instead.
+const MISSING_FEATURES: [(&str, &str); 4] = [
     ("but IO is disabled", USES_IO),
     ("there is no signal driver running", USES_IO),
-    (
-        "only when running on the multi-threaded runtime",
-        "called `block_in_place`, which needs a second thread. Call the closure directly, and use `Host::compute` for the time that it \
-         takes.",
-    ),
+    ("cannot call `block_in_place`", BLOCKS_IN_PLACE),
+    ("only when running on the multi-threaded runtime", BLOCKS_IN_PLACE),
 ];
 
 /// The reason why a process cannot go on.

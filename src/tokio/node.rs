@@ -45,6 +45,7 @@ enum ProcessState<M: Message + Send> {
 
 /// The timers of an async node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::enum_variant_names, reason = "traces contain these names")]
 pub enum Timer {
     /// tokio does not tell the next deadline of a paused runtime, so the node polls.
     TokioTimer,

@@ -28,6 +28,59 @@ fn a_panic_of_a_task_refutes_with_its_own_message_and_place() {
     }
 }
 
+async fn panics_among_others(host: Host<Number>, _: Inbox<Number>) {
+    for _ in 0..4 {
+        let host = host.clone();
+        tokio::spawn(async move {
+            let _guards = (OnDrop(|| host.note("a session closes")), Grumpy);
+            sleep(ms(900)).await;
+        });
+    }
+
+    sleep(ms(10)).await;
+    let _ = std::panic::catch_unwind(|| panic!("harmless and caught"));
+    host.note("goes on");
+    panic!("the real bug");
+}
+
+#[test]
+fn neither_a_caught_panic_nor_the_destructors_of_other_tasks_hide_the_fatal_one() {
+    let run = program(panics_among_others).run(json!({}));
+    assert!(explanation(&run).contains("the real bug"), "{}", explanation(&run));
+    assert_eq!(notes(&run), ["10ms goes on"]);
+}
+
+async fn exits(host: Host<Number>, _: Inbox<Number>) {
+    host.note("starts");
+    sleep(ms(10)).await;
+    host.with_context(|cx| cx.exit("fatal")).await;
+    unreachable!("the process has exited");
+}
+
+#[test]
+fn no_task_resumes_after_an_exit() {
+    let run = program(exits).run(json!({ "duration": "3s" }));
+    assert_eq!(run.ended_early, None);
+    assert!(notes(&run).iter().filter(|note| note.ends_with("starts")).count() > 1);
+}
+
+async fn ends_at_a_message(host: Host<Number>, mut inbox: Inbox<Number>) {
+    while let Some(crate::Input::Request(_, caller)) = inbox.recv().await {
+        caller.reply(Reply::Ok(Value::Nil));
+        host.send(host.me(), Number(0));
+    }
+}
+
+#[test]
+fn a_loop_that_ends_refutes_liveness_and_is_named() {
+    let hypothesis = json!({ "always": [{ "liveness": { "within": "1s" } }] });
+    let run =
+        program(ends_at_a_message).run(json!({ "clients": additions(&["10ms", "50ms"]), "hypothesis": hypothesis }));
+
+    assert_eq!(run.verdict, Verdict::Refuted(Class::Liveness));
+    assert!(run.notes.iter().any(|note| note.contains("from 51ms on, because its program had dropped its inbox")));
+}
+
 struct Grumpy;
 
 impl Drop for Grumpy {
@@ -78,6 +131,9 @@ async fn watches_the_clock(host: Host<Number>, _: Inbox<Number>) {
 fn code_that_cannot_be_simulated_is_named_and_gets_no_verdict() {
     for (program, expected) in [
         (program(blocks), "at 5ms, because app-0 called `spawn_blocking`"),
+        (program(|_, _| async { drop(tokio::net::TcpListener::bind("127.0.0.1:0").await) }), "used a socket"),
+        (program(|_, _| async { drop(tokio::signal::ctrl_c().await) }), "a signal"),
+        (program(|_, _| async { tokio::task::block_in_place(|| ()) }), "called `block_in_place`"),
         (program(yields), "a loop around `yield_now`"),
         (program(talks_to_itself), "without waiting for anything"),
         (program(watches_the_clock), "used `Host::with_context`"),

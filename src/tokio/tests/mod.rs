@@ -3,6 +3,9 @@
 mod clock;
 mod effects;
 mod failures;
+mod inspection;
+mod races;
+mod stories;
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -38,10 +41,18 @@ struct Program {
     tick: Duration,
     /// Whether it passes requests on to the service "db".
     is_proxy: bool,
+    crashes: Crashes,
+    invariant: fn(NodeId, &AsyncNode<Number>) -> Option<String>,
 }
 
 fn program<F: Future<Output = ()> + Send + 'static>(main: fn(Host<Number>, Inbox<Number>) -> F) -> Program {
-    Program { main: Arc::new(move |host, inbox| Box::pin(main(host, inbox))), tick: ms(1), is_proxy: false }
+    Program {
+        main: Arc::new(move |host, inbox| Box::pin(main(host, inbox))),
+        tick: ms(1),
+        is_proxy: false,
+        crashes: Crashes::All,
+        invariant: |_, node| node.exposed::<i64>().filter(|it| **it < 0).map(i64::to_string),
+    }
 }
 
 impl Protocol for Program {
@@ -53,7 +64,7 @@ impl Protocol for Program {
     }
 
     fn tolerates(&self) -> Tolerance {
-        Tolerance::asynchronous(Crashes::All)
+        Tolerance::asynchronous(self.crashes)
     }
 
     fn calls(&self) -> Vec<Dependency> {
@@ -66,8 +77,7 @@ impl Protocol for Program {
     }
 
     fn invariants(&self) -> Option<Box<dyn Watch<Self::Node>>> {
-        let is_negative = |_, node: &Self::Node| node.exposed::<i64>().filter(|it| **it < 0).map(i64::to_string);
-        Some(Box::new(Invariants::new().with("never_negative", is_negative)))
+        Some(Box::new(Invariants::new().with("of_the_test", self.invariant)))
     }
 }
 
@@ -108,4 +118,22 @@ fn notes(run: &Run) -> Vec<String> {
 
 fn explanation(run: &Run) -> &str {
     &run.checks.iter().find(|check| check.verdict == run.verdict).expect("a deciding check").explanation
+}
+
+/// Returns the field `clients` with a client that adds 1 to a counter of "app" at each of these times.
+fn additions(times: &[&str]) -> Json {
+    let script: Vec<_> = times
+        .iter()
+        .enumerate()
+        .map(|(number, at)| json!({ "number": number, "at": at, "add": { "key": 0, "delta": 1 } }))
+        .collect();
+    json!({ "users": { "calls": "app", "operations": { "script": script } } })
+}
+
+struct OnDrop<F: FnMut()>(F);
+
+impl<F: FnMut()> Drop for OnDrop<F> {
+    fn drop(&mut self) {
+        self.0();
+    }
 }

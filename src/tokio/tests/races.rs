@@ -1,0 +1,231 @@
+//! A hunt finds races at tokio's locks and channels in a file without faults, and spares the corrected programs.
+
+use std::collections::BTreeMap;
+
+use partita::explore::{Hunt, check_determinism, shrink};
+use tokio::sync::{Mutex, Notify, mpsc};
+
+use super::*;
+use crate::Input;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum Race {
+    /// It reads under a lock, and locks again to write.
+    Relock,
+    RelockAfterYield,
+    LockOrder,
+    /// It begins to listen after its worker may have finished.
+    LostWakeUp,
+    /// It acknowledges before its worker has applied the change.
+    Detached,
+    /// All additions of a batch start from the same sum.
+    Batch,
+    /// It expects two tasks to send in the order in which they were spawned.
+    SpawnOrder,
+}
+
+const RACES: [Race; 7] = [
+    Race::Relock,
+    Race::RelockAfterYield,
+    Race::LockOrder,
+    Race::LostWakeUp,
+    Race::Detached,
+    Race::Batch,
+    Race::SpawnOrder,
+];
+
+struct Counters {
+    race: Race,
+    has_bug: bool,
+    values: Mutex<BTreeMap<Key, i64>>,
+    audit: Mutex<()>,
+}
+
+impl Counters {
+    async fn read(&self, key: Key) -> i64 {
+        let _audit = if self.race == Race::LockOrder { Some(self.audit.lock().await) } else { None };
+        self.values.lock().await.get(&key).copied().unwrap_or(0)
+    }
+
+    async fn apply(self: Arc<Self>, key: Key, delta: i64) {
+        *self.values.lock().await.entry(key).or_default() += delta;
+    }
+
+    async fn add(self: Arc<Self>, key: Key, delta: i64) {
+        match self.race {
+            Race::Relock | Race::RelockAfterYield => {
+                let _audit = if self.has_bug { None } else { Some(self.audit.lock().await) };
+                let old = self.read(key).await;
+                if self.race == Race::RelockAfterYield {
+                    tokio::task::yield_now().await;
+                }
+                self.values.lock().await.insert(key, old + delta);
+            }
+            Race::LockOrder => {
+                let _first = if self.has_bug { None } else { Some(self.audit.lock().await) };
+                let mut values = self.values.lock().await;
+                let _second = if self.has_bug { Some(self.audit.lock().await) } else { None };
+                *values.entry(key).or_default() += delta;
+            }
+            Race::LostWakeUp => {
+                let done = Arc::new(Notify::new());
+                let early = (!self.has_bug).then(|| done.notified());
+                let signal = Arc::clone(&done);
+                let work = Arc::clone(&self).apply(key, delta);
+                tokio::spawn(async move {
+                    work.await;
+                    signal.notify_waiters();
+                });
+
+                drop(self.audit.lock().await);
+                early.unwrap_or_else(|| done.notified()).await;
+            }
+            Race::Detached => {
+                let (send, mut receive) = mpsc::unbounded_channel();
+                let counters = Arc::clone(&self);
+                let worker = tokio::spawn(async move { counters.apply(key, receive.recv().await.unwrap()).await });
+                send.send(delta).unwrap();
+                if !self.has_bug {
+                    worker.await.unwrap();
+                }
+            }
+            Race::SpawnOrder => {
+                let (send, mut receive) = mpsc::channel(2);
+                for word in ["begin", "commit"] {
+                    let send = send.clone();
+                    let task = tokio::spawn(async move { send.send(word).await.ok() });
+                    if !self.has_bug {
+                        task.await.unwrap();
+                    }
+                }
+                assert_eq!(receive.recv().await, Some("begin"));
+                self.apply(key, delta).await;
+            }
+            Race::Batch => unreachable!("batches have no tasks"),
+        }
+    }
+}
+
+async fn serve(counters: Arc<Counters>, mut inbox: Inbox<Number>) {
+    while let Some(Input::Request(request, caller)) = inbox.recv().await {
+        let counters = Arc::clone(&counters);
+        tokio::spawn(async move {
+            match request {
+                Request::Add { key, delta } => {
+                    counters.add(key, delta).await;
+                    caller.reply(Reply::Ok(Value::Nil));
+                }
+                _ => caller.reply(Reply::Ok(Value::Int(counters.read(request.key().unwrap()).await))),
+            }
+        });
+    }
+}
+
+async fn serve_batches(has_bug: bool, mut inbox: Inbox<Number>) {
+    let mut values = BTreeMap::<Key, i64>::new();
+    let mut batch = Vec::new();
+    while inbox.recv_many(&mut batch, 64).await > 0 {
+        let before = values.clone();
+        for input in batch.drain(..) {
+            let Input::Request(request, caller) = input else { continue };
+            let old = if has_bug { &before } else { &values }.get(&request.key().unwrap()).copied().unwrap_or(0);
+            if let Request::Add { key, delta } = request {
+                values.insert(key, old + delta);
+            }
+            caller.reply(Reply::Ok(if request.is_read() { Value::Int(old) } else { Value::Nil }));
+        }
+    }
+}
+
+fn racing(race: Race, has_bug: bool) -> Program {
+    let main: Main = Arc::new(move |_, inbox| match race {
+        Race::Batch => Box::pin(serve_batches(has_bug, inbox)),
+        _ => Box::pin(serve(
+            Arc::new(Counters { race, has_bug, values: Mutex::default(), audit: Mutex::default() }),
+            inbox,
+        )),
+    });
+    Program { main, crashes: Crashes::None, ..program(|_, _| async {}) }
+}
+
+fn plain_file(swarm: &str) -> Json {
+    json!({
+        "swarm": swarm,
+        "clients": { "users": { "calls": "app", "arrivals": { "poisson": "50/s" }, "operations": { "read": 1, "add": 1 } } },
+        "hypothesis": { "always": ["counter_bounds", { "liveness": { "within": "1s" } }, { "availability": { "at_least": "100%" } }] },
+    })
+}
+
+fn hunt(program: &Program, seeds: u64) -> Hunt {
+    Hunt::run(&program.scenario(plain_file("deep")), 0..seeds, 1, &|| false, |_| ()).unwrap()
+}
+
+#[test]
+fn each_race_is_found_and_repeats() {
+    for race in RACES {
+        let program = racing(race, true);
+        let (seed, _) = hunt(&program, 64).found.unwrap_or_else(|| panic!("{race:?} is not found"));
+
+        let (run, _, difference) =
+            quietly(|| check_determinism(&program.scenario(plain_file("deep")), seed)).unwrap();
+        assert_eq!(difference, None, "{race:?}");
+
+        let replayed = quietly(|| program.scenario(run.resolved.clone()).measure(seed)).unwrap();
+        assert_eq!(replayed.digest().value(), run.digest().value(), "{race:?}");
+    }
+}
+
+#[test]
+fn a_lost_update_shrinks_to_two_additions_and_a_read() {
+    let program = racing(Race::Relock, true);
+    let (seed, _) = hunt(&program, 64).found.unwrap();
+    let shrunk = shrink(&program.scenario(plain_file("deep")), seed, &program.registry(), 500).unwrap();
+
+    let story = partita::report::shrunk_story(&shrunk);
+    assert_eq!(shrunk.after.operations, 3, "{story}");
+    assert!(story.contains("(spawned at "), "{story}");
+}
+
+fn assert_corrected_programs_hold(seeds: u64) {
+    for race in RACES {
+        let hunt = hunt(&racing(race, false), seeds);
+        assert!(hunt.found.is_none() && hunt.inconclusive <= seeds / 10, "{race:?}: {hunt:?}");
+    }
+}
+
+#[test]
+fn the_corrected_programs_hold() {
+    assert_corrected_programs_hold(12);
+}
+
+#[test]
+#[ignore = "slow: examples/async/check runs it"]
+fn the_corrected_programs_hold_in_a_long_hunt() {
+    assert_corrected_programs_hold(2_000);
+}
+
+#[test]
+fn a_harsh_swarm_draws_no_order_of_tasks() {
+    assert!(racing(Race::Relock, false).run(plain_file("harsh")).points.is_empty());
+}
+
+async fn sleeps_in_three_tasks(host: Host<Number>, _: Inbox<Number>) {
+    for _ in 0..3 {
+        let host = host.clone();
+        tokio::spawn(async move {
+            for _ in 0..10 {
+                tokio::time::sleep(ms(10)).await;
+            }
+            host.note("done");
+        });
+    }
+}
+
+#[test]
+fn only_a_stall_takes_time() {
+    let ends = |point: &str| notes(&program(sleeps_in_three_tasks).run(json!({ "maybe": { point: "100%" } })));
+    assert_eq!(ends("tasks.yield"), ["100ms done"; 3]);
+
+    let stalled = ends("tasks.stall");
+    assert!(stalled.len() == 3 && stalled != ["100ms done"; 3], "{stalled:?}");
+}

@@ -1,0 +1,106 @@
+//! What a story tells of the inside of a program.
+
+use partita::report::failed_story;
+use tokio::time::timeout;
+
+use super::*;
+use crate::Input;
+
+#[track_caller]
+fn assert_tells_in_order(run: &Run, parts: &[&str]) {
+    let story = failed_story(run);
+    let words = story.split_whitespace().collect::<Vec<_>>().join(" ");
+
+    let mut rest = words.as_str();
+    for part in parts {
+        rest = rest.split_once(part).unwrap_or_else(|| panic!("{part:?} is missing or too early:\n{story}")).1;
+    }
+}
+
+async fn journals<const LOGS: bool>(host: Host<Number>, _: Inbox<Number>) {
+    tokio::time::sleep(ms(7)).await;
+    if LOGS {
+        tracing::debug!("a detail");
+        tracing::info!(balance = 3, "adding\n\u{1b}[2J");
+    }
+    host.note("between");
+    host.append(b"k0=3".to_vec()).await;
+    if LOGS {
+        tracing::warn!("done");
+    }
+}
+
+#[test]
+fn events_and_log_writes_are_told_and_leave_the_digest_alone() {
+    // A run without a trace reaches the events first.
+    let untraced = program(journals::<true>).scenario(json!({})).measure(1).unwrap();
+    let run = program(journals::<true>).run(json!({}));
+
+    assert_tells_in_order(
+        &run,
+        &[
+            "7ms app-0 logs in the main task: adding",
+            "balance=3",
+            "app-0 notes: between",
+            "app-0 begins log write 1: it appends k0=3",
+            "app-0 has log write 1 on disk",
+            "app-0 logs a warning in the main task: done",
+        ],
+    );
+    assert!(!failed_story(&run).contains("a detail") && !failed_story(&run).contains('\u{1b}'));
+
+    let silent = program(journals::<false>).run(json!({}));
+    assert_eq!([untraced.digest().value(), silent.digest().value()], [run.digest().value(); 2]);
+}
+
+async fn cancels_its_calls(_: Host<Number>, mut inbox: Inbox<Number>) {
+    while let Some(Input::Request(request, caller)) = inbox.recv().await {
+        let reply = timeout(ms(30), caller.host().call("db", request, Terms::NONE, ms(100))).await;
+        caller.reply(reply.unwrap_or(Reply::NotDone(NotDone::Failed)));
+    }
+}
+
+#[test]
+fn a_dropped_call_its_reply_and_the_retry_are_told() {
+    let run = Program { is_proxy: true, ..program(cancels_its_calls) }.run(json!({
+        "services": { "app": { "program": {} }, "db": { "single": {} } },
+        "clients": additions(&["10ms"]),
+        "faults": [{ "pause": { "where": ["db-0"], "at": "10ms", "for": "35ms" } }],
+    }));
+
+    assert_tells_in_order(
+        &run,
+        &["41ms app-0 drops its call of \"db\"", "41ms app-0 replies NotDone(Failed)", "app-0 is asked again: add 1"],
+    );
+    assert_eq!(failed_story(&run).matches("drops its call").count(), 1);
+}
+
+const LINE_OF_SPAWN: u32 = line!() + 4;
+
+async fn never_answers(_: Host<Number>, mut inbox: Inbox<Number>) {
+    while inbox.recv().await.is_some() {
+        tokio::spawn(std::future::pending::<()>());
+        tokio::spawn(async {});
+    }
+}
+
+#[test]
+fn a_request_that_hangs_shows_the_waiting_tasks() {
+    let run = |expectation| {
+        program(never_answers)
+            .run(json!({ "clients": additions(&["10ms", "20ms"]), "hypothesis": { "always": [expectation] } }))
+    };
+
+    let unavailable = run(json!({ "availability": { "at_least": "100%" } }));
+    assert_tells_in_order(
+        &unavailable,
+        &["still wait: the main task, 2 spawned at ", &format!("stories.rs:{LINE_OF_SPAWN}.")],
+    );
+
+    // The probe is the third request.
+    let stuck = run(json!({ "liveness": { "within": "500ms" } }));
+    assert_tells_in_order(
+        &stuck,
+        &["its tasks (the main task, 3 spawned at ", &format!("stories.rs:{LINE_OF_SPAWN})")],
+    );
+}
