@@ -1,13 +1,18 @@
 //! Published async crates as kinds of service, without changes to their source.
 
+mod gossip;
+mod http;
 mod open_raft;
 mod swim;
 mod tower_proxy;
 
 use partita::scenario::Registry;
 
-/// Returns the built-in kinds, and `openraft`, `tower_proxy` and `foca`.
+/// Returns the built-in kinds, and `chitchat`, `foca`, `hyper`, `openraft`, `openraft_10` and `tower_proxy`.
+///
+/// Runs of `chitchat`, `hyper` and `openraft_10` repeat only after a call of `partita_std::enable`.
 #[must_use]
 pub fn registry() -> Registry {
-    swim::register(tower_proxy::register(open_raft::register(Registry::standard())))
+    let adapters = [gossip::register, http::register, open_raft::register, swim::register, tower_proxy::register];
+    adapters.into_iter().fold(Registry::standard(), |registry, register| register(registry))
 }

@@ -5,16 +5,21 @@ use partita::explore::{check_determinism, quietly, shrink};
 use partita::load::Outcome;
 use partita::property::Property;
 use partita::report::shrunk_story;
-use partita::scenario::{Document, Run, RunOptions, Scenario};
+use partita::scenario::{Document, Registry, Run, RunOptions, Scenario};
+
+fn registry() -> Registry {
+    partita_std::enable();
+    async_examples::registry()
+}
 
 fn property() -> Property {
-    Property::new(async_examples::registry()).program("cargo run --")
+    Property::new(registry()).program("cargo run --")
 }
 
 fn scenario(file: &str, changes: &[(&str, &str)]) -> Scenario {
     let document = Document::parse(file, &std::fs::read(file).unwrap()).unwrap();
     let document = changes.iter().fold(document, |document, (pointer, json)| document.set(pointer, json).unwrap());
-    Scenario::read(&document, &async_examples::registry()).unwrap_or_else(|problems| panic!("{problems}"))
+    Scenario::read(&document, &registry()).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
 fn run(scenario: &Scenario, seed: u64) -> Run {
@@ -36,10 +41,17 @@ fn openraft_holds_in_a_harsh_swarm_and_when_its_leader_restarts() {
 }
 
 #[test]
+fn short_hunts_hold_without_the_planted_bugs() {
+    property().set("/services/ring/chitchat/grace_period", "\"1h\"").hunt_file("scenarios/chitchat.json", 0..4);
+    property().hunt_file("scenarios/hyper.json", 0..4);
+    property().hunt_file("scenarios/openraft-10.json", 0..8);
+}
+
+#[test]
 fn storage_that_does_not_wait_for_the_disk_is_refuted_and_shrinks_to_its_cause() {
     let scenario = scenario("scenarios/openraft-no-sync.json", &[]);
     let seed = (0..30).find(|&seed| run(&scenario, seed).verdict == Verdict::Refuted(Class::Safety));
-    let shrunk = shrink(&scenario, seed.expect("a refuted seed"), &async_examples::registry(), 2_000).unwrap();
+    let shrunk = shrink(&scenario, seed.expect("a refuted seed"), &registry(), 2_000).unwrap();
     assert!(shrunk.after.faults <= 2 && shrunk.after.operations <= 3, "{}", shrunk_story(&shrunk));
 }
 
@@ -52,6 +64,11 @@ fn foca_reunites_if_the_program_announces_itself_again() {
 fn each_finding_is_refuted_and_holds_with_its_workaround() {
     let all_safeguards = ("/services/store/openraft/without", "[]");
     for (name, expected, workaround) in [
+        (
+            "chitchat-deleted-key",
+            "its copy of ring-1 at version 3",
+            ("/services/ring/chitchat/grace_period", "\"1h\""),
+        ),
         ("foca-split", "ring-0 lists ring-0, ring-1.", ("/services/ring/foca/reannounce", "true")),
         ("openraft-purge", "self.purge_upto()", all_safeguards),
         ("openraft-fatal", "replication channel closed", all_safeguards),

@@ -1,26 +1,31 @@
-//! Registers on `openraft` with its stock tokio runtime, with snapshots and changes of membership.
+//! Registers on `openraft` 0.9 and 0.10 with its stock tokio runtime, with snapshots and changes of membership.
 //!
 //! The crate's node ids are the numbers of the replicas: `store-2` is 2.
 
-mod network;
 mod server;
 mod storage;
+mod v09;
+mod v10;
+mod wire;
 
-use std::io::Cursor;
-
-use openraft::EmptyNode;
 use partita::prelude::*;
-use partita::scenario::input::{count, list, one_of};
+use partita::scenario::input::{Fields, boolean, count, list, one_of};
 use partita_tokio::AsyncNode;
-
-openraft::declare_raft_types!(Types: D = storage::Command, R = storage::Applied, Node = EmptyNode);
 
 const INSTALLED_SNAPSHOT: &str = "a follower installed a snapshot";
 const RECOVERED_SNAPSHOT: &str = "a replica restarted from a snapshot";
 const CHANGED_VOTERS: &str = "a leader changed the voters";
 
 #[derive(Clone, Copy)]
+enum Release {
+    V09,
+    V10,
+}
+
+#[derive(Clone, Copy)]
 struct OpenRaft {
+    release: Release,
+    pre_vote: bool,
     voters: u32,
     snapshot_after: u64,
     /// Whether the storage waits for the disk.
@@ -34,11 +39,14 @@ struct OpenRaft {
 }
 
 impl Protocol for OpenRaft {
-    type Node = AsyncNode<network::Wire>;
+    type Node = AsyncNode<wire::Wire>;
 
     fn node(&self, _: Birth) -> Self::Node {
         let settings = *self;
-        AsyncNode::new(move |host, inbox| server::main(settings, host, inbox))
+        match self.release {
+            Release::V09 => AsyncNode::new(move |host, inbox| server::main::<v09::Raft>(settings, host, inbox)),
+            Release::V10 => AsyncNode::new(move |host, inbox| server::main::<v10::Raft>(settings, host, inbox)),
+        }
     }
 
     fn refuses(&self, replicas: u32) -> Option<String> {
@@ -74,21 +82,39 @@ impl Protocol for OpenRaft {
     }
 }
 
-pub(crate) fn register(registry: Registry) -> Registry {
-    registry.with("openraft", "Registers on the crate `openraft`.", 3..=9, |fields| {
-        let voters = fields.optional("voters", "The number of replicas that vote at first.", count(1..=9_u32), 3);
-        let doc = "The number of entries between two snapshots.";
-        let snapshot_after = fields.optional("snapshot_after", doc, count(1..=1_000_000_u64), 20);
-        let safeguards = ["sync", "save_committed", "ordered_purge", "exit_after_fatal"].map(|name| (name, name));
-        let doc = "The safeguards of the adapter that are left out.";
-        let without = fields.optional("without", doc, list(one_of(safeguards)), Vec::<&str>::new())?;
-        Some(OpenRaft {
-            voters: voters?,
-            snapshot_after: snapshot_after?,
-            syncs: !without.contains(&"sync"),
-            saves_committed: !without.contains(&"save_committed"),
-            orders_purge: !without.contains(&"ordered_purge"),
-            exits_after_fatal: !without.contains(&"exit_after_fatal"),
-        })
+fn read(release: Release, fields: &mut Fields<'_>) -> Option<OpenRaft> {
+    let voters = fields.optional("voters", "The number of replicas that vote at first.", count(1..=9_u32), 3);
+    let doc = "The number of entries between two snapshots.";
+    let snapshot_after = fields.optional("snapshot_after", doc, count(1..=1_000_000_u64), 20);
+    let pre_vote = match release {
+        Release::V09 => Some(false),
+        Release::V10 => fields.optional("pre_vote", "See `Config::enable_pre_vote`.", boolean(), false),
+    };
+
+    // Only 0.9 has the workarounds for its findings.
+    let safeguards: &[&str] = match release {
+        Release::V09 => &["sync", "save_committed", "ordered_purge", "exit_after_fatal"],
+        Release::V10 => &["sync", "save_committed"],
+    };
+    let names = one_of(safeguards.iter().map(|&name| (name, name)));
+    let doc = "The safeguards of the adapter that are left out.";
+    let without = fields.optional("without", doc, list(names), Vec::<&str>::new())?;
+    let has = |name| safeguards.contains(&name) && !without.contains(&name);
+
+    Some(OpenRaft {
+        release,
+        pre_vote: pre_vote?,
+        voters: voters?,
+        snapshot_after: snapshot_after?,
+        syncs: has("sync"),
+        saves_committed: has("save_committed"),
+        orders_purge: has("ordered_purge"),
+        exits_after_fatal: has("exit_after_fatal"),
     })
+}
+
+pub(crate) fn register(registry: Registry) -> Registry {
+    registry
+        .with("openraft", "Registers on the crate `openraft` 0.9.", 3..=9, |fields| read(Release::V09, fields))
+        .with("openraft_10", "Registers on the crate `openraft` 0.10.", 3..=9, |fields| read(Release::V10, fields))
 }

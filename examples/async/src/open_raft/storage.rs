@@ -2,27 +2,46 @@
 //! a restart repeats from the last snapshot.
 
 use std::collections::BTreeMap;
-use std::fmt::Debug;
-use std::io::Cursor;
+use std::fmt;
 use std::ops::RangeBounds;
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use openraft::storage::{LogFlushed, RaftLogStorage, RaftStateMachine};
-use openraft::{
-    EmptyNode, Entry, EntryPayload, LogId, LogState, RaftLogReader, RaftSnapshotBuilder, Snapshot, SnapshotMeta,
-    StorageError, StoredMembership, Vote,
-};
 use partita::prelude::{Key, Request, Value, View};
 use partita_tokio::Host;
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Notify;
 
-use super::network::Wire;
-use super::{INSTALLED_SNAPSHOT, OpenRaft, RECOVERED_SNAPSHOT, Types};
+use super::wire::Wire;
+use super::{INSTALLED_SNAPSHOT, OpenRaft, RECOVERED_SNAPSHOT};
 
-type Stored<T> = Result<T, StorageError<u64>>;
-type Members = StoredMembership<u64, EmptyNode>;
-type Meta = SnapshotMeta<u64, EmptyNode>;
+/// A value that a record can contain.
+pub(super) trait Data: Clone + Serialize + DeserializeOwned + Send + Sync {}
+
+impl<T: Clone + Serialize + DeserializeOwned + Send + Sync> Data for T {}
+
+/// The types that a release of the crate stores.
+pub(super) trait Schema: Clone + 'static {
+    type Vote: Data + Copy;
+    type LogId: Data + Copy + Ord + fmt::Display;
+    type Entry: Data;
+    type Members: Data + Default;
+    /// The metadata of a snapshot.
+    type Meta: Data;
+
+    fn index(log_id: Self::LogId) -> u64;
+    fn log_id(entry: &Self::Entry) -> Self::LogId;
+    fn payload(entry: Self::Entry) -> Payload<Self::Members>;
+    fn meta(last_log_id: Option<Self::LogId>, members: Self::Members) -> Self::Meta;
+    fn last_log_id(meta: &Self::Meta) -> Option<Self::LogId>;
+    fn members(meta: &Self::Meta) -> Self::Members;
+}
+
+pub(super) enum Payload<Members> {
+    Command(Command),
+    Members(Members),
+    Blank,
+}
 
 /// A write, which with `expected` is a compare-and-set.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
@@ -53,6 +72,12 @@ impl Command {
     }
 }
 
+impl fmt::Display for Command {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "k{} = {}", self.key, self.value)
+    }
+}
+
 /// The result of an entry.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize)]
 pub(crate) enum Applied {
@@ -62,39 +87,41 @@ pub(crate) enum Applied {
 }
 
 #[derive(Serialize, Deserialize)]
-enum Record {
-    Vote(Vote<u64>),
-    Committed(Option<LogId<u64>>),
-    Entries(Vec<Entry<Types>>),
+#[serde(bound = "")]
+pub(super) enum Record<S: Schema> {
+    Vote(S::Vote),
+    Committed(Option<S::LogId>),
+    Entries(Vec<S::Entry>),
     Truncate(u64),
-    Purge(LogId<u64>),
-    Snapshot(Meta, Registers),
+    Purge(S::LogId),
+    Snapshot(S::Meta, Registers),
 }
 
 /// For each key, the index of its last write and its value.
-type Registers = BTreeMap<u64, (u64, i64)>;
+pub(super) type Registers = BTreeMap<u64, (u64, i64)>;
 
 /// The state that the records describe.
-#[derive(Default)]
-struct Durable {
-    vote: Option<Vote<u64>>,
-    committed: Option<LogId<u64>>,
-    purged: Option<LogId<u64>>,
-    log: BTreeMap<u64, Entry<Types>>,
-    snapshot: Option<(Meta, Registers)>,
+struct Durable<S: Schema> {
+    vote: Option<S::Vote>,
+    committed: Option<S::LogId>,
+    purged: Option<S::LogId>,
+    log: BTreeMap<u64, S::Entry>,
+    snapshot: Option<(S::Meta, Registers)>,
 }
 
-impl Durable {
-    fn change(&mut self, record: Record) {
+impl<S: Schema> Durable<S> {
+    fn change(&mut self, record: Record<S>) {
         match record {
             Record::Vote(vote) => self.vote = Some(vote),
             Record::Committed(committed) => self.committed = committed,
-            Record::Entries(entries) => self.log.extend(entries.into_iter().map(|entry| (entry.log_id.index, entry))),
+            Record::Entries(entries) => {
+                self.log.extend(entries.into_iter().map(|entry| (S::index(S::log_id(&entry)), entry)))
+            }
             Record::Truncate(index) => drop(self.log.split_off(&index)),
-            Record::Purge(last) => (self.purged, self.log) = (Some(last), self.log.split_off(&(last.index + 1))),
+            Record::Purge(last) => (self.purged, self.log) = (Some(last), self.log.split_off(&(S::index(last) + 1))),
             Record::Snapshot(meta, registers) => {
                 // A snapshot that was built here can be finished after a later one was installed.
-                if self.snapshot.as_ref().is_none_or(|(old, _)| old.last_log_id <= meta.last_log_id) {
+                if self.snapshot.as_ref().is_none_or(|(old, _)| S::last_log_id(old) <= S::last_log_id(&meta)) {
                     self.snapshot = Some((meta, registers));
                 }
             }
@@ -102,58 +129,66 @@ impl Durable {
     }
 
     fn records(&self) -> Vec<Vec<u8>> {
-        let snapshot = self.snapshot.clone().map(|(meta, registers)| Record::Snapshot(meta, registers));
+        let snapshot = self.snapshot.clone().map(|(meta, registers)| Record::<S>::Snapshot(meta, registers));
         let rest = [Record::Committed(self.committed), Record::Entries(self.log.values().cloned().collect())];
         let records = [self.vote.map(Record::Vote), self.purged.map(Record::Purge), snapshot];
         records.into_iter().flatten().chain(rest).map(|record| json(&record)).collect()
     }
 }
 
-#[derive(Default)]
-struct Memory {
-    durable: Durable,
-    applied: Option<LogId<u64>>,
-    members: Members,
+struct Memory<S: Schema> {
+    durable: Durable<S>,
+    applied: Option<S::LogId>,
+    members: S::Members,
     registers: Registers,
 }
 
-impl Memory {
-    fn restore(&mut self, meta: &Meta, registers: Registers) {
-        (self.applied, self.members, self.registers) = (meta.last_log_id, meta.last_membership.clone(), registers);
+impl<S: Schema> Memory<S> {
+    fn new() -> Self {
+        let durable = Durable { vote: None, committed: None, purged: None, log: BTreeMap::new(), snapshot: None };
+        Self { durable, applied: None, members: S::Members::default(), registers: Registers::new() }
     }
 
-    fn apply(&mut self, entry: Entry<Types>) -> Applied {
-        self.applied = Some(entry.log_id);
-        match entry.payload {
-            EntryPayload::Normal(Command { key, value, expected }) => {
+    fn restore(&mut self, meta: &S::Meta, registers: Registers) {
+        self.applied = S::last_log_id(meta);
+        self.members = S::members(meta);
+        self.registers = registers;
+    }
+
+    fn apply(&mut self, entry: S::Entry) -> Applied {
+        let log_id = S::log_id(&entry);
+        self.applied = Some(log_id);
+
+        match S::payload(entry) {
+            Payload::Command(Command { key, value, expected }) => {
                 let found = self.registers.get(&key).map(|&(_, value)| value);
                 if expected.is_some_and(|expected| expected.value != found) {
                     return Applied::Found(found);
                 }
-                self.registers.insert(key, (entry.log_id.index, value));
+                self.registers.insert(key, (S::index(log_id), value));
             }
-            EntryPayload::Membership(members) => self.members = Members::new(Some(entry.log_id), members),
-            EntryPayload::Blank => {}
+            Payload::Members(members) => self.members = members,
+            Payload::Blank => {}
         }
         Applied::Done
     }
 }
 
-fn json(content: &impl Serialize) -> Vec<u8> {
+pub(super) fn json(content: &impl Serialize) -> Vec<u8> {
     serde_json::to_vec(content).expect("the crate's types are JSON")
 }
 
 #[derive(Clone)]
-pub(super) struct Storage {
+pub(super) struct Storage<S: Schema> {
     host: Host<Wire>,
     settings: OpenRaft,
-    memory: Arc<Mutex<Memory>>,
+    memory: Arc<Mutex<Memory<S>>>,
     installed: Arc<Notify>,
 }
 
-impl Storage {
+impl<S: Schema> Storage<S> {
     pub(super) async fn recover(host: Host<Wire>, settings: OpenRaft) -> Self {
-        let mut memory = Memory::default();
+        let mut memory = Memory::<S>::new();
         for record in host.recover().await {
             memory.durable.change(serde_json::from_slice(&record).expect("the log has checksums"));
         }
@@ -173,15 +208,15 @@ impl Storage {
         for (&key, &(index, value)) in &memory.registers {
             view.entry(Key(key), index, Value::Int(value));
         }
-        view.applied(memory.applied.map_or(0, |applied| applied.index));
+        view.applied(memory.applied.map_or(0, S::index));
     }
 
-    fn memory(&self) -> MutexGuard<'_, Memory> {
+    fn memory(&self) -> MutexGuard<'_, Memory<S>> {
         self.memory.lock().expect("no task panics")
     }
 
     /// Applies a record at once, and returns the future of its durability.
-    fn write(&self, record: Record) -> impl Future<Output = ()> + Send + use<> {
+    pub(super) fn write(&self, record: Record<S>) -> impl Future<Output = ()> + Send + use<S> {
         let durable = self.host.append(json(&record));
         self.memory().durable.change(record);
         let syncs = self.settings.syncs;
@@ -192,138 +227,85 @@ impl Storage {
         }
     }
 
-    async fn store(&self, record: Record) -> Stored<()> {
-        self.write(record).await;
-        Ok(())
+    pub(super) fn vote(&self) -> Option<S::Vote> {
+        self.memory().durable.vote
     }
-}
 
-fn snapshot(meta: Meta, registers: &Registers) -> Snapshot<Types> {
-    Snapshot { meta, snapshot: Box::new(Cursor::new(json(registers))) }
-}
-
-impl RaftLogReader<Types> for Storage {
-    async fn try_get_log_entries<R>(&mut self, range: R) -> Stored<Vec<Entry<Types>>>
-    where
-        R: RangeBounds<u64> + Clone + Debug + Send,
-    {
-        Ok(self.memory().durable.log.range(range).map(|(_, entry)| entry.clone()).collect())
+    pub(super) fn committed(&self) -> Option<S::LogId> {
+        self.memory().durable.committed
     }
-}
 
-impl RaftLogStorage<Types> for Storage {
-    type LogReader = Self;
+    pub(super) async fn commit(&self, committed: Option<S::LogId>) {
+        if self.settings.saves_committed {
+            self.write(Record::Committed(committed)).await;
+        }
+    }
 
-    async fn get_log_state(&mut self) -> Stored<LogState<Types>> {
+    pub(super) fn entries(&self, range: impl RangeBounds<u64>) -> Vec<S::Entry> {
+        self.memory().durable.log.range(range).map(|(_, entry)| entry.clone()).collect()
+    }
+
+    pub(super) fn last_purged(&self) -> Option<S::LogId> {
+        self.memory().durable.purged
+    }
+
+    pub(super) fn last_log_id(&self) -> Option<S::LogId> {
         let Durable { purged, log, .. } = &self.memory().durable;
-        let last_log_id = log.values().next_back().map(|entry| entry.log_id).or(*purged);
-        Ok(LogState { last_purged_log_id: *purged, last_log_id })
+        log.values().next_back().map(S::log_id).or(*purged)
     }
 
-    async fn get_log_reader(&mut self) -> Self {
-        self.clone()
-    }
-
-    async fn save_vote(&mut self, vote: &Vote<u64>) -> Stored<()> {
-        self.store(Record::Vote(*vote)).await
-    }
-
-    async fn read_vote(&mut self) -> Stored<Option<Vote<u64>>> {
-        Ok(self.memory().durable.vote)
-    }
-
-    async fn save_committed(&mut self, committed: Option<LogId<u64>>) -> Stored<()> {
-        if self.settings.saves_committed { self.store(Record::Committed(committed)).await } else { Ok(()) }
-    }
-
-    async fn read_committed(&mut self) -> Stored<Option<LogId<u64>>> {
-        Ok(self.memory().durable.committed)
-    }
-
-    async fn append<I>(&mut self, entries: I, flushed: LogFlushed<Types>) -> Stored<()>
-    where
-        I: IntoIterator<Item = Entry<Types>> + Send,
-    {
-        let durable = self.write(Record::Entries(entries.into_iter().collect()));
+    /// Appends entries at once, and calls `flushed` when they are durable.
+    pub(super) fn extend(&self, entries: Vec<S::Entry>, flushed: impl FnOnce() + Send + 'static) {
+        let durable = self.write(Record::Entries(entries));
         tokio::spawn(async move {
             durable.await;
-            flushed.log_io_completed(Ok(()));
+            flushed();
         });
-        Ok(())
     }
 
-    async fn truncate(&mut self, from: LogId<u64>) -> Stored<()> {
-        self.store(Record::Truncate(from.index)).await
-    }
-
-    async fn purge(&mut self, last: LogId<u64>) -> Stored<()> {
-        let is_covered =
-            || self.memory().durable.snapshot.as_ref().is_some_and(|(meta, _)| meta.last_log_id >= Some(last));
-        while self.settings.orders_purge && !is_covered() {
+    pub(super) async fn purge_up_to(&self, last: S::LogId) {
+        while self.settings.orders_purge && self.snapshot().and_then(|(meta, _)| S::last_log_id(&meta)) < Some(last) {
             self.installed.notified().await;
         }
-        let records = {
-            let durable = &mut self.memory().durable;
-            durable.change(Record::Purge(last));
-            durable.records()
-        };
-        let durable = self.host.replace(records);
+
+        self.memory().durable.change(Record::Purge(last));
+        let durable = self.host.replace(self.memory().durable.records());
         if self.settings.syncs {
             durable.await;
         }
-        Ok(())
     }
-}
 
-impl RaftSnapshotBuilder<Types> for Storage {
-    async fn build_snapshot(&mut self) -> Stored<Snapshot<Types>> {
-        let (meta, registers) = {
-            let Memory { applied, members, registers, .. } = &*self.memory();
-            let snapshot_id = applied.map(|applied| applied.to_string()).unwrap_or_default();
-            (Meta { last_log_id: *applied, last_membership: members.clone(), snapshot_id }, registers.clone())
-        };
-        let built = snapshot(meta.clone(), &registers);
-        self.store(Record::Snapshot(meta, registers)).await?;
-        Ok(built)
-    }
-}
-
-impl RaftStateMachine<Types> for Storage {
-    type SnapshotBuilder = Self;
-
-    async fn applied_state(&mut self) -> Stored<(Option<LogId<u64>>, Members)> {
+    pub(super) fn applied(&self) -> (Option<S::LogId>, S::Members) {
         let memory = self.memory();
-        Ok((memory.applied, memory.members.clone()))
+        (memory.applied, memory.members.clone())
     }
 
-    async fn apply<I>(&mut self, entries: I) -> Stored<Vec<Applied>>
-    where
-        I: IntoIterator<Item = Entry<Types>> + Send,
-    {
-        let mut memory = self.memory();
-        Ok(entries.into_iter().map(|entry| memory.apply(entry)).collect())
+    pub(super) fn apply_entry(&self, entry: S::Entry) -> Applied {
+        self.memory().apply(entry)
     }
 
-    async fn get_snapshot_builder(&mut self) -> Self {
-        self.clone()
+    pub(super) fn snapshot(&self) -> Option<(S::Meta, Registers)> {
+        self.memory().durable.snapshot.clone()
     }
 
-    async fn begin_receiving_snapshot(&mut self) -> Stored<Box<Cursor<Vec<u8>>>> {
-        Ok(Box::default())
+    pub(super) async fn take_snapshot(&self) -> (S::Meta, Registers) {
+        let (applied, members) = self.applied();
+        let meta = S::meta(applied, members);
+        let registers = self.memory().registers.clone();
+
+        self.write(Record::Snapshot(meta.clone(), registers.clone())).await;
+        (meta, registers)
     }
 
-    async fn install_snapshot(&mut self, meta: &Meta, data: Box<Cursor<Vec<u8>>>) -> Stored<()> {
-        let registers: Registers = serde_json::from_slice(data.get_ref()).expect("a complete snapshot");
+    pub(super) async fn install(&self, meta: &S::Meta, registers: Registers) {
         self.memory().restore(meta, registers.clone());
-        self.host.note(format!("installs a snapshot up to {}", meta.snapshot_id));
+        if let Some(last) = S::last_log_id(meta) {
+            self.host.note(format!("installs a snapshot up to {last}"));
+        }
+
         let durable = self.write(Record::Snapshot(meta.clone(), registers));
         self.installed.notify_one();
         self.host.with_context(|cx| cx.reached(INSTALLED_SNAPSHOT)).await;
         durable.await;
-        Ok(())
-    }
-
-    async fn get_current_snapshot(&mut self) -> Stored<Option<Snapshot<Types>>> {
-        Ok(self.memory().durable.snapshot.as_ref().map(|(meta, registers)| snapshot(meta.clone(), registers)))
     }
 }

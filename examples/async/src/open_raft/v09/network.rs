@@ -1,7 +1,5 @@
 //! The RPCs of `openraft`, as JSON over `Host::rpc`.
 
-use std::fmt;
-
 use openraft::error::{InstallSnapshotError, RPCError, RaftError, RemoteError};
 use openraft::network::RPCOption;
 use openraft::raft::{
@@ -11,47 +9,14 @@ use openraft::raft::{
 use openraft::{EmptyNode, Raft, RaftNetwork, RaftNetworkFactory};
 use partita::prelude::Message;
 use partita_tokio::Host;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::Types;
-
-/// A request or a response. The crate's responses are not `Clone`, so they travel in serialised form, as on a real network.
-#[derive(Clone, Hash)]
-pub(crate) struct Wire {
-    kind: &'static str,
-    json: String,
-}
-
-impl Wire {
-    fn new(kind: &'static str, content: &impl Serialize) -> Self {
-        Self { kind, json: serde_json::to_string(content).expect("the crate's types are JSON") }
-    }
-
-    fn content<T: DeserializeOwned>(&self) -> T {
-        serde_json::from_str(&self.json).expect("the kind determines the type")
-    }
-}
-
-impl Message for Wire {
-    fn kind(&self) -> &'static str {
-        self.kind
-    }
-
-    fn size_bytes(&self) -> u32 {
-        u32::try_from(self.json.len()).unwrap_or(u32::MAX)
-    }
-}
-
-impl fmt::Debug for Wire {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.json)
-    }
-}
+use crate::open_raft::wire::Wire;
 
 /// Handles a request of another replica.
 pub(super) async fn respond(raft: &Raft<Types>, request: &Wire) -> Wire {
-    match request.kind {
+    match request.kind() {
         "vote" => Wire::new("voted", &raft.vote(request.content()).await),
         "append" => Wire::new("appended", &raft.append_entries(request.content()).await),
         _ => Wire::new("installed", &raft.install_snapshot(request.content()).await),
