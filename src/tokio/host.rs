@@ -7,7 +7,7 @@ use partita::host::{Context, Message, NodeId, Reply, Request, RequestId, Terms, 
 
 use crate::calls::OutgoingCall;
 use crate::envelope::{Envelope, Purpose, RpcId};
-use crate::narration::AwaitedCall;
+use crate::narration::Unfinished;
 use crate::node::AsyncNode;
 use crate::output::{Output, Shared, result, span};
 
@@ -100,7 +100,7 @@ impl<M: Message + Send> Host<M> {
         terms: Terms,
         timeout: Duration,
     ) -> impl Future<Output = Reply> + Send + use<M> {
-        let awaited = AwaitedCall::new(self.shared.keeps_remarks, service, &request);
+        let awaited = Unfinished::call(self.shared.keeps_remarks, service, &request);
         let reply = self.shared.ask(|reply| {
             let service = service.to_owned();
             Output::Call(Box::new(OutgoingCall {

@@ -4,6 +4,7 @@ use partita::host::{Message, NodeId, Reply, Request, RequestId, Terms};
 
 use crate::envelope::{Envelope, Purpose, RpcId};
 use crate::host::Host;
+use crate::narration::Unfinished;
 use crate::output::Output;
 
 /// The inputs of a process in the order of their arrival. If the program drops it before its first input, requests are refused as
@@ -26,11 +27,13 @@ pub struct Caller<M: Message + Send> {
     pub(crate) host: Host<M>,
     pub(crate) id: RequestId,
     pub(crate) terms: Terms,
+    pub(crate) unanswered: Unfinished,
 }
 
 impl<M: Message + Send> Caller<M> {
     /// Replies to the request. Checks rely on the kind of reply: `NotDone` promises that the request had no effect.
     pub fn reply(self, reply: Reply) {
+        self.unanswered.complete();
         self.host.shared.push(Output::Reply(self.id, reply));
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use partita::check::counted;
 use partita::host::{IdempotencyKey, Message, NotDone, Reply, Request, RequestId, Terms};
 
 use crate::journal;
@@ -38,7 +39,9 @@ impl Narrator {
         let change = match output {
             Output::Reply(id, reply) => return self.reply(*id, reply),
             Output::Append(record, _) => format!("appends {}", record_in_words(record)),
-            Output::Replace(records, _) => format!("replaces all records by {}", records.len()),
+            Output::Replace(records, _) => {
+                format!("replaces the whole log with {}", counted(records.len(), "record"))
+            }
             _ => return None,
         };
 
@@ -72,12 +75,16 @@ fn record_in_words(record: &[u8]) -> String {
     }
 }
 
-/// Remarks on a call whose future is dropped before it has returned the reply.
-pub(crate) struct AwaitedCall(Option<String>);
+/// Makes a remark if it is dropped before it is [completed](Self::complete).
+pub(crate) struct Unfinished(Option<String>);
 
-impl AwaitedCall {
-    pub(crate) fn new(keeps_remarks: bool, service: &str, request: &Request) -> Self {
+impl Unfinished {
+    pub(crate) fn call(keeps_remarks: bool, service: &str, request: &Request) -> Self {
         Self(keeps_remarks.then(|| format!("drops its call of \"{service}\" without reading a reply: {request}")))
+    }
+
+    pub(crate) fn request(keeps_remarks: bool, request: &Request) -> Self {
+        Self(keeps_remarks.then(|| format!("drops a request without a reply: {request}")))
     }
 
     pub(crate) fn complete(mut self) {
@@ -85,7 +92,7 @@ impl AwaitedCall {
     }
 }
 
-impl Drop for AwaitedCall {
+impl Drop for Unfinished {
     fn drop(&mut self) {
         self.0.take().into_iter().for_each(journal::add);
     }

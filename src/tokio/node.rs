@@ -15,7 +15,7 @@ use crate::envelope::{Envelope, Purpose};
 use crate::executor::Stop;
 use crate::host::Host;
 use crate::input::{Caller, Inbox, Input, Responder};
-use crate::narration::Narrator;
+use crate::narration::{Narrator, Unfinished};
 use crate::output::{Output, span};
 use crate::process::Process;
 use crate::schedule::Preemptions;
@@ -76,6 +76,7 @@ impl<M: Message + Send> AsyncNode<M> {
     /// # Panics
     /// If the interval is zero.
     #[must_use]
+    #[track_caller]
     pub fn with_tick(self, tick: Duration) -> Self {
         assert!(!tick.is_zero(), "the tick of an async node must be longer than zero");
         Self { tick: span(tick), ..self }
@@ -200,7 +201,8 @@ impl<M: Message + Send> Node for AsyncNode<M> {
             }
 
             process.run(cx, |(host, inbox)| {
-                let caller = Caller { host: Host { request: Some(id), ..host.clone() }, id, terms };
+                let unanswered = Unfinished::request(host.shared.keeps_remarks, request);
+                let caller = Caller { host: Host { request: Some(id), ..host.clone() }, id, terms, unanswered };
                 _ = inbox.send(Input::Request(request.clone(), caller));
             })
         });

@@ -229,3 +229,25 @@ fn only_a_stall_takes_time() {
     let stalled = ends("tasks.stall");
     assert!(stalled.len() == 3 && stalled != ["100ms done"; 3], "{stalled:?}");
 }
+
+async fn relies_on_the_order_at_a_lock(_: Host<Number>, _: Inbox<Number>) {
+    for _ in 0..20 {
+        let log = Arc::new(Mutex::new(Vec::new()));
+        let tasks = ["begin", "commit"].map(|word| {
+            let log = Arc::clone(&log);
+            tokio::spawn(async move { log.lock().await.push(word) })
+        });
+
+        for task in tasks {
+            task.await.unwrap();
+        }
+        assert_eq!(*log.lock().await, ["begin", "commit"]);
+    }
+}
+
+/// The guide names this limit. `check-oldest` sets the variable.
+#[test]
+fn only_an_older_tokio_lets_a_new_task_overtake_another_at_a_lock() {
+    let run = program(relies_on_the_order_at_a_lock).run(json!({ "maybe": { "tasks.yield": "100%" } }));
+    assert_eq!(run.ended_early.is_some(), option_env!("OLDEST_TOKIO").is_some());
+}

@@ -97,6 +97,8 @@ fn a_request_that_hangs_shows_the_waiting_tasks() {
         &["still wait: the main task, 2 spawned at ", &format!("stories.rs:{LINE_OF_SPAWN}.")],
     );
 
+    assert_tells_in_order(&unavailable, &["11ms app-0 drops a request without a reply: add 1"]);
+
     // The probe is the third request.
     let stuck = run(json!({ "liveness": { "within": "500ms" } }));
     assert_tells_in_order(
