@@ -43,7 +43,7 @@ fn every_scenario_repeats() {
     }
 }
 
-/// Not every finding is a bug of its crate: see `docs/testing-a-library.md`. A file that holds after an upgrade can move to
+/// Not every finding is a bug of its crate: see `docs/findings.md`. A file that holds after an upgrade can move to
 /// `tests/regressions`.
 #[test]
 fn the_findings_are_refuted() {
