@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Exchange, NodeId, NotDone, Reply, Tag, Value};
+use crate::host::{Exchange, NodeId, NotDone, Remark, Reply, Tag, Value};
 use crate::kernel::{Arrange, Time};
 use crate::scenario::Run;
 
@@ -11,6 +11,9 @@ use super::visible::visible;
 /// The largest number of notes and calls in one story, and that of remarks.
 const MOST: usize = 60;
 const MOST_REMARKS: usize = 30;
+
+/// Remarks after the climax are mostly those of background tasks.
+const LATE_REMARKS: usize = 2;
 
 /// The longest note that a story shows in full, in characters.
 const LONGEST_NOTE: usize = 200;
@@ -25,10 +28,14 @@ pub(super) fn protocol_steps(run: &Run, climax: Time) -> (Vec<(Time, String)>, u
     }
     steps.extend(calls(run));
     steps.arrange_by_key(|step| step.at);
-    let total = steps.len() + run.details().remarks.len();
 
-    let major = around(remarks(run, false), climax, MOST_REMARKS);
-    let minor = around(remarks(run, true), climax, MOST_REMARKS - major.len());
+    let all_remarks = &run.details().remarks;
+    let end = all_remarks.partition_point(|remark| remark.at <= climax) + LATE_REMARKS;
+    let relevant = all_remarks.get(..end).unwrap_or(all_remarks);
+    let total = steps.len() + relevant.len();
+
+    let major = around(remarks(run, relevant, false), climax, MOST_REMARKS);
+    let minor = around(remarks(run, relevant, true), climax, MOST_REMARKS - major.len());
     let mut shown: Vec<_> = [around(steps, climax, MOST), major, minor].into_iter().flatten().collect();
     shown.arrange_by_key(|step| (step.at, step.order));
 
@@ -49,8 +56,8 @@ fn around(steps: Vec<InnerStep>, climax: Time, most: usize) -> Vec<InnerStep> {
     steps.into_iter().skip(first).take(most).collect()
 }
 
-fn remarks(run: &Run, is_minor: bool) -> Vec<InnerStep> {
-    let remarks = run.details().remarks.iter().enumerate().filter(|(_, remark)| remark.is_minor == is_minor);
+fn remarks(run: &Run, remarks: &[Remark], is_minor: bool) -> Vec<InnerStep> {
+    let remarks = remarks.iter().enumerate().filter(|(_, remark)| remark.is_minor == is_minor);
     remarks
         .map(|(number, remark)| InnerStep {
             at: remark.at,

@@ -107,8 +107,10 @@ fn happened(text: &mut String, run: &Run) {
     if outer.len() > MOST_STEPS {
         return summarise(text, run, &outer);
     }
-    let (inner, left_out) =
-        protocol_steps(run, climax(run).or(outer.last().map(|step| step.at)).unwrap_or(Time::MAX));
+
+    let completions = run.history().operations.iter().map(|operation| operation.completed);
+    let last = outer.iter().map(|step| step.at).chain(completions).max();
+    let (inner, left_out) = protocol_steps(run, climax(run).or(last).unwrap_or(Time::MAX));
     let all = steps(run, inner);
     list(text, &all, (0..all.len()).collect());
 
@@ -117,20 +119,20 @@ fn happened(text: &mut String, run: &Run) {
         let _ = writeln!(text, "     When the load had ended, `\"heal\": \"core\"` stopped {}.", stopped.join(", "));
     }
 
-    // The explanation of `liveness` lists them itself.
-    for (node, tasks) in
-        run.details().waiting_tasks.iter().filter(|_| run.verdict.class() == Some(Class::Availability))
-    {
+    // The explanation of `liveness` lists the tasks itself.
+    let has_hanging_request = run.verdict.class() == Some(Class::Availability)
+        && run.history().operations.iter().any(|operation| {
+            matches!(operation.outcome, Outcome::Info(_))
+                || operation.request.is_read() && !operation.outcome.is_answered()
+        });
+    for (node, tasks) in run.details().waiting_tasks.iter().filter(|_| has_hanging_request) {
         let _ = writeln!(text, "     At the end, these tasks of {} still wait: {tasks}.", run.name(*node));
     }
 
     if left_out > 0 && run.details().remarks.is_empty() {
         let _ = writeln!(text, "     The story omits {left_out} of the notes and calls; the trace has all of them.");
     } else if left_out > 0 {
-        let _ = writeln!(
-            text,
-            "     The story omits {left_out} of the steps inside nodes; the trace has all notes and calls."
-        );
+        let _ = writeln!(text, "     The story omits {left_out} of the steps inside nodes.");
     }
 }
 

@@ -122,3 +122,14 @@ fn tower_times_out_and_retries_as_the_guards_do() {
     assert!(count(&tower, "failed") > 10 && count(&tower, "unknown") > 10);
     assert_eq!(tower, built_in);
 }
+
+#[test]
+fn the_comparison_of_the_guide_runs() {
+    let mut commands = include_str!("../../../docs/async.md").lines();
+    let options = commands.find_map(|line| line.strip_prefix("    cargo run -- compare ")).unwrap();
+    let words = ["guide", "compare"].into_iter().chain(options.split(' ')).map(Into::into);
+
+    let mut output = Vec::new();
+    let code = partita::cli::run_with(&async_examples::registry(), words, &mut output, &mut std::io::stderr(), false);
+    assert!(code == 0 && String::from_utf8(output).unwrap().contains("availability"));
+}

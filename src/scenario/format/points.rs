@@ -61,13 +61,21 @@ pub(crate) fn switches(
     problems: &mut Problems,
 ) -> Vec<Switch> {
     let of_kinds = services.unwrap_or_default().iter().map(|service| service.rare_points());
-    if of_kinds.len() > 0 && of_kinds.clone().all(|points| !points.is_empty()) {
-        let known = all(of_kinds);
-        let names = || known.iter().map(|point| point.name).chain(TaskPoint::ALL.map(TaskPoint::name));
-        for (name, _) in written.iter().filter(|(name, _)| !names().any(|known| known == name.value)) {
-            problems.add(Problem::unknown_name(&name.place, "point", &name.value, names().collect::<Vec<_>>()));
+    let are_all_declared = of_kinds.len() > 0 && of_kinds.clone().all(|points| !points.is_empty());
+    let has_tasks = services.unwrap_or_default().iter().any(|service| service.has_tasks());
+    let of_tasks = TaskPoint::ALL.map(TaskPoint::name);
+
+    let mut known: Vec<_> = all(of_kinds).iter().map(|point| point.name).collect();
+    known.extend(of_tasks.into_iter().filter(|_| has_tasks));
+
+    for (Spanned { value: name, place }, _) in written {
+        let is_known = known.iter().chain(&of_tasks).any(|known| known == name);
+        let is_misspelt = has_tasks && of_tasks.iter().any(|point| strsim::osa_distance(point, name) == 1);
+        if !is_known && (are_all_declared || is_misspelt) {
+            problems.add(Problem::unknown_name(place, "point", name, known.clone()));
         }
     }
+
     let switch = |(name, written): &(Spanned<String>, WrittenPoint)| Switch {
         name: name.value.clone(),
         ppb: written.ppb,

@@ -123,10 +123,10 @@ impl Probing {
     /// Ends the probing and returns its results.
     pub(crate) fn finish(self, scenario: &Scenario, simulation: &Simulation, reach: &Reach) -> Recovery {
         let now = simulation.now();
-        let is_over = self.is_over();
         let recording = self.load.finish(now);
         let by_design = reach.unavailable_by_design(scenario, &recording, now);
-        let pending = if is_over { Vec::new() } else { pending(simulation) };
+        let is_answered = recording.history.operations.iter().all(|probe| probe.outcome.is_answered());
+        let pending = if is_answered { Vec::new() } else { pending(simulation) };
         let probes = by_endpoint(scenario, recording);
         let excused = excused(&probes, &by_design);
         Recovery { healed: self.healed, probes, excused, pending }

@@ -176,13 +176,15 @@ fn each_race_is_found_and_repeats() {
 }
 
 #[test]
-fn a_lost_update_shrinks_to_two_additions_and_a_read() {
+fn a_lost_update_shrinks_to_a_few_operations() {
     let program = racing(Race::Relock, true);
     let (seed, _) = hunt(&program, 64).found.unwrap();
     let shrunk = shrink(&program.scenario(plain_file("deep")), seed, &program.registry(), 500).unwrap();
 
     let story = partita::report::shrunk_story(&shrunk);
-    assert_eq!(shrunk.after.operations, 3, "{story}");
+
+    // It takes two additions and a read. Another operation may stay, because the order of tasks is drawn from it.
+    assert!((3..=4).contains(&shrunk.after.operations), "{story}");
     assert!(story.contains("(spawned at "), "{story}");
 }
 
@@ -250,4 +252,10 @@ async fn relies_on_the_order_at_a_lock(_: Host<Number>, _: Inbox<Number>) {
 fn only_an_older_tokio_lets_a_new_task_overtake_another_at_a_lock() {
     let run = program(relies_on_the_order_at_a_lock).run(json!({ "maybe": { "tasks.yield": "100%" } }));
     assert_eq!(run.ended_early.is_some(), option_env!("OLDEST_TOKIO").is_some());
+}
+
+#[test]
+#[should_panic(expected = "no point is named \"tasks.yeild\"")]
+fn a_misspelt_point_is_refused() {
+    program(sleeps_in_three_tasks).scenario(json!({ "maybe": { "tasks.yeild": "100%" } }));
 }

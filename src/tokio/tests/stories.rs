@@ -106,3 +106,18 @@ fn a_request_that_hangs_shows_the_waiting_tasks() {
         &["its tasks (the main task, 3 spawned at ", &format!("stories.rs:{LINE_OF_SPAWN})")],
     );
 }
+
+#[test]
+fn the_waiting_tasks_are_listed_after_the_probes_have_failed() {
+    let refuses = program(|_, mut inbox| async move {
+        while let Some(Input::Request(_, caller)) = inbox.recv().await {
+            caller.reply(Reply::Unknown("stuck".to_owned()));
+        }
+    });
+    let mut clients = additions(&["10ms"]);
+    clients["users"]["guards"] = json!([]);
+
+    let run =
+        refuses.run(json!({ "clients": clients, "hypothesis": { "always": [{ "liveness": { "within": "1s" } }] } }));
+    assert_tells_in_order(&run, &["its tasks (the main task)"]);
+}

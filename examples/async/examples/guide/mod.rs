@@ -9,8 +9,11 @@ pub(crate) fn run_commands(program: &str, registry: &Registry) -> Vec<String> {
     let folder = std::env::temp_dir().join(format!("partita-guide-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
 
+    // The last section is about the package itself, whose tests run its command.
+    let (sections, _) = TEXT.split_once("## tower").unwrap();
+
     let mut outputs = Vec::new();
-    for command in TEXT.lines().filter_map(|line| line.trim_start().strip_prefix(program)) {
+    for command in sections.lines().filter_map(|line| line.trim_start().strip_prefix(program)) {
         let words = ["guide"].into_iter().chain(command.split(' ')).map(|word| match word {
             "wallet.json" => "examples/wallet.json".into(),
             "small.json" | "run.html" => folder.join(word).into_os_string(),
