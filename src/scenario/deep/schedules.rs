@@ -28,12 +28,16 @@ pub(super) fn add(draft: &mut Draft<'_>, dice: &mut Dice) {
     // Only a stall takes time, as a pause does.
     let may_stall = !draft.only_reorders_tasks
         && async_services(draft).all(|it| it.what.tolerates().pauses && draft.search.scope.targets(&it.name));
+
+    // Collected inputs take one more event, which could overload a machine that is just large enough for the file's load.
+    let may_collect = !draft.only_reorders_tasks || async_services(draft).all(|it| it.machine.host.cpu.is_zero());
     let stop = draft.file["duration"].as_str().and_then(|text| duration(text).ok()).unwrap_or(draft.base.duration);
 
     for point in TaskPoint::ALL {
         let percent = match point {
             TaskPoint::Stall if may_stall => dice.pick(&[0, 0, 0, 10, 100]),
             TaskPoint::Stall => 0,
+            TaskPoint::Collect if !may_collect => 0,
             _ => dice.pick(&[0, 100, 100, 100]),
         };
         draft.add_point(point.name(), percent, stop);

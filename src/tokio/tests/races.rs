@@ -259,3 +259,18 @@ fn only_an_older_tokio_lets_a_new_task_overtake_another_at_a_lock() {
 fn a_misspelt_point_is_refused() {
     program(sleeps_in_three_tasks).scenario(json!({ "maybe": { "tasks.yeild": "100%" } }));
 }
+
+#[test]
+fn reordering_does_not_overload_a_busy_machine() {
+    let mut file = plain_file("deep");
+    file["services"]["app"] = json!({ "program": {}, "host": { "cpu": "15ms" } });
+    file["clients"]["users"]["arrivals"] = json!({ "constant": "50/s" });
+    file["clients"]["users"]["timeout"] = json!("25ms");
+
+    let scenario = racing(Race::Relock, false).scenario(file);
+    let runs = (0..20).map(|seed| scenario.measure(seed).unwrap()).filter(|run| run.details().only_reorders_tasks);
+    let unanswered: Vec<_> = runs.map(|run| run.metrics.invoked - run.metrics.answered()).collect();
+
+    // The first requests wait for the start of the process, which takes processor time too.
+    assert!(!unanswered.is_empty() && unanswered.iter().all(|&count| count <= 2), "{unanswered:?}");
+}
