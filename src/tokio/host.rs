@@ -72,11 +72,12 @@ impl<M: Message + Send> Host<M> {
             queues.rpcs.insert(id, sender);
             id
         };
+        let awaited = Unfinished::rpc(self.shared.keeps_remarks, &message);
         let open = OpenRpc { shared: Arc::clone(&self.shared), id };
         self.post(to, Envelope { message, purpose: Purpose::Request(id) });
         async move {
             let _open = open;
-            result(response).await
+            awaited.until(result(response)).await
         }
     }
 
@@ -113,16 +114,13 @@ impl<M: Message + Send> Host<M> {
             }))
         });
 
-        async move {
-            let reply = result(reply).await;
-            awaited.complete();
-            reply
-        }
+        awaited.until(result(reply))
     }
 
     /// Occupies a core of this machine for `work`, after waiting for a free one. Code itself takes no simulated time.
     pub fn compute(&self, work: Duration) -> impl Future<Output = ()> + Send + use<M> {
-        result(self.shared.ask(|done| Output::Compute(span(work), self.request, done)))
+        let done = self.shared.ask(|done| Output::Compute(span(work), self.request, done));
+        Unfinished::computation(self.shared.keeps_remarks, span(work)).until(result(done))
     }
 
     /// Reads the records that earlier processes of this replica left in its [log](partita::store::WriteAheadLog): all that were durable,

@@ -28,7 +28,7 @@ pub(crate) fn add(predicate: String) {
     push(Entry { predicate, is_minor: false });
 }
 
-fn push(entry: Entry) {
+pub(crate) fn push(entry: Entry) {
     if !is_dropping_after_panic() {
         ENTRIES.with_borrow_mut(|entries| entries.push(entry));
     }

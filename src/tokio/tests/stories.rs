@@ -121,3 +121,15 @@ fn the_waiting_tasks_are_listed_after_the_probes_have_failed() {
         refuses.run(json!({ "clients": clients, "hypothesis": { "always": [{ "liveness": { "within": "1s" } }] } }));
     assert_tells_in_order(&run, &["its tasks (the main task)"]);
 }
+
+#[test]
+fn a_cancelled_rpc_and_a_cancelled_computation_are_told() {
+    let impatient = program(|host, _| async move {
+        let _ = timeout(ms(10), host.rpc(host.me(), Number(1))).await;
+        let _ = timeout(ms(10), host.compute(ms(50))).await;
+    });
+    assert_tells_in_order(
+        &impatient.run(json!({})),
+        &["10ms app-0 drops its RPC \"number\"", "20ms app-0 stops waiting for a computation of 50ms"],
+    );
+}
