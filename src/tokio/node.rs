@@ -122,10 +122,8 @@ impl<M: Message + Send> AsyncNode<M> {
             let _runtime = process.executor.handle.enter();
             let outputs = std::mem::take(&mut process.host.shared.with_remarks().outputs);
             for output in outputs {
-                match output {
-                    Output::Act(action) => action(cx),
-                    Output::Remark(entry) => cx.internals().remark(entry.predicate, entry.is_minor),
-                    _ => {}
+                if let Output::Act(action) = output {
+                    action(cx);
                 }
             }
         }

@@ -27,7 +27,6 @@ pub(crate) enum Output<M: Message + Send> {
     Replace(Vec<Vec<u8>>, oneshot::Sender<()>),
     Observe(Observer),
     Expose(Box<dyn Any + Send>),
-    Remark(journal::Entry),
     /// An action that wakes no task.
     Act(ContextAction<M>),
     /// An action for whose result a task waits.
@@ -67,7 +66,9 @@ impl<M: Message + Send> Shared<M> {
     pub(crate) fn with_remarks(&self) -> MutexGuard<'_, Queues<M>> {
         let mut queues = self.queues();
         if self.keeps_remarks {
-            queues.outputs.extend(journal::take().into_iter().map(Output::Remark));
+            for journal::Entry { predicate, is_minor } in journal::take() {
+                queues.outputs.push(Output::Act(Box::new(move |cx| cx.internals().remark(predicate, is_minor))));
+            }
         }
         queues
     }

@@ -149,7 +149,6 @@ impl<M: Message + Send> Process<M> {
             }
             Output::Observe(observer) => self.observer = Some(observer),
             Output::Expose(state) => self.exposed = Some(state),
-            Output::Remark(entry) => cx.internals().remark(entry.predicate, entry.is_minor),
             Output::Act(action) => action(cx),
             Output::Ask(action) => {
                 action(cx);
