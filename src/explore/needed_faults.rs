@@ -248,7 +248,8 @@ impl Target {
         match self.check_in(repeat) {
             // Another panic hides whether the original one would have happened.
             Some(check) if self.is_early_end && check.anomaly != self.check.anomaly => RepeatOutcome::Inconclusive,
-            Some(check) if is_refuted(check) => RepeatOutcome::Refuted,
+            Some(check) if check.verdict == self.check.verdict => RepeatOutcome::Refuted,
+Some(&Check { verdict: Verdict::Refuted(class), .. }) => RepeatOutcome::OtherClass(class),
             Some(check) if check.verdict == Verdict::Holds && is_complete => RepeatOutcome::Holds,
             None if self.is_early_end && is_complete => RepeatOutcome::Holds,
             _ => RepeatOutcome::Inconclusive,

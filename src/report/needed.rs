@@ -71,7 +71,7 @@ fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
         ([], ..) => {
             // The same verdict may come from much less harm.
             let finding = result.finding_without_faults.as_ref().filter(|it| {
-                group.len() == 1 && (it.measured.is_some() || it.verdict != run.checks[result.check].verdict)
+                group.len() == 1 && it.measured.is_some()
             });
             let value = finding.map(|it| format!(": {}", Printer::short(it).observed())).unwrap_or_default();
             format!("{subject} is also refuted without {}{value}.", rest(run, others, &[]))
@@ -89,14 +89,14 @@ fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
                 None => format!("{both}."),
             }
         }
-        ([_], _, _, Some(outcome @ (RepeatOutcome::Holds | RepeatOutcome::Inconclusive))) => {
+        ([_], _, _, Some(outcome)) if *outcome != RepeatOutcome::Refuted => {
             format!("{subject} {} without {first}{not_needed}.", verb(*outcome))
         }
         (faults, Some(with_one_less), _, remaining) => {
             let fewer = match (faults.len(), with_one_less) {
                 (1, _) => String::new(),
                 (_, RepeatOutcome::Holds) => format!(", and {it} holds if any one of these is muted too"),
-                _ => ", and a repeat with fewer was inconclusive".to_owned(),
+                _ => format!(", and a repeat with fewer {}", verb(with_one_less)),
             };
             match remaining {
                 _ if others.is_empty() && with_one_less == RepeatOutcome::Holds => {
@@ -119,11 +119,12 @@ fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
     Text::from(findings).then(stop).to_string()
 }
 
-const fn verb(outcome: RepeatOutcome) -> &'static str {
+fn verb(outcome: RepeatOutcome) -> String {
     match outcome {
-        RepeatOutcome::Refuted => "is refuted",
-        RepeatOutcome::Holds => "holds",
-        RepeatOutcome::Inconclusive => "is inconclusive",
+        RepeatOutcome::Refuted => "is refuted".to_owned(),
+        RepeatOutcome::Holds => "holds".to_owned(),
+        RepeatOutcome::OtherClass(class) => format!("is refuted for {class} instead"),
+        RepeatOutcome::Inconclusive => "is inconclusive".to_owned(),
     }
 }
 

@@ -19,7 +19,7 @@ pub use reader::input;
 
 #[doc(hidden)]
 pub use explain::{
-    cause::finding::CauseSignature,
+    facts::{settings::NamedSetting, signature::CauseSignature},
     findings::ExplainedFinding,
     turning_points::{Turn, TurnEvent},
 };

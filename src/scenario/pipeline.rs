@@ -16,6 +16,7 @@ use crate::explain::cause::Explainer;
 use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
+use crate::explain::words::time::note_on_slowest;
 use crate::judge::hypothesis::judge;
 use crate::judge::open_questions::OpenQuestions;
 use crate::model::indices::ServiceIndex;
@@ -210,7 +211,10 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let mistakes = mistakes(run);
     let (mut all_notes, mut latency_note, mut judged_histories) = Default::default();
     if detail == Detail::Full {
-        latency_note = explainer.as_ref().and_then(Explainer::slowest);
+        latency_note = explainer
+            .as_ref()
+            .and_then(Explainer::slowest_answers)
+            .map(|(least, shares)| note_on_slowest(least, &shares));
         all_notes = mistakes.iter().cloned().chain(notes(run)).chain(latency_note.clone()).collect();
         judged_histories = ServiceEvidence::exported(&services, &checks);
     }

@@ -31,6 +31,7 @@ pub struct Declaration {
     acknowledges_before_work: bool,
     traces_writes: bool,
     session_timeout: Span,
+    max_poll: Option<Span>,
     never_computes: bool,
     discards_writes: bool,
     /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
@@ -474,6 +475,16 @@ impl Declaration {
 
     pub const fn session_timeout(&self) -> Span {
         self.session_timeout
+    }
+
+    /// Declares how long a member of a group may work on one batch.
+    #[must_use]
+    pub fn with_max_poll(self, max_poll: Span) -> Self {
+        Self { max_poll: Some(max_poll), ..self }
+    }
+
+    pub const fn max_poll(&self) -> Option<Span> {
+        self.max_poll
     }
 
     pub const fn traces_writes(&self) -> bool {

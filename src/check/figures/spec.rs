@@ -28,6 +28,64 @@ pub struct FigureSpec {
     /// For a quantile of latency that a sweep estimates from the operations of all runs: its rank in thousandths, and whether
     /// unanswered operations count.
     pub pooled: Option<(u16, bool)>,
+    /// Whether a lower value is the worse one, as for availability.
+    pub is_worse_if_lower: bool,
+    /// What suffers if the figure gets worse; `None` if a value is neither good nor bad, as for the number of operations.
+    pub concern: Option<Concern>,
+    /// Where to look for the cause of a bad value.
+    pub symptom: Option<FigureSymptom>,
+}
+
+/// What a worse figure costs, the most serious first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
+pub enum Concern {
+    /// Writes are lost or doubled, or reads are wrong.
+    Data,
+    /// Accepted work is left undone.
+    Work,
+    /// Answers are degraded.
+    Answers,
+    /// The availability and the latency that clients see.
+    Clients,
+    /// Machines, and the load on them.
+    Resources,
+    /// Another view of one of these, or an event inside the system.
+    Detail,
+}
+
+/// The evidence that explains a bad value of a figure.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
+#[expect(missing_docs, reason = "hidden: only Partita's own packages use it")]
+pub enum FigureSymptom {
+    Unanswered,
+    /// The operations that were unanswered or slower than the bound.
+    Late,
+    /// The answers that were slower than the bound, to all operations or to those of one kind.
+    LateAnswers(Option<&'static str>),
+    Degraded,
+    Outage,
+    WriteOutage,
+    Recovery,
+    Batch,
+    Attempts,
+    Wasted,
+    Notices,
+    Busy,
+    Misses,
+    Waits,
+    Lag,
+    Elections,
+    /// The failed probes that killed a process.
+    Kills,
+    Unready,
+    /// The failed calls that the subject made.
+    FailedCalls,
+    /// The failed calls of a consumer, or of the workers of a queue.
+    FailedWork,
+    LostWrites,
+    StaleReads,
 }
 
 /// The unit of a figure.
@@ -102,12 +160,31 @@ pub(super) const fn row(name: &'static str, unit: FigureUnit, subjects: Subjects
         adds_up: false,
         share_of: None,
         pooled: None,
+        is_worse_if_lower: false,
+        concern: Some(Concern::Detail),
+        symptom: None,
     }
 }
 
 impl FigureSpec {
     pub(super) const fn without_time_suffix(self) -> Self {
         Self { has_time_suffix: false, ..self }
+    }
+
+    pub(super) const fn worse_if_lower(self) -> Self {
+        Self { is_worse_if_lower: true, ..self }
+    }
+
+    pub(super) const fn neutral(self) -> Self {
+        Self { concern: None, ..self }
+    }
+
+    pub(super) const fn costing(self, concern: Concern) -> Self {
+        Self { concern: Some(concern), ..self }
+    }
+
+    pub(super) const fn showing(self, symptom: FigureSymptom) -> Self {
+        Self { symptom: Some(symptom), ..self }
     }
 
     pub(super) const fn main(self) -> Self {

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use partita_check::Class;
 use partita_kernel::Gather;
 
 /// The result of one check in a repeat.
@@ -12,6 +13,8 @@ use partita_kernel::Gather;
 pub enum RepeatOutcome {
     Refuted,
     Holds,
+    /// The check is refuted for another class than in the original run, as when writes are late instead of lost.
+    OtherClass(Class),
     /// The repeat proves nothing: the check was inconclusive, or the run failed or ended early.
     Inconclusive,
 }
@@ -21,7 +24,7 @@ pub enum RepeatOutcome {
 pub struct SufficientSet {
     /// The faults, ascending. The set is empty if the check needs no fault.
     pub faults: Vec<usize>,
-    /// The outcome if any one of them is muted too: `Holds` if the check held each time, or else `Inconclusive`. It is `None` if
+    /// The outcome if any one of them is muted too: `Holds` if the check held each time, or else another outcome. It is `None` if
     /// the search stopped before it had tried that, so that a smaller set may suffice.
     pub with_one_less: Option<RepeatOutcome>,
 }
@@ -106,9 +109,11 @@ impl Knowledge {
     fn with_one_less(&self, set: &FaultSet) -> Option<RepeatOutcome> {
         let mut all = RepeatOutcome::Holds;
         for &fault in set {
-            if self.outcome(&without(set, fault))? != RepeatOutcome::Holds {
-                all = RepeatOutcome::Inconclusive;
-            }
+            match self.outcome(&without(set, fault))? {
+RepeatOutcome::Holds => {}
+other @ RepeatOutcome::OtherClass(_) => all = other,
+_ => all = RepeatOutcome::Inconclusive,
+}
         }
         Some(all)
     }

@@ -26,7 +26,7 @@ impl WitnessPath {
             reached.extend(operations.filter_map(|it| history.clients.get(it.client as usize).cloned()));
             // The subject may be an endpoint of a client, or a shard of a service.
             reached.extend(finding.subject.name.iter().filter_map(|name| name.split('/').next()).map(str::to_owned));
-            for text in explained.account().into_iter().chain([&explained.explanation()]) {
+            for text in explained.account().iter().chain([&explained.explanation()]) {
                 mentioned(text, run, &mut named);
             }
         }

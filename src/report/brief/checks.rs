@@ -50,7 +50,7 @@ pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec
 /// Returns the sentences that explain a check. If requests were unanswered or late, their cause replaces what the checker saw.
 fn explanation(run: &Run, check: &Check) -> Vec<String> {
     let explained = run.details().finding(check);
-    let text = match (explained.account(), check.verdict.class()) {
+    let text = match (&explained.account(), check.verdict.class()) {
         (Some(account), _) => account.clone(),
         (None, Some(Class::Availability | Class::Latency)) => fallback::first_paragraph(explained.explanation()),
         (None, _) => explained.explanation(),

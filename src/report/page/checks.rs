@@ -76,12 +76,12 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
 pub(super) fn explanation(explained: &ExplainedFinding) -> String {
     let printer = Printer::short(&explained.finding);
     let rest = printer.print(&explained.explanation());
-    explained.account().map(|account| printer.print(account) + "\n").unwrap_or_default() + &rest
+    explained.account().map(|account| printer.print(&account) + "\n").unwrap_or_default() + &rest
 }
 
 /// Returns the reason for the verdict. For a refuted check, the account of its requests is enough.
 fn cause(explained: &ExplainedFinding) -> Text {
-    match explained.account() {
+    match &explained.account() {
         Some(account) if explained.finding.is_refuted() => account.clone(),
         account => Text::from(account).then(explained.explanation()),
     }

@@ -45,7 +45,7 @@ pub(crate) enum Lead {
     },
     /// An operation that some of the compared stores lack.
     Disagreement(Disagreement),
-    Assessment(Suspect),
+    Assessment(Suspect, CallerFilter),
 }
 
 /// The way in which requests violated an expectation.

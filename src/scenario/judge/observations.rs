@@ -52,7 +52,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge) 
         }
     }
     let finding = finding.of_check(&what.name, *phase, judge.expected()).about(subject_of(clause, callers));
-    Judged { finding, lead: suspect.map(Lead::Assessment) }
+    Judged { finding, lead: suspect.map(|suspect| Lead::Assessment(suspect, callers)) }
 }
 
 /// Returns the subject of the finding on a clause that is about these callers.

@@ -140,10 +140,8 @@ pub(crate) enum Suspect {
     BatchJob(String),
     /// The consumer group of this service.
     ConsumerGroup(String),
-    /// This queue or consumer has given up too many messages.
-    FailedMessages(String),
-    /// A figure is below its minimum. Less load would have that effect too, so shrinking must keep the operations.
-    Shortfall,
+    /// The figure of this name.
+    Figure(String),
 }
 
 impl Assessment {

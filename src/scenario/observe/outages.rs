@@ -3,12 +3,13 @@
 use partita_check::{Figure, Quantity, Subject};
 use partita_fault::FaultReport;
 use partita_kernel::{Arrange, Span, Time};
+use partita_load::Operation;
 
 use crate::observe::demand;
 use crate::observe::finished::{FinishedRun, start_of_recovery};
 
 /// A run has not recovered if an operation fails within this time before the end of its load.
-const LAST_STRETCH: Span = Span::from_secs(1);
+pub(crate) const LAST_STRETCH: Span = Span::from_secs(1);
 
 /// An operation that is open when the last fault ends has been held up by it if it takes this much longer than any answer before
 /// the faults.
@@ -24,6 +25,36 @@ struct Demand {
     is_answered: bool,
 }
 
+impl Demand {
+    fn of(operation: &Operation) -> Self {
+        Self {
+            client: operation.client,
+            is_write: !operation.request.is_read(),
+            due: operation.intended,
+            end: operation.completed,
+            is_answered: operation.outcome.is_answered(),
+        }
+    }
+}
+
+/// Returns the time from which a recovery is measured.
+pub(crate) fn end_of_faults(run: &FinishedRun<'_>) -> Option<Time> {
+    let end_of = |fault: &FaultReport| fault.started.then(|| start_of_recovery(run.scenario, fault));
+    // A muted fault must not hide a slow recovery from an earlier one.
+    run.unmuted_faults().filter_map(end_of).max().or_else(|| run.faults.iter().filter_map(end_of).max())
+}
+
+/// Returns the interval of the longest outage that these operations saw.
+pub(crate) fn longest_among<'a>(
+    run: &FinishedRun<'_>,
+    operations: impl Iterator<Item = &'a Operation>,
+) -> Option<(Time, Time)> {
+    let start = Time::ZERO + run.scenario.warm_up;
+    let mut demands: Vec<_> = operations.map(Demand::of).filter(|demand| demand.end >= start).collect();
+    demands.arrange_by_key(|demand| demand.due);
+    longest_outage(demands.into_iter(), start, Time::ZERO + run.scenario.duration)
+}
+
 /// Returns the figures of all clients together, and of each.
 pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let FinishedRun { scenario, recording, .. } = run;
@@ -32,13 +63,7 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
         (&recording.history.operations, demand::overdue(scenario, recording).collect::<Vec<_>>());
     // A long history leaves no room for a copy, so the lists below hold indices of the operations, followed by the overdue ones.
     let demand = |&index: &u32| match operations.get(index as usize) {
-        Some(it) => Demand {
-            client: it.client,
-            is_write: !it.request.is_read(),
-            due: it.intended,
-            end: it.completed,
-            is_answered: it.outcome.is_answered(),
-        },
+        Some(operation) => Demand::of(operation),
         None => {
             let it = overdue[index as usize - operations.len()];
             let (is_write, due) = (!it.planned.request.is_read(), it.planned.at);
@@ -48,11 +73,7 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     let mut all: Vec<u32> = (0..(operations.len() + overdue.len()) as u32).collect();
     all.retain(|index| (demand(index).client as usize) < scenario.clients.len() && demand(index).end >= start);
     all.arrange_by_key(|index| demand(index).due);
-    let end_of = |fault: &FaultReport| fault.started.then(|| start_of_recovery(scenario, fault));
-    // A muted fault must not hide a slow recovery from an earlier one.
-    let last_end =
-        run.unmuted_faults().filter_map(end_of).max().or_else(|| run.faults.iter().filter_map(end_of).max());
-    let healed = last_end.filter(|&healed| healed + LAST_STRETCH <= end);
+    let healed = end_of_faults(run).filter(|&healed| healed + LAST_STRETCH <= end);
     let first_start = run.faults.iter().filter_map(|fault| fault.start).min().unwrap_or(Time::MAX);
     let before =
         recording.history.operations.iter().filter(|it| it.completed < first_start && it.outcome.is_answered());
@@ -61,7 +82,10 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
         let demands = || indices.iter().map(demand);
         let writes: Vec<_> = indices.iter().copied().filter(|index| demand(index).is_write).collect();
         let recovery = healed.map_or(Quantity::Nothing, |healed| recovered_after(demands(), too_slow, healed, end));
-        [longest_outage(demands(), start, end), longest_outage(writes.iter().map(demand), start, end), recovery]
+        let outages = [longest_outage(demands(), start, end), longest_outage(writes.iter().map(demand), start, end)];
+        let [of_all, of_writes] =
+            outages.map(|it| it.map_or(Quantity::Nothing, |(from, to)| Quantity::Time(to.since(from))));
+        [of_all, of_writes, recovery]
     };
     let whole = measure(&all);
     let mut by_client = vec![Vec::new(); if scenario.clients.len() > 1 { scenario.clients.len() } else { 0 }];
@@ -77,27 +101,34 @@ pub(crate) fn figures(run: &FinishedRun<'_>) -> Vec<Figure> {
     std::iter::once((Subject::Run, whole)).chain(of_clients).flat_map(named).collect()
 }
 
-/// Returns the longest time from `start` on in which operations were due and none was answered. An outage begins with an answer
+/// Returns the longest interval from `start` on in which operations were due and none was answered. An outage begins with an answer
 /// that leaves another operation open, or else when the next one is due. If no answer ends it, it lasts until the last failure, but
 /// not beyond the `end` of the load. `demands` is sorted by due time.
-fn longest_outage(demands: impl ExactSizeIterator<Item = Demand> + Clone, start: Time, end: Time) -> Quantity {
+fn longest_outage(
+    demands: impl ExactSizeIterator<Item = Demand> + Clone,
+    start: Time,
+    end: Time,
+) -> Option<(Time, Time)> {
     let (mut answers, mut last_end) = (Vec::with_capacity(demands.len()), None);
     for demand in demands.clone() {
         answers.extend(demand.is_answered.then_some(demand.end));
         last_end = last_end.max(Some(demand.end));
     }
     answers.sort_unstable();
-    let Some(last_end) = last_end else { return Quantity::Nothing };
-    let (mut longest, mut since, mut open_until, mut rest) = (Span::ZERO, start, Time::ZERO, demands.peekable());
+    let last_end = last_end?;
+
+    let (mut longest, mut since, mut open_until, mut rest) = ((start, start), start, Time::ZERO, demands.peekable());
     for until in answers.into_iter().chain([last_end.min(end)]) {
         while let Some(first) = rest.next_if(|first| first.due < since) {
             open_until = open_until.max(first.end);
         }
         let begin = if open_until > since { Some(since) } else { rest.peek().map(|next| next.due) };
-        longest = longest.max(begin.filter(|&begin| begin < until).map_or(Span::ZERO, |begin| until.since(begin)));
+        if let Some(begin) = begin.filter(|&begin| until.since(begin) > longest.1.since(longest.0)) {
+            longest = (begin, until);
+        }
         since = since.max(until);
     }
-    Quantity::Time(longest)
+    Some(longest)
 }
 
 /// Returns the time from the end of the last fault until the last failure, or the last answer that the faults have held up.

@@ -48,6 +48,21 @@ impl Backlog<'_> {
         &self.messages[self.messages[..oldest].iter().rposition(is_quick).unwrap_or_default()..=oldest]
     }
 
+    /// Returns the largest number of messages that were unfinished at one time.
+    pub(crate) fn most_unfinished(&self) -> u64 {
+        let mut steps: Vec<(Time, i64)> =
+            self.messages.iter().flat_map(|it| [(it.arrived, 1), (it.ended, -1)]).collect();
+        steps.sort_unstable();
+
+        let mut level = 0;
+        let mut most = 0;
+        for (_, step) in steps {
+            level += step;
+            most = level.max(most);
+        }
+        most.unsigned_abs()
+    }
+
     pub(crate) fn deliveries(&self) -> impl Iterator<Item = usize> {
         self.messages.iter().flat_map(|message| message.deliveries.iter().copied())
     }

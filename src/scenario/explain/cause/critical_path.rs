@@ -4,16 +4,7 @@ use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
 use super::explainer::Explainer;
-
-/// The activity on which a segment of a critical path was spent.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum TimeUse {
-    Network,
-    /// Waiting for a call whose request or reply was dropped, or whose callee died silently.
-    LostCall,
-    /// Time spent in a span of this kind, excluding its children.
-    Within(SpanKind),
-}
+use crate::explain::facts::time::TimeUse;
 
 /// A segment of a critical path.
 #[derive(Clone, Copy, Debug)]

@@ -9,7 +9,7 @@ use partita_kernel::{Arrange, Span, Time};
 use super::explainer::Explainer;
 use super::faults::active_at;
 use super::overload::is_request;
-use super::repetitions::RepeatKind;
+use crate::explain::facts::load::{Rate, RepeatKind};
 use crate::format::faults::Harm;
 
 /// The source of some work. A service is represented by its first replica.
@@ -23,7 +23,7 @@ pub(crate) enum Sender {
 /// The load on some replicas in an interval.
 pub(crate) struct Demand {
     pub(crate) requests: u64,
-    pub(crate) per_second: u64,
+    pub(crate) rate: Rate,
     /// The requests that were only sent on to a leader.
     pub(crate) redirected: u64,
     /// The mean work for a request that got any; `None` if none did.
@@ -39,12 +39,6 @@ struct SentWork {
     /// The spans that the work belongs to.
     served: BTreeSet<Option<usize>>,
     nanos: u128,
-}
-
-/// Returns the rounded number of events per second.
-pub(crate) fn per_second(count: usize, length: Span) -> u64 {
-    let nanos = u128::from(length.as_nanos().max(1));
-    ((count as u128 * 1_000_000_000 + nanos / 2) / nanos) as u64
 }
 
 impl<'a> Explainer<'a> {
@@ -77,7 +71,7 @@ impl<'a> Explainer<'a> {
         Demand {
             requests: requests as u64,
             redirected,
-            per_second: per_second(requests, to.since(from)),
+            rate: Rate::of(requests, to.since(from)),
             cost: cost.map(|nanos| Span::from_nanos(nanos as u64)),
             senders,
         }

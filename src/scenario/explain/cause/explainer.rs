@@ -7,8 +7,11 @@ use partita_fault::FaultReport;
 use partita_host::{Key, NodeId, Request, SpanTrees};
 use partita_kernel::Time;
 use partita_load::{History, Operation};
+use partita_store::Declaration;
 
 use super::repetitions::Repetitions;
+use crate::explain::facts::names::{Group, NodeName, Nodes, Owner};
+use crate::explain::facts::time::{Activity, TimeUse};
 use crate::observe::finished::FinishedRun;
 use crate::run::health_log::HealthLog;
 
@@ -67,6 +70,15 @@ impl<'a> Explainer<'a> {
 
     pub(crate) fn service(&self, node: NodeId) -> Option<usize> {
         self.services[node.0 as usize]
+    }
+
+    pub(crate) fn declaration_of(&self, node: NodeId) -> Option<&'a Declaration> {
+        Some(self.run.scenario.services[self.service(node)?].what.declaration())
+    }
+
+    /// Whether a node has counted an event in the run.
+    pub(crate) fn has_counted(&self, node: NodeId, event: &str) -> bool {
+        self.run.simulation.counts().any(|(owner, name, count)| (owner, name) == (node, event) && count > 0)
     }
 
     /// Returns the shard of a replica, if its service has shards.
@@ -156,5 +168,27 @@ impl<'a> Explainer<'a> {
         wanted
             .filter_map(|operation| Some((operation, roots[operation.client as usize](operation.number)?)))
             .collect()
+    }
+}
+
+/// The names under which nodes appear in causes.
+impl Explainer<'_> {
+    /// Returns the name of a replica's service, or of a client.
+    pub(crate) fn owner(&self, node: NodeId) -> Owner {
+        Owner(self.service_name(node).unwrap_or_else(|| self.run.simulation.name(node).to_owned()))
+    }
+
+    pub(crate) fn node_name(&self, node: NodeId) -> NodeName {
+        let group = Group { owner: self.owner(node), shard: self.shard(node) };
+        NodeName { name: self.run.simulation.name(node).to_owned(), group }
+    }
+
+    pub(crate) fn node_names(&self, nodes: &[NodeId]) -> Nodes {
+        debug_assert!(!nodes.is_empty(), "a cause has a place");
+        Nodes(nodes.iter().map(|&node| self.node_name(node)).collect())
+    }
+
+    pub(crate) fn activity(&self, used: TimeUse, nodes: &[NodeId], guard: Option<&str>) -> Activity {
+        Activity { used, nodes: self.node_names(nodes), guard: guard.map(str::to_owned) }
     }
 }

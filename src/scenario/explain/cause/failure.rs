@@ -1,13 +1,15 @@
 //! The cause of one failed request: the last failed attempt, followed to the deepest failed span.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_call::Guard;
 use partita_host::{CallLoss, NodeId, Request, RequestSpan, SpanKind, SpanOutcome};
-use partita_kernel::{Span, Time};
+use partita_kernel::{Gather, Span, Time};
 
-use super::critical_path::{PathSegment, TimeUse};
+use super::critical_path::PathSegment;
 use super::explainer::Explainer;
+use super::faults::Whereabouts;
+use crate::explain::facts::time::TimeUse;
 
 /// A kind of cause.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -290,4 +292,12 @@ impl<'a> Explainer<'a> {
         }
         path.iter().max_by_key(|segment| (totals[&key(segment)], segment.length(), segment.to))
     }
+}
+
+pub(crate) fn nodes_of(causes: &[RequestCause<'_>]) -> Vec<NodeId> {
+    causes.iter().map(|cause| cause.node).gather::<BTreeSet<_>>().into_iter().collect()
+}
+
+pub(crate) fn places_of(causes: &[RequestCause<'_>]) -> Vec<Whereabouts> {
+    causes.iter().map(|cause| (cause.node, (cause.from, cause.to))).collect()
 }

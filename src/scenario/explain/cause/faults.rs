@@ -2,9 +2,10 @@
 
 use partita_fault::FaultReport;
 use partita_host::{NodeId, SpanKind, Touch};
-use partita_kernel::Time;
+use partita_kernel::{Arrange, Time};
 
-use super::critical_path::TimeUse;
+use crate::explain::facts::names::Faults;
+use crate::explain::facts::time::TimeUse;
 use crate::format::faults::{Harm, harm};
 
 /// A node during an interval.
@@ -54,4 +55,31 @@ pub(crate) fn prolongs(used: TimeUse, fault: &FaultReport, harm: Harm) -> bool {
 /// Whether a fault can prevent nodes from communicating.
 pub(crate) const fn separates(_: &FaultReport, harm: Harm) -> bool {
     matches!(harm, Harm::Kills | Harm::Halts | Harm::Cuts)
+}
+
+/// Returns the faults that match `is_wanted` and were active at one of these nodes during at least half of the intervals.
+pub(crate) fn active_at_any<'f>(
+    faults: &[&'f FaultReport],
+    nodes: &[NodeId],
+    intervals: &[(Time, Time)],
+    is_wanted: impl Fn(&FaultReport, Harm) -> bool,
+) -> Vec<&'f FaultReport> {
+    let mut active = Vec::new();
+    for &node in nodes {
+        let places: Vec<_> = intervals.iter().map(|&interval| (node, interval)).collect();
+        active.extend(active_at(faults, &places, &is_wanted));
+    }
+
+    active.arrange_by_key(|fault| &fault.id);
+    active.dedup_by_key(|fault| &fault.id);
+    active
+}
+
+/// Returns the time at which all these faults had ended; `None` if one never did, or if there is none.
+pub(crate) fn last_end(faults: &[&FaultReport]) -> Option<Time> {
+    faults.iter().map(|fault| fault.end).reduce(|one, other| Some(one?.max(other?)))?
+}
+
+pub(crate) fn fault_names(faults: &[&FaultReport]) -> Faults {
+    Faults(faults.iter().map(|fault| (fault.id.clone(), fault.kind)).collect())
 }

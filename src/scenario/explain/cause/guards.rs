@@ -6,8 +6,15 @@ use partita_call::Guard;
 use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Span, Time};
 
+use super::diagnosis::{Diagnosis, ServiceState};
 use super::explainer::Explainer;
 use super::failure::RequestCause;
+use super::faults::last_end;
+use super::overload::{FEWEST, RECENT};
+use crate::explain::facts::chain::{Account, Chain};
+use crate::explain::facts::load::{LoadCause, Rate, Sent};
+use crate::explain::facts::requests::{Failed, FailureCause};
+use crate::explain::facts::time::{Admitter, TimeUse, Timed};
 
 /// The location of a guard: its node, and the service behind the guard.
 type GuardSite = (NodeId, Option<usize>);
@@ -31,7 +38,9 @@ impl Explainer<'_> {
             let site = (span.node, self.service(behind));
             let is_admitted =
                 span.kind == kind && sites.contains(&site) && !self.trees.children(index).any(is_own_refusal);
-            is_admitted.then_some((site, index))
+            // The serving of a health probe has no caller, and is no request.
+            let is_probe = is_entry && span.parent().is_none();
+            (is_admitted && !is_probe).then_some((site, index))
         };
         spans.iter().enumerate().filter_map(admitted).collect()
     }
@@ -82,5 +91,102 @@ impl Explainer<'_> {
         span.has_failed()
             && span.outcome != SpanOutcome::Degraded
             && !(is_left && self.repetitions().is_followed_at_once(call))
+    }
+}
+
+impl<'a> Diagnosis<'_, 'a> {
+    /// Explains why a guard refused or delayed a group of requests, from the failures that the guard had seen or from the time
+    /// spent by the requests that it had admitted.
+    pub(crate) fn behind_guard(&self, group: &[RequestCause<'a>], admitter: Admitter) -> Option<Account> {
+        if group[0].name == Some("circuit_breaker") {
+            return self.behind_breaker(group);
+        }
+
+        let explainer = self.explainer;
+        let spans = explainer.trees.all();
+        let first = group.iter().map(|cause| cause.to).min()?;
+        let last = group.iter().map(|cause| cause.to).max()?;
+        let mut calls: Vec<_> = explainer.admitted(group).into_iter().map(|(_, call)| call).collect();
+        calls.retain(|&call| spans[call].start <= last);
+
+        match group[0].name {
+            Some("rate_limit") => {
+                calls.retain(|&call| spans[call].start >= first);
+                let sender = Chain::from(self.largest_sender(&calls, Sent::WithinRateLimit));
+                sender.then(self.surge(calls.into_iter())).non_empty().map(Account::without_signature)
+            }
+            Some("throttle" | "outlier_detection") => {
+                calls.retain(|&call| spans[call].end <= last && first.since(spans[call].end) <= RECENT);
+                calls.retain(|&call| explainer.is_failure_to_guard(call));
+                let causes: Vec<_> = calls.iter().map(|&call| explainer.cause_of(call, group[0].request)).collect();
+                self.of_failures(&causes, Failed::CallsDuringRefusals)
+            }
+            _ => {
+                calls.retain(|&call| spans[call].end >= first);
+                let RequestCause { node, behind, .. } = group[0];
+                let Account { mut causes, signature } = self.time_behind(&calls, group, Timed::Admitted(admitter))?;
+                if !self.report_once(ServiceState::FullGuard(explainer.service(behind)), node) {
+                    return Some(Account { causes: Chain::default(), signature });
+                }
+
+                causes =
+                    causes.then(self.largest_sender(&calls, Sent::Admitted)).then(self.surge(calls.iter().copied()));
+                if behind == node {
+                    causes = causes.then(self.full_entry(&calls, node, (first, last)));
+                }
+                Some(Account { causes, signature })
+            }
+        }
+    }
+
+    fn behind_breaker(&self, refusals: &[RequestCause<'a>]) -> Option<Account> {
+        let explainer = self.explainer;
+        let (failed, slow): (Vec<_>, Vec<_>) =
+            explainer.opening_calls(refusals).into_iter().partition(|&call| explainer.is_failure_to_guard(call));
+        if failed.len() < slow.len() {
+            return self.time_behind(&slow, refusals, Timed::CallsCountedAsSlow);
+        }
+
+        let failures: Vec<_> = failed.iter().map(|&call| explainer.cause_of(call, refusals[0].request)).collect();
+        let Account { mut causes, signature } =
+            self.of_failures(&failures, Failed::CallsBeforeRefusals(refusals.len()))?;
+
+        let healed = last_end(&self.faults_named_by(&failures)).unwrap_or(Time::MAX);
+        let needless = refusals.iter().filter(|refusal| refusal.to > healed).count();
+        if needless * 2 > refusals.len() {
+            causes = causes.then(FailureCause::BreakerStayedOpen {
+                caller: explainer.owner(refusals[0].node),
+                refusals: needless,
+            });
+        }
+        Some(Account { causes, signature })
+    }
+
+    /// Compares the requests that came to a full entry in an interval with those that were answered, if the backlog grew.
+    fn full_entry(&self, serves: &[usize], node: NodeId, (from, to): (Time, Time)) -> Chain {
+        let to = to.min(Time::ZERO + self.explainer.run.scenario.duration);
+        let serves = serves.iter().map(|&serve| &self.explainer.trees.all()[serve]);
+        let arrived = serves.clone().filter(|serve| (from..to).contains(&serve.start)).count();
+        let answered = serves.filter(|serve| matches!(serve.outcome, SpanOutcome::Done | SpanOutcome::Degraded));
+        let answered = answered.filter(|serve| (from..to).contains(&serve.end)).count();
+
+        let rates = LoadCause::FullEntry {
+            arriving: Rate::of(arrived, to.since(from)),
+            answered: Rate::of(answered, to.since(from)),
+        };
+        let has_grown = arrived >= FEWEST && arrived * 10 > answered * 12;
+        Chain::from(has_grown.then_some(rates)).then(self.scaling(node, (from, to)))
+    }
+
+    /// Finds where some calls spent most of their time after they had passed the guard of a group.
+    fn time_behind(&self, calls: &[usize], group: &[RequestCause<'a>], of: Timed) -> Option<Account> {
+        let explainer = self.explainer;
+        let entry = explainer.service(group[0].node).filter(|_| group[0].behind == group[0].node);
+        let shares = explainer.time_shares(calls.iter().copied(), |segment| {
+            segment.used != TimeUse::Within(SpanKind::EntryWait)
+                || entry.is_none()
+                || explainer.service(segment.node) != entry
+        });
+        self.largest_share(&shares, of)
     }
 }

@@ -2,11 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use partita_host::{CallLoss, Key, NodeId, Request};
-use partita_kernel::{Gather, Time};
+use partita_host::{CallLoss, Key, NodeId, Request, SpanOutcome};
+use partita_kernel::{Gather, Span, Time};
 
+use super::diagnosis::Diagnosis;
 use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
+use crate::explain::facts::chain::{Account, Chain};
+use crate::explain::facts::requests::{Failed, FailureCause, FailureMode, Gap, ProbeFailures};
 use crate::run::health_log::{FailedProbe, HealthEvent, HealthLog};
 
 static PROBE_READ: Request = Request::Read { key: Key::PROBE };
@@ -22,9 +25,9 @@ impl<'a> Explainer<'a> {
         log.outages(self.run.simulation.now()).into_iter().filter(is_met).collect()
     }
 
-    /// Returns the causes of the failed probes that left a group of requests without a ready replica, or that killed the
+    /// Returns the events that left a group of requests without a ready replica, or that killed the
     /// processes which the requests needed.
-    pub(crate) fn probe_causes(&self, group: &[RequestCause<'a>]) -> Vec<RequestCause<'a>> {
+    fn health_events(&self, group: &[RequestCause<'a>]) -> Vec<&'a HealthEvent> {
         let Some(log @ HealthLog { events, .. }) = self.health_of(group[0].node) else { return Vec::new() };
         let behind: BTreeSet<usize> = if group[0].kind == CauseKind::Killed {
             group.iter().filter_map(|cause| log.kill_within(cause.node, (cause.from, cause.to))).gather()
@@ -33,11 +36,7 @@ impl<'a> Explainer<'a> {
             let is_behind = |it: &HealthEvent| outages.iter().any(|&(from, _)| it.at <= from && from <= it.ready);
             (0..events.len()).filter(|&event| is_behind(&events[event])).gather()
         };
-        let of_event = |event: usize| {
-            let HealthEvent { node, probes, .. } = &events[event];
-            probes.iter().filter_map(|probe| self.cause_of_probe(*node, probe))
-        };
-        behind.into_iter().flat_map(of_event).collect()
+        behind.into_iter().map(|event| &events[event]).collect()
     }
 
     fn cause_of_probe(&self, node: NodeId, probe: &'a FailedProbe) -> Option<RequestCause<'a>> {
@@ -55,5 +54,66 @@ impl<'a> Explainer<'a> {
                 timeout: None,
             }),
         }
+    }
+}
+
+impl<'a> Diagnosis<'_, 'a> {
+    pub(crate) fn no_ready_replica(&self, group: &[RequestCause<'a>], population: Failed) -> (FailureMode, Chain) {
+        let outages = self.explainer.outages(group);
+        let outside = group.iter().filter(|cause| !outages.iter().any(|&(from, to)| (from..=to).contains(&cause.to)));
+        let is_late = !outages.is_empty() && outside.count() * 3 > group.len();
+
+        let behind = Chain::from(is_late.then_some(FailureCause::LateDiscovery))
+            .then(self.liveness_kills(&self.explainer.health_events(group)))
+            .then(self.failed_probes(group, population));
+        (FailureMode::NoReadyReplica(Gap::longest(&outages)), behind)
+    }
+
+    /// Explains the failed probes that led to a group of failed requests, unless the group is itself behind another failure.
+    pub(crate) fn failed_probes(&self, group: &[RequestCause<'a>], population: Failed) -> Option<Account> {
+        if population.is_secondary() { None } else { self.of_probes(&self.explainer.health_events(group)) }
+    }
+
+    /// Explains the failed probes that led to these events.
+    pub(crate) fn of_probes(&self, events: &[&'a HealthEvent]) -> Option<Account> {
+        let mut causes = Vec::new();
+        for event in events {
+            causes.extend(event.probes.iter().filter_map(|probe| self.explainer.cause_of_probe(event.node, probe)));
+        }
+        let Account { causes: mut chain, signature } = self.of_failures(&causes, Failed::Probes)?;
+
+        let probes = ProbeFailures {
+            service: self.explainer.owner(events[0].node),
+            timeout: self.expired_probe_timeout(events),
+            is_of_dependency: causes
+                .iter()
+                .any(|it| self.explainer.service(it.node) != self.explainer.service(events[0].node)),
+        };
+        chain = chain.then(FailureCause::Probes(probes));
+        Some(Account { causes: chain, signature })
+    }
+
+    /// Returns the timeout of the probes behind these events, if most of them ran into it.
+    fn expired_probe_timeout(&self, events: &[&HealthEvent]) -> Option<Span> {
+        let probes = events.iter().flat_map(|event| &event.probes);
+        let served =
+            probes.clone().filter_map(|probe| if let FailedProbe::Served(span) = probe { *span } else { None });
+        let expired =
+            served.map(|span| &self.explainer.trees.all()[span]).filter(|it| it.outcome == SpanOutcome::TimedOut);
+        let lengths: Vec<_> = expired.map(|span| span.end.since(span.start)).collect();
+
+        let timeout = *lengths.first()?;
+        (lengths.iter().filter(|&&length| length == timeout).count() * 2 > probes.count()).then_some(timeout)
+    }
+
+    fn liveness_kills(&self, events: &[&HealthEvent]) -> Option<FailureCause> {
+        let downtimes = events.iter().filter_map(|event| Some(event.restart?.since(event.at)));
+        let downtime = downtimes.clone().max()?;
+        let service = &self.explainer.run.scenario.services[self.explainer.service(events[0].node)?];
+        Some(FailureCause::LivenessKills {
+            kills: downtimes.count(),
+            downtime,
+            backoff: downtime - service.machine.host.restart_after,
+        })
     }
 }

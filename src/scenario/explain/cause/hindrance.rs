@@ -5,34 +5,14 @@ use partita_fault::{Effect, FaultReport, NodeEffect};
 use partita_host::{NodeId, Touch};
 use partita_kernel::{Span, Time};
 
+use super::diagnosis::Diagnosis;
 use super::explainer::Explainer;
-use super::faults::hits;
+use super::faults::{active_at, fault_names, hits};
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::names::Faults;
+use crate::explain::facts::nodes::{Hindrance, Impairment, Moment, NodeCause};
+use crate::explain::facts::writes::WriteCause;
 use crate::format::faults::{Harm, harm};
-
-/// The effect of a fault on a node, the strongest first.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Impairment {
-    Down,
-    Paused,
-    CutOff(NodeId),
-    /// A fault lost or delayed messages on the link to this node.
-    BadLink(NodeId),
-    /// A fault slowed the node, or changed its settings.
-    Degraded,
-}
-
-impl Impairment {
-    /// Whether the node could not do its part at all. The other impairments may have been too slight to matter.
-    pub(crate) const fn is_stop(self) -> bool {
-        matches!(self, Self::Down | Self::Paused | Self::CutOff(_))
-    }
-}
-
-pub(crate) struct Hindrance<'a> {
-    pub(crate) node: NodeId,
-    pub(crate) impairment: Impairment,
-    pub(crate) faults: Vec<&'a FaultReport>,
-}
 
 impl<'a> Explainer<'a> {
     /// Finds the strongest impairment that a node had for at least half of an interval, alone or on its link to a partner.
@@ -41,25 +21,34 @@ impl<'a> Explainer<'a> {
         node: NodeId,
         partner: Option<NodeId>,
         (from, to): (Time, Time),
-    ) -> Option<Hindrance<'a>> {
+    ) -> Option<Hindrance> {
         let to = to.max(from + Span::from_nanos(1));
         let partner = partner.filter(|&partner| partner != node);
-        let (cut_off, bad_link) = (partner.map(Impairment::CutOff), partner.map(Impairment::BadLink));
-        let all = [Some(Impairment::Down), Some(Impairment::Paused), cut_off, bad_link, Some(Impairment::Degraded)];
-        all.into_iter().flatten().find_map(|impairment| {
+
+        let all =
+            [Impairment::Down, Impairment::Paused, Impairment::CutOff, Impairment::BadLink, Impairment::Degraded];
+        all.into_iter().find_map(|impairment| {
             let (mut faults, mut total) = (Vec::new(), Span::ZERO);
             let candidates =
                 if impairment.is_stop() { self.run.faults.iter().collect() } else { self.suspects.clone() };
             for fault in candidates.into_iter().filter(|fault| fault.touched > 0 && hits(fault, node)) {
                 let Some(start) = fault.start.map(|start| start.max(from)) else { continue };
                 let end = fault.end.map_or(to, |end| end.min(to));
-                let time = (start < end).then(|| self.time_impaired(fault, node, impairment, (start, end))).flatten();
+                let time = (start < end)
+                    .then(|| self.time_impaired(fault, (node, partner), impairment, (start, end)))
+                    .flatten();
                 if let Some(time) = time.filter(|time| !time.is_zero()) {
                     total = total + time;
                     faults.push(fault);
                 }
             }
-            (total.times(2) >= to.since(from)).then_some(Hindrance { node, impairment, faults })
+
+            (total.times(2) >= to.since(from)).then(|| Hindrance {
+                node: self.node_name(node),
+                partner: partner.map(|partner| self.node_name(partner)),
+                impairment,
+                faults: fault_names(&faults),
+            })
         })
     }
 
@@ -67,7 +56,7 @@ impl<'a> Explainer<'a> {
     fn time_impaired(
         &self,
         fault: &FaultReport,
-        node: NodeId,
+        (node, partner): (NodeId, Option<NodeId>),
         impairment: Impairment,
         (from, to): (Time, Time),
     ) -> Option<Span> {
@@ -77,13 +66,14 @@ impl<'a> Explainer<'a> {
                 let responsive = self.run.simulation.time_responsive(node, from, to);
                 Some(Span::from_nanos(length.as_nanos().saturating_sub(responsive.as_nanos())))
             }
-            (Impairment::CutOff(partner), Harm::Cuts) => {
+            (Impairment::CutOff, Harm::Cuts) => {
+                let partner = partner?;
                 let middle = from + Span::from_nanos(length.as_nanos() / 2);
                 let is_cut = [from, middle].into_iter().any(|at| self.are_separated(node, partner, at));
                 (is_cut && hits(fault, partner)).then_some(length)
             }
-            (Impairment::BadLink(partner), Harm::Loses | Harm::Slows) => {
-                (hits(fault, partner) && touches(&[Touch::Messages])).then_some(length)
+            (Impairment::BadLink, Harm::Loses | Harm::Slows) => {
+                (hits(fault, partner?) && touches(&[Touch::Messages])).then_some(length)
             }
             (Impairment::Degraded, Harm::Slows | Harm::Halts) => {
                 let is_of_disk = touches(&[Touch::DiskOperations]);
@@ -122,6 +112,11 @@ impl<'a> Explainer<'a> {
         if damaging.is_empty() { others } else { damaging }
     }
 
+    /// Names the [kills](Self::kills) of a node in an interval, if there are any.
+    pub(crate) fn killers(&self, node: NodeId, interval: (Time, Time)) -> Option<Faults> {
+        fault_names(&self.kills(node, interval)).non_empty()
+    }
+
     /// Whether a node is a store's only replica, and suspects killed it after some time without harm to what its disk had synced.
     pub(crate) fn loses_only_unsynced_writes(&self, node: NodeId, after: Time) -> bool {
         let is_plain = |kill: &&FaultReport| !self.damages_disk(kill) && self.is_suspect(kill);
@@ -130,10 +125,39 @@ impl<'a> Explainer<'a> {
             && self.kills(node, (after, Time::MAX)).iter().all(is_plain)
     }
 
-    fn damages_disk(&self, fault: &FaultReport) -> bool {
+    pub(crate) fn damages_disk(&self, fault: &FaultReport) -> bool {
         let planned = self.run.scenario.plan.faults.iter().find(|it| it.id == fault.id).map(|it| &it.what);
         fault.tally.of(Touch::DiskOperations) > 0
             || self.run.scenario.permanent.contains(&fault.id)
             || matches!(planned, Some(Effect::Nodes { what: NodeEffect::Crash(how) | NodeEffect::Restart { how, .. }, .. }) if how.keeps.damages())
+    }
+}
+
+impl Diagnosis<'_, '_> {
+    /// Finds the fault that impaired a node, or its link to a partner, for most of an interval.
+    pub(crate) fn hindered(&self, node: NodeId, partner: Option<NodeId>, interval: (Time, Time)) -> Option<Chain> {
+        self.explainer.hindrance(node, partner, interval).map(|it| it.at(Moment::Same).into())
+    }
+
+    /// Finds the faults that killed a node in the interval that begins with its acknowledgement of a write.
+    pub(crate) fn killed_after(&self, node: NodeId, interval: (Time, Time)) -> Option<Chain> {
+        let faults = self.explainer.killers(node, interval)?;
+        Some(
+            WriteCause::KilledAfterAcknowledgement { node: self.explainer.node_name(node), at: interval.0, faults }
+                .into(),
+        )
+    }
+
+    pub(crate) fn cut_off_from_peers(&self, node: NodeId, interval: (Time, Time)) -> Option<Chain> {
+        let peers = self.explainer.peers(node).iter();
+        let mut hindrances = peers.filter_map(|&peer| self.explainer.hindrance(node, Some(peer), interval));
+        hindrances.find(|it| it.impairment == Impairment::CutOff).map(|it| it.at(Moment::Same).into())
+    }
+
+    pub(crate) fn wrong_clock(&self, node: NodeId, at: Time) -> Option<NodeCause> {
+        let faults = active_at(&self.explainer.suspects, &[(node, (at, at))], |fault, _| {
+            fault.tally.of(Touch::ClockReadings) > 0
+        });
+        Some(NodeCause::WrongClock(self.explainer.node_name(node), fault_names(&faults).non_empty()?))
     }
 }

@@ -6,21 +6,8 @@ use partita_host::{Key, NodeId, SpanKind, SpanOutcome};
 use partita_kernel::Time;
 
 use super::explainer::Explainer;
+use crate::explain::facts::load::MissReason;
 use crate::observe::load::LoadWindow;
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum MissReason {
-    /// The cache did not answer.
-    Unanswered,
-    FirstRead,
-    /// The process that had held the value has ended.
-    Restart,
-    Invalidated,
-    Expired,
-    Evicted,
-    /// The value has expired or was evicted.
-    Dropped,
-}
 
 /// The state of an object at one replica.
 #[derive(Clone, Copy)]

@@ -1,11 +1,17 @@
 //! The node from which an outdated answer came, and what the record shows about its copy of the object.
 
 use partita_check::LEADER;
-use partita_host::{Key, NodeId, SpanKind, SpanOutcome};
+use partita_host::{Key, NodeId, Request, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::Time;
+use partita_load::{History, Operation};
 
+use super::diagnosis::Diagnosis;
 use super::explainer::Explainer;
 use super::failure::RequestCause;
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::names::Owner;
+use crate::explain::facts::reads::{ReadCause, SourceRole};
+use crate::explain::facts::requests::Attempt;
 
 /// Why a cache still had an old value.
 pub(crate) enum OldEntry<'a> {
@@ -95,5 +101,126 @@ impl<'a> Explainer<'a> {
     pub(crate) fn leadership(&self, node: NodeId, at: Time) -> Option<(u64, Time)> {
         let mut led = self.run.simulation.roles().iter().filter(|taken| (taken.node, taken.role) == (node, LEADER));
         led.rfind(|taken| taken.at <= at && taken.until.is_none_or(|until| at <= until)).map(|it| (it.epoch, it.at))
+    }
+}
+
+impl Diagnosis<'_, '_> {
+    /// Explains a read that missed an acknowledged write. Both are operations of this history.
+    pub(crate) fn old_read(&self, history: &History, read: &Operation, write: &Operation) -> Option<Chain> {
+        let explainer = self.explainer;
+        let spans = explainer.trees.all();
+        let key = write.request.key()?;
+        let root = explainer.root_of_operation(history, write)?;
+        let answer = explainer.source_of_answer(explainer.span_of_operation(history, read)?, key)?;
+        if !explainer.declaration_of(spans[answer].node)?.is_cache() {
+            return self.old_store_answer(answer, write, root);
+        }
+
+        let reason = explainer.old_entry(answer, root, key).map(|entry| match entry {
+            OldEntry::RefreshFailed(cause) => self.of_attempt(Attempt::Refresh, cause),
+            OldEntry::InvalidationLost(cause) => self.of_attempt(Attempt::Invalidation, cause),
+            OldEntry::NotInvalidated(Some(other)) => {
+                ReadCause::NotInvalidated(Some(explainer.node_name(other))).into()
+            }
+            OldEntry::NotInvalidated(None) => Chain::from(ReadCause::NotInvalidated(None))
+                .then(explainer.failure_of(root).map(|cause| self.of_attempt(Attempt::Write, cause))),
+            OldEntry::Refilled { invalidated, filled, source: serve } => {
+                let source = serve.map(|serve| (explainer.node_name(spans[serve].node), spans[serve].end));
+                Chain::from(ReadCause::Refilled { invalidated, filled, source })
+                    .then(serve.and_then(|serve| self.old_store_answer(serve, write, root)))
+            }
+        });
+        Some(Chain::from(ReadCause::Source(explainer.node_name(spans[answer].node), SourceRole::Cache)).then(reason))
+    }
+
+    /// Finds why a store's replica did not show the write with this root in the serve span `answer`.
+    fn old_store_answer(&self, answer: usize, write: &Operation, root: usize) -> Option<Chain> {
+        let explainer = self.explainer;
+        let read = &explainer.trees.all()[answer];
+        let key = write.request.key()?;
+        let store = explainer.service(read.node).filter(|&it| explainer.run.scenario.routes.is_store(it))?;
+        if read.start < write.completed {
+            return None;
+        }
+
+        let stored = explainer.acknowledgement(root, store, key).map(|it| &explainer.trees.all()[it]);
+        let (role, reason) = match stored.filter(|stored| stored.end <= read.start) {
+            Some(stored) => self.role_of_source(read, stored, write)?,
+            None => {
+                let reason =
+                    self.late_write(root, Some(store), read.start).or_else(|| self.other_stores(root, store, key));
+                (SourceRole::Unwritten, reason.into())
+            }
+        };
+        Some(Chain::from(ReadCause::Source(explainer.node_name(read.node), role)).then(reason))
+    }
+
+    /// Relates the replica that served a read to the one that had stored a write, and finds what kept the write from it.
+    fn role_of_source(
+        &self,
+        read: &RequestSpan,
+        stored: &RequestSpan,
+        write: &Operation,
+    ) -> Option<(SourceRole, Chain)> {
+        let explainer = self.explainer;
+        let writer = explainer.node_name(stored.node);
+        let is_writer = read.node == stored.node;
+        let delay = self.replica_delay(read.node, stored.node, (stored.start, stored.end), read.end);
+
+        // Without a leader, the copies are at the peers of the two replicas that were asked.
+        let split = [read, stored].into_iter().find_map(|it| self.cut_off_from_peers(it.node, (it.start, it.end)));
+        let quorums = Chain::from(self.disjoint_quorums(read.node, write));
+
+        Some(match (explainer.leadership(read.node, read.end), explainer.leadership(stored.node, stored.end)) {
+            (Some((epoch, _)), Some((later_epoch, _))) if epoch < later_epoch => (
+                SourceRole::DeposedLeader { epoch, leader: writer, later_epoch },
+                Chain::from(delay).then(self.wrong_clock(read.node, read.end)),
+            ),
+            (Some((epoch, since)), Some((earlier, _))) if epoch > earlier && !is_writer => (
+                SourceRole::NewLeader { since, former: writer },
+                self.hindered(stored.node, Some(read.node), (stored.end, since)).into(),
+            ),
+            (None, Some(_)) if !is_writer => (SourceRole::Follower(writer), delay.into()),
+            _ if !is_writer => (SourceRole::PeerOf(writer), quorums.then(delay.or(split))),
+            _ if explainer.declaration_of(read.node)?.has_quorums() => {
+                (SourceRole::Writer, quorums.then(split).non_empty()?)
+            }
+            _ => (SourceRole::Writer, self.killed_after(read.node, (stored.end, read.start))?),
+        })
+    }
+
+    /// Finds the stores that got the write with this root, if the given store never did.
+    fn other_stores(&self, root: usize, store: usize, key: Key) -> Option<Chain> {
+        let scenario = self.explainer.run.scenario;
+        let stores = (0..scenario.services.len()).filter(|&it| scenario.routes.is_store(it));
+        let written: Vec<_> = stores.filter(|&it| self.explainer.acknowledgement(root, it, key).is_some()).collect();
+
+        let names = written.iter().map(|&it| Owner(scenario.services[it].name.clone()));
+        (!written.is_empty() && !written.contains(&store)).then(|| ReadCause::OtherStores(names.collect()).into())
+    }
+
+    /// Finds that the reads and writes of a service without leaders need so few replicas that they may have none in common.
+    fn disjoint_quorums(&self, node: NodeId, write: &Operation) -> Option<ReadCause> {
+        let explainer = self.explainer;
+        let service = explainer.service(node)?;
+        let spec = &explainer.run.scenario.services[service];
+        let has_own_quorums = explainer.run.scenario.clients.iter().any(|it| it.written.has_own_quorums());
+        if has_own_quorums || !spec.others.is_empty() || !spec.what.declaration().has_quorums() {
+            return None;
+        }
+
+        let key = write.request.key()?;
+        let holders = spec.what.holders(&[key], explainer.run.reach.replicas(service)).pop()?;
+        let asked = explainer.peers(node).iter().copied().find(|&peer| holders.contains(peer))?;
+        let reads = explainer.needed_replicas(asked, &Request::Read { key });
+        let writes = explainer.needed_replicas(asked, &write.request);
+
+        let copies = holders.len();
+        (reads + writes <= copies).then(|| ReadCause::DisjointQuorums {
+            service: explainer.owner(node),
+            reads,
+            writes,
+            copies,
+        })
     }
 }

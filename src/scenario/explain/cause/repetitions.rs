@@ -2,22 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use crate::explain::facts::load::RepeatKind;
 use partita_host::{NodeId, SpanKind, SpanOutcome, SpanTrees};
 use partita_kernel::Span;
 
 /// The longest time that a caller is taken to need for going on to another replica.
 const AT_ONCE: Span = Span::from_millis(1);
-
-/// The way in which an attempt follows the one before it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(crate) enum RepeatKind {
-    Retry,
-    Hedge,
-    Redelivery,
-    Redirect,
-    /// The caller went to another replica at once, because the first one could not serve.
-    Failover,
-}
 
 /// An attempt that repeats an earlier one. Both are indices of spans.
 #[derive(Clone, Copy, Debug)]

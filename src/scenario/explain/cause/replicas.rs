@@ -4,9 +4,9 @@ use partita_check::LEADER;
 use partita_host::{CallLoss, Key, NodeId, NodeSet, Request, SpanKind, SpanOutcome};
 use partita_kernel::{Arrange, Span, SplitMix64, Time};
 
-use super::critical_path::TimeUse;
 use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
+use crate::explain::facts::time::TimeUse;
 
 /// The number of replicas that are sampled to decide whether a request needs a majority.
 const SAMPLED: usize = 9;
@@ -39,6 +39,7 @@ impl<'a> Explainer<'a> {
                 has_primary && is_led && has_stalled && self.leadership(cause.node, cause.to).is_some();
             let kind = match self.fixed_primary(cause.node) {
                 Some(primary) if !self.can_reach(spans[call].node, primary, &cause) => CauseKind::NoFixedPrimary,
+                Some(primary) if self.lacks_confirmation(service, primary, &cause) => CauseKind::Unconfirmed(reached),
                 _ if waits_at_primary => CauseKind::Unconfirmed(reached),
                 // A majority is enough for an election.
                 _ if reached * 2 > self.peers(cause.node).len() && !is_led => CauseKind::NoLeader,
@@ -89,6 +90,14 @@ impl<'a> Explainer<'a> {
             |nodes: &[NodeId]| what.can_serve(&read, nodes[0], &nodes.iter().copied().collect(), replicas);
         (what.roles().contains(&LEADER) && !others.is_empty() && can_serve(&[first]) && !can_serve(others))
             .then_some(first)
+    }
+
+    /// Whether a primary had too few replicas in reach for a failed request, whichever replica was asked.
+    fn lacks_confirmation(&self, service: usize, primary: NodeId, cause: &RequestCause<'_>) -> bool {
+        let at_primary = RequestCause { node: primary, ..*cause };
+        [cause.from, cause.to]
+            .into_iter()
+            .any(|at| self.too_few_replicas(service, primary, &at_primary, at).is_some())
     }
 
     /// Whether a caller could reach a replica both when a failed call began and when it ended.
@@ -143,6 +152,7 @@ impl<'a> Explainer<'a> {
         let last: NodeSet = replicas[(replicas.len() - 1) / 2..].iter().copied().collect();
         let any_will_do = replicas.last().is_some_and(|&asked| what.can_serve(request, asked, &last, replicas));
         any_will_do
+            && self.fixed_primary(node).is_none()
             && replicas
                 .iter()
                 .take(SAMPLED)

@@ -2,15 +2,16 @@
 
 use partita_host::{CallLoss, NodeId, SpanKind};
 
-use crate::explain::cause::critical_path::TimeUse;
-use crate::explain::cause::failure::{CauseKind, RequestCause};
-use crate::explain::cause::faults::Whereabouts;
-use crate::explain::cause::finding::{CauseSignature, Mechanism};
-use crate::explain::words::sentences::{Account, FailureSubject, nodes_of, places_of};
+use super::diagnosis::Diagnosis;
+use super::failure::{CauseKind, RequestCause, nodes_of, places_of};
+use super::faults::Whereabouts;
+use crate::explain::facts::requests::Failed;
+use crate::explain::facts::signature::{CauseSignature, Mechanism};
+use crate::explain::facts::time::TimeUse;
 
-impl<'a> Account<'_, 'a> {
+impl<'a> Diagnosis<'_, 'a> {
     /// Returns the signature of a group's cause.
-    pub(crate) fn signature(&self, group: &[RequestCause<'a>], subject: FailureSubject) -> CauseSignature {
+    pub(crate) fn signature(&self, group: &[RequestCause<'a>], population: Failed) -> CauseSignature {
         let RequestCause { kind, name, from, node, .. } = group[0];
         let mechanism = match kind {
             CauseKind::TooFewReplicas(_) | CauseKind::Unconfirmed(_) => Mechanism::TooFewReplicas,
@@ -31,15 +32,13 @@ impl<'a> Account<'_, 'a> {
             }
         };
         let behind = match kind {
-            CauseKind::NoReadyReplica | CauseKind::Killed => self.failed_probes(group, subject),
+            CauseKind::NoReadyReplica | CauseKind::Killed => self.failed_probes(group, population),
             CauseKind::Slow(TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait))
             | CauseKind::RefusedAtEntry
-            | CauseKind::RefusedByGuard => {
-                subject.is_detailed().then(|| self.behind_guard(group, "it".into())).flatten()
-            }
+            | CauseKind::RefusedByGuard => self.guard_of(group, population),
             _ => None,
         };
-        CauseSignature::of(mechanism).caused_by(behind.as_ref())
+        CauseSignature::of(mechanism).caused_by(behind.as_ref().map(|it| &it.signature))
     }
 
     /// Returns the mechanism of a slow activity: its service, and whether a fault prolonged it.
@@ -54,7 +53,7 @@ impl<'a> Account<'_, 'a> {
             used,
             service: nodes.first().and_then(|&node| self.explainer.service_name(node)),
             guard: guard.map(str::to_owned),
-            has_fault: !self.prolonging(used, nodes, places).0.is_empty(),
+            has_fault: !self.prolonging_faults(used, nodes, places).0.is_empty(),
         }
     }
 }

@@ -5,9 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_host::{NodeId, SpanKind};
 use partita_kernel::{Arrange, Gather};
 
-use super::critical_path::{PathSegment, TimeUse};
+use super::critical_path::PathSegment;
 use super::explainer::Explainer;
 use super::faults::Whereabouts;
+use crate::explain::facts::time::{Activity, Breakdown, TimeUse};
+
+/// The maximum number of activities in a breakdown.
+const LISTED: usize = 3;
 
 /// The time spent on one activity at one service or client.
 pub(crate) struct TimeShare<'a> {
@@ -19,6 +23,10 @@ pub(crate) struct TimeShare<'a> {
 }
 
 impl TimeShare<'_> {
+    pub(crate) fn activity(&self, explainer: &Explainer<'_>) -> Activity {
+        explainer.activity(self.used, &self.nodes(), self.guard)
+    }
+
     pub(crate) fn nodes(&self) -> Vec<NodeId> {
         self.segments.iter().map(|segment| segment.node).gather::<BTreeSet<_>>().into_iter().collect()
     }
@@ -57,9 +65,20 @@ impl<'a> Explainer<'a> {
 }
 
 impl TimeShares<'_> {
+    pub(crate) fn total(&self) -> u128 {
+        self.0.iter().map(|share| share.nanos).sum()
+    }
+
+    /// Returns the largest shares; `None` if no time has passed.
+    pub(crate) fn breakdown(&self, explainer: &Explainer<'_>) -> Option<Breakdown> {
+        let largest = self.percentages().into_iter().zip(&self.0).take(LISTED).filter(|&(percent, _)| percent > 0);
+        let shares: Vec<_> = largest.map(|(percent, share)| (percent, share.activity(explainer))).collect();
+        (!shares.is_empty()).then_some(Breakdown(shares))
+    }
+
     /// Returns the percentage of each share. The largest remainders are rounded up, so that the percentages sum to 100.
     pub(crate) fn percentages(&self) -> Vec<u64> {
-        let total = self.0.iter().map(|share| share.nanos).sum::<u128>().max(1);
+        let total = self.total().max(1);
         let mut percentages: Vec<_> = self.0.iter().map(|share| (share.nanos * 100 / total) as u64).collect();
         let mut by_remainder: Vec<_> = (0..self.0.len()).collect();
         by_remainder.arrange_by_key(|&place| std::cmp::Reverse(self.0[place].nanos * 100 % total));

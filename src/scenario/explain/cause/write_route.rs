@@ -5,9 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_host::{Key, SpanKind, SpanOutcome};
 use partita_kernel::Time;
 
+use super::diagnosis::Diagnosis;
 use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
-use super::repetitions::{RepeatKind, Repetition};
+use super::faults::fault_names;
+use super::repetitions::Repetition;
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::load::RepeatKind;
+use crate::explain::facts::messages::MessageCause;
+use crate::explain::facts::requests::Attempt;
+use crate::explain::facts::writes::WriteCause;
 use crate::model::routes::keeps_messages;
 
 /// The furthest point that a write reached on its way to a store.
@@ -39,17 +46,37 @@ impl<'a> Explainer<'a> {
         let has_ended =
             |&it: &usize| spans[it].has_failed() || spans[it].outcome == SpanOutcome::Done && spans[it].end <= until;
         attempts.retain(|_, (_, attempts)| attempts.iter().any(has_ended));
-        let (_, furthest) = attempts.into_values().max()?;
+        let (_, furthest) = attempts.values().max()?;
+
+        // A store that has compensated a write refuses it for good, whatever it had acknowledged before.
+        if let Some(&refused) = furthest.iter().rfind(|&&it| self.is_refused_as_compensated(it)) {
+            return self.failure_of(refused).map(WriteStop::Failed);
+        }
+
         let Some(&done) =
             furthest.iter().rfind(|&&it| spans[it].outcome == SpanOutcome::Done && spans[it].end <= until)
         else {
-            return self.failure_of(*furthest.iter().rfind(|&&it| spans[it].has_failed())?).map(WriteStop::Failed);
+            // Later deliveries of a message may have failed before they came as far.
+            let failed = *furthest.iter().rfind(|&&it| spans[it].has_failed())?;
+            let later = attempts.values().flat_map(|(_, attempts)| attempts).filter(|&&it| it > failed);
+            let delivery = later
+                .filter(|&&it| spans[it].kind == SpanKind::Delivery && spans[it].outcome == SpanOutcome::Failed)
+                .max();
+            return delivery
+                .and_then(|&it| self.failure_of(it))
+                .or_else(|| self.failure_of(failed))
+                .map(WriteStop::Failed);
         };
         match spans[done].kind {
             SpanKind::Call => self.trees.children(done).next().map(WriteStop::Held),
             // The worker acknowledged the message before its work.
             _ => self.crash_within(done).map(WriteStop::Failed),
         }
+    }
+
+    fn is_refused_as_compensated(&self, attempt: usize) -> bool {
+        let span = &self.trees.all()[attempt];
+        (span.kind, span.outcome) == (SpanKind::Call, SpanOutcome::Compensated)
     }
 
     /// Returns the cause of a failed attempt; `None` for a delivery in which nothing failed.
@@ -122,5 +149,64 @@ impl<'a> Explainer<'a> {
         let span = &self.trees.all()[attempt];
         let callee = self.service(span.peer).filter(|_| span.kind == SpanKind::Call);
         callee.is_some_and(|callee| self.run.scenario.services[callee].what.declaration().applies_once())
+    }
+}
+
+impl Diagnosis<'_, '_> {
+    /// Finds why the write with this root is missing from a store for good. Only the crashes until `lost_by` can be the cause.
+    pub(crate) fn lost_write(&self, root: usize, store: Option<usize>, lost_by: Time) -> Option<Chain> {
+        let explainer = self.explainer;
+        match explainer.write_stop(root, store, Time::MAX)? {
+            WriteStop::Failed(cause) => {
+                Some(self.of_attempt(Attempt::Last, cause).then(self.lost_with_queue(root, lost_by)))
+            }
+            WriteStop::Held(serve) => {
+                let span = &explainer.trees.all()[serve];
+                let is_unsynced = explainer.loses_only_unsynced_writes(span.node, span.end);
+                let kill = self.killed_after(span.node, (span.end, lost_by))?;
+                Some(kill.then(is_unsynced.then(|| WriteCause::Unsynced(explainer.owner(span.node)))))
+            }
+        }
+    }
+
+    /// Finds the crash that destroyed a message after a failed delivery. Without it, the queue would have tried again.
+    fn lost_with_queue(&self, root: usize, lost_by: Time) -> Option<MessageCause> {
+        let explainer = self.explainer;
+        let mut tree = explainer.subtree(root).into_iter().map(|(index, _)| &explainer.trees.all()[index]);
+        let delivery = tree.rfind(|span| span.kind == SpanKind::Delivery).filter(|span| span.has_failed())?;
+        if explainer.declaration_of(delivery.node)?.acknowledges_before_work()
+            || explainer.peers(delivery.peer).len() > 1
+        {
+            return None;
+        }
+
+        let is_durable = explainer.run.scenario.services[explainer.service(delivery.peer)?].what.recovers();
+        let mut kills = explainer.kills(delivery.peer, (delivery.start, lost_by));
+        kills.retain(|kill| !is_durable || explainer.damages_disk(kill));
+        Some(MessageCause::Destroyed(explainer.node_name(delivery.peer), fault_names(&kills).non_empty()?))
+    }
+
+    /// Finds why the last attempt to pass on the write with this root failed, if it did.
+    pub(crate) fn failed_write(&self, root: usize, store: Option<usize>, attempt: Attempt) -> Option<Chain> {
+        let WriteStop::Failed(cause) = self.explainer.write_stop(root, store, Time::MAX)? else { return None };
+        Some(self.of_attempt(attempt, cause))
+    }
+
+    /// Finds why the write with this root had not reached a store by some time.
+    pub(crate) fn late_write(&self, root: usize, store: Option<usize>, until: Time) -> Option<Chain> {
+        match self.explainer.write_stop(root, store, until)? {
+            WriteStop::Failed(cause) => Some(self.of_attempt(Attempt::Last, cause)),
+            WriteStop::Held(serve) => self.message_at(serve, store),
+        }
+    }
+
+    /// Finds why the last call that a request made to a store, which is its compensation, failed.
+    pub(crate) fn failed_compensation(&self, root: usize, store: usize) -> Option<Chain> {
+        let explainer = self.explainer;
+        let (last, _) = explainer.subtree(root).into_iter().rfind(|&(index, _)| {
+            let span = &explainer.trees.all()[index];
+            matches!(span.kind, SpanKind::Call | SpanKind::Failure) && explainer.service(span.peer) == Some(store)
+        })?;
+        Some(self.of_attempt(Attempt::Compensation, explainer.failure_of(last)?))
     }
 }

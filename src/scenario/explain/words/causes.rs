@@ -2,43 +2,44 @@
 
 use partita_check::finding::{Finding, Link, Text, text};
 
-use crate::explain::cause::finding::{Cause, ConsumerEvent, Origin, RequestAccount};
-use crate::explain::words::writes::{self, services};
-use crate::judge::endings::shown_in_epilogue;
+use super::writes::{self, services};
+use super::{load, messages, nodes, reads, requests, time};
+use crate::explain::facts::chain::{Cause, Chain, Origin};
 
-/// Returns the checker's explanation, followed by the causes. An account of requests is left out, because it is a separate
-/// paragraph.
-pub(crate) fn explanation(finding: &Finding, causes: &[Cause]) -> Text {
-    let with_loss = |(place, seen): (usize, &Text)| {
-        seen.clone().then(causes.iter().find_map(|cause| match cause {
-            Cause::LostWrite { explanation, .. } if *explanation == place => Some(lost_write(cause)),
-            _ => None,
-        }))
-    };
-    let has_account = causes.iter().any(|cause| matches!(cause, Cause::Requests(_)));
-    let (election, others): (Vec<_>, Vec<_>) =
-        causes.iter().partition(|it| matches!(it, Cause::FirstElection { .. }));
+/// Says why the operations of clients were unanswered, late or degraded.
+pub(crate) fn account(causes: &Chain) -> Option<Text> {
+    let requests = causes.0.iter().find(|cause| matches!(cause, Cause::Requests(_)))?;
+    let has_election = causes.0.iter().any(|cause| matches!(cause, Cause::FirstElection(..)));
+    Some(
+        sentences(requests)
+            .then(has_election.then_some("All failures lie in the first election; \"warm_up\" leaves it out.")),
+    )
+}
+
+/// Returns the checker's explanation with all causes except the [`account`], which is a separate paragraph.
+pub(crate) fn explanation(finding: &Finding, Chain(causes): &Chain) -> Text {
+    let mut text = Text::default();
+
     // The first election comes first, so that a short report does not cut it off. An account mentions it itself.
-    let election = election.into_iter().filter(|_| !has_account).map(closing_sentences);
-    let seen = finding.explanations().enumerate().map(with_loss);
-    Text::paragraph(election.chain(seen).chain(others.into_iter().map(closing_sentences)))
-}
+    if !causes.iter().any(|cause| matches!(cause, Cause::Requests(_))) {
+        text = causes.iter().find(|cause| matches!(cause, Cause::FirstElection(..))).map(sentences).into();
+    }
 
-/// Adds to an account of requests what their trees do not show: the operations that never started, and the first election.
-pub(crate) fn completed(account: RequestAccount, finding: &Finding, election: Option<&Cause>) -> RequestAccount {
-    let unstarted = Some(finding.witness.never_started).filter(|&count| count > 0);
-    let unstarted = unstarted.map(|count| text!("{} never got a session.", Text::count(count, "further operation")));
-    let advice = election.map(|_| text!("All failures lie in the first election; \"warm_up\" leaves it out."));
-    RequestAccount { sentences: account.sentences.then(unstarted).then(advice), ..account }
-}
+    for (place, seen) in finding.explanations().enumerate() {
+        let loss = causes
+            .iter()
+            .find(|cause| matches!(cause, Cause::LostWrite { explanation, .. } if *explanation == place));
+        text = text.then(seen).then(loss.map(sentences));
+    }
 
-fn lost_write(cause: &Cause) -> Text {
-    let Cause::LostWrite { loss, record, .. } = cause else { return Text::default() };
-    writes::loss(loss.as_ref(), record.clone())
+    let rest = causes
+        .iter()
+        .filter(|cause| !matches!(cause, Cause::Requests(_) | Cause::FirstElection(..) | Cause::LostWrite { .. }));
+    text.then(Text::paragraph(rest.map(sentences)))
 }
 
 /// Returns the links of a witness. The link of a lost write also names the clocks that ordered it before an older write.
-pub(crate) fn links(finding: &Finding, causes: &[Cause]) -> Vec<Link> {
+pub(crate) fn links(finding: &Finding, Chain(causes): &Chain) -> Vec<Link> {
     let inversions = causes.iter().flat_map(|cause| if let Cause::ClockOrder(all) = cause { &all[..] } else { &[] });
     let with_cause = |link: &Link| {
         let inversion = inversions.clone().find(|it| link.kind == "lost" && it.write == Some(link.from));
@@ -47,39 +48,30 @@ pub(crate) fn links(finding: &Finding, causes: &[Cause]) -> Vec<Link> {
     finding.witness.links.iter().map(with_cause).collect()
 }
 
-/// Returns the sentences that a cause adds at the end of an explanation.
-fn closing_sentences(cause: &Cause) -> Text {
-    match cause {
-        Cause::Requests(_) | Cause::LostWrite { .. } | Cause::Shortfall { .. } => Text::default(),
-        Cause::FirstElection { service, at } => text!(
-            "All failures lie in the first election of {}, which ended at {}; \"warm_up\" leaves it out.",
-            Text::service(service),
-            at
-        ),
-        Cause::BatchJob(account) => account.sentences.clone(),
-        Cause::Wait { sentences, .. } | Cause::Record(sentences) => sentences.clone(),
-        Cause::ConsumerEvents { service, counts } => {
-            let events = counts.iter().map(|&(event, count)| Text::count(count, noun(event)));
-            text!("In the whole run, {} had {}.", Text::service(service), Text::list(events, counts.len()))
-        }
-        Cause::LateWrites { writes, obstacle } => writes::obstacle(obstacle, *writes),
-        Cause::DoubledWrite(duplication) => {
-            writes::duplication(duplication).then(duplication.is_in_epilogue.then(shown_in_epilogue))
-        }
-        Cause::ClockOrder(inversions) => inversions.first().map(writes::clock_inversion).into(),
-        Cause::Origin(it) => origin(it),
-        Cause::PartialOperation { fates, is_unfinished } => {
-            Text::paragraph(fates.iter().map(|(store, fate, record)| writes::fate(store, *fate).then(record)))
-                .then(is_unfinished.then_some("Its work was still in a queue or under way at the end."))
-        }
-    }
+fn paragraph(chain: &Chain) -> Text {
+    Text::paragraph(chain.0.iter().map(sentences))
 }
 
-const fn noun(event: ConsumerEvent) -> &'static str {
-    match event {
-        ConsumerEvent::Rebalance => "rebalance",
-        ConsumerEvent::SlowBatch => "`max_poll` timeout",
-        ConsumerEvent::RefusedCommit => "refused commit",
+fn sentences(cause: &Cause) -> Text {
+    match cause {
+        Cause::Failure(cause) => requests::sentences(cause),
+        Cause::Time(cause) => time::sentences(cause),
+        Cause::Load(cause) => load::sentences(cause),
+        Cause::Message(cause) => messages::sentences(cause),
+        Cause::Node(cause) => nodes::sentences(cause),
+        Cause::Read(cause) => reads::sentences(cause),
+        Cause::Write(cause) => writes::sentences(cause),
+        Cause::Requests(causes) => paragraph(causes),
+        Cause::Lesser(causes) => paragraph(causes).aside(),
+        Cause::FirstElection(service, at) => text!(
+            "All failures lie in the first election of {}, which ended at {}; \"warm_up\" leaves it out.",
+            service,
+            at
+        ),
+        Cause::LostWrite { loss, behind, .. } => writes::loss(loss.as_ref(), paragraph(behind)),
+        Cause::ClockOrder(inversions) => inversions.first().map(writes::clock_inversion).into(),
+        Cause::Origin(it) => origin(it),
+        Cause::Check(finding, causes) => explanation(finding, causes),
     }
 }
 
@@ -87,7 +79,8 @@ fn origin(origin: &Origin) -> Text {
     match origin {
         Origin::InFrontOf { resent: Some(resent), .. } => writes::resent(resent),
         Origin::InFrontOf { suspects, innocent, is_of_lost_writes, .. } => {
-            let (suspects, innocent) = (services(suspects, " or "), services(innocent, " and "));
+            let suspects = services(suspects, " or ");
+            let innocent = services(innocent, " and ");
             match is_of_lost_writes {
                 true => text!("It began in {}: no write that was acknowledged by {} is lost.", suspects, innocent),
                 false => text!("It began in {}: the answers that came from {} were correct.", suspects, innocent),
@@ -97,9 +90,8 @@ fn origin(origin: &Origin) -> Text {
             text!("It began in {}, which gave these answers itself.", Text::service(store))
         }
         Origin::Store { store, causes } => {
-            let causes = causes.iter().map(|cause| lost_write(cause).then(closing_sentences(cause)));
             text!("It began in {}, whose own history has the violation too.", Text::service(store))
-                .then(Text::paragraph(causes))
+                .then(paragraph(causes))
         }
     }
 }

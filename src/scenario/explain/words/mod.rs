@@ -1,16 +1,11 @@
-//! The sentences that describe causes.
+//! The sentences for causes. These files see only the types of `facts`, never the run, and decide no blame.
 
-pub(crate) mod backlogs;
-pub(crate) mod behind_guards;
 pub(crate) mod causes;
-pub(crate) mod hindrances;
-pub(crate) mod late_answers;
-mod locks;
+mod load;
+mod messages;
 pub(crate) mod names;
-pub(crate) mod old_answers;
-pub(crate) mod overload;
-pub(crate) mod replicas;
-pub(crate) mod sentences;
-pub(crate) mod strain;
-pub(crate) mod write_routes;
-pub(crate) mod writes;
+mod nodes;
+mod reads;
+mod requests;
+pub(crate) mod time;
+mod writes;

@@ -3,20 +3,55 @@
 use partita_check::finding::{Text, text};
 use partita_host::WALL_EPOCH_NANOS;
 
-use crate::explain::clock_order::{ClockInversion, ClockReading};
-use crate::explain::compensations::{Compensation, WriteFate};
-use crate::explain::doubled_writes::{CopySource, Duplication, ResentWrite};
-use crate::explain::lost_update::{LostLease, LostUpdate};
-use crate::explain::missing_writes::{Failover, Obstacle, Progress, WriteLoss};
+use super::names::rounded;
+use crate::explain::facts::writes::{
+    ClockInversion, ClockReading, Compensation, CopySource, Duplication, Failover, LostLease, LostUpdate, Obstacle,
+    Progress, ResentWrite, WriteCause, WriteFate, WriteLoss,
+};
+use crate::judge::endings::shown_in_epilogue;
+
+pub(super) fn sentences(cause: &WriteCause) -> Text {
+    match cause {
+        WriteCause::KilledAfterAcknowledgement { node, at, faults } => {
+            text!("{} had acknowledged it at {}, and was then killed by {}.", node, at, faults)
+        }
+        WriteCause::Unsynced(_) => text!("The write had not been synced to a disk yet."),
+        WriteCause::PrimaryRestarted(faults) => text!("The restart was due to {}.", faults),
+        WriteCause::Queued => text!("The first of them waited in a queue."),
+        WriteCause::Late(writes, it) => obstacle(it, *writes),
+        WriteCause::Repeated(write) => text!("The write {} was repeated after it had reached its store.", write),
+        WriteCause::Hedged(node) => text!("{} sent a hedge while its first attempt was still open.", node),
+        WriteCause::KeyForgotten(service, after) => text!(
+            "The repetition came {} later, when {} no longer knew its idempotency key.",
+            rounded(*after),
+            service
+        ),
+        WriteCause::AlreadyDone(worker, at) => text!("{} had done the work at {}.", worker, at),
+        WriteCause::Doubled(it) => duplication(it).then(it.is_in_epilogue.then(shown_in_epilogue)),
+        WriteCause::MissingAtReplica { replica, write, acknowledged_by, at } => text!(
+            "The replica {} lacks the write {}, which {} acknowledged at {}.",
+            Text::node(replica),
+            write,
+            acknowledged_by,
+            at
+        ),
+        WriteCause::MissingAtStore(store, write) => text!("{} lacks the write {}.", store, write),
+        WriteCause::OutOfOrder { store, older, at, later } => {
+            text!("{} got the write {} only at {}, after the later write {}.", store, older, at, later)
+        }
+        WriteCause::Fate(store, it) => fate(&store.0, *it),
+        WriteCause::Unfinished => text!("Its work was still in a queue or under way at the end."),
+    }
+}
 
 /// Names services: `"a" and "b"`.
-pub(crate) fn services(names: &[String], separator: &'static str) -> Text {
+pub(super) fn services(names: &[String], separator: &'static str) -> Text {
     Text::join(names.iter().map(Text::service), separator)
 }
 
-/// Describes the loss of a write, together with what the `record` shows about it.
-pub(crate) fn loss(loss: Option<&WriteLoss>, record: Option<Text>) -> Text {
-    let Some(loss) = loss else { return record.into() };
+/// Describes the loss of a write, together with the sentences on the causes `behind` it.
+pub(super) fn loss(loss: Option<&WriteLoss>, behind: Text) -> Text {
+    let Some(loss) = loss else { return behind };
     let facts = match loss {
         WriteLoss::Compensated { store } => text!("A saga sent a compensation for it to {}.", Text::service(store)),
         WriteLoss::Discarded(it) => failover(it),
@@ -36,10 +71,10 @@ pub(crate) fn loss(loss: Option<&WriteLoss>, record: Option<Text>) -> Text {
                 Progress::NotSent(store) => text!("It never reached {}.", Text::service(store)),
                 Progress::NoStore => text!("No store acknowledged it."),
             };
-            return progress.then(record).then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))));
+            return progress.then(behind).then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))));
         }
     };
-    facts.then(record)
+    facts.then(behind)
 }
 
 fn failover(Failover { old, new, promoted, is_addition }: &Failover) -> Text {
@@ -86,7 +121,7 @@ fn lost_update(LostUpdate { stored, writer, read, overwritten, lease }: &LostUpd
 }
 
 /// Describes the obstacle that blocks one write. `writes` is the total number of affected writes.
-pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
+fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
     let name = Text::service;
     match obstacle {
         Obstacle::DeadLetters { queue, count, deliveries } => {
@@ -128,7 +163,7 @@ pub(crate) fn obstacle(obstacle: &Obstacle, writes: usize) -> Text {
     }
 }
 
-pub(crate) fn duplication(Duplication { store, source, .. }: &Duplication) -> Text {
+fn duplication(Duplication { store, source, .. }: &Duplication) -> Text {
     let name = Text::service;
     let copies = match source {
         CopySource::Store => return text!("It began in {}, which got this write once.", name(store)),
@@ -152,12 +187,12 @@ pub(crate) fn duplication(Duplication { store, source, .. }: &Duplication) -> Te
     text!("{}; {} applies every copy.", copies, name(store))
 }
 
-pub(crate) fn resent(ResentWrite { write, service, store, times }: &ResentWrite) -> Text {
+pub(super) fn resent(ResentWrite { write, service, store, times }: &ResentWrite) -> Text {
     let (service, store) = (Text::service(service), Text::service(store));
     text!("{} got the write {} {} times from its callers; {} applies every copy.", service, write, times, store)
 }
 
-pub(crate) fn fate(store: &str, fate: WriteFate) -> Text {
+fn fate(store: &str, fate: WriteFate) -> Text {
     let store = Text::service(store);
     match fate {
         WriteFate::Kept(Compensation::Early) => text!("{} applied the write after its compensation.", store),
@@ -181,7 +216,7 @@ pub(crate) fn fate(store: &str, fate: WriteFate) -> Text {
     }
 }
 
-pub(crate) fn clock_inversion(ClockInversion { older, newer, .. }: &ClockInversion) -> Text {
+pub(super) fn clock_inversion(ClockInversion { older, newer, .. }: &ClockInversion) -> Text {
     let reading =
         |it: &ClockReading| text!("{} read {} for {}", Text::node(&it.node), since_start(it.nanos), it.write);
     text!(

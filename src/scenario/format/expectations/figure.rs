@@ -146,13 +146,7 @@ impl Judge for FigureBounds {
 
     fn judge(&self, observations: &Observations<'_>) -> Assessment {
         let finding = self.finding(observations);
-        let is_shortfall = finding.is_refuted() && finding.limit.is_some_and(|limit| !limit.is_upper);
-        let is_of_messages = ["dead_letters", "failed_messages", "skipped_messages"].contains(&self.name.as_str());
-        let service = match &observations.subject {
-            Subject::Service(name) if finding.is_refuted() && is_of_messages => Some(name.clone()),
-            _ => None,
-        };
-        let suspect = if is_shortfall { Some(Suspect::Shortfall) } else { service.map(Suspect::FailedMessages) };
+        let suspect = finding.is_refuted().then(|| Suspect::Figure(self.name.clone()));
         Assessment { finding, suspect }
     }
 }

@@ -5,7 +5,7 @@ use partita_host::{NodeId, Reply, Request, Value};
 use partita_kernel::Time;
 use partita_load::Operation;
 
-use crate::explain::lost_update::LostUpdate;
+use crate::explain::facts::writes::{Failover, Obstacle, Progress, WriteLoss};
 use crate::model::faults::Heal;
 use crate::model::indices::StoreIndex;
 use crate::model::observations::EXPIRED_MESSAGES;
@@ -18,71 +18,6 @@ use crate::observe::write_ids::WriteId;
 /// The names of the events that workers and queues count when a message is not passed on.
 const DEAD_LETTERS: &str = "dead_letters";
 const SKIPPED_MESSAGES: &str = "skipped_messages";
-
-/// Why an acknowledged write is lost.
-#[derive(Clone, Debug)]
-pub(crate) enum WriteLoss {
-    /// A saga sent a compensation to the store.
-    Compensated {
-        store: String,
-    },
-    Discarded(Failover),
-    /// No replica shows any object although no fault occurred, so its kind probably hides them without declaring that.
-    BlankReplicas,
-    Overwritten(LostUpdate),
-    /// A service sent an older value to the store after the write.
-    Overtaken {
-        sender: String,
-        store: String,
-    },
-    /// The store never acknowledged the write. The list holds the obstacles on the write's route.
-    Undelivered(Progress, Vec<Obstacle>),
-}
-
-/// A failover in which a store discarded a write.
-#[derive(Clone, Debug)]
-pub(crate) struct Failover {
-    /// The primary that acknowledged the write, and its epoch.
-    pub(crate) old: (String, u64),
-    /// The new primary and its epoch.
-    pub(crate) new: (String, u64),
-    pub(crate) promoted: Option<Time>,
-    /// Whether the write is an addition. Equal additions are indistinguishable, so the store may have discarded a different
-    /// one.
-    pub(crate) is_addition: bool,
-}
-
-/// The progress of a write that no store acknowledged.
-#[derive(Clone, Debug)]
-pub(crate) enum Progress {
-    /// The store received no write at all.
-    StoreUnused(String),
-    Sent(String),
-    NotSent(String),
-    /// No particular store had to receive the write.
-    NoStore,
-}
-
-/// An obstacle that keeps a write from reaching its store.
-#[derive(Clone, Debug)]
-pub(crate) enum Obstacle {
-    /// A queue that acknowledged the write has dead letters at the end. `deliveries` is known if the write is one of them.
-    DeadLetters { queue: String, count: u64, deliveries: Option<u32> },
-    /// The last attempt to forward the write was a move to this dead-letter queue.
-    DeadLetterMove { queue: String, is_acknowledged: bool, has_workers: bool },
-    /// A consumer fetched the write, and commits before it does the work.
-    EarlyCommit { consumer: String },
-    /// A consumer fetched the write, and skipped messages after failures.
-    Skipped { consumer: String, group: String, count: u64 },
-    /// A topic deleted messages that a group had not committed.
-    Expired { source: String, group: String, count: u64 },
-    /// A service acknowledged the write on a branch of its steps that makes no call.
-    NotPassedOn { service: String },
-    /// No handler consumes a queue.
-    NoConsumer { queue: String },
-    /// Nothing blocks the write, but the run ended too soon.
-    ShortSettle,
-}
 
 impl ServiceEvidence<'_> {
     /// Returns the deliveries of a write on its way from this service to a store, or to any store.

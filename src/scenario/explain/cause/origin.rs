@@ -2,17 +2,17 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::finding::{Finding, text};
+use partita_check::finding::Finding;
 use partita_check::{Class, Consistency, Expectation, Phase, Verdict};
 use partita_host::{Key, Request, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::{Operation, Outcome};
 
-use crate::explain::cause::finding::{Cause, Origin};
-use crate::explain::cause::write_route::WriteStop;
-use crate::explain::clock_order::clock_inversions;
-use crate::explain::missing_writes::Obstacle;
-use crate::explain::words::sentences::Account;
+use super::clock_order::clock_inversions;
+use super::diagnosis::Diagnosis;
+use crate::explain::facts::chain::{Cause, Chain, Origin};
+use crate::explain::facts::requests::Attempt;
+use crate::explain::facts::writes::{Obstacle, WriteCause};
 use crate::judge::lead::{LateWrites, LostWrite, ServiceFinding, ServiceTrail};
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::ServiceEvidence;
@@ -20,14 +20,14 @@ use crate::observe::evidence::ServiceEvidence;
 /// The largest number of late writes that are followed in search of a failure.
 const FOLLOWED: usize = 8;
 
-/// Returns the causes of a refutation that can be derived from one service's history and deliveries. With an `account`, the record
+/// Returns the causes of a refutation that can be derived from one service's history and deliveries. With a `diagnosis`, the record
 /// of requests is used too.
 pub(crate) fn own_causes(
     service: &ServiceEvidence<'_>,
     finding: &Finding,
     trail: &ServiceTrail,
-    account: Option<&Account<'_, '_>>,
-) -> Vec<Cause> {
+    diagnosis: Option<&Diagnosis<'_, '_>>,
+) -> Chain {
     let part = &service.parts_or_whole()[trail.part];
     let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
     let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
@@ -39,55 +39,44 @@ pub(crate) fn own_causes(
         let loss = part.why_lost(*write, store, replicas.as_ref());
 
         // If clocks have put an older write first, a later crash is not to blame.
-        let account = account.filter(|_| loss.is_some() || inversions.is_none());
-        let record =
-            account.and_then(|it| it.of_loss(history, (&history.operations[*write], store), loss.as_ref(), *lost_by));
-        (loss.is_some() || record.is_some()).then_some(Cause::LostWrite { explanation, loss, record })
+        let diagnosis = diagnosis.filter(|_| loss.is_some() || inversions.is_none());
+        let behind = diagnosis
+            .and_then(|it| it.of_loss(history, (&history.operations[*write], store), loss.as_ref(), *lost_by));
+        (loss.is_some() || behind.is_some()).then_some(Cause::LostWrite { explanation, loss, behind: behind.into() })
     });
-    let mut causes: Vec<_> = lost.collect();
-    causes.extend(trail.late.iter().flat_map(|late| late_causes(part, late, account)));
-    causes.extend(inversions.map(Cause::ClockOrder));
-    causes
+
+    Chain(lost.collect())
+        .then(trail.late.as_ref().map(|late| late_causes(part, late, diagnosis)))
+        .then(inversions.map(Cause::ClockOrder))
 }
 
 /// Returns the obstacle of writes that are still pending, and the failure or the backlog that holds up one of them.
 fn late_causes(
     service: &ServiceEvidence<'_>,
     LateWrites { writes, store }: &LateWrites,
-    account: Option<&Account<'_, '_>>,
-) -> Vec<Cause> {
+    diagnosis: Option<&Diagnosis<'_, '_>>,
+) -> Chain {
     let history = service.history();
     let store = store.map(|store| store.0);
     let obstacle = service.why_late(writes, store);
-    let writes: Vec<_> = writes.iter().map(|&write| &history.operations[write]).collect();
+    let is_short_of_time = matches!(obstacle, Some(Obstacle::ShortSettle));
+    let obstacle = obstacle.map(|obstacle| WriteCause::Late(writes.len(), obstacle));
+    let Some(diagnosis) = diagnosis else { return obstacle.filter(|_| !is_short_of_time).into() };
 
-    let late = |obstacle| Cause::LateWrites { writes: writes.len(), obstacle };
-    let Some(account) = account else {
-        return obstacle.filter(|it| !matches!(it, Obstacle::ShortSettle)).map(late).into_iter().collect();
-    };
-    let explainer = account.explainer;
-    let mut roots = writes.iter().take(FOLLOWED).filter_map(|write| explainer.root_of_operation(history, write));
-    let failure = roots.clone().find_map(|root| match explainer.write_stop(root, store, Time::MAX)? {
-        WriteStop::Failed(cause) => Some(account.about("The last attempt for one of them", cause)),
-        WriteStop::Held(_) => None,
-    });
-    // More time does not help a write that fails.
-    let obstacle = obstacle.filter(|it| failure.is_none() || !matches!(it, Obstacle::ShortSettle));
-    let backlog = || {
-        Some(text!("The first of them waited in a queue.").then(account.late_write(
-            roots.next()?,
-            store,
-            Time::MAX,
-        )?))
-    };
+    let followed = writes.iter().take(FOLLOWED).map(|&write| &history.operations[write]);
+    let mut roots = followed.filter_map(|write| diagnosis.explainer.root_of_operation(history, write));
+    if let Some(failure) =
+        roots.clone().find_map(|root| diagnosis.failed_write(root, store, Attempt::LastOfLateWrite))
+    {
+        // More time does not help a write that fails.
+        return failure.then(obstacle.filter(|_| !is_short_of_time));
+    }
+
     let has_write_behind =
         service.behind().iter().any(|&it| service.scenario.services[it].what.declaration().writes_behind());
-    failure
-        .or_else(|| (!has_write_behind).then(backlog)?)
-        .map(Cause::Record)
-        .into_iter()
-        .chain(obstacle.map(late))
-        .collect()
+    let backlog =
+        roots.next().filter(|_| !has_write_behind).and_then(|root| diagnosis.late_write(root, store, Time::MAX));
+    Chain::from(backlog.map(|backlog| Chain::from(WriteCause::Queued).then(backlog))).then(obstacle)
 }
 
 /// Finds where a violation of safety began, if the calls of the run show it.
@@ -102,10 +91,10 @@ pub(crate) fn origin(
     }
     let witnesses = service.operations_of_run(&finding.witness.operations);
     if let Expectation::Doubled { .. } = expectation {
-        return service.why_doubled(&witnesses.first()?.request).map(Cause::DoubledWrite);
+        return service.why_doubled(&witnesses.first()?.request).map(|it| Cause::Write(WriteCause::Doubled(it)));
     }
     if let Some(append) = witnesses.iter().find_map(|read| read_twice(read)) {
-        return service.why_doubled(&append).map(Cause::DoubledWrite);
+        return service.why_doubled(&append).map(|it| Cause::Write(WriteCause::Doubled(it)));
     }
     // An expectation about replicas or roles concerns only one service, so there is no origin to trace.
     if expectation.is_of_replicas() {

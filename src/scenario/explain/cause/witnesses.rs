@@ -2,16 +2,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::finding::{Finding, Text, text};
+use partita_check::finding::Finding;
 use partita_check::{Expectation, Phase, RoleLimit, Together, stale_reads};
 use partita_host::{Key, NodeId, Request, RequestSpan, RoleTaken, SpanKind, SpanOutcome, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::{History, Operation, Outcome};
 
-use crate::explain::missing_writes::WriteLoss;
-use crate::explain::origin::read_twice;
-use crate::explain::words::names::named;
-use crate::explain::words::sentences::{Account, FailureSubject};
+use super::diagnosis::Diagnosis;
+use super::faults::fault_names;
+use super::origin::read_twice;
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::messages::MessageCause;
+use crate::explain::facts::names::Owner;
+use crate::explain::facts::nodes::NodeCause;
+use crate::explain::facts::reads::ReadCause;
+use crate::explain::facts::requests::{Attempt, Failed};
+use crate::explain::facts::writes::{Failover, WriteCause, WriteLoss};
 use crate::judge::lead::ServiceTrail;
 use crate::observe::evidence::ServiceEvidence;
 
@@ -23,17 +29,17 @@ const LEASES_EXPIRED: &str = "leases_expired";
 /// The name of the count of the times at which a primary stopped waiting for its replicas.
 const FALLBACKS_TO_ASYNC: &str = "fallbacks_to_async";
 
-/// The largest number of services, and of safeguards of one service, that are named.
+/// The largest number of services whose removed safeguards are named.
 const LISTED: usize = 3;
 
-impl Account<'_, '_> {
+impl Diagnosis<'_, '_> {
     /// Explains the witness of a refuted expectation on a service, unless the witness is a missing write.
     pub(crate) fn of_witness(
         &self,
         service: &ServiceEvidence<'_>,
         (expectation, finding): (&Expectation, &Finding),
         trail: &ServiceTrail,
-    ) -> Option<Text> {
+    ) -> Option<Chain> {
         let service = &service.parts_or_whole()[trail.part];
         let history = service.history();
         let witness = |place: usize| trail.operations.get(place).map(|&it| &history.operations[it]);
@@ -64,7 +70,7 @@ impl Account<'_, '_> {
     }
 
     /// Explains the reads that did not complete after the load and the faults.
-    pub(crate) fn stuck_probes(&self) -> Option<Text> {
+    pub(crate) fn stuck_probes(&self) -> Option<Chain> {
         let (explainer, recovery) = (self.explainer, self.explainer.run.recovery.as_ref()?);
         let stuck = recovery.probes.operations.iter().zip(&recovery.excused);
         let stuck = stuck.filter(|(probe, is_excused)| !**is_excused && !probe.outcome.is_answered());
@@ -75,26 +81,25 @@ impl Account<'_, '_> {
             let request = by_start.get(&(span.node, span.start)).filter(|_| span.kind == SpanKind::Operation)?;
             (span.outcome != SpanOutcome::Done).then(|| explainer.cause_of_unfinished(root, request))
         };
-        let causes = explainer.trees.all().iter().enumerate().filter_map(cause).collect();
-        self.of_failures(causes, FailureSubject::Witnesses("read", "that did not complete")).map(|it| it.sentences)
+
+        let causes: Vec<_> = explainer.trees.all().iter().enumerate().filter_map(cause).collect();
+        self.of_failures(&causes, Failed::FinalReads).map(Chain::from)
     }
 
     /// Explains the first of these operations that changed its object and was sent again.
-    fn repeated_write<'h>(&self, history: &History, operations: impl Iterator<Item = &'h Operation>) -> Option<Text> {
+    fn repeated_write<'h>(
+        &self,
+        history: &History,
+        operations: impl Iterator<Item = &'h Operation>,
+    ) -> Option<Chain> {
         operations.filter(|it| !it.request.is_read()).find_map(|write| {
             let reason = self.doubled_write(self.explainer.root_of_operation(history, write)?)?;
-            Some(text!("The write {} was repeated after it had reached its store.", history.id(write)).then(reason))
+            Some(Chain::from(WriteCause::Repeated(history.id(write))).then(reason))
         })
     }
 
-    /// Explains a read that missed an acknowledged write. Both are operations of this history.
-    pub(crate) fn old_read(&self, history: &History, read: &Operation, write: &Operation) -> Option<Text> {
-        let root = self.explainer.root_of_operation(history, write)?;
-        self.old_answer(self.explainer.span_of_operation(history, read)?, (write, root))
-    }
-
     /// Explains a witness that contains a read of a doubled element, a stale read, or a write that was repeated.
-    fn impossible_read(&self, history: &History, witnesses: &[usize]) -> Option<Text> {
+    fn impossible_read(&self, history: &History, witnesses: &[usize]) -> Option<Chain> {
         let (operations, witnesses) = (&history.operations, &witnesses[..witnesses.len().min(FOLLOWED)]);
         if let Some(append) = witnesses.iter().find_map(|&read| read_twice(&operations[read])) {
             let write = operations.iter().find(|it| it.request == append)?;
@@ -112,7 +117,7 @@ impl Account<'_, '_> {
         };
         let write = witnesses.iter().map(|&it| &operations[it]).find(is_missed).unwrap_or(first_missed);
         let reason = self.old_read(history, read, write)?;
-        Some(text!("The read {} missed the write {}.", history.id(read), history.id(write)).then(reason))
+        Some(Chain::from(ReadCause::MissedWrite { read: history.id(read), write: history.id(write) }).then(reason))
     }
 
     /// Continues the explanation of a lost write with what the record shows.
@@ -122,32 +127,19 @@ impl Account<'_, '_> {
         (write, store): (&Operation, Option<usize>),
         loss: Option<&WriteLoss>,
         lost_by: Time,
-    ) -> Option<Text> {
+    ) -> Option<Chain> {
         let explainer = self.explainer;
         match loss {
             // The witness only stands for the lost additions, so its own tree shows nothing.
             None if matches!(write.request, Request::Add { .. }) => self.restarted_store(store?, write, lost_by),
-            Some(WriteLoss::Discarded(failover)) => {
-                let [old, new] = [&failover.old.0, &failover.new.0].map(|name| explainer.node_named(name));
-                let root = explainer.root_of_operation(history, write)?;
-                let stored = explainer.acknowledgement(root, explainer.service(old?)?, write.request.key()?)?;
-                let stored = &explainer.trees.all()[stored];
-                let killed = |until| named(&explainer.kills(old?, (stored.end, until)));
-                if old == new {
-                    return killed(Time::MAX).map(|fault| text!("The restart was due to {}.", fault));
-                }
-                let promoted = failover.promoted.unwrap_or(stored.end);
-                let earlier = self.hindrance(old?, new, (stored.start, stored.end));
-                let hindrance = earlier.or_else(|| self.hindrance(old?, new, (stored.end, promoted)));
-                Some(Text::from(hindrance).then(self.fallback_to_async(old?))).filter(|it| !it.is_empty())
-            }
+            Some(WriteLoss::Discarded(failover)) => self.discarding_fault(history, write, failover),
             Some(WriteLoss::Overwritten(update)) => {
                 let lease = update.lease.as_ref()?;
                 self.long_hold(explainer.trees.span_of(lease.acquire)?, (lease.holder.1, lease.successor.1))
             }
             // An obstacle, such as the expiry of a message, explains the loss better than a later crash.
             Some(WriteLoss::Undelivered(_, obstacles)) if !obstacles.is_empty() => {
-                self.failed_write(explainer.root_of_operation(history, write)?, store)
+                self.failed_write(explainer.root_of_operation(history, write)?, store, Attempt::Last)
             }
             None | Some(WriteLoss::Undelivered(..)) => {
                 self.lost_write(explainer.root_of_operation(history, write)?, store, lost_by)
@@ -157,53 +149,61 @@ impl Account<'_, '_> {
     }
 
     /// Names the faults that killed a replica of an operation's object before some time.
-    fn restarted_store(&self, store: usize, operation: &Operation, until: Time) -> Option<Text> {
+    fn restarted_store(&self, store: usize, operation: &Operation, until: Time) -> Option<Chain> {
         let explainer = self.explainer;
         let (what, replicas) = (&explainer.run.scenario.services[store].what, explainer.run.reach.replicas(store));
         let holders = operation.request.key().and_then(|key| what.holders(&[key], replicas).pop());
         replicas.iter().filter(|&&node| holders.as_ref().is_none_or(|it| it.contains(node))).find_map(|&node| {
             let mut kills = explainer.kills(node, (Time::ZERO, until));
             kills.retain(|kill| explainer.is_suspect(kill));
-            Some(text!("{} had been killed by {}.", explainer.who(&[node]), named(&kills)?))
+            Some(NodeCause::Restarted(explainer.node_name(node), fault_names(&kills).non_empty()?).into())
         })
     }
 
-    fn fallback_to_async(&self, primary: NodeId) -> Option<Text> {
-        let mut counts = self.explainer.run.simulation.counts();
-        counts.find(|&(node, name, count)| (node, name) == (primary, FALLBACKS_TO_ASYNC) && count > 0)?;
-        Some(text!(
-            "In this run, {} gave up waiting for its replicas (`else_after`).",
-            self.explainer.who(&[primary])
-        ))
+    /// Finds the fault that kept a write from the next primary.
+    fn discarding_fault(&self, history: &History, write: &Operation, failover: &Failover) -> Option<Chain> {
+        let explainer = self.explainer;
+        let old = explainer.node_named(&failover.old.0)?;
+        let new = explainer.node_named(&failover.new.0)?;
+        let root = explainer.root_of_operation(history, write)?;
+        let stored =
+            &explainer.trees.all()[explainer.acknowledgement(root, explainer.service(old)?, write.request.key()?)?];
+        if old == new {
+            return Some(WriteCause::PrimaryRestarted(explainer.killers(old, (stored.end, Time::MAX))?).into());
+        }
+
+        let intervals = [(stored.start, stored.end), (stored.end, failover.promoted.unwrap_or(stored.end))];
+        let hindrance = intervals.into_iter().find_map(|interval| self.hindered(old, Some(new), interval));
+        let fallback = explainer
+            .has_counted(old, FALLBACKS_TO_ASYNC)
+            .then(|| NodeCause::FellBackToAsync(explainer.node_name(old)));
+        Chain::from(hindrance).then(fallback).non_empty()
     }
 
     /// Names the safeguards that the file has removed from the stores behind a service.
-    pub(crate) fn removed_safeguards(&self, service: &ServiceEvidence<'_>) -> Option<Text> {
+    pub(crate) fn removed_safeguards(&self, service: &ServiceEvidence<'_>) -> Chain {
         let scenario = self.explainer.run.scenario;
-        let of_service = |place: usize| {
+        let causes = service.behind().into_iter().filter_map(|place| {
             let name = &scenario.services[place].name;
             let removed = scenario.resolved["services"][name][scenario.kind_of(name)?]["without"].as_array()?;
-            let removed: Vec<_> =
-                removed.iter().filter_map(|it| Some(text!("`{}`", Text::prose(it.as_str()?)))).collect();
-            (!removed.is_empty())
-                .then(|| text!("{} runs without {}.", Text::service(name), Text::list(removed, LISTED)))
-        };
-        Some(Text::paragraph(service.behind().into_iter().filter_map(of_service).take(LISTED)))
-            .filter(|it| !it.is_empty())
+            let removed: Vec<_> = removed.iter().filter_map(|it| it.as_str().map(str::to_owned)).collect();
+            (!removed.is_empty()).then(|| NodeCause::RemovedSafeguards(Owner(name.clone()), removed))
+        });
+        causes.take(LISTED).fold(Chain::default(), Chain::then)
     }
 
-    fn second_holder(&self, locks: &ServiceEvidence<'_>, first: &Operation, second: &Operation) -> Option<Text> {
+    fn second_holder(&self, locks: &ServiceEvidence<'_>, first: &Operation, second: &Operation) -> Option<Chain> {
         let explainer = self.explainer;
         let acquire = explainer.span_of_operation(locks.history(), first)?;
         let mut counts = explainer.run.simulation.counts();
         counts.find(|&(node, name, _)| name == LEASES_EXPIRED && explainer.service(node) == Some(locks.place()))?;
-        let holder = explainer.who(&[explainer.trees.all()[acquire].node]);
-        let lease = text!("The lease of {} ended before it released the lock.", holder);
+
+        let lease = Chain::from(NodeCause::LeaseExpired(explainer.node_name(explainer.trees.all()[acquire].node)));
         Some(lease.then(self.long_hold(acquire, (first.completed, second.completed))))
     }
 
-    /// Finds a write that one replica lacks at the end although another one has it, and says what delayed that replica.
-    fn divergence(&self, service: &ServiceEvidence<'_>) -> Option<Text> {
+    /// Finds a write that one replica lacks at the end although another one has it, and what delayed that replica.
+    fn divergence(&self, service: &ServiceEvidence<'_>) -> Option<Chain> {
         let (explainer, history) = (self.explainer, service.history());
         let divergence =
             service.replicas()?.diverged_as_asked(history).into_iter().next().filter(|_| service.has_one_store())?;
@@ -217,20 +217,20 @@ impl Account<'_, '_> {
             key,
         )?;
         let stored = &explainer.trees.all()[stored];
-        let lacks = text!(
-            "The replica {} lacks the write {}, which {} acknowledged at {}.",
-            Text::node(behind),
-            history.id(write),
-            explainer.who(&[stored.node]),
-            stored.end
-        );
+
+        let lacks = Chain::from(WriteCause::MissingAtReplica {
+            replica: behind.clone(),
+            write: history.id(write),
+            acknowledged_by: explainer.node_name(stored.node),
+            at: stored.end,
+        });
         let end = explainer.run.simulation.now();
         let reason = self.replica_delay(replica, stored.node, (stored.start, stored.end), end);
         Some(lacks.then(reason))
     }
 
     /// Explains why two stores hold different values of an object, by the later of the writes of those values.
-    pub(crate) fn different_values(&self, key: Key, held: &[(usize, Value)]) -> Option<Text> {
+    pub(crate) fn different_values(&self, key: Key, held: &[(usize, Value)]) -> Option<Chain> {
         let (explainer, history) = (self.explainer, self.explainer.run.history());
         let writes = held.iter().filter_map(|(store, newest)| {
             let (lacking, other) = held.iter().find(|(_, other)| other != newest)?;
@@ -239,7 +239,8 @@ impl Account<'_, '_> {
         let writes: Vec<_> = writes.collect();
         let &(write, _, lacking) = writes.iter().max_by_key(|(write, ..)| write.invoked)?;
         let root = explainer.root_of_operation(history, write)?;
-        let store = Text::service(&explainer.run.scenario.services[lacking].name);
+        let store = Owner(explainer.run.scenario.services[lacking].name.clone());
+
         let stored_at = |write: &Operation| {
             let stored = explainer.acknowledgement(explainer.root_of_operation(history, write)?, lacking, key)?;
             Some(explainer.trees.all()[stored].end)
@@ -249,24 +250,18 @@ impl Account<'_, '_> {
             && stored_at(write).is_some_and(|stored| stored < at)
         {
             return Some(
-                text!(
-                    "{} got the write {} only at {}, after the later write {}.",
-                    store,
-                    history.id(older),
-                    at,
-                    history.id(write)
-                )
-                .then(self.parallel_deliveries([explainer.root_of_operation(history, older)?, root])),
+                Chain::from(WriteCause::OutOfOrder { store, older: history.id(older), at, later: history.id(write) })
+                    .then(self.parallel_deliveries([explainer.root_of_operation(history, older)?, root])),
             );
         }
         let reason = self
             .lost_write(root, Some(lacking), Time::MAX)
             .or_else(|| self.late_write(root, Some(lacking), Time::MAX))?;
-        Some(text!("{} lacks the write {}.", store, history.id(write)).then(reason))
+        Some(Chain::from(WriteCause::MissingAtStore(store, history.id(write))).then(reason))
     }
 
-    /// Says that two writes overtook each other behind a queue, if workers had the later one before they had finished the earlier.
-    fn parallel_deliveries(&self, roots: [usize; 2]) -> Option<Text> {
+    /// Finds that two writes overtook each other behind a queue, if workers had the later one before they had finished the earlier.
+    fn parallel_deliveries(&self, roots: [usize; 2]) -> Option<Chain> {
         let (explainer, spans) = (self.explainer, self.explainer.trees.all());
         let [earlier, later] = roots.map(|root| {
             explainer
@@ -276,16 +271,12 @@ impl Account<'_, '_> {
                 .rfind(|it| it.kind == SpanKind::Delivery)
         });
         let (earlier, later) = (earlier?, later?);
-        (explainer.service(earlier.peer) == explainer.service(later.peer) && later.start < earlier.end).then(|| {
-            text!(
-                "{} delivered the later one before the earlier one was finished: it does not keep the `order` of a key.",
-                explainer.owner(later.peer)
-            )
-        })
+        (explainer.service(earlier.peer) == explainer.service(later.peer) && later.start < earlier.end)
+            .then(|| MessageCause::Reordered(explainer.owner(later.peer)).into())
     }
 
-    /// Says what kept a replica from learning that another one had taken on its role.
-    fn shared_role(&self, service: usize, limit: &RoleLimit) -> Option<Text> {
+    /// Finds what kept a replica from learning that another one had taken on its role.
+    fn shared_role(&self, service: usize, limit: &RoleLimit) -> Option<Chain> {
         let explainer = self.explainer;
         let roles = explainer.run.simulation.roles().iter();
         let mut holders = BTreeMap::<(NodeId, u64), Vec<&RoleTaken>>::new();
@@ -296,7 +287,7 @@ impl Account<'_, '_> {
                 |it: &RoleTaken| limit.per == Together::Epoch || it.until.is_none_or(|until| taken.at < until);
             others.retain(|it| it.node != taken.node && is_held(it));
             if others.len() as u64 >= limit.at_most && (self.phase == Phase::Always || self.load.counts(taken.at)) {
-                return self.hindrance(others.first()?.node, Some(taken.node), (taken.at, taken.at));
+                return self.hindered(others.first()?.node, Some(taken.node), (taken.at, taken.at));
             }
             others.push(taken);
         }

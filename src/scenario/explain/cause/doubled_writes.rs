@@ -4,44 +4,11 @@ use std::collections::BTreeSet;
 
 use partita_host::{Key, Request, Value};
 
+use crate::explain::facts::writes::{CopySource, Duplication, ResentWrite};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::write_ids::WriteId;
 use crate::run::replicas::live_entries;
-
-/// A write that a store holds more than once.
-#[derive(Clone, Debug)]
-pub(crate) struct Duplication {
-    pub(crate) store: String,
-    pub(crate) source: CopySource,
-    /// Whether the store showed the duplicate only after the run.
-    pub(crate) is_in_epilogue: bool,
-}
-
-/// The point at which a write was first duplicated.
-#[derive(Clone, Debug)]
-pub(crate) enum CopySource {
-    /// The store received the write only once.
-    Store,
-    /// The judged service is a consumer, and its source delivered the write several times.
-    Subscription { source: String, service: String, times: usize },
-    /// The callers of the judged service sent the write several times.
-    Callers { service: String, times: usize },
-    /// A queue on the way delivered the write several times.
-    Queue { queue: String, receivers: Vec<String>, times: usize },
-    /// A service on the way sent more copies than it received.
-    Sender { sender: String, receivers: Vec<String>, times: usize },
-}
-
-/// A write that the callers of a service sent several times, and whose store applies every copy.
-#[derive(Clone, Debug)]
-pub(crate) struct ResentWrite {
-    /// The id of the operation.
-    pub(crate) write: String,
-    pub(crate) service: String,
-    pub(crate) store: String,
-    pub(crate) times: usize,
-}
 
 impl ServiceEvidence<'_> {
     fn applies_once(&self, service: usize) -> bool {

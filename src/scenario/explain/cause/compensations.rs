@@ -2,40 +2,12 @@
 
 use partita_host::{Exchange, Reply, Request, Simulation};
 
+use crate::explain::facts::writes::{Compensation, WriteFate};
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::hops;
 
 /// The name of the count that a handler declares if one of its calls has a compensation.
 const COMPENSATIONS: &str = "compensations";
-
-/// The fate of an operation's writes and their compensations at one store, as shown by the calls to that store.
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum WriteFate {
-    /// The store has the write.
-    Kept(Compensation),
-    /// The store lacks the write, which was never sent there.
-    NeverSent(Compensation),
-    /// The store lacks the write, and acknowledged its compensation.
-    Compensated,
-    /// The store lacks the write, and a compensation was sent but not acknowledged.
-    PerhapsCompensated,
-    /// The store acknowledged the write, and discarded it in a failover.
-    Discarded,
-    /// The store acknowledged the write, and lacks it for another reason.
-    Lost,
-    Unacknowledged,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Compensation {
-    /// No service of the scenario has a compensation.
-    Impossible,
-    NotSent,
-    Unacknowledged,
-    Acknowledged,
-    /// The compensation was acknowledged before the write was applied.
-    Early,
-}
 
 /// Finds the fate of an operation's `requests` at a store. `is_in` says whether the store has the operation at the end.
 pub(crate) fn write_fate(

@@ -1,35 +1,12 @@
 //! Explains lost updates: insertions that are lost when callers read a set and write it back.
 
-use partita_host::{CallId, Exchange, MergedInsert, Reply, Request, Value};
+use partita_host::{Exchange, MergedInsert, Reply, Request, Value};
 use partita_kernel::Time;
 
+use crate::explain::facts::writes::{LostLease, LostUpdate};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::hops;
-
-/// An insertion that was stored, and then overwritten with a set that had been read earlier.
-#[derive(Clone, Debug)]
-pub(crate) struct LostUpdate {
-    pub(crate) stored: Time,
-    /// The node that overwrote the insertion.
-    pub(crate) writer: String,
-    /// The times at which the writer read the set and completed its write.
-    pub(crate) read: Time,
-    pub(crate) overwritten: Time,
-    pub(crate) lease: Option<LostLease>,
-}
-
-/// A lock that went to the next node before its holder had finished writing.
-#[derive(Clone, Debug)]
-pub(crate) struct LostLease {
-    /// The name of the lock service.
-    pub(crate) service: String,
-    /// The call in which the holder acquired the lock.
-    pub(crate) acquire: CallId,
-    /// The holder and its successor, each with the time at which it acquired the lock.
-    pub(crate) holder: (String, Time),
-    pub(crate) successor: (String, Time),
-}
 
 /// Returns the fencing token that a lock request was granted.
 fn token(acquire: &Exchange) -> Option<i64> {

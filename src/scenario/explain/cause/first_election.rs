@@ -4,8 +4,8 @@ use partita_check::LEADER;
 use partita_host::RoleTaken;
 use partita_kernel::Time;
 
-use crate::explain::cause::Explainer;
-use crate::explain::cause::finding::Cause;
+use super::explainer::Explainer;
+use crate::explain::facts::chain::Cause;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::load::Named;
 
@@ -30,7 +30,6 @@ pub(crate) fn first_election(explainer: &Explainer<'_>, callers: CallerFilter, d
     let later = run.history().operations.iter().filter(|it| it.invoked >= elected.at && it.outcome.is_answered());
     let known = later.map(|operation| operation.completed).min()?;
     let is_undisturbed = run.faults.iter().all(|fault| fault.touched == 0 || fault.start.is_none_or(|at| at > known));
-    let service = explainer.service_name(elected.node)?;
-    (due.0 < elected.at && due.1 <= known && is_undisturbed)
-        .then_some(Cause::FirstElection { service, at: elected.at })
+    let service = explainer.owner(elected.node);
+    (due.0 < elected.at && due.1 <= known && is_undisturbed).then_some(Cause::FirstElection(service, elected.at))
 }

@@ -3,29 +3,11 @@
 use partita_host::{Request, Simulation, Stamp};
 use partita_load::History;
 
+use crate::explain::facts::writes::{ClockInversion, ClockReading};
 use crate::observe::evidence::ServiceEvidence;
 
 /// The largest number of writes whose clock readings are looked up.
 const MOST: usize = 8;
-
-/// Two clock readings that order an acknowledged write before another write that had ended before the first one began.
-#[derive(Clone, Debug)]
-pub(crate) struct ClockInversion {
-    /// The index of the newer write in the run's history, if a client made the write.
-    pub(crate) write: Option<usize>,
-    pub(crate) older: ClockReading,
-    pub(crate) newer: ClockReading,
-}
-
-/// The timestamp that a node gave a write.
-#[derive(Clone, Debug)]
-pub(crate) struct ClockReading {
-    pub(crate) node: String,
-    /// The wall clock's reading, in nanoseconds.
-    pub(crate) nanos: u64,
-    /// The id of the write.
-    pub(crate) write: String,
-}
 
 /// Finds the clock inversions among the first few `operations`, which are indices into the service's history.
 pub(crate) fn clock_inversions(service: &ServiceEvidence<'_>, operations: &[usize]) -> Vec<ClockInversion> {

@@ -1,0 +1,187 @@
+//! Groups failed requests by their cause, and follows each group to what lies behind it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_fault::FaultReport;
+use partita_host::{CallLoss, SpanKind, SpanOutcome};
+use partita_kernel::{Arrange, Gather};
+
+use super::diagnosis::Diagnosis;
+use super::failure::{CauseKind, RequestCause, nodes_of, places_of};
+use super::faults::{active_at, fault_names, separates};
+use super::slowdown::Slowdown;
+use crate::explain::facts::chain::{Account, Cause, Chain};
+use crate::explain::facts::requests::{Attempt, Failed, Failure, FailureCause, FailureMode};
+use crate::explain::facts::time::{Admitter, TimeUse};
+use crate::format::faults::Harm;
+
+/// The maximum number of groups in an account of the operations of clients. Other accounts have one.
+const GROUPS: usize = 3;
+
+/// A group after the first is listed only if it contains at least one in this many of the requests.
+const SMALLEST: usize = 10;
+
+impl<'a> Diagnosis<'_, 'a> {
+    /// Explains the failure of one attempt.
+    pub(crate) fn of_attempt(&self, attempt: Attempt, cause: RequestCause<'a>) -> Chain {
+        let (failure, behind) = self.of_group(&[cause], Failed::Calls);
+        Chain::from(FailureCause::Attempt(attempt, failure)).then(behind)
+    }
+
+    /// Explains those of these spans that failed.
+    pub(crate) fn of_failed_spans(&self, spans: &[usize], population: Failed) -> Option<Chain> {
+        let causes: Vec<_> = spans.iter().filter_map(|&span| self.explainer.failure_of(span)).collect();
+        self.of_failures(&causes, population).map(Chain::from)
+    }
+
+    /// Explains the largest groups of failures with one cause, and counts the others.
+    pub(crate) fn of_failures(&self, causes: &[RequestCause<'a>], population: Failed) -> Option<Account> {
+        let total = causes.len();
+        let mut groups = self.groups(causes, true);
+        if groups.first()?.len() * 2 < total {
+            groups = self.groups(causes, false);
+        }
+        debug_assert_eq!(groups.iter().map(Vec::len).sum::<usize>(), total);
+
+        let (failure, behind) = self.of_group(&groups[0], population);
+        let mut chain = Chain::from(FailureCause::Largest { of: population, total, failure }).then(behind);
+
+        if population.is_of_clients() {
+            let mut lesser = Chain::default();
+            let mut unlisted = total - groups[0].len();
+            for group in groups.iter().take(GROUPS).skip(1).filter(|group| group.len() * SMALLEST >= total) {
+                let (failure, behind) = self.of_group(group, population);
+                lesser = lesser.then(FailureCause::Further(failure)).then(behind);
+                unlisted -= group.len();
+            }
+
+            let rest = (unlisted > 0).then_some(FailureCause::Unlisted(unlisted));
+            chain = if lesser.0.is_empty() { chain.then(rest) } else { chain.then(Cause::Lesser(lesser.then(rest))) };
+        }
+        Some(Account { causes: chain, signature: self.signature(&groups[0], population) })
+    }
+
+    /// Groups failures by their cause, and optionally by service. The largest group comes first.
+    fn groups(&self, causes: &[RequestCause<'a>], by_service: bool) -> Vec<Vec<RequestCause<'a>>> {
+        use CauseKind::{Died, Killed, Lost, NoFixedPrimary, NoLeader, NoReadyReplica, TooFewReplicas, Unconfirmed};
+
+        let mut groups = BTreeMap::<_, Vec<RequestCause<'a>>>::new();
+        for cause in causes {
+            let is_of_shard = matches!(cause.kind, TooFewReplicas(_) | Unconfirmed(_) | NoFixedPrimary | NoLeader);
+            let is_of_service = by_service || is_of_shard || matches!(cause.kind, NoReadyReplica | Killed);
+            let service = self.explainer.service(cause.node).filter(|_| is_of_service);
+            let shard = self.explainer.shard(cause.node).filter(|_| is_of_shard);
+
+            // Losses caused by any fault form one group, and losses without a fault form another.
+            let name = if let Lost(_) | Died = cause.kind { cause.name.map(|_| "") } else { cause.name };
+            groups.entry((cause.kind, service, shard, name)).or_default().push(*cause);
+        }
+
+        let mut groups: Vec<_> = groups.into_values().collect();
+        groups.arrange_by_key(|group| std::cmp::Reverse(group.len()));
+        groups
+    }
+
+    /// Returns the common failure of a group, and the causes behind it.
+    fn of_group(&self, group: &[RequestCause<'a>], population: Failed) -> (Failure, Chain) {
+        let nodes = nodes_of(group);
+        let guard = group[0].name.unwrap_or("guard").to_owned();
+
+        let (mode, behind) = match group[0].kind {
+            CauseKind::Lost(loss) => {
+                let pools = if loss == CallLoss::NoConnection { self.pool_holders(group) } else { None };
+                (FailureMode::Lost(loss, fault_names(&self.faults_named_by(group))), pools.into())
+            }
+            CauseKind::Died => (FailureMode::Died(fault_names(&self.faults_named_by(group))), Chain::default()),
+            CauseKind::TooFewReplicas(reached) | CauseKind::Unconfirmed(reached) => {
+                (self.replica_shortage(reached, group), Chain::default())
+            }
+            CauseKind::NoFixedPrimary => (self.no_fixed_primary(group), Chain::default()),
+            CauseKind::NoLeader => self.no_leader(group),
+            CauseKind::NoReadyReplica => self.no_ready_replica(group, population),
+            CauseKind::Killed => (FailureMode::KilledByProbe, self.failed_probes(group, population).into()),
+            CauseKind::RefusedAtEntry => match self.overload(&nodes, &places_of(group)) {
+                Some(Slowdown { condition, behind }) => (FailureMode::RejectedAtEntry { guard, condition }, behind),
+                None => {
+                    (FailureMode::RejectedAtEntry { guard, condition: None }, self.guard_of(group, population).into())
+                }
+            },
+            CauseKind::RefusedByGuard => {
+                (FailureMode::RefusedByGuard(guard), self.guard_of(group, population).into())
+            }
+            CauseKind::Slow(used) => self.timeout(used, group, population),
+            CauseKind::Ended(outcome) => self.ending(outcome, group),
+        };
+        (Failure { count: group.len(), nodes: self.explainer.node_names(&nodes), mode }, behind)
+    }
+
+    /// Explains the guard that refused or delayed a group, unless the group is itself behind another failure.
+    pub(crate) fn guard_of(&self, group: &[RequestCause<'a>], population: Failed) -> Option<Account> {
+        if population.is_secondary() { None } else { self.behind_guard(group, Admitter::Preceding) }
+    }
+
+    fn timeout(&self, used: TimeUse, group: &[RequestCause<'a>], population: Failed) -> (FailureMode, Chain) {
+        let nodes = nodes_of(group);
+        let Slowdown { condition, behind } = self.slowdown(used, &nodes, &places_of(group));
+        let is_at_guard = matches!(used, TimeUse::Within(SpanKind::EntryWait | SpanKind::GuardWait));
+        let mut behind = match is_at_guard && condition.is_none() {
+            true => behind.then(self.guard_of(group, population)),
+            false => behind.then(self.wait_for_peers(used, group)),
+        };
+
+        // Without a condition or a guard to explain the wait, the length of the timeout is the explanation.
+        if let Some((caller, timeout)) = group[0].timeout
+            && condition.is_none()
+            && behind.0.is_empty()
+            && group.iter().all(|cause| cause.timeout.is_some_and(|(_, other)| other == timeout))
+        {
+            behind = FailureCause::ShortTimeout { caller: self.explainer.owner(caller), timeout }.into();
+        }
+
+        let activity = self.explainer.activity(used, &nodes, group[0].name);
+        let is_of_call_only = group.iter().any(|cause| cause.is_of_call_only);
+        (FailureMode::TimedOut { activity, condition, is_of_call_only }, behind)
+    }
+
+    fn ending(&self, outcome: SpanOutcome, group: &[RequestCause<'a>]) -> (FailureMode, Chain) {
+        let places = places_of(group);
+        let reason = group[0].name.filter(|_| outcome == SpanOutcome::Unknown).map(str::to_owned);
+        let faults = match outcome {
+            SpanOutcome::ConnectionReset => {
+                active_at(&self.explainer.suspects, &places, |_, harm| harm == Harm::Breaks)
+            }
+            SpanOutcome::LockLost => active_at(&self.explainer.suspects, &places, separates),
+            SpanOutcome::InjectedError => self.faults_named_by(group),
+            _ => Vec::new(),
+        };
+
+        // These outcomes mean that an activity took too long.
+        let activity = match outcome {
+            SpanOutcome::Overloaded => Some(SpanKind::Queued),
+            SpanOutcome::LockHeld => Some(SpanKind::LockWait),
+            _ => reason.as_ref().map(|_| SpanKind::Serve),
+        };
+        let Slowdown { condition, behind } =
+            activity.map(|kind| self.slowdown(TimeUse::Within(kind), &nodes_of(group), &places)).unwrap_or_default();
+        (FailureMode::Ended { outcome, reason, faults: fault_names(&faults), condition }, behind)
+    }
+
+    /// Returns the faults that the failed spans of a group name themselves.
+    pub(crate) fn faults_named_by(&self, group: &[RequestCause<'a>]) -> Vec<&'a FaultReport> {
+        let names: BTreeSet<_> = group.iter().filter_map(|cause| cause.name).gather();
+        self.explainer.run.faults.iter().filter(|fault| names.contains(fault.id.as_str())).collect()
+    }
+
+    /// Finds the pools that held connections at the last refusal of a group.
+    fn pool_holders(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
+        let last = group.iter().max_by_key(|cause| cause.to)?;
+        let held = self.explainer.run.simulation.connections_at_refusal(last.node, last.from)?;
+        (held.callers > 0).then(|| FailureCause::PoolsHeldConnections {
+            node: self.explainer.node_name(last.node),
+            callers: held.callers,
+            pooled: held.pooled,
+            idle: held.idle,
+            limit: held.limit,
+        })
+    }
+}

@@ -1,0 +1,127 @@
+//! The causes of a figure that is worse than its bound. The catalogue says what each figure is a symptom of.
+
+use partita_check::finding::{Finding, Measure};
+use partita_check::{CountedBy, Expectation, FigureSpec, FigureSymptom};
+use partita_host::NodeId;
+use partita_kernel::{Span, Time};
+
+use super::diagnosis::Diagnosis;
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::requests::{Failed, FailureCause};
+use crate::judge::lead::Symptom;
+use crate::observe::endpoints::CallerFilter;
+use crate::observe::load::Named;
+use crate::observe::outages;
+
+/// Returns the check of data whose violations a figure measures.
+pub(crate) fn check_of_data(figure: &FigureSpec) -> Option<Expectation> {
+    match figure.symptom? {
+        FigureSymptom::LostWrites => Some(Expectation::LostWrites { at_most: 0 }),
+        FigureSymptom::StaleReads => Some(Expectation::StaleReads { at_most: 0 }),
+        _ => None,
+    }
+}
+
+impl Diagnosis<'_, '_> {
+    pub(crate) fn of_figure(&self, figure: &FigureSpec, callers: CallerFilter, finding: &Finding) -> Option<Chain> {
+        let run = self.explainer.run;
+        let subject = callers.loaded();
+        let bound = if let Measure::Duration(bound) = finding.limit?.bound { bound } else { Span::MAX };
+        let nodes = match subject {
+            Some(Named::Client(client)) => vec![run.scenario.clients[client as usize].node],
+            _ => self.load.nodes(subject),
+        };
+
+        match figure.symptom? {
+            FigureSymptom::Unanswered => self.of_requests(callers, Symptom::Unanswered),
+            FigureSymptom::Late => self.of_requests(callers, Symptom::Late(bound)),
+            FigureSymptom::Degraded => self.of_requests(callers, Symptom::Degraded),
+            FigureSymptom::LateAnswers(kind) => {
+                let answers = self.explainer.operations(|it| {
+                    it.outcome.is_answered()
+                        && self.load.counts(it.intended)
+                        && kind.is_none_or(|kind| it.request.kind() == kind)
+                });
+                self.of_operations(&answers, Symptom::Late(bound)).map(Chain::from)
+            }
+            FigureSymptom::Outage => self.longest_outage(callers, false),
+            FigureSymptom::WriteOutage => self.longest_outage(callers, true),
+            FigureSymptom::Recovery => self.late_recovery(callers, bound),
+            FigureSymptom::Batch => self.of_batch(&self.explainer.owner(*nodes.first()?).0).map(Chain::from),
+            FigureSymptom::Attempts => self.of_strain(&Expectation::Attempts { at_most: 0 }, subject),
+            FigureSymptom::Wasted => self.of_strain(&Expectation::Wasted { at_most: 0 }, subject),
+            FigureSymptom::Notices => self.of_strain(&Expectation::Notified { within: None, at_least: 0 }, subject),
+            FigureSymptom::Busy => self.busiest_service(&nodes),
+            FigureSymptom::Misses => self.of_misses(nodes),
+            FigureSymptom::Waits => self.of_longest_wait(subject),
+            FigureSymptom::Lag => self.of_group_lag(self.explainer.service(*nodes.first()?)?),
+            FigureSymptom::Elections => self.longest_election(&nodes),
+            FigureSymptom::Kills => self.of_health_events(&nodes, true),
+            FigureSymptom::Unready => self.of_health_events(&nodes, false),
+            FigureSymptom::FailedCalls => match figure.counted_by {
+                Some(CountedBy::Guard(guard)) => self.of_refusals(&nodes, guard),
+                _ => self.of_calls_from(&nodes, Failed::Calls),
+            },
+            FigureSymptom::FailedWork => {
+                let workers = run.scenario.routes.workers(self.explainer.service(*nodes.first()?)?).iter();
+                let workers: Vec<_> = workers.flat_map(|&it| run.reach.replicas(it)).chain(&nodes).copied().collect();
+                self.of_calls_from(&workers, Failed::CallsOfWorkers)
+            }
+            FigureSymptom::LostWrites | FigureSymptom::StaleReads => None,
+        }
+    }
+
+    fn of_requests(&self, callers: CallerFilter, symptom: Symptom) -> Option<Chain> {
+        match callers.named {
+            Some(Named::Service(_)) => self.of_calls_to(callers.loaded(), symptom),
+            _ => self.of_callers(callers, symptom).map(Chain::from),
+        }
+    }
+
+    /// Explains the operations that were open during the longest outage.
+    fn longest_outage(&self, callers: CallerFilter, is_of_writes: bool) -> Option<Chain> {
+        let run = self.explainer.run;
+        let mut operations = self.explainer.operations(|it| {
+            callers.contains(run.scenario, &run.recording, it) && !(is_of_writes && it.request.is_read())
+        });
+        let (from, to) = outages::longest_among(run, operations.iter().map(|&(operation, _)| operation))?;
+        operations.retain(|(it, _)| it.intended < to && from < it.completed);
+
+        // Clients with a long timeout see an outage as late answers.
+        let half = Span::from_nanos(to.since(from).as_nanos() / 2);
+        Some(Chain::from(FailureCause::OutageBegan(from)).then(self.of_operations(&operations, Symptom::Late(half))?))
+    }
+
+    /// Explains the operations that still failed, or were still held up, when the time for the recovery was over.
+    fn late_recovery(&self, callers: CallerFilter, bound: Span) -> Option<Chain> {
+        let run = self.explainer.run;
+        let healed = outages::end_of_faults(run)?;
+        let deadline = (healed + bound).min(Time::ZERO + (run.scenario.duration - outages::LAST_STRETCH));
+        let operations = self.explainer.operations(|it| {
+            callers.contains(run.scenario, &run.recording, it)
+                && it.completed > deadline
+                && (it.intended <= healed || !it.outcome.is_answered())
+        });
+
+        let account = self.of_operations(&operations, Symptom::Late(bound))?;
+        Some(Chain::from(FailureCause::NotRecoveredAt(deadline)).then(account))
+    }
+
+    fn of_longest_wait(&self, subject: Option<Named>) -> Option<Chain> {
+        let explainer = self.explainer;
+        let strain = self.load.strain(&Expectation::Waited { at_most: Span::ZERO }, subject)?;
+        let place = self.load.place_of(&strain)?;
+
+        let service = explainer.service(place.0)?;
+        match explainer.run.scenario.routes.workers(service) {
+            [] => Some(self.of_wait(place).causes),
+            workers => self.oldest_message(&explainer.backlog(service, workers)),
+        }
+    }
+
+    fn of_health_events(&self, replicas: &[NodeId], is_of_kills: bool) -> Option<Chain> {
+        let events = self.explainer.health_of(*replicas.first()?)?.events.iter();
+        let events: Vec<_> = events.filter(|event| !is_of_kills || event.restart.is_some()).collect();
+        self.of_probes(&events).map(Chain::from)
+    }
+}

@@ -1,0 +1,96 @@
+//! What the holders of a lock did while other requests waited for it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{NodeId, SpanKind, SpanOutcome};
+use partita_kernel::{Gather, Time};
+
+use super::diagnosis::Diagnosis;
+use super::explainer::Explainer;
+use super::faults::Whereabouts;
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::nodes::{Impairment, Moment, NodeCause};
+use crate::explain::facts::time::Timed;
+
+impl Diagnosis<'_, '_> {
+    /// Finds what became of the requests that held the locks for which these nodes waited.
+    pub(crate) fn lock_holders(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Chain> {
+        let explainer = self.explainer;
+        let spans = explainer.trees.all();
+        let from = places.iter().map(|&(_, (from, _))| from).min()?;
+        let to = places.iter().map(|&(_, (_, to))| to).max()?;
+        let grants = explainer.grants_before_waits(nodes, (from, to));
+
+        let holders = grants.iter().filter_map(|&grant| Some((&spans[grant], &spans[spans[grant].parent()?])));
+        let killed: Vec<_> = holders.filter(|(_, request)| request.outcome == SpanOutcome::Crashed).collect();
+        if killed.len() * 2 > grants.len() {
+            let (grant, request) = killed[0];
+            let faults = explainer.killers(grant.node, (grant.end, request.end)).unwrap_or_default();
+            return Some(
+                NodeCause::HolderKilled { holder: explainer.node_name(grant.node), granted: grant.end, faults }
+                    .into(),
+            );
+        }
+
+        let grants: BTreeSet<_> = grants.into_iter().gather();
+        let locks: BTreeSet<_> = grants.iter().filter_map(|&grant| explainer.trees.summary(grant).key).gather();
+        let objects: BTreeSet<_> = grants.iter().filter_map(|&grant| explainer.request_of(grant).key()).gather();
+        let is_shared = locks.len() == 1 && objects.len() > 1;
+
+        let time =
+            self.time_of(grants.into_iter().flat_map(|grant| explainer.steps_under_lock(grant)), Timed::LockHolders)?;
+        Some(time.then(is_shared.then(|| NodeCause::SharedLock(explainer.owner(nodes[0]), objects.len()))))
+    }
+
+    /// Finds why the node that acquired a lock in this span still held it when the lock was granted again.
+    pub(crate) fn long_hold(&self, acquire: usize, (granted, regranted): (Time, Time)) -> Option<Chain> {
+        let explainer = self.explainer;
+        let span = &explainer.trees.all()[acquire];
+        let hindrance = explainer.hindrance(span.node, None, (granted, regranted));
+        if let Some(stop) = hindrance.filter(|it| it.impairment != Impairment::Degraded) {
+            return Some(stop.at(Moment::UnderLock).into());
+        }
+
+        let shares = explainer.time_shares(span.parent().into_iter(), |it| granted < it.to && it.from < regranted);
+        self.largest_share(&shares, Timed::LockHolder(explainer.node_name(span.node))).map(Chain::from)
+    }
+}
+
+impl Explainer<'_> {
+    /// Returns what a request did from the call that got a lock up to the call that released it.
+    fn steps_under_lock(&self, grant: usize) -> impl Iterator<Item = usize> {
+        let spans = self.trees.all();
+        let is_release = move |step: usize| {
+            (spans[step].kind, self.service(spans[step].peer)) == (SpanKind::Call, self.service(spans[grant].peer))
+                && self.trees.summary(step).key == self.trees.summary(grant).key
+        };
+        let steps = spans[grant].parent().into_iter().flat_map(|request| self.trees.children(request));
+        steps.filter(move |&step| step > grant).take_while(move |&step| !is_release(step))
+    }
+
+    /// For each request for a lock that was denied to one of these nodes in an interval, returns the call that had last got that lock.
+    fn grants_before_waits(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Vec<usize> {
+        let spans = self.trees.all();
+        let lock_of = |call: usize| Some((self.service(spans[call].peer)?, self.trees.summary(call).key?));
+        let is_answer =
+            |&call: &usize| (spans[call].kind, spans[call].outcome) == (SpanKind::Call, SpanOutcome::Done);
+        let (mut grants, mut denials, mut holders) = (BTreeMap::new(), Vec::new(), BTreeSet::new());
+        let mut last_denial = BTreeMap::new();
+        for (index, span) in spans.iter().enumerate() {
+            let Some(request) = span.parent() else { continue };
+            if span.kind == SpanKind::LockWait && nodes.contains(&span.node) && span.start <= to && from <= span.end {
+                denials.extend(last_denial.get(&request).map(|&lock| (lock, span.start)));
+            }
+            let Some(lock) = Some(index).filter(is_answer).and_then(lock_of) else { continue };
+            if self.trees.summary(index).is_denied {
+                last_denial.insert(request, lock);
+            } else if holders.insert((request, lock)) {
+                // A request's later calls for the same lock release it.
+                grants.insert((lock, span.end), index);
+            }
+        }
+        let last_grant =
+            |(lock, at)| grants.range((lock, Time::ZERO)..=(lock, at)).next_back().map(|(_, &call)| call);
+        denials.into_iter().filter_map(last_grant).collect()
+    }
+}

@@ -1,0 +1,247 @@
+//! Why a message of a queue or topic took long.
+
+use std::collections::BTreeSet;
+
+use partita_host::{ReplyTo, SpanKind, SpanOutcome};
+use partita_kernel::{Gather, Span, Time};
+
+use super::backlog::{Backlog, Message};
+use super::diagnosis::Diagnosis;
+use crate::explain::facts::chain::Chain;
+use crate::explain::facts::load::Rate;
+use crate::explain::facts::messages::{MessageCause, SilenceLimit};
+use crate::explain::facts::nodes::Moment;
+use crate::explain::facts::requests::{Attempt, Failed};
+use crate::explain::facts::time::Timed;
+
+/// The smallest number of messages from which a rate is computed.
+const FEWEST: usize = 10;
+
+/// The first part of a stall, in which a fault has to be active to explain it.
+const ONSET: Span = Span::from_millis(200);
+
+impl Diagnosis<'_, '_> {
+    /// Explains the lag of the group to which a service belongs.
+    pub(crate) fn of_group_lag(&self, service: usize) -> Option<Chain> {
+        let scenario = self.explainer.run.scenario;
+        let group @ (source, _) = scenario.subscription(service)?;
+        let members: Vec<_> =
+            (0..scenario.services.len()).filter(|&it| scenario.subscription(it) == Some(group)).collect();
+        let backlog = self.explainer.backlog(source, &members);
+
+        // A processed message counts for the lag until its offset is committed.
+        let unprocessed = backlog.most_unfinished();
+        if self.load.largest_lag(members[0]).is_some_and(|lag| unprocessed > 0 && unprocessed * 2 < lag) {
+            return Some(MessageCause::Uncommitted(unprocessed).into());
+        }
+        self.oldest_message(&backlog)
+    }
+
+    /// Explains the message that took longest in the phase.
+    pub(crate) fn oldest_message(&self, backlog: &Backlog<'_>) -> Option<Chain> {
+        let oldest = backlog.oldest(&self.load.window())?;
+        let reason = self.slow_message(backlog, oldest).or_else(|| self.slow_partition(backlog, oldest))?;
+
+        let message = &backlog.messages[oldest];
+        let took = (!message.deliveries.is_empty()).then(|| message.age());
+        Some(Chain::from(MessageCause::Slowest { arrived: message.arrived, took }).then(reason))
+    }
+
+    /// Explains the message that a queue or topic accepted in this serve span, on its way to a store or to any worker.
+    pub(crate) fn message_at(&self, serve: usize, store: Option<usize>) -> Option<Chain> {
+        let explainer = self.explainer;
+        let routes = &explainer.run.scenario.routes;
+        let source = explainer.service(explainer.trees.all()[serve].node)?;
+        let mut workers = [routes.workers(source), routes.followers(source)].concat();
+        workers.retain(|&worker| store.is_none_or(|store| routes.behind(worker).contains(&store)));
+
+        let backlog = explainer.backlog(source, &workers);
+        self.slow_message(&backlog, backlog.messages.iter().position(|message| message.serve == serve)?)
+    }
+
+    /// Explains the first notice that never came from one of these queues, or else their oldest message.
+    pub(crate) fn missed_notice(&self, queues: &[usize]) -> Option<Chain> {
+        let explainer = self.explainer;
+        let spans = explainer.trees.all();
+        let simulation = &explainer.run.simulation;
+
+        let notified: BTreeSet<ReplyTo> = simulation.notices().iter().map(|notice| notice.to).gather();
+        let mut answers = simulation.early_answers().iter().filter(|it| {
+            self.load.counts(it.made) && explainer.service(it.callee).is_some_and(|queue| queues.contains(&queue))
+        });
+        let Some(missed) = answers.clone().find(|answer| !notified.contains(&answer.to)) else {
+            let queue = explainer.service(answers.next()?.callee)?;
+            return self.oldest_message(&explainer.backlog(queue, explainer.run.scenario.routes.workers(queue)));
+        };
+
+        let mut calls =
+            (0..spans.len()).filter(|&it| (spans[it].kind, spans[it].peer) == (SpanKind::Call, missed.callee));
+        let call = calls.find(|&it| spans[it].start >= missed.made && explainer.trees.summary(it).is_change)?;
+        let serve = explainer.trees.children(call).next()?;
+
+        let reason = match explainer.trees.children(serve).rfind(|&it| spans[it].kind == SpanKind::Delivery) {
+            None => self
+                .killed_after(missed.callee, (spans[serve].end, Time::MAX))
+                .or_else(|| self.message_at(serve, None))?,
+            Some(done) if spans[done].outcome == SpanOutcome::Done => {
+                let at = spans[done].end;
+                Chain::from(MessageCause::NoticeLost(at)).then(self.hindered(
+                    missed.to.client,
+                    Some(missed.callee),
+                    (at, at),
+                )?)
+            }
+            Some(failed) => self.of_attempt(Attempt::Last, explainer.failure_of(failed)?),
+        };
+        Some(Chain::from(MessageCause::FirstWithoutNotice(missed.made)).then(reason))
+    }
+
+    /// Finds why a message took long: its own deliveries, stopped workers, the failures of other messages, or too little capacity.
+    pub(crate) fn slow_message(&self, backlog: &Backlog<'_>, place: usize) -> Option<Chain> {
+        let spans = self.explainer.trees.all();
+        let message = &backlog.messages[place];
+        let arrived = message.arrived;
+        let delivered = message.deliveries.first().map_or(message.ended, |&first| spans[first].start);
+        if !message.deliveries.is_empty() && message.ended.since(delivered).times(2) >= message.age() {
+            return self.slow_deliveries(backlog, message);
+        }
+
+        if let Some(stop) = self.stopped_worker(backlog, message, (arrived, delivered)) {
+            return Some(stop);
+        }
+        if let Some(sent) = message.sent_in_vain.filter(|&sent| delivered.since(sent).times(2) >= message.age()) {
+            let lost = MessageCause::DeliveryLost(sent, SilenceLimit::VisibilityTimeout);
+            return Some(Chain::from(lost).then(self.stopped_worker(backlog, message, (sent, sent))));
+        }
+
+        // A time without deliveries may outlast the fault with which it began.
+        let meanwhile = self.deliveries_during(backlog, (arrived, delivered));
+        let resumed = meanwhile.iter().map(|&it| spans[it].start).min().unwrap_or(delivered);
+        if resumed.since(arrived).times(2) > delivered.since(arrived)
+            && let Some(stop) = self.stopped_worker(backlog, message, (arrived, resumed.min(arrived + ONSET)))
+        {
+            let limit = Some(self.silence_limit(backlog)).filter(|&it| it == SilenceLimit::SessionTimeout);
+            return Some(stop.then(MessageCause::Stall(resumed.since(arrived), limit)));
+        }
+
+        if meanwhile.iter().filter(|&&it| spans[it].has_failed()).count() * 2 > meanwhile.len()
+            && let Some(failures) = self.of_failed_spans(&meanwhile, Failed::OtherDeliveries)
+        {
+            return Some(failures);
+        }
+        self.growing_backlog(backlog, place)
+    }
+
+    /// Explains a message that spent most of its time after its first delivery.
+    fn slow_deliveries(&self, backlog: &Backlog<'_>, message: &Message) -> Option<Chain> {
+        let deliveries = &message.deliveries;
+        if let Some(failures) = self.of_failed_spans(deliveries, Failed::Deliveries) {
+            return Some(failures.then(self.late_redelivery(backlog, message)));
+        }
+
+        let mut causes = Chain::default();
+        if let [first, second, ..] = deliveries[..] {
+            causes =
+                causes.then(MessageCause::Deliveries(deliveries.len())).then(self.expired_timeout(first, second));
+            causes = causes.then(self.late_redelivery(backlog, message));
+        }
+
+        let spans = self.explainer.trees.all();
+        let worked = deliveries.iter().fold(Span::ZERO, |sum, &it| sum + spans[it].end.since(spans[it].start));
+        if worked.times(2) >= message.age() {
+            causes = causes.then(self.time_of_deliveries(deliveries));
+        }
+        causes.non_empty()
+    }
+
+    /// Compares the rates of arrivals and completions before a message, if the backlog grew.
+    fn growing_backlog(&self, backlog: &Backlog<'_>, place: usize) -> Option<Chain> {
+        let message = &backlog.messages[place];
+        let build_up = backlog.build_up(place);
+        let interval = (build_up[0].arrived, message.arrived);
+        let length = interval.1.since(interval.0);
+
+        let deliveries = self.deliveries_during(backlog, interval);
+        let done = deliveries.iter().filter(|&&it| self.explainer.trees.all()[it].outcome == SpanOutcome::Done);
+        let arriving = Rate::of(build_up.len(), length);
+        let finished = Rate::of(done.count(), length);
+        if build_up.len() < FEWEST || length.is_zero() || arriving <= finished {
+            return None;
+        }
+
+        let member = backlog.member.map(|member| self.explainer.node_name(member));
+        let reason = self.stopped_worker(backlog, message, interval).or_else(|| self.time_of_deliveries(&deliveries));
+        let growth = Chain::from(MessageCause::Growth { length, arriving, finished, member });
+        Some(growth.then(self.surge(build_up.iter().map(|message| message.serve))).then(reason))
+    }
+
+    /// Explains a message of a topic by its own consumer, whose partitions the other members do not help with.
+    fn slow_partition(&self, backlog: &Backlog<'_>, place: usize) -> Option<Chain> {
+        let spans = self.explainer.trees.all();
+        let message = &backlog.messages[place];
+        let limit = Some(self.silence_limit(backlog)).filter(|&it| it == SilenceLimit::SessionTimeout)?;
+        let delivery = &spans[*message.deliveries.first()?];
+        if let Some(stop) = self.stopped_worker(backlog, message, (message.arrived, message.arrived + ONSET)) {
+            return Some(stop.then(MessageCause::LateFirstDelivery(delivery.start.since(message.arrived), limit)));
+        }
+
+        let delivered = backlog.messages.iter().filter(|it| !it.deliveries.is_empty());
+        let own: Vec<_> =
+            delivered.clone().filter(|it| spans[it.deliveries[0]].node == delivery.node).cloned().collect();
+        let delivered = delivered.count();
+        let members: usize = backlog.workers.iter().map(|&it| self.explainer.run.reach.replicas(it).len()).sum();
+        // A hot member has at least one and a half times its fair share.
+        if own.len() * members * 2 < delivered * 3 {
+            return None;
+        }
+
+        let share =
+            MessageCause::HotPartition(self.explainer.node_name(delivery.node), (own.len() * 100 / delivered) as u64);
+        let place = own.iter().position(|it| it.serve == message.serve)?;
+        let own = Backlog { messages: own, workers: backlog.workers, member: Some(delivery.node) };
+        Some(Chain::from(share).then(self.slow_message(&own, place)))
+    }
+
+    fn silence_limit(&self, backlog: &Backlog<'_>) -> SilenceLimit {
+        let is_group = backlog.workers.iter().any(|&it| self.explainer.run.scenario.subscription(it).is_some());
+        if is_group { SilenceLimit::SessionTimeout } else { SilenceLimit::VisibilityTimeout }
+    }
+
+    /// Explains the time from the crash of a worker to the next delivery of its message, if that is most of the message's age.
+    fn late_redelivery(&self, backlog: &Backlog<'_>, message: &Message) -> Option<Chain> {
+        let spans = self.explainer.trees.all();
+        let pairs = message.deliveries.windows(2).map(|pair| (&spans[pair[0]], &spans[pair[1]]));
+        let (lost, next) = pairs.max_by_key(|(lost, next)| next.start.since(lost.end))?;
+        let gap = Some(next.start.since(lost.end)).filter(|gap| gap.times(2) >= message.age())?;
+
+        let kill = match lost.outcome {
+            SpanOutcome::Crashed => None,
+            SpanOutcome::Done => {
+                let faults = self.explainer.killers(lost.node, (lost.end, next.start))?;
+                Some(MessageCause::KilledBeforeAcknowledgement(self.explainer.node_name(lost.node), faults))
+            }
+            _ => return None,
+        };
+        Some(Chain::from(kill).then(MessageCause::LateRedelivery(gap, self.silence_limit(backlog))))
+    }
+
+    /// Finds a fault that stopped a worker or the source of a message for most of an interval.
+    fn stopped_worker(&self, backlog: &Backlog<'_>, message: &Message, interval: (Time, Time)) -> Option<Chain> {
+        let explainer = self.explainer;
+        let source = explainer.trees.all()[message.serve].node;
+        let workers = backlog.workers.iter().flat_map(|&worker| explainer.run.reach.replicas(worker)).copied();
+        let mut hindrances =
+            workers.chain([source]).filter_map(|node| explainer.hindrance(node, Some(source), interval));
+        hindrances.find(|it| it.impairment.is_stop()).map(|stop| stop.at(Moment::Same).into())
+    }
+
+    fn deliveries_during(&self, backlog: &Backlog<'_>, (from, to): (Time, Time)) -> Vec<usize> {
+        backlog.deliveries().filter(|&it| (from..=to).contains(&self.explainer.trees.all()[it].start)).collect()
+    }
+
+    fn time_of_deliveries(&self, deliveries: &[usize]) -> Option<Chain> {
+        let shares = self.explainer.time_shares(deliveries.iter().copied(), |_| true);
+        let mean = Span::from_nanos(shares.total().checked_div(deliveries.len() as u128)? as u64);
+        self.largest_share(&shares, Timed::Deliveries { mean }).map(Chain::from)
+    }
+}

@@ -1,0 +1,67 @@
+//! Why a message of a queue or topic took long, or was delivered again.
+
+use partita_kernel::{Span, Time};
+
+use super::load::Rate;
+use super::names::{Faults, NodeName, Owner};
+
+#[derive(Clone, Debug)]
+pub(crate) enum MessageCause {
+    /// `took` is `None` if the message was never delivered.
+    Slowest {
+        arrived: Time,
+        took: Option<Span>,
+    },
+    FirstWithoutNotice(Time),
+    /// The work was done at this time, and its only notice did not arrive.
+    NoticeLost(Time),
+    Deliveries(usize),
+    /// The queue sent a delivery at this time, and no worker got it.
+    DeliveryLost(Time, SilenceLimit),
+    /// The rates while the backlog grew, of all workers or of one member of a group.
+    Growth {
+        length: Span,
+        arriving: Rate,
+        finished: Rate,
+        member: Option<NodeName>,
+    },
+    LateFirstDelivery(Span, SilenceLimit),
+    LateRedelivery(Span, SilenceLimit),
+    /// No worker took a message for this time.
+    Stall(Span, Option<SilenceLimit>),
+    /// One member of a group got this percentage of the messages.
+    HotPartition(NodeName, u64),
+    KilledBeforeAcknowledgement(NodeName, Faults),
+    /// Faults destroyed the message in this replica of a queue, before it could be delivered again.
+    Destroyed(NodeName, Faults),
+    /// Of the messages in a lag, at most this many were unprocessed. The others waited for a commit.
+    Uncommitted(u64),
+    VisibilityExpired {
+        queue: Owner,
+        took: Span,
+        timeout: Span,
+    },
+    MaxPollExpired {
+        member: NodeName,
+        took: Span,
+        timeout: Span,
+    },
+    /// This queue had two writes of one key in delivery at once.
+    Reordered(Owner),
+    /// The events that delayed a consumer, each with its count.
+    ConsumerEvents(Owner, Vec<(ConsumerEvent, u64)>),
+}
+
+/// The setting that says how long a source waits for a silent worker.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum SilenceLimit {
+    SessionTimeout,
+    VisibilityTimeout,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum ConsumerEvent {
+    Rebalance,
+    SlowBatch,
+    RefusedCommit,
+}

@@ -1,0 +1,333 @@
+//! The settings that each cause names. The search for remedies tries them first, and prefers them to other changes.
+
+use partita_host::{CallLoss, SpanKind, SpanOutcome};
+
+use super::chain::{Cause, Chain, Origin};
+use super::load::{LoadCause, MissReason, RepeatKind, ScalingDecision, SenderName};
+use super::messages::{ConsumerEvent, MessageCause, SilenceLimit};
+use super::names::Owner;
+use super::nodes::NodeCause;
+use super::reads::{ReadCause, SourceRole};
+use super::requests::{Failure, FailureCause, FailureMode, ReplicaNeed};
+use super::time::{Activity, Condition, TimeCause, TimeUse};
+use super::writes::{Obstacle, WriteCause, WriteFate, WriteLoss};
+
+/// A setting, a guard or a group of settings that bears on a cause.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub struct NamedSetting {
+    /// The name of the field or of the guard in a scenario file.
+    pub name: String,
+    /// The service or client that has the setting; `None` for any.
+    pub owner: Option<String>,
+    /// The service that is called, if the setting belongs to a call.
+    pub callee: Option<String>,
+    /// Whether the setting's value is the cause. Otherwise the setting is a usual defence against the cause.
+    pub is_cause: bool,
+}
+
+/// Returns the settings of all causes in a chain.
+pub(crate) fn named_settings(causes: &Chain) -> Vec<NamedSetting> {
+    let mut settings = Settings::default();
+    settings.chain(causes);
+    settings.0
+}
+
+/// Where a setting is written.
+#[derive(Clone, Copy)]
+enum Place<'a> {
+    Of(&'a str),
+    CallsTo(&'a str),
+    Anywhere,
+}
+
+use Place::{Anywhere, CallsTo, Of};
+
+#[derive(Default)]
+struct Settings(Vec<NamedSetting>);
+
+impl Settings {
+    fn add(&mut self, place: Place<'_>, names: &[&str], is_cause: bool) {
+        self.0.extend(names.iter().map(|&name| NamedSetting {
+            name: name.to_owned(),
+            owner: if let Of(owner) = place { Some(owner.to_owned()) } else { None },
+            callee: if let CallsTo(callee) = place { Some(callee.to_owned()) } else { None },
+            is_cause,
+        }));
+    }
+
+    fn cause(&mut self, place: Place<'_>, names: &[&str]) {
+        self.add(place, names, true);
+    }
+
+    fn defence(&mut self, place: Place<'_>, names: &[&str]) {
+        self.add(place, names, false);
+    }
+
+    fn chain(&mut self, causes: &Chain) {
+        for cause in &causes.0 {
+            match cause {
+                Cause::Failure(cause) => self.of_failure_cause(cause),
+                Cause::Time(cause) => self.of_time(cause),
+                Cause::Load(cause) => self.of_load(cause),
+                Cause::Message(cause) => self.of_message(cause),
+                Cause::Node(cause) => self.of_node(cause),
+                Cause::Read(cause) => self.of_read(cause),
+                Cause::Write(cause) => self.of_write(cause),
+                Cause::Requests(causes)
+                | Cause::Lesser(causes)
+                | Cause::Check(_, causes)
+                | Cause::Origin(Origin::Store { causes, .. }) => self.chain(causes),
+                Cause::LostWrite { loss, behind, .. } => {
+                    loss.iter().for_each(|loss| self.of_loss(loss));
+                    self.chain(behind);
+                }
+                Cause::ClockOrder(_) => self.cause(Anywhere, &["versions"]),
+                Cause::Origin(Origin::InFrontOf { resent: Some(resent), .. }) => self.of_duplicates(&resent.store),
+                Cause::Origin(_) | Cause::FirstElection(..) => {}
+            }
+        }
+    }
+
+    fn of_failure_cause(&mut self, cause: &FailureCause) {
+        match cause {
+            FailureCause::Largest { failure, .. }
+            | FailureCause::Further(failure)
+            | FailureCause::Attempt(_, failure) => self.of_failure(failure),
+            FailureCause::ShortTimeout { caller, .. } => self.cause(Of(&caller.0), &["timeout"]),
+            FailureCause::BreakerStayedOpen { caller, .. } => self.cause(Of(&caller.0), &["open_for"]),
+            FailureCause::PoolsHeldConnections { node, .. } => self.cause(CallsTo(&node.group.owner.0), &["pool"]),
+            FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
+            FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
+            FailureCause::Probes(probes) if probes.timeout.is_some() => {
+                self.cause(Of(&probes.service.0), &["timeout"])
+            }
+            FailureCause::Leaderless(group, _) => self.of_election(&group.owner),
+            FailureCause::SlowVotes { service, .. } => self.cause(Of(&service.0), &["election_timeout"]),
+            _ => {}
+        }
+    }
+
+    fn of_failure(&mut self, Failure { nodes, mode, .. }: &Failure) {
+        let service = &nodes.group().owner.0;
+        match mode {
+            FailureMode::Lost(CallLoss::NoConnection, _) => self.defence(Of(service), &["max_connections"]),
+            FailureMode::Lost(CallLoss::Lost | CallLoss::Corrupted, _) => {
+                self.defence(CallsTo(service), &["retry", "attempts", "attempt_timeout"])
+            }
+            FailureMode::Lost(..) | FailureMode::Died(_) => {
+                self.cause(Of(service), &["drain"]);
+                self.defence(CallsTo(service), &["outlier_detection", "retry", "attempts", "attempt_timeout"]);
+                self.defence(Of(service), &["readiness", "placement", "replicas"]);
+            }
+            FailureMode::TooFewReplicas(shortage) => {
+                self.cause(Of(service), &["placement"]);
+                self.defence(
+                    Of(service),
+                    match shortage.need {
+                        ReplicaNeed::Confirmation => &["replicas", "wait_for"],
+                        ReplicaNeed::Majority | ReplicaNeed::Copies => &["replicas", "r", "w", "sloppy"],
+                    },
+                );
+            }
+            FailureMode::NoFixedPrimary(..) => self.cause(Of(service), &["failover"]),
+            FailureMode::NoLeader(_) | FailureMode::NoLeaderAgain => self.of_election(&nodes.group().owner),
+            FailureMode::NoReadyReplica(_) | FailureMode::KilledByProbe => {
+                self.cause(Of(service), &["wait_for_ready"])
+            }
+            FailureMode::RejectedAtEntry { guard, .. } | FailureMode::RefusedByGuard(guard) => {
+                self.defence(Of(service), &[guard])
+            }
+            FailureMode::TimedOut { activity, condition, .. } => self.of_activity(activity, condition.as_ref()),
+            FailureMode::Ended { outcome, .. } => match outcome {
+                SpanOutcome::LockHeld => self.defence(Of(service), &["max_wait"]),
+                SpanOutcome::LockLost => self.cause(Anywhere, &["lease", "renew_every"]),
+                SpanOutcome::Compensated => self.cause(CallsTo(service), &["undo"]),
+                SpanOutcome::NotUnderstood => self.cause(Of(service), &["understands"]),
+                SpanOutcome::Overloaded => self.defence(Of(service), &["capacity"]),
+                _ => self.defence(CallsTo(service), &["retry", "outlier_detection"]),
+            },
+        }
+    }
+
+    fn of_election(&mut self, service: &Owner) {
+        self.defence(Of(&service.0), &["election_timeout", "pre_vote", "check_quorum", "failover"]);
+    }
+
+    fn of_time(&mut self, cause: &TimeCause) {
+        match cause {
+            TimeCause::LateAnswers { shares, .. } | TimeCause::BatchItems(shares) => {
+                self.of_activity(&shares.0[0].1, None)
+            }
+            TimeCause::LargestPart(activity, condition) => self.of_activity(activity, Some(condition)),
+            TimeCause::LargestShare { activity, condition, .. } | TimeCause::LongestWait(activity, condition) => {
+                self.of_activity(activity, condition.as_ref())
+            }
+            TimeCause::Halted(_) => {}
+        }
+    }
+
+    fn of_activity(&mut self, activity: &Activity, condition: Option<&Condition>) {
+        let service = &activity.nodes.group().owner.0;
+        match (activity.used, activity.guard.as_deref()) {
+            (TimeUse::LostCall, _) => self.cause(CallsTo(service), &["timeout", "attempt_timeout"]),
+            (TimeUse::Within(SpanKind::GuardWait), Some("connection_pool")) => self.cause(Of(service), &["pool"]),
+            (TimeUse::Within(SpanKind::GuardWait), Some(guard)) => self.defence(Of(service), &[guard]),
+            (TimeUse::Within(SpanKind::EntryWait), _) => self.defence(Of(service), &["max_concurrent"]),
+            (TimeUse::Within(SpanKind::Backoff), _) => self.cause(Of(service), &["backoff"]),
+            (TimeUse::Within(SpanKind::CoreWait), _) => self.defence(CallsTo(service), &["by"]),
+            _ => {}
+        }
+
+        if let Some(Condition::FaultActive(..)) = condition {
+            self.defence(CallsTo(service), &["timeout", "circuit_breaker", "bulkhead", "by"]);
+        }
+    }
+
+    fn of_load(&mut self, cause: &LoadCause) {
+        match cause {
+            LoadCause::Demand(load) => {
+                self.defence(Of(&load.service.0), &["replicas", "cores"]);
+                for (_, sender) in &load.senders {
+                    self.of_sender(sender);
+                }
+            }
+            LoadCause::LargestSender { sender, .. } => self.of_sender(sender),
+            LoadCause::Repeats(shares) => self.of_repeats(shares[0].1, &shares[0].2),
+            LoadCause::Scaling(service, ScalingDecision::AtMaximum(_)) => self.cause(Of(&service.0), &["max"]),
+            LoadCause::Scaling(service, _) => self.cause(Of(&service.0), &["target", "min"]),
+            LoadCause::Stampede { cache, .. } => {
+                self.cause(Of(&cache.0), &["coalesce", "leases"])
+            }
+            LoadCause::Misses { shares, .. } => match shares[0].1 {
+                MissReason::Expired => self.defence(Anywhere, &["ttl"]),
+                MissReason::Evicted | MissReason::Dropped => self.defence(Anywhere, &["capacity"]),
+                _ => {}
+            },
+            _ => {}
+        }
+    }
+
+    fn of_sender(&mut self, sender: &SenderName) {
+        if let SenderName::Repeats(kind, owner) = sender {
+            self.of_repeats(*kind, owner);
+        }
+    }
+
+    fn of_repeats(&mut self, kind: RepeatKind, owner: &Owner) {
+        match kind {
+            RepeatKind::Retry => {
+                self.cause(Of(&owner.0), &["budget"]);
+                self.defence(Of(&owner.0), &["attempts", "circuit_breaker", "throttle"]);
+            }
+            RepeatKind::Hedge => self.cause(Of(&owner.0), &["hedge"]),
+            RepeatKind::Redelivery => self.defence(Anywhere, &["visibility_timeout"]),
+            RepeatKind::Redirect | RepeatKind::Failover => {}
+        }
+    }
+
+    fn of_message(&mut self, cause: &MessageCause) {
+        match cause {
+            MessageCause::DeliveryLost(_, limit)
+            | MessageCause::LateFirstDelivery(_, limit)
+            | MessageCause::LateRedelivery(_, limit)
+            | MessageCause::Stall(_, Some(limit)) => match limit {
+                SilenceLimit::SessionTimeout => self.cause(Anywhere, &["session_timeout"]),
+                SilenceLimit::VisibilityTimeout => self.cause(Anywhere, &["visibility_timeout"]),
+            },
+            MessageCause::Growth { .. } => self.defence(Anywhere, &["at_once", "replicas", "partitions"]),
+            MessageCause::HotPartition(..) => self.defence(Anywhere, &["partitions"]),
+            MessageCause::Uncommitted(_) => self.cause(Anywhere, &["commit_every"]),
+            MessageCause::VisibilityExpired { queue, .. } => {
+                self.cause(Of(&queue.0), &["visibility_timeout"]);
+                self.cause(Anywhere, &["heartbeat"]);
+            }
+            MessageCause::MaxPollExpired { member, .. } => {
+                self.cause(Of(&member.group.owner.0), &["max_poll", "batch"])
+            }
+            MessageCause::ConsumerEvents(service, counts)
+                if counts.iter().any(|(event, _)| matches!(event, ConsumerEvent::SlowBatch)) =>
+            {
+                self.cause(Of(&service.0), &["max_poll", "batch"]);
+            }
+            MessageCause::Reordered(queue) => self.cause(Of(&queue.0), &["order"]),
+            MessageCause::Destroyed(queue, _) => self.cause(Of(&queue.group.owner.0), &["durable", "replicas"]),
+            _ => {}
+        }
+    }
+
+    fn of_node(&mut self, cause: &NodeCause) {
+        match cause {
+            NodeCause::WaitsForPeers { node, .. } => {
+                self.defence(Of(&node.group.owner.0), &["wait_for", "r", "w", "replicas"])
+            }
+            NodeCause::FellBackToAsync(primary) => self.cause(Of(&primary.group.owner.0), &["else_after"]),
+            NodeCause::LeaseExpired(_) => self.cause(Anywhere, &["renew_every", "lease"]),
+            NodeCause::HolderKilled { .. } => self.cause(Anywhere, &["lease"]),
+            NodeCause::SharedLock(service, _) => self.cause(Of(&service.0), &["key"]),
+            NodeCause::RemovedSafeguards(service, _) => self.cause(Of(&service.0), &["without"]),
+            _ => {}
+        }
+    }
+
+    fn of_read(&mut self, cause: &ReadCause) {
+        match cause {
+            ReadCause::Source(node, role) => {
+                let service = &node.group.owner.0;
+                match role {
+                    SourceRole::Cache => self.defence(Of(service), &["ttl"]),
+                    SourceRole::DeposedLeader { .. } => self.cause(Of(service), &["reads", "fence"]),
+                    SourceRole::NewLeader { .. } => self.cause(Of(service), &["wait_for"]),
+                    SourceRole::Follower(_) => self.cause(Anywhere, &["reads"]),
+                    SourceRole::Unwritten | SourceRole::Writer | SourceRole::PeerOf(_) => {}
+                }
+            }
+            ReadCause::Refilled { .. } => self.cause(Anywhere, &["leases"]),
+            ReadCause::DisjointQuorums { service, .. } => self.cause(Of(&service.0), &["r", "w"]),
+            _ => {}
+        }
+    }
+
+    fn of_write(&mut self, cause: &WriteCause) {
+        match cause {
+            WriteCause::KilledAfterAcknowledgement { node, .. } => {
+                self.cause(Of(&node.group.owner.0), &["durable", "replicas", "writes"])
+            }
+            WriteCause::Unsynced(store) => self.cause(Of(&store.0), &["sync"]),
+            WriteCause::Late(_, obstacle) => self.of_obstacle(obstacle),
+            WriteCause::KeyForgotten(service, _) => self.cause(Of(&service.0), &["deduplicate", "deduplicate_for"]),
+            WriteCause::Doubled(duplication) => self.of_duplicates(&duplication.store),
+            WriteCause::Fate(store, WriteFate::Kept(_)) => self.defence(CallsTo(&store.0), &["undo"]),
+            _ => {}
+        }
+    }
+
+    fn of_duplicates(&mut self, store: &str) {
+        self.cause(Of(store), &["deduplicate"]);
+        self.defence(Anywhere, &["deduplicate_for", "remember_for", "resend_writes"]);
+    }
+
+    fn of_loss(&mut self, loss: &WriteLoss) {
+        match loss {
+            WriteLoss::Discarded(_) => self.cause(Anywhere, &["wait_for", "fence"]),
+            WriteLoss::Overwritten(_) => {
+                self.cause(Anywhere, &["fencing"]);
+                self.defence(Anywhere, &["renew_every", "lease"]);
+            }
+            WriteLoss::Overtaken { .. } => self.cause(Anywhere, &["order"]),
+            WriteLoss::Undelivered(_, obstacles) => obstacles.iter().for_each(|obstacle| self.of_obstacle(obstacle)),
+            WriteLoss::Compensated { .. } | WriteLoss::BlankReplicas => {}
+        }
+    }
+
+    fn of_obstacle(&mut self, obstacle: &Obstacle) {
+        match obstacle {
+            Obstacle::DeadLetters { queue, .. } => self.cause(Of(queue), &["max_receives"]),
+            Obstacle::DeadLetterMove { .. } => self.cause(Anywhere, &["max_receives"]),
+            Obstacle::EarlyCommit { consumer } => self.cause(Of(consumer), &["acknowledge"]),
+            Obstacle::Skipped { consumer, .. } => self.cause(Of(consumer), &["on_failure"]),
+            Obstacle::Expired { source, .. } => self.cause(Of(source), &["keep_for"]),
+            Obstacle::NotPassedOn { .. } | Obstacle::NoConsumer { .. } | Obstacle::ShortSettle => {}
+        }
+    }
+}

@@ -1,0 +1,86 @@
+//! The sentences on the messages of queues and topics.
+
+use partita_check::finding::{Text, text};
+
+use super::names::{counted_rate, percent, rounded, rounded_instant};
+use crate::explain::facts::messages::{ConsumerEvent, MessageCause, SilenceLimit};
+
+pub(super) fn sentences(cause: &MessageCause) -> Text {
+    match cause {
+        MessageCause::Slowest { arrived, took } => {
+            let fate = took.map_or("was never delivered".into(), |took| text!("took {}", rounded(took)));
+            text!("The slowest message arrived at {}, and {}.", rounded_instant(*arrived), fate)
+        }
+        MessageCause::FirstWithoutNotice(at) => {
+            text!("The first request without a notice was made at {}.", rounded_instant(*at))
+        }
+        MessageCause::NoticeLost(at) => text!("Its work was done at {}, and a notice is sent only once.", at),
+        MessageCause::Deliveries(count) => text!("It was delivered {} times.", count),
+        MessageCause::DeliveryLost(at, limit) => {
+            text!("A delivery that the queue sent at {} reached no worker{}.", rounded_instant(*at), rule(*limit))
+        }
+        MessageCause::Growth { length, arriving, finished, member } => text!(
+            "For {} before that, {} arrived per second{} finished {}.",
+            rounded(*length),
+            counted_rate(*arriving, "message"),
+            member.as_ref().map_or(", and the workers".into(), |member| text!(" for {}, and it", member)),
+            finished
+        ),
+        MessageCause::LateFirstDelivery(wait, limit) => {
+            text!("It was first delivered {} later{}.", rounded(*wait), rule(*limit))
+        }
+        MessageCause::LateRedelivery(wait, limit) => {
+            text!("The next delivery came {} later{}.", rounded(*wait), rule(*limit))
+        }
+        MessageCause::Stall(length, limit) => {
+            text!("No worker took a message for the next {}{}.", rounded(*length), limit.map(rule))
+        }
+        MessageCause::HotPartition(member, share) => text!(
+            "{} got {} of the messages, because one member alone reads each partition.",
+            member,
+            percent(*share)
+        ),
+        MessageCause::KilledBeforeAcknowledgement(worker, faults) => {
+            text!("{} had processed it, and was killed by {} before that was acknowledged.", worker, faults)
+        }
+        MessageCause::Destroyed(queue, faults) => {
+            text!("{} would have delivered it again, but lost it when it was killed by {}.", queue, faults)
+        }
+        MessageCause::Uncommitted(most) => text!(
+            "At most {} of them had not been processed yet. A processed message counts until its offset is committed (`commit_every`).",
+            most
+        ),
+        MessageCause::VisibilityExpired { took, timeout, .. } => {
+            text!("The first delivery took {}, and the `visibility_timeout` is {}.", rounded(*took), timeout)
+        }
+        MessageCause::MaxPollExpired { member, took, timeout } => text!(
+            "{} left its group, because a batch took longer than the `max_poll` of {}. This message took {}.",
+            member,
+            timeout,
+            rounded(*took)
+        ),
+        MessageCause::Reordered(queue) => text!(
+            "{} delivered the later one before the earlier one was finished: it does not keep the `order` of a key.",
+            queue
+        ),
+        MessageCause::ConsumerEvents(service, counts) => {
+            let events = counts.iter().map(|&(event, count)| Text::count(count, noun(event)));
+            text!("In the whole run, {} had {}.", service, Text::list(events, counts.len()))
+        }
+    }
+}
+
+const fn rule(limit: SilenceLimit) -> &'static str {
+    match limit {
+        SilenceLimit::SessionTimeout => "; a group waits for a silent member until its `session_timeout`",
+        SilenceLimit::VisibilityTimeout => "; a queue waits for a silent worker until its `visibility_timeout`",
+    }
+}
+
+const fn noun(event: ConsumerEvent) -> &'static str {
+    match event {
+        ConsumerEvent::Rebalance => "rebalance",
+        ConsumerEvent::SlowBatch => "`max_poll` timeout",
+        ConsumerEvent::RefusedCommit => "refused commit",
+    }
+}
