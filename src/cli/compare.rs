@@ -7,14 +7,14 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 
-use crate::report::{Caveats, Onlooker, Side, changed_beside, page, side_by_side_document};
+use crate::report::{Caveats, Onlooker, Side, add_price, changed_beside, page, side_by_side_document};
 use crate::scenario::{Registry, RunOptions};
 
 use super::destinations::Destination;
 use super::ending::{INTERRUPTED, interrupted};
 use super::many;
 use super::output::{CommandError, Output, OutputFormat};
-use super::paired::{Compared, PairedOptions, paired};
+use super::paired::{Compared, PairedOptions, paired, print_price};
 use super::progress::{how_far, watched};
 use super::writing;
 
@@ -48,6 +48,9 @@ pub(super) struct CompareArguments {
     /// Prints all figures that differ, not only the main ones.
     #[arg(long, conflicts_with = "seeds")]
     details: bool,
+    /// Also says what is worse in the second scenario, as `why` does. Repeats the runs with all checks of data.
+    #[arg(long, conflicts_with_all = ["varied", "grid"])]
+    price: bool,
     /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
@@ -71,7 +74,7 @@ pub(super) fn compare(
 impl CompareArguments {
     pub(super) fn compared(&self) -> Compared<'_> {
         let Self { one, other, changes, changes_b, .. } = self;
-        Compared { names: [one, other.as_ref().unwrap_or(one)], changes, changes_b }
+        Compared { names: [one, other.as_ref().unwrap_or(one)], changes, changes_b, wants_price: self.price }
     }
 }
 
@@ -85,7 +88,7 @@ pub(super) fn both(
 ) -> Result<u8, CommandError> {
     let [one, other] = compared.scenarios(registry)?;
     report.map_or(Ok(()), |path| Destination::report("--report", path).check())?;
-    let Compared { names, changes, changes_b } = compared;
+    let Compared { names, changes, changes_b, .. } = compared;
     let seed = seed.unwrap_or(one.seed);
     if seed != other.seed {
         output.hint(&format!("both run with seed {seed}; {} on its own would use seed {}", names[1], other.seed));
@@ -105,18 +108,29 @@ pub(super) fn both(
         let name = iter::once(names[1]).chain(changes_b.iter().map(String::as_str)).collect::<Vec<_>>().join(" ");
         output.written(writing::write(path, page(&[sides[0], Side { name: &name, ..sides[1] }]).as_bytes()));
     }
+
+    let price = compared.price(registry, seed..=seed, 1)?;
     match format {
-        OutputFormat::Json => output.say(&format!("{:#}\n", side_by_side_document(sides))),
+        OutputFormat::Json => {
+            let mut document = side_by_side_document(sides);
+            price.iter().for_each(|price| add_price(&mut document, price));
+            output.say(&format!("{document:#}\n"));
+        }
         OutputFormat::Human => {
             let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
             let onlooker =
                 Onlooker { program: &output.program, width: output.width, colour: output.colour, options: &options };
             let text = changed_beside(sides, changes_b, details, &onlooker);
             output.say_in_colour(&text);
+            print_price(price.as_ref(), output);
         }
     }
     for (letter, run) in ["A", "B"].into_iter().zip(&runs) {
         Caveats::of(run).omissions().iter().for_each(|warning| output.hint(&format!("warning: {letter}: {warning}")));
     }
-    Ok(runs[0].verdict.and(runs[1].verdict).exit_code())
+    Ok(if interrupted().load(Ordering::Relaxed) {
+        INTERRUPTED
+    } else {
+        runs[0].verdict.and(runs[1].verdict).exit_code()
+    })
 }

@@ -72,6 +72,13 @@ pub(super) fn already_read(path: &Path) -> Option<Rc<[u8]>> {
     INPUTS.with_borrow(|inputs| inputs.get(path).cloned().flatten())
 }
 
+/// Returns a scenario that the command has read from a pipe such as `<(…)`, which no later command can read again.
+pub(super) fn consumed_pipe() -> Option<PathBuf> {
+    INPUTS.with_borrow(|inputs| {
+        inputs.iter().find(|(path, bytes)| bytes.is_some() && !path.is_file()).map(|(path, _)| path.clone())
+    })
+}
+
 pub(super) fn unreadable(reason: String) -> CommandError {
     CommandError::usage(format!("error: {reason}"))
 }

@@ -1,18 +1,22 @@
 //! `partita compare --seeds`: two scenarios under the same seeds, at one point or at each point of a grid.
 
 use std::collections::BTreeSet;
-use std::ops::{ControlFlow, Range};
+use std::ops::{ControlFlow, Range, RangeInclusive};
 use std::path::PathBuf;
+use std::sync::atomic::Ordering;
 
 use clap::Args;
 use serde_json::{Map, Value, json};
 
 use crate::check::{by_number, counted};
+use crate::explore::remedies::{Price, price_of};
 use crate::explore::{Detail, Failure, Paired, Row, Shard, Sweep};
-use crate::report::{Pair, Runs, paired_changed, paired_document, paired_table, point_name, results};
+use crate::report::{
+    Pair, Runs, add_price, paired_changed, paired_document, paired_table, point_name, price_words, results, wrap,
+};
 use crate::scenario::{Registry, Scenario};
 
-use super::ending::INTERRUPTED;
+use super::ending::{INTERRUPTED, interrupted};
 use super::files;
 use super::files::ChangedFile;
 use super::grid;
@@ -29,6 +33,7 @@ pub(super) struct Compared<'a> {
     pub(super) changes: &'a [String],
     /// The overrides for the second scenario only.
     pub(super) changes_b: &'a [String],
+    pub(super) wants_price: bool,
 }
 
 impl Compared<'_> {
@@ -41,6 +46,29 @@ impl Compared<'_> {
     pub(super) fn scenarios(&self, registry: &Registry) -> Result<[Scenario; 2], CommandError> {
         let read = |side: usize| files::scenario(registry, self.names[side], &self.changes_of(side));
         Ok([read(0)?, read(1)?])
+    }
+
+    /// Returns the price of the second scenario, if it was asked for and the command is not interrupted.
+    pub(super) fn price(
+        &self,
+        registry: &Registry,
+        seeds: RangeInclusive<u64>,
+        jobs: usize,
+    ) -> Result<Option<Price>, CommandError> {
+        if !self.wants_price {
+            return Ok(None);
+        }
+        let scenarios = self.scenarios(registry)?;
+        let jobs = scenarios.iter().map(Scenario::runs_at_once).fold(jobs, usize::min);
+        Ok(price_of(scenarios, seeds, jobs, interrupted()))
+    }
+}
+
+pub(super) fn print_price(price: Option<&Price>, output: &mut Output<'_>) {
+    if let Some(price) = price {
+        let mut text = "\n".to_owned();
+        wrap(&mut text, &format!("price: {}", price_words(price)), "", output.width);
+        output.say(&text);
     }
 }
 
@@ -118,9 +146,11 @@ pub(super) fn paired(
         let (seeds, have) = (counted(per_point, "seed"), by_number(done, "has", "have"));
         output.hint(&format!("interrupted: {done} of {seeds} {have} run under both"));
     }
-    let Compared { names, changes, changes_b } = compared;
+    let Compared { names, changes, changes_b, .. } = compared;
     let pair = Pair { program: &output.program.clone(), names, changes, confidence: effort.confidence };
     let mut document = document(pair, changes_b, &points);
+    let price = compared.price(registry, seeds.start..=seeds.end - 1, effort.jobs())?;
+    price.iter().for_each(|price| add_price(&mut document, price));
     if ended.is_interrupted {
         document["interrupted"] = true.into();
     }
@@ -137,11 +167,14 @@ pub(super) fn paired(
     };
     match format {
         OutputFormat::Json => output.say(&document),
-        OutputFormat::Human => output.say(&points.iter().map(story).collect::<Vec<_>>().join("\n")),
+        OutputFormat::Human => {
+            output.say(&points.iter().map(story).collect::<Vec<_>>().join("\n"));
+            print_price(price.as_ref(), output);
+        }
     }
     many::warn_of_omissions(rows.values(), origin, output);
     warnings(&bases, &rows, per_point).iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
-    Ok(if ended.is_interrupted { INTERRUPTED } else { many::exit_code(&rows) })
+    Ok(if interrupted().load(Ordering::Relaxed) { INTERRUPTED } else { many::exit_code(&rows) })
 }
 
 /// The automatic checks that fail if a run ends early.

@@ -92,7 +92,7 @@ pub(super) fn run(
 ) -> Result<u8, CommandError> {
     if let Some(beside) = &arguments.beside {
         let RunArguments { chosen: Chosen { scenario, seed, changes }, format, report, details, .. } = arguments;
-        let compared = Compared { names: [scenario, beside], changes, changes_b: &[] };
+        let compared = Compared { names: [scenario, beside], changes, changes_b: &[], wants_price: false };
         return compare::both(registry, compared, *seed, (*format, *details, report.as_deref()), output);
     }
     let (scenario, seed) = arguments.chosen.read(registry)?;

@@ -13,6 +13,7 @@ use crate::scenario::{Document, Registry, RunOptions};
 
 use super::ending::{INTERRUPTED, wait_at_next_interrupt};
 use super::files::{self, Chosen};
+use super::inputs;
 use super::many::Jobs;
 use super::output::{CommandError, Output, OutputFormat};
 use super::progress::{how_far, watched, watched_search};
@@ -22,9 +23,10 @@ const STEPS: f64 = 1_000.0;
 
 /// Explains a refuted run, and searches for changes under which its hypothesis holds.
 ///
-/// Tries other settings of the services, their guards and the clients' retries, and never changes the load, the faults or the
-/// hypothesis. A remedy has to hold under all seeds that fail without it, and is printed with its price and with a command that
-/// tests it. Exit code: that of the run, so 0 holds, 1 refuted, 3 inconclusive; 130 if interrupted, with the results so far.
+/// Tries the settings that the cause names, and then other settings of services, guards, probes, retries, the placement in zones and
+/// the policy of a rollout. It never changes the load, the hypothesis or what a fault breaks. Each change is tested under fresh seeds,
+/// longer faults and all checks of data, and is printed with its price. One that does harm is a trade-off, and follows the remedies.
+/// Exit code: that of the run, so 0 holds, 1 refuted, 3 inconclusive; 130 if interrupted, with the results so far.
 #[derive(Args)]
 pub(super) struct WhyArguments {
     #[command(flatten)]
@@ -64,7 +66,7 @@ pub(super) fn why(
     wait_at_next_interrupt();
     let is_human = arguments.format == OutputFormat::Human;
     if is_human {
-        output.say_in_colour(&why_head(&run, &needed, &audience));
+        output.say_in_colour(&why_head(&run, &audience));
     }
     let found = run.verdict.class().map(|_| {
         let budget = SearchBudget { runs: arguments.runs, events: arguments.events };
@@ -82,8 +84,14 @@ pub(super) fn why(
     });
     match &found {
         _ if !is_human => output.say(&format!("{:#}\n", why_document(&run, &needed, found.as_ref(), &audience))),
-        Some(found) => output.say_in_colour(&why_remedies(found, &audience)),
+        Some(found) => output.say_in_colour(&why_remedies(&run, &needed, found, &audience)),
         None => {}
+    }
+    if let Some(pipe) = inputs::consumed_pipe() {
+        output.hint(&format!(
+            "note: {} in these commands was a pipe: save the scenario, and name its file",
+            pipe.display()
+        ));
     }
     Ok(if found.is_some_and(|found| found.end.is_none()) { INTERRUPTED } else { run.verdict.exit_code() })
 }

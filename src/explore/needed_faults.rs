@@ -249,7 +249,7 @@ impl Target {
             // Another panic hides whether the original one would have happened.
             Some(check) if self.is_early_end && check.anomaly != self.check.anomaly => RepeatOutcome::Inconclusive,
             Some(check) if check.verdict == self.check.verdict => RepeatOutcome::Refuted,
-Some(&Check { verdict: Verdict::Refuted(class), .. }) => RepeatOutcome::OtherClass(class),
+            Some(&Check { verdict: Verdict::Refuted(class), .. }) => RepeatOutcome::OtherClass(class),
             Some(check) if check.verdict == Verdict::Holds && is_complete => RepeatOutcome::Holds,
             None if self.is_early_end && is_complete => RepeatOutcome::Holds,
             _ => RepeatOutcome::Inconclusive,

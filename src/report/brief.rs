@@ -146,7 +146,7 @@ fn bottleneck(run: &Run, width: usize) -> Option<Part> {
     Some(Part { forms: vec![text, String::new()], spare: 1, weight: 1 })
 }
 
-fn note_lines(run: &Run, width: usize) -> Part {
+pub(super) fn note_lines(run: &Run, width: usize) -> Part {
     let notes: Vec<_> =
         run.notes.iter().filter(|note| Some(note.as_str()) != run.details().latency_note.as_deref()).collect();
     let shown = |most: usize| {

@@ -26,9 +26,10 @@ mod nondeterminism;
 mod page;
 mod paired;
 mod plot;
+#[cfg(any(feature = "cli", feature = "playground"))]
+mod price;
 mod prose;
 mod protocol_steps;
-#[cfg(any(feature = "cli", feature = "playground"))]
 mod remedies;
 mod screen;
 mod served;
@@ -74,6 +75,7 @@ pub use paired::{Pair, paired_document, paired_story};
 #[cfg(feature = "cli")]
 pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, plots_with_faults};
 pub use plot::{Plotted, plots};
+pub(crate) use price::{add_price, price_words};
 #[cfg(feature = "playground")]
 pub(crate) use remedies::remedies_document;
 pub use shrunk::{failed_story, shrunk_story};

@@ -70,9 +70,8 @@ fn statement(run: &Run, group: &[&NeededFaults], subject: &str) -> String {
     let findings = match (&smallest.faults[..], smallest.with_one_less, alternative, with_only_others) {
         ([], ..) => {
             // The same verdict may come from much less harm.
-            let finding = result.finding_without_faults.as_ref().filter(|it| {
-                group.len() == 1 && it.measured.is_some()
-            });
+            let finding =
+                result.finding_without_faults.as_ref().filter(|it| group.len() == 1 && it.measured.is_some());
             let value = finding.map(|it| format!(": {}", Printer::short(it).observed())).unwrap_or_default();
             format!("{subject} is also refuted without {}{value}.", rest(run, others, &[]))
         }

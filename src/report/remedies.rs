@@ -1,20 +1,19 @@
 //! The result of a search for remedies, in words and as JSON.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Value, json};
 
 use crate::check::finding::{Finding, Text};
-use crate::check::{Figure, Phase, counted};
+use crate::check::{Concern, Phase, counted};
 use crate::explore::remedies::{
-    Action, Change, Cost, ENOUGH_SEEDS, Edit, Miss, NearMiss, Remedies, Remedy, SearchEnd,
+    Action, Change, ENOUGH_SEEDS, Edit, Harm, LongerRun, Miss, NearMiss, Remedies, Remedy, SearchEnd, Validation,
 };
+use crate::scenario::Guarantee;
 
-use super::figures::{self, label};
 use super::findings::Printer;
-use super::prose::in_prose;
+use super::price::{add_price, guarantee_words};
 use super::values::integer;
-
-/// The number of figures in the price of a row. JSON has all of them.
-const COSTS: usize = 4;
 
 /// Describes one or two changes, such as `db: failover.fence false -> true`.
 pub(super) fn changes_words(changes: &[Change]) -> String {
@@ -35,7 +34,7 @@ fn plain(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
-fn action_words(Change { setting, action, .. }: &Change) -> String {
+fn action_words(Change { setting, action, replaces, .. }: &Change) -> String {
     // Omit the name of the list of guards, but name the probe or the compensation that contains it.
     let within = setting.rsplit_once('.').map_or_else(String::new, |(outer, _)| format!(" in {outer}"));
     match action {
@@ -44,7 +43,11 @@ fn action_words(Change { setting, action, .. }: &Change) -> String {
         Action::Set { from: None, to: Some(to) } => format!("set {setting} to {}", plain(to)),
         Action::Set { to: None, .. } => format!("remove {setting}"),
         Action::Restore(safeguard) => format!("restore the safeguard {safeguard}"),
-        Action::Add(guards) => format!("add {}{within}", Text::list(guards.iter().map(guard_words), usize::MAX)),
+        Action::Add(guards) => {
+            let replaced = replaces.as_ref().map(|setting| format!(" in place of `{setting}`")).unwrap_or_default();
+            format!("add {}{within}{replaced}", Text::list(guards.iter().map(guard_words), usize::MAX))
+        }
+        Action::DropCalls(services) => format!("remove the call to {}{within}", Text::list(services, usize::MAX)),
         Action::Remove(guard) => format!("remove {guard}{within}"),
         Action::Swap { outer, inner } => format!("move {inner} outside {outer}{within}"),
     }
@@ -62,36 +65,73 @@ fn guard_words(guard: &Value) -> String {
     }
 }
 
-fn cost_words(Cost { before, after, .. }: &Cost) -> String {
-    let name = if before.name == "degraded" { "degraded_answers" } else { before.name };
-    format!("{} {} -> {}", label(&Figure { name, ..before.clone() }), in_prose(before.quantity), in_prose(*after))
-}
-
-/// Describes the price of a remedy.
-pub(super) fn price_words(remedy: &Remedy) -> String {
-    let mut costs: Vec<_> = remedy.price.iter().take(COSTS).map(cost_words).collect();
-    costs.extend(remedy.price.len().checked_sub(COSTS + 1).map(|more| counted(more + 1, "more figure")));
-    let has_more_replicas = |cost: &Cost| cost.before.name == "replicas";
-    if remedy.is_capacity() && !remedy.price.iter().any(has_more_replicas) {
-        costs.insert(0, "more capacity".to_owned());
+/// Returns the name of a harm in JSON, and its description.
+const fn harm_names(harm: Harm) -> (&'static str, &'static str) {
+    match harm {
+        Harm::DamagesData => ("damages_data", "damages data"),
+        Harm::LeavesWorkUndone => ("leaves_work_undone", "leaves work undone"),
+        Harm::WithdrawsAcknowledgement => ("withdraws_acknowledgement", "no longer acknowledges messages on receipt"),
+        Harm::SacrificesClient => ("sacrifices_client", "answers fewer requests"),
+        Harm::GivesUpPromise => ("gives_up_promise", "gives up"),
+        Harm::OutlastsFault => ("outlasts_fault", "only outlasts the fault"),
+        Harm::PassesByChance => ("passes_by_chance", "fails under other seeds"),
+        Harm::DegradesAnswers => ("degrades_answers", "degrades answers"),
     }
-    if costs.is_empty() { "none measured".to_owned() } else { costs.join("; ") }
 }
 
-/// Says under which seeds a remedy holds.
+/// Lists the harms of a trade-off. It is empty for a remedy.
+pub(super) fn harm_words(Remedy { harms, price, .. }: &Remedy) -> String {
+    let mut promises = price.guarantees.iter().filter(|(_, it)| *it != Guarantee::EarlyAcknowledgement);
+    let damage =
+        price.costs.iter().filter(|cost| cost.concern == Concern::Data).map(|it| it.before.name.replace('_', " "));
+    let damage = Text::list(damage.collect::<BTreeSet<_>>(), usize::MAX);
+
+    let words = harms.iter().map(|&harm| match (harm, harm_names(harm).1) {
+        (Harm::GivesUpPromise, verb) => {
+            format!("{verb} {}", Text::list(promises.by_ref().map(|(_, it)| guarantee_words(*it)), usize::MAX))
+        }
+        (Harm::DamagesData, _) if !damage.is_empty() => format!("causes {damage}"),
+        (Harm::DamagesData, _) => {
+            format!("breaks {}", Text::list(price.checks.iter().map(|it| format!("`{}`", it.check)), 2))
+        }
+        (_, words) => words.to_owned(),
+    });
+    words.collect::<Vec<_>>().join("; ")
+}
+
+/// Says under which seeds and faults a change holds, and where its limits are.
 pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
-    let seeds = match remedy.only_seed {
+    let Validation { seeds, failing_seeds, longer } = &remedy.validation;
+    let mut chosen = match remedy.only_seed {
         Some(seed) => format!("holds with seed {seed}, but the search ended before it had run the others"),
         None => format!("holds in {} of {}", remedy.holding, counted(found.seed_count(), "seed")),
     };
-    let seeds = match Text::list(remedy.missed.iter().map(|id| format!("\"{id}\"")), usize::MAX) {
-        faults if faults.is_empty() => seeds,
-        faults => format!("{seeds}, if {faults} may have no effect (`may_miss`)"),
-    };
-    if remedy.relies_on_timing {
-        format!("{seeds}, by timing alone: a longer run, fault or delay may defeat it")
-    } else {
-        seeds
+    if !remedy.missed.is_empty() {
+        let faults = Text::list(remedy.missed.iter().map(|id| format!("\"{id}\"")), usize::MAX);
+        chosen = format!("{chosen}, if {faults} may have no effect (`may_miss`)");
+    }
+
+    let mut parts = vec![chosen];
+    let fresh = counted(*seeds, "fresh seed");
+    match failing_seeds.first() {
+        Some(first) => parts.push(format!("fails in {} of {fresh}, first in seed {first}", failing_seeds.len())),
+        None if *seeds > 0 => parts.push(format!("survives {fresh}")),
+        None => {}
+    }
+
+    parts.extend(longer.as_ref().map(longer_words));
+    if remedy.relies_on_timing && !remedy.validation.fails_longer_faults() {
+        parts.push("works by timing alone".to_owned());
+    }
+    parts.extend(remedy.adds_capacity.then(|| "needs more capacity".to_owned()));
+    parts.join("; ")
+}
+
+fn longer_words(LongerRun { faults, holds, .. }: &LongerRun) -> String {
+    let verb = if *holds { "holds" } else { "fails" };
+    match &faults.lengths[..] {
+        [(name, length)] => format!("{verb} if \"{name}\" lasts {} instead of {length}", length.times(faults.factor)),
+        _ => format!("{verb} if the faults last {} times as long", faults.factor),
     }
 }
 
@@ -116,8 +156,9 @@ pub(super) fn misses_words(near: &NearMiss) -> String {
     format!("with seed {}: {}", near.seed, near.misses.iter().map(describe).collect::<Vec<_>>().join("; "))
 }
 
-/// Says how often the unchanged scenario fails, and how often it does with the needed faults muted.
-pub(super) fn seeds_words(found: &Remedies) -> String {
+/// Says how often the unchanged scenario fails, and how often it does with the needed faults muted. If `are_named`, an
+/// earlier sentence has named those faults.
+pub(super) fn seeds_words(found: &Remedies, are_named: bool) -> String {
     let (seeds, failing) = (counted(found.seed_count(), "seed"), found.failing);
     let Some(control) = &found.control else { return format!("It is refuted in {failing} of {seeds}.") };
     let faults = Text::list(control.faults.iter().map(|id| format!("\"{id}\"")), usize::MAX);
@@ -127,6 +168,11 @@ pub(super) fn seeds_words(found: &Remedies) -> String {
         0 => String::new(),
         count => format!(" ({count} inconclusive)"),
     };
+    if are_named {
+        return format!(
+            "It is refuted in {failing} of {seeds}, and in {without} without the needed faults{undecided}."
+        );
+    }
     format!("It is refuted in {failing} of {seeds} with {faults}, and in {without} without {them}{undecided}.")
 }
 
@@ -138,7 +184,11 @@ pub(super) fn closing_words(found: &Remedies) -> Vec<String> {
             "A remedy is confirmed only if at least {ENOUGH_SEEDS} seeds fail without it: any change can hide a rare failure by chance."
         ));
     }
-    let verdict = if found.remedies.is_empty() { "No remedy was found. " } else { "" };
+    let verdict = match found.remedies.first() {
+        None => "No remedy was found. ",
+        Some(best) if !best.harms.is_empty() => "Only trade-offs were found. ",
+        Some(_) => "",
+    };
     let end = match found.end {
         Some(SearchEnd::Found) => "",
         Some(SearchEnd::Complete) => "; there are no more candidates",
@@ -148,8 +198,10 @@ pub(super) fn closing_words(found: &Remedies) -> Vec<String> {
     };
     let (tried, runs) = (counted(found.tried, "change"), counted(found.runs, "run"));
     sentences.push(format!("{verdict}The search tried {tried} in {runs}{end}."));
-    if !found.pinned.is_empty() {
-        let services = Text::list(found.pinned.iter().map(|name| format!("\"{name}\"")), usize::MAX);
+
+    let pinned = found.pinned.iter().filter(|(_, could_help)| *could_help);
+    let services = Text::list(pinned.map(|(name, _)| format!("\"{name}\"")), usize::MAX);
+    if found.remedies.is_empty() && !services.is_empty() {
         sentences.push(format!(
             "It did not add replicas to {services}: new ones would escape the faults or links that name single replicas."
         ));
@@ -161,28 +213,36 @@ fn edits_document(edits: &[Edit]) -> Vec<Value> {
     edits.iter().map(|Edit { pointer, value }| json!({ "pointer": pointer, "value": value })).collect()
 }
 
+fn remedy_document(found: &Remedies, remedy: &Remedy) -> Value {
+    let Validation { seeds, failing_seeds, longer } = &remedy.validation;
+    let longer = longer.as_ref().map(|LongerRun { faults, seed, holds }| {
+        json!({ "factor": faults.factor, "edits": edits_document(&faults.edits), "seed": integer(*seed), "holds": holds })
+    });
+    let undone = [Harm::LeavesWorkUndone, Harm::DegradesAnswers, Harm::SacrificesClient];
+    let loses_work =
+        remedy.price.costs.iter().any(|it| ["lost_writes", "optional_calls_failed"].contains(&it.before.name));
+
+    let mut document = json!({
+        "change": changes_words(&remedy.changes),
+        "edits": edits_document(&remedy.edits),
+        "confirmed": remedy.is_confirmed,
+        "seeds": if remedy.only_seed.is_some() { 1 } else { found.seed_count() },
+        "holding": remedy.holding,
+        "adds_capacity": remedy.adds_capacity,
+        "relies_on_timing": remedy.relies_on_timing,
+        "leaves_work_undone": loses_work || remedy.harms.iter().any(|harm| undone.contains(harm)),
+        "harms": remedy.harms.iter().map(|&harm| harm_names(harm).0).collect::<Vec<_>>(),
+        "fresh_seeds": { "count": seeds, "failing": failing_seeds.iter().copied().map(integer).collect::<Vec<_>>() },
+        "longer_faults": longer,
+        "evidence_words": evidence_words(found, remedy),
+        "harm_words": harm_words(remedy),
+    });
+    add_price(&mut document, &remedy.price);
+    document
+}
+
 /// Returns the result as JSON. Each row has its values, and the sentences that the text report has for it.
 pub(crate) fn remedies_document(found: &Remedies) -> Value {
-    let cost = |Cost { before, after, .. }: &Cost| {
-        let mut cost = figures::heading(before);
-        (cost["before"], cost["after"]) = (figures::value(before.quantity), figures::value(*after));
-        cost
-    };
-    let remedy = |remedy: &Remedy| {
-        json!({
-            "change": changes_words(&remedy.changes),
-            "edits": edits_document(&remedy.edits),
-            "confirmed": remedy.is_confirmed,
-            "seeds": if remedy.only_seed.is_some() { 1 } else { found.seed_count() },
-            "holding": remedy.holding,
-            "adds_capacity": remedy.is_capacity(),
-            "relies_on_timing": remedy.relies_on_timing,
-            "leaves_work_undone": remedy.price.iter().any(|cost| cost.is_undone_work),
-            "price": remedy.price.iter().map(cost).collect::<Vec<_>>(),
-            "evidence_words": evidence_words(found, remedy),
-            "price_words": price_words(remedy),
-        })
-    };
     let miss = |Miss { before, after }: &Miss| {
         let observed = |finding: &Finding| Printer::full(finding).observed();
         json!({
@@ -208,9 +268,9 @@ pub(crate) fn remedies_document(found: &Remedies) -> Value {
     json!({
         "seeds": { "first": integer(*found.seeds.start()), "count": found.seed_count(), "failing": found.failing },
         "muted": control,
-        "remedies": found.remedies.iter().map(remedy).collect::<Vec<_>>(),
+        "remedies": found.remedies.iter().map(|remedy| remedy_document(found, remedy)).collect::<Vec<_>>(),
         "closest": found.closest.iter().map(near_miss).collect::<Vec<_>>(),
-        "replicas_kept": found.pinned,
+        "replicas_kept": found.pinned.iter().map(|(service, _)| service).collect::<Vec<_>>(),
         "tried": found.tried,
         "runs": found.runs,
         "events": integer(found.events),
@@ -221,7 +281,7 @@ pub(crate) fn remedies_document(found: &Remedies) -> Value {
             Some(SearchEnd::OutOfEvents) => "events",
             None => "stopped",
         },
-        "seeds_words": seeds_words(found),
+        "seeds_words": seeds_words(found, false),
         "closing_words": closing_words(found).join(" "),
     })
 }

@@ -5,16 +5,17 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::check::Verdict;
-use crate::explore::needed_faults::NeededFaults;
+use crate::explore::needed_faults::{NeededFaults, RepeatOutcome};
 use crate::explore::remedies::{Edit, Remedies, Remedy};
 use crate::scenario::Run;
 
 use super::audience::{Audience, shell_word, typed, verdict, wrap};
-use super::brief::failure_lines;
+use super::brief::{failure_lines, note_lines};
 use super::json::document;
 use super::needed::needed_sentences;
+use super::price::price_words;
 use super::remedies::{
-    changes_words, closing_words, evidence_words, misses_words, price_words, remedies_document, seeds_words,
+    changes_words, closing_words, evidence_words, harm_words, misses_words, remedies_document, seeds_words,
 };
 use super::visible::Paint;
 
@@ -30,12 +31,17 @@ fn command(audience: &Audience<'_>, found: &Remedies, edits: &[Edit], seed: Opti
     }
 }
 
+fn priced_command(audience: &Audience<'_>, found: &Remedies, remedy: &Remedy) -> String {
+    format!("{} --price", command(audience, found, &remedy.edits, remedy.only_seed))
+}
+
 /// Returns the part of the report that is known before the search for remedies.
-pub(crate) fn why_head(run: &Run, needed: &[NeededFaults], audience: &Audience<'_>) -> String {
+pub(crate) fn why_head(run: &Run, audience: &Audience<'_>) -> String {
     let (paint, width) = (Paint(audience.colour), audience.width);
     let mut text: String =
         failure_lines(run, (width, paint)).into_iter().flat_map(|part| part.forms.into_iter().next()).collect();
-    needed_sentences(run, needed).iter().for_each(|sentence| wrap(&mut text, sentence, "  ", width));
+    text.extend(note_lines(run, width).forms.into_iter().next());
+
     let (headline, seed) = (verdict(run.verdict, paint), run.seed);
     match run.verdict {
         Verdict::Refuted(_) => {}
@@ -51,25 +57,37 @@ pub(crate) fn why_head(run: &Run, needed: &[NeededFaults], audience: &Audience<'
 }
 
 /// Returns the part of the report after the original run: the seeds, and the remedies that were tried.
-pub(crate) fn why_remedies(found: &Remedies, audience: &Audience<'_>) -> String {
+pub(crate) fn why_remedies(run: &Run, needed: &[NeededFaults], found: &Remedies, audience: &Audience<'_>) -> String {
     let (mut text, paint, width) = (String::new(), Paint(audience.colour), audience.width);
-    wrap(&mut text, &seeds_words(found), "  ", width);
+
+    // If all checks hold without one fault, the sentence on the seeds says that for all of them.
+    let is_implied = found.control.as_ref().is_some_and(|control| control.faults.len() == 1)
+        && needed.iter().all(|it| it.with_only_others.is_some_and(|outcome| outcome != RepeatOutcome::Refuted));
+    let sentences = if is_implied { Vec::new() } else { needed_sentences(run, needed) };
+    for sentence in sentences.iter().chain([&seeds_words(found, !is_implied)]) {
+        wrap(&mut text, sentence, "  ", width);
+    }
     if let Some(control) = &found.control {
         let _ = writeln!(text, "    {}", command(audience, found, &control.edits, None));
     }
-    let mut row = |mark: String, change: String, facts: String, command: String| {
+    let mut row = |mark: String, change: String, facts: &[String], command: String| {
         let _ = writeln!(text, "\n{mark}  {}", paint.bold(&change));
-        wrap(&mut text, &facts, "  ", width);
+        facts.iter().for_each(|fact| wrap(&mut text, fact, "  ", width));
         let _ = writeln!(text, "  {command}");
     };
-    for remedy @ Remedy { changes, edits, only_seed, .. } in &found.remedies {
-        let mark = if remedy.is_confirmed { paint.green("remedy") } else { paint.yellow("not confirmed") };
-        let facts = format!("{}; price: {}", evidence_words(found, remedy), price_words(remedy));
-        row(mark, changes_words(changes), facts, command(audience, found, edits, *only_seed));
+    for remedy in &found.remedies {
+        let change = changes_words(&remedy.changes);
+        let (mark, change) = match (remedy.harms.is_empty(), remedy.is_confirmed) {
+            (true, true) => (paint.green("remedy"), change),
+            (true, false) => (paint.yellow("not confirmed"), change),
+            (false, _) => (paint.yellow("trade-off"), format!("{change}  [{}]", harm_words(remedy))),
+        };
+        let facts = [evidence_words(found, remedy), format!("price: {}", price_words(&remedy.price))];
+        row(mark, change, &facts, priced_command(audience, found, remedy));
     }
     for near in &found.closest {
         let command = command(audience, found, &near.edits, Some(near.seed));
-        row(paint.yellow("not enough"), changes_words(&near.changes), misses_words(near), command);
+        row(paint.yellow("not enough"), changes_words(&near.changes), &[misses_words(near)], command);
     }
     text.push('\n');
     wrap(&mut text, &closing_words(found).join(" "), "", width);
@@ -86,7 +104,7 @@ pub(crate) fn why_document(
     let search = found.map(|found| {
         let mut search = remedies_document(found);
         for (place, remedy) in found.remedies.iter().enumerate() {
-            search["remedies"][place]["command"] = command(audience, found, &remedy.edits, remedy.only_seed).into();
+            search["remedies"][place]["command"] = priced_command(audience, found, remedy).into();
         }
         for (place, near) in found.closest.iter().enumerate() {
             search["closest"][place]["command"] = command(audience, found, &near.edits, Some(near.seed)).into();
@@ -100,6 +118,6 @@ pub(crate) fn why_document(
     let [seed, verdict, class, checks] = ["seed", "verdict", "class", "checks"].map(|field| whole[field].take());
     json!({
         "version": 1, "scenario": audience.scenario, "seed": seed, "verdict": verdict, "class": class, "checks": checks,
-        "needed_words": needed_sentences(run, needed), "search": search,
+        "needed_words": needed_sentences(run, needed), "notes": run.notes, "search": search,
     })
 }

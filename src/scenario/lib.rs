@@ -17,12 +17,6 @@ mod run;
 
 pub use reader::input;
 
-#[doc(hidden)]
-pub use explain::{
-    facts::{settings::NamedSetting, signature::CauseSignature},
-    findings::ExplainedFinding,
-    turning_points::{Turn, TurnEvent},
-};
 pub use format::chaos::chaos_page;
 pub use format::distribution::distribution;
 #[doc(hidden)]
@@ -61,6 +55,15 @@ pub use reader::units::{Frequency, duration};
 pub use reader::units::{in_one_unit, per_second};
 pub use run::deploy::RunOptions;
 pub use run::error::RunError;
+#[doc(hidden)]
+pub use {
+    explain::{
+        facts::{settings::NamedSetting, signature::CauseSignature},
+        findings::ExplainedFinding,
+        turning_points::{Turn, TurnEvent},
+    },
+    model::audit::Guarantee,
+};
 
 /// The earlier name of [`TreeValue`].
 #[doc(hidden)]

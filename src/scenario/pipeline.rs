@@ -17,7 +17,7 @@ use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
 use crate::explain::words::time::note_on_slowest;
-use crate::judge::hypothesis::judge;
+use crate::judge::hypothesis::{Judgement, judge};
 use crate::judge::open_questions::OpenQuestions;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
@@ -129,7 +129,7 @@ impl Scenario {
             scenario.is_changed = self.is_changed;
             scenario.skips_epilogue = self.skips_epilogue;
         }
-        Ok(drawn)
+        Ok(drawn.map(|(scenario, words)| (if self.audit_checks > 0 { scenario.audited() } else { scenario }, words)))
     }
 
     /// Starts a run with the values that the seed draws, and passes it to `finish`.
@@ -200,7 +200,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let run = &finished;
     run.measure(&services);
     let explainer = Explainer::new(run, &BTreeSet::new());
-    let (judged, expectations) = judge(run, &services);
+    let Judgement { judged, expectations, audit } = judge(run, &services);
     let explained = judged.into_iter().enumerate().map(|(check, judged)| {
         let own = run.scenario.cleared_faults.get(&check).and_then(|cleared| Explainer::new(run, cleared));
         explain(run, &services, own.as_ref().or(explainer.as_ref()), judged)
@@ -245,6 +245,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         ample_settle,
         findings,
         expectations,
+        audit,
         epilogue_events,
         has_skipped_epilogue,
         spans,

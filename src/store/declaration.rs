@@ -32,6 +32,9 @@ pub struct Declaration {
     traces_writes: bool,
     session_timeout: Span,
     max_poll: Option<Span>,
+    max_age: Option<Span>,
+    write_copies: (u32, u32),
+    keeps_order: bool,
     never_computes: bool,
     discards_writes: bool,
     /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
@@ -485,6 +488,34 @@ impl Declaration {
 
     pub const fn max_poll(&self) -> Option<Span> {
         self.max_poll
+    }
+
+    /// Declares how many replicas have received a write, and how many have synced it, before it is acknowledged.
+    pub(crate) fn with_write_copies(self, received: u32, synced: u32) -> Self {
+        Self { write_copies: (received, synced), ..self }
+    }
+
+    pub const fn write_copies(&self) -> (u32, u32) {
+        self.write_copies
+    }
+
+    /// Declares that a queue delivers the messages of a key one after the other.
+    pub(crate) fn keeping_order(self, keeps_order: bool) -> Self {
+        Self { keeps_order, ..self }
+    }
+
+    pub const fn keeps_order(&self) -> bool {
+        self.keeps_order
+    }
+
+    /// Declares for how long a cache may answer with a value that it has fetched.
+    #[must_use]
+    pub fn with_max_age(self, max_age: Span) -> Self {
+        Self { max_age: Some(max_age), ..self }
+    }
+
+    pub const fn max_age(&self) -> Option<Span> {
+        self.max_age
     }
 
     pub const fn traces_writes(&self) -> bool {

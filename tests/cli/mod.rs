@@ -1,5 +1,6 @@
 //! The command line through the real binary: what it prints where, which code it ends with, which files it writes.
 
+mod advice;
 mod agreement;
 mod answers;
 mod bad_input;

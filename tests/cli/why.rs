@@ -34,7 +34,7 @@ fn outage(hypothesis: Json) -> Json {
         "duration": "2s",
         "services": { "advice": { "handler": { "steps": [] } }, "shop": { "handler": { "steps": [{ "call": "advice" }] } } },
         "clients": { "users": reader("shop", "10/s") },
-        "faults": [{ "id": "down", "crash": { "where": ["advice-0"], "at": "950ms" } }],
+        "faults": [{ "id": "down", "crash": { "where": { "all": { "of": "advice" } }, "at": "950ms" } }],
         "hypothesis": { "always": hypothesis },
     })
 }

@@ -1,4 +1,7 @@
-//! Every row of `partita why` is true when its command is run, and no remedy makes the world kinder.
+//! Every row of `partita why` is true when its command is run, and no remedy makes the world kinder or damages data.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
 
 use partita::scenario::Scenario;
 use serde_json::{Value as Json, json};
@@ -42,7 +45,11 @@ fn rows(list: &Json) -> &[Json] {
 
 /// Returns the parts of a resolved scenario that no remedy may change.
 fn world(mut file: Json) -> Vec<Json> {
-    each_with(&mut file["faults"], "may_miss", &mut |fault| remove(fault, &["may_miss"]));
+    for (part, design) in
+        [("faults", "may_miss"), ("faults", "wait_for_ready"), ("faults", "drain"), ("services", "health")]
+    {
+        each_with(&mut file[part], design, &mut |object| remove(object, &[design]));
+    }
     let mut parts: Vec<_> = ["faults", "nemesis", "swarm", "network", "hypothesis", "duration", "settle", "warm_up"]
         .map(|part| file[part].clone())
         .into();
@@ -71,7 +78,13 @@ fn check_remedy(file: &Json, search: &Json, remedy: &Json) {
     if remedy["confirmed"] == true {
         assert!(mended >= 5 && json!(mended) == search["seeds"]["failing"], "{remedy}");
     }
-    for cost in rows(&remedy["price"]).iter().filter(|cost| cost["name"] == "availability" && verdicts.len() > 1) {
+    if remedy["seeds"] == search["seeds"]["count"] {
+        for field in ["price", "gives_up", "breaks", "price_words"] {
+            assert_eq!(compared[field], remedy[field], "{remedy}");
+        }
+    }
+    let of_clients = rows(&remedy["price"]).iter().filter(|it| it["client"].is_string() && it["phase"] == "always");
+    for cost in of_clients.filter(|cost| cost["name"] == "availability" && verdicts.len() > 1) {
         let column = format!("{}.availability", cost["client"].as_str().expect("a client"));
         let figure = rows(&compared["figures"]).iter().find(|it| it["name"] == *column).expect("it differs");
         for (side, name) in ["before", "after"].into_iter().enumerate() {
@@ -80,14 +93,49 @@ fn check_remedy(file: &Json, search: &Json, remedy: &Json) {
             assert!((printed - measured).abs() < 1e-6, "{cost} against {figure}");
         }
     }
-    let edits: Vec<_> = rows(&remedy["edits"])
-        .iter()
-        .map(|it| (it["pointer"].as_str().expect("a pointer"), it["value"].to_string()))
-        .collect();
-    let document = support::document(file);
-    let changed = document.set_all(edits.iter().map(|(pointer, json)| (*pointer, json.as_str()))).expect("edits");
-    let world_of = |document| world(Scenario::read(document, &harms::registry()).expect("a scenario").resolved);
-    assert_eq!(world_of(&changed), world_of(&document), "{remedy}");
+
+    let changed = edited(file, &remedy["edits"]);
+    assert_eq!(world(read(&changed).resolved), world(read(file).resolved), "{remedy}");
+
+    let first = search["seeds"]["first"].as_u64().expect("a seed");
+    let seeds = first..first + search["seeds"]["count"].as_u64().expect("a count");
+    if remedy["confirmed"] == true && remedy["harms"] == json!([]) {
+        let [before, after] = [file, &changed].map(|file| refuted_checks_of_data(file, seeds.clone()));
+        assert!(after.is_subset(&before), "{before:?} -> {after:?} with {remedy}");
+    }
+
+    let is_refuted = |file: &Json, seed: u64| read(file).measure(seed).expect("a run").verdict.class().is_some();
+    let fresh = (seeds.end..).take(remedy["fresh_seeds"]["count"].as_u64().expect("a count") as usize);
+    assert_eq!(fresh.filter(|&seed| is_refuted(&changed, seed)).collect::<Json>(), remedy["fresh_seeds"]["failing"]);
+    if let Some(holds) = remedy["longer_faults"]["holds"].as_bool() {
+        assert_eq!(is_refuted(&edited(&changed, &remedy["longer_faults"]["edits"]), first), !holds, "{remedy}");
+    }
+}
+
+fn read(file: &Json) -> Scenario {
+    Scenario::read(&support::document(file), &harms::registry()).expect("a scenario")
+}
+
+fn edited(file: &Json, edits: &Json) -> Json {
+    let mut document = support::document(file);
+    for edit in rows(edits) {
+        document =
+            document.set(edit["pointer"].as_str().expect("a pointer"), &edit["value"].to_string()).expect("an edit");
+    }
+    document.tree().to_value()
+}
+
+/// Returns the checks of data that any of these seeds refutes when a user writes them into the hypothesis.
+fn refuted_checks_of_data(file: &Json, seeds: Range<u64>) -> BTreeSet<String> {
+    let mut checks = vec!["lost_writes", "doubled", "resurrected", "stale_reads", "linearizable", "invariants"];
+    checks.extend(["read_your_writes", "monotonic_reads"]);
+    checks.extend((file["heal"] != "nothing").then_some("convergence"));
+    let mut file = file.clone();
+    file["hypothesis"] = json!({ "always": checks });
+
+    let scenario = read(&file);
+    let all = seeds.flat_map(|seed| scenario.measure(seed).expect("a run").checks);
+    all.filter(|check| check.verdict.class().is_some()).map(|check| check.name).collect()
 }
 
 /// Returns the scenario of a search. With one expectation, the verdict of a run is that of the check which the report speaks of.
@@ -115,7 +163,7 @@ fn every_row_of_why_is_true_when_its_command_is_run() {
         std::fs::write(&path, file.to_string()).expect("a file");
         println!("case {case}: {}", path.display());
         let search =
-            output_of(&format!("partita why '{}' --runs 90 --events {events} --jobs 1", path.display()))["search"]
+            output_of(&format!("partita why '{}' --runs 130 --events {events} --jobs 1", path.display()))["search"]
                 .take();
         rows(&search["remedies"]).iter().for_each(|remedy| check_remedy(&file, &search, remedy));
         for near in rows(&search["closest"]) {

@@ -2,6 +2,7 @@
 //! world.
 
 mod circles;
+mod explanations;
 mod folders;
 mod hidden;
 mod source;

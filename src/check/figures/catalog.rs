@@ -118,7 +118,7 @@ static ROWS: &[FigureSpec] = &[
     row("failed_by_step", Count, Service, EndIfZero).by(Declaration),
     row("optional_calls_failed", Count, Service, EndIfZero)
         .by(Declaration)
-        .costing(Concern::Answers)
+        .costing(Concern::Clients)
         .showing(Symptom::FailedCalls),
     row("recognised", Count, Service, EndIfZero).by(Declaration).neutral(),
     row("lock_waits_expired", Count, Service, Middle).by(Declaration).showing(Symptom::Unanswered),

@@ -110,10 +110,10 @@ impl Knowledge {
         let mut all = RepeatOutcome::Holds;
         for &fault in set {
             match self.outcome(&without(set, fault))? {
-RepeatOutcome::Holds => {}
-other @ RepeatOutcome::OtherClass(_) => all = other,
-_ => all = RepeatOutcome::Inconclusive,
-}
+                RepeatOutcome::Holds => {}
+                other @ RepeatOutcome::OtherClass(_) => all = other,
+                _ => all = RepeatOutcome::Inconclusive,
+            }
         }
         Some(all)
     }

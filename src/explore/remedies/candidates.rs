@@ -10,7 +10,8 @@ use serde_json::{Value, json};
 use partita_kernel::Span;
 use partita_scenario::{duration, escaped};
 
-use super::change::{Action, Change, Tier, Versions, is_within, set};
+use super::change::{Action, Change, Relevance, Tier, Versions, is_within, kind_of, set};
+use super::validation::family;
 use super::values::{Step, is_scalar, steps, with_times};
 
 const TUNING: &str = "$tuning";
@@ -29,7 +30,11 @@ struct Place<'a> {
     pointer: String,
 }
 
-impl Place<'_> {
+impl<'a> Place<'a> {
+    const fn new(owner: &'a str, pointer: String) -> Self {
+        Self { owner, callee: None, setting: String::new(), context: None, barred: None, pointer }
+    }
+
     fn field(&self, name: &str) -> Self {
         let setting = if self.setting.is_empty() { name.to_owned() } else { format!("{}.{name}", self.setting) };
         Self { setting, ..self.child(name) }
@@ -50,7 +55,7 @@ struct Walk<'a> {
     changes: Vec<Change>,
 }
 
-/// Returns the candidate changes of the services and then of the clients, in the order of the file.
+/// Returns the candidate changes of the services, the clients, the placement and the rollouts, in the order of the file.
 pub(super) fn candidates(schema: &Value, versions: Versions<'_>, pinned: &BTreeSet<String>) -> Vec<Change> {
     let members = |name: &str| versions.resolved[name].as_object().into_iter().flatten();
     let timeouts = members("clients").filter_map(|(_, client)| duration(client["timeout"].as_str()?).ok());
@@ -58,11 +63,13 @@ pub(super) fn candidates(schema: &Value, versions: Versions<'_>, pinned: &BTreeS
     let mut walk = Walk { schema, versions, pinned, timeout, changes: Vec::new() };
     for part in ["services", "clients"] {
         for (owner, value) in members(part) {
-            let pointer = format!("/{part}/{}", escaped(owner));
-            let place = Place { owner, callee: None, setting: String::new(), context: None, barred: None, pointer };
+            let place = Place::new(owner, format!("/{part}/{}", escaped(owner)));
             walk.setting(&schema["properties"][part]["additionalProperties"], Some(value), &place, true);
         }
     }
+    members("services").for_each(|(name, service)| walk.placement(name, service));
+    walk.policies();
+
     // A swarm draws these values, so an edit there would be overwritten, or would stop the variation.
     let varied: Vec<_> =
         versions.resolved["swarm"]["vary"].as_object().into_iter().flat_map(|it| it.keys()).collect();
@@ -72,12 +79,6 @@ pub(super) fn candidates(schema: &Value, versions: Versions<'_>, pinned: &BTreeS
         !(varied.iter().any(overlaps) || varies_parameters && versions.is_reference(&edit.pointer))
     });
     walk.changes
-}
-
-/// Returns the name of a kind in either of its forms, `"retry"` and `{ "retry": … }`.
-fn kind_of(element: &Value) -> &str {
-    let key = || element.as_object()?.keys().map(String::as_str).find(|key| *key != "note");
-    element.as_str().or_else(key).unwrap_or_default()
 }
 
 fn contains(list: &Value, word: &str) -> bool {
@@ -106,8 +107,15 @@ impl<'a> Walk<'a> {
         if let (None, Some(values)) = (value, tuning["values"].as_array()) {
             return values.iter().for_each(|it| self.step(schema, None, Step::choice(it.clone()), place));
         }
+        if tuning["only_removed"] == true {
+            return value.into_iter().for_each(|value| self.reset(schema, value, place));
+        }
+
         if tuning["stack"].is_object() {
-            self.stack(&tuning["stack"], value, place);
+            self.stack(tuning, value, place);
+        }
+        if let (Some(Value::Array(elements)), Some(field)) = (value, tuning["may_drop"].as_str()) {
+            self.drop_calls(elements, field, place);
         }
         if let (Some(Value::Array(left_out)), true) = (value, tuning["safeguards"] == true) {
             for safeguard in left_out {
@@ -117,7 +125,9 @@ impl<'a> Walk<'a> {
             return;
         }
         let forms = self.forms(schema);
-        if let Some((long, field)) = long_form(&forms).filter(|_| !value.is_some_and(Value::is_object)) {
+        let declared =
+            forms.iter().copied().find(|form| form["properties"].is_object()).zip(tuning["short_for"].as_str());
+        if let Some((long, field)) = declared.or(long_form(&forms)).filter(|_| !value.is_some_and(Value::is_object)) {
             return self.short_form((long, field), value, place);
         }
         // The long form has the choice in one of its fields.
@@ -185,8 +195,13 @@ impl<'a> Walk<'a> {
     /// Adds the candidates of a setting that is one word, or left out, and stands for an object with that word in `field`.
     fn short_form(&mut self, (schema, field): (&'a Value, &str), word: Option<&Value>, place: &Place<'_>) {
         let long = json!({ field: word.unwrap_or(&schema["properties"][field]["default"]) });
+        let fields = schema["properties"].as_object().into_iter().flatten();
+        let mut with_defaults: Value =
+            fields.filter_map(|(name, it)| Some((name, it.get("default")?.clone()))).collect();
+        with_defaults[field] = long[field].clone();
+
         let first = self.changes.len();
-        self.object(schema, &Value::Null, &long, place);
+        self.object(schema, &Value::Null, &with_defaults, place);
         for change in &mut self.changes[first..] {
             let Action::Set { to, .. } = &change.action else { continue };
             let mut whole = long.clone();
@@ -215,8 +230,9 @@ impl<'a> Walk<'a> {
     fn step(&mut self, schema: &Value, from: Option<&Value>, step: Step, place: &Place<'_>) {
         let resource = schema[TUNING]["resource"].as_str();
         let is_allowed = match resource {
-            Some("replicas") => step.is_up && !self.pinned.contains(place.owner),
+            Some("replicas") => step.is_up && step.tier < Tier::Further && !self.pinned.contains(place.owner),
             Some("capacity") => step.is_up,
+            _ if schema[TUNING]["copies"] == true => step.value.as_u64() <= self.copies_behind(place.owner),
             _ => true,
         };
         if !is_allowed {
@@ -231,11 +247,68 @@ impl<'a> Walk<'a> {
             tier => tier,
         };
         let action = Action::Set { from: from.cloned(), to: Some(step.value.clone()) };
-        self.add(place, action, step.value, tier).is_capacity = is_capacity;
+        let change = self.add(place, action, step.value, tier);
+        change.is_capacity = is_capacity;
+        change.raises_threshold = step.is_up && schema[TUNING]["patience"] == true;
+    }
+
+    /// Returns the number of copies of an object at the service that a client calls.
+    fn copies_behind(&self, client: &str) -> Option<u64> {
+        let resolved = self.versions.resolved;
+        let service = &resolved["services"][resolved["clients"][client]["calls"].as_str()?];
+        count_of(service, "n").or_else(|| count_of(service, "replicas"))
+    }
+
+    /// Adds the change that leaves out the elements of a list in which `field` names a service.
+    fn drop_calls(&mut self, elements: &[Value], field: &str, place: &Place<'_>) {
+        let callees: Vec<_> = elements.iter().filter_map(|it| it[field].as_str().map(str::to_owned)).collect();
+        if !callees.is_empty() {
+            let rest = elements.iter().filter(|it| it.get(field).is_none()).cloned().collect();
+            self.add(place, Action::DropCalls(callees), rest, Tier::Structure);
+        }
+    }
+
+    /// Adds the change that spreads the replicas of a service over more zones. The first replica stays where it is.
+    fn placement(&mut self, name: &str, service: &Value) {
+        let hosts = &self.versions.resolved["hosts"];
+        let all: Vec<_> =
+            hosts["zones"].as_object().into_iter().flat_map(|it| it.keys()).map(|it| json!(it)).collect();
+        let replicas = count_of(service, "replicas").unwrap_or(1) as usize;
+        let from = hosts["placement"].get(name);
+
+        let mut zones = Vec::new();
+        for zone in from.and_then(Value::as_array).into_iter().flatten().take(replicas).chain(&all) {
+            if !zones.contains(zone) && zones.len() < replicas && zone != "note" {
+                zones.push(zone.clone());
+            }
+        }
+
+        let to = Value::from(zones);
+        if to.get(1).is_some() && from != Some(&to) {
+            let place = Place::new(name, "/hosts".to_owned()).field("placement").child(name);
+            self.add(&place, Action::Set { from: from.cloned(), to: Some(to.clone()) }, to, Tier::Structure);
+        }
+    }
+
+    /// Adds the changes of the settings of faults that belong to the design.
+    fn policies(&mut self) {
+        let shapes = self.forms(&self.schema["properties"]["faults"]["items"]);
+        for (index, fault) in self.versions.resolved["faults"].as_array().into_iter().flatten().enumerate() {
+            let Some(family) = family(fault) else { continue };
+            let place = Place::new(fault["id"].as_str().unwrap_or(family), format!("/faults/{index}/{family}"));
+
+            let forms: Vec<_> = shapes.iter().flat_map(|shape| self.forms(&shape["properties"][family])).collect();
+            for (name, field) in forms.into_iter().filter_map(|form| form["properties"].as_object()).flatten() {
+                if field[TUNING]["policy"] == true {
+                    self.setting(field, fault[family].get(name), &place.field(name), true);
+                }
+            }
+        }
     }
 
     /// Adds the changes of a list of guards: one removed, two neighbours swapped, or one added.
-    fn stack(&mut self, declared: &Value, resolved: Option<&Value>, place: &Place<'_>) {
+    fn stack(&mut self, tuning: &Value, resolved: Option<&Value>, place: &Place<'_>) {
+        let declared = &tuning["stack"];
         let written = self.versions.file.pointer(&place.pointer).filter(|it| it.is_array()).or(resolved);
         let list = written.and_then(Value::as_array).cloned().unwrap_or_default();
         let kinds: Vec<_> = resolved.and_then(Value::as_array).into_iter().flatten().map(kind_of).collect();
@@ -261,7 +334,8 @@ impl<'a> Walk<'a> {
                 let inner = changed.iter().position(|other| rank(kind_of(other)) > rank(kind_of(guard)));
                 changed.insert(inner.unwrap_or(changed.len()), guard.clone());
             }
-            self.add(place, Action::Add(added), changed.into(), Tier::Structure);
+            self.add(place, Action::Add(added), changed.into(), Tier::Structure).replaces =
+                tuning["replaces"].as_str().filter(|_| resolved.is_none()).map(str::to_owned);
         }
     }
 
@@ -273,12 +347,20 @@ impl<'a> Walk<'a> {
             setting: place.setting.clone(),
             action,
             is_capacity: false,
+            replaces: None,
+            raises_threshold: false,
+            relevance: Relevance::Unnamed,
             edit: self.versions.edit(&place.pointer, value),
             target: place.pointer.clone(),
             tier,
         });
         self.changes.last_mut().expect("it was just added")
     }
+}
+
+/// Returns a count among the settings of a service's kind.
+fn count_of(service: &Value, field: &str) -> Option<u64> {
+    service.as_object()?.values().find_map(|part| part[field].as_u64())
 }
 
 /// Whether an object can be added with nothing but its defaults.

@@ -12,10 +12,10 @@ pub struct Edit {
     pub value: Value,
 }
 
-/// A change of one setting of a service or a client.
+/// A change of one setting.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Change {
-    /// The service or the client.
+    /// The service, the client or the rollout.
     pub owner: String,
     /// The called service, if the setting belongs to a call.
     pub callee: Option<String>,
@@ -26,7 +26,12 @@ pub struct Change {
     pub action: Action,
     /// Whether the change adds a resource or raises a limit.
     pub is_capacity: bool,
+    /// The setting that no longer applies after the change.
+    pub replaces: Option<String>,
     pub edit: Edit,
+    /// Whether the change raises a count such as a number of attempts.
+    pub(super) raises_threshold: bool,
+    pub(super) relevance: Relevance,
     /// The pointer of the setting in the resolved scenario.
     pub(super) target: String,
     pub(super) tier: Tier,
@@ -38,22 +43,75 @@ impl Change {
         self.target == other.target
             && match (&self.action, &other.action) {
                 (Action::Set { .. }, _) => true,
-                (Action::Add(these), Action::Add(those)) => these.iter().all(|guard| those.contains(guard)),
+                (Action::Add(these), Action::Add(those)) => {
+                    these.iter().all(|guard| those.iter().any(|it| kind_of(it) == kind_of(guard)))
+                }
                 (this, that) => this == that,
             }
     }
 
-    /// Returns the change from this one's old value to the new value of `next`, if both are steps of one number.
+    /// Merges this change with a change of its result, if that is another step in the same direction or tunes what was added.
     pub(super) fn continued_by(&self, next: &Self) -> Option<Self> {
-        let (Action::Set { from, to: Some(step) }, Action::Set { to: to @ Some(_), .. }) =
-            (&self.action, &next.action)
-        else {
+        let Action::Set { to: Some(value), .. } = &next.action else { return None };
+        if !is_within(&next.target, &self.target) || !is_within(&next.edit.pointer, &self.edit.pointer) {
             return None;
-        };
-        let is_number = step.is_number() || self.is_timing();
-        let is_same_setting = (&self.target, &self.edit.pointer) == (&next.target, &next.edit.pointer);
-        (is_number && is_same_setting && from != to && self.is_capacity == next.is_capacity)
-            .then(|| Self { action: Action::Set { from: from.clone(), to: to.clone() }, ..next.clone() })
+        }
+
+        let mut merged = self.clone();
+        let inner = &next.target[self.target.len()..];
+        match &mut merged.action {
+            Action::Set { to: Some(added @ Value::Object(_)), .. } if !inner.is_empty() => {
+                set(added, inner, value.clone())
+            }
+            Action::Set { from, to: Some(step) } => {
+                let is_up = magnitude(value)? > magnitude(step)?;
+                if from
+                    .as_ref()
+                    .and_then(magnitude)
+                    .is_some_and(|from| from > 0.0 && (Some(from) < magnitude(step)) != is_up)
+                {
+                    return None;
+                }
+                *step = value.clone();
+            }
+            Action::Add(guards) => {
+                // The pointer continues with the index of a guard, its kind and the setting.
+                let (_, setting) = inner.strip_prefix('/')?.split_once('/')?;
+                let guard = guards.iter_mut().find(|guard| is_within(setting, kind_of(guard)))?;
+                set(guard, &format!("/{setting}"), value.clone());
+            }
+            _ => return None,
+        }
+
+        set(&mut merged.edit.value, &next.edit.pointer[self.edit.pointer.len()..], next.edit.value.clone());
+        merged.raises_threshold |= next.raises_threshold && inner.is_empty();
+        Some(merged)
+    }
+
+    /// Returns the factor by which the change raises a duration, rounded up.
+    pub(super) fn growth(&self) -> Option<u64> {
+        let Action::Set { from: Some(from), to: Some(to) } = &self.action else { return None };
+        let factor = magnitude(to)? / magnitude(from)?;
+        (self.is_timing() && factor > 1.0).then(|| factor.ceil() as u64)
+    }
+
+    /// Whether the change raises a duration or a threshold, and so may only outlast a fault.
+    pub(super) fn raises_patience(&self) -> bool {
+        self.raises_threshold || self.growth().is_some() && !self.is_capacity
+    }
+
+    pub(super) const fn is_removal(&self) -> bool {
+        matches!(self.action, Action::Remove(_) | Action::Set { to: None, .. })
+    }
+
+    /// Whether the change sets a field of this name or a part of it, or adds a guard of this kind.
+    pub(super) fn concerns(&self, name: &str) -> bool {
+        match &self.action {
+            Action::Add(guards) => kind_of(&guards[0]) == name,
+            Action::Remove(_) | Action::Swap { .. } => false,
+            Action::Set { to: Some(added), .. } if added.get(name).is_some() => true,
+            _ => self.setting.split('.').any(|field| field == name),
+        }
     }
 
     /// Whether the change makes a duration so long that it cannot end within a run.
@@ -70,6 +128,27 @@ impl Change {
     }
 }
 
+/// Returns a number, or the nanoseconds of a duration.
+fn magnitude(value: &Value) -> Option<f64> {
+    value.as_f64().or_else(|| Some(duration(value.as_str()?).ok()?.as_nanos() as f64))
+}
+
+/// Returns the name of a kind in either of its forms, `"retry"` and `{ "retry": … }`.
+pub(super) fn kind_of(element: &Value) -> &str {
+    let key = || element.as_object()?.keys().map(String::as_str).find(|key| *key != "note");
+    element.as_str().or_else(key).unwrap_or_default()
+}
+
+/// How closely a change follows the cause, the closest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Relevance {
+    /// The value of the setting is the cause.
+    Cause,
+    /// The setting is a usual defence against the cause.
+    Defence,
+    Unnamed,
+}
+
 /// The kind of a [`Change`].
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Action {
@@ -81,6 +160,8 @@ pub enum Action {
     Add(Vec<Value>),
     /// Removes the guard of this kind.
     Remove(String),
+    /// Leaves out the calls to these services.
+    DropCalls(Vec<String>),
     /// Moves the guard `inner` outside the guard `outer`.
     Swap { outer: String, inner: String },
 }

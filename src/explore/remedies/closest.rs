@@ -3,8 +3,8 @@
 use partita_check::finding::Finding;
 use partita_kernel::Arrange;
 
-use super::change::{Change, edits};
-use super::plan::{Candidate, HELPED, Rejected};
+use super::change::{Change, Relevance, edits};
+use super::plan::{Candidate, HELPED, Rejected, distance_alone};
 use super::result::{Miss, NearMiss};
 use super::trial::Outcome;
 
@@ -17,10 +17,7 @@ pub(super) fn closest<'a>(
     unchanged: &[Outcome],
     remedies: impl Iterator<Item = &'a Candidate>,
 ) -> Vec<NearMiss> {
-    let alone = |change: &Change| {
-        let single = rejected.iter().find(|it| matches!(&it.candidate.changes[..], [only] if only == change));
-        single.map_or(1.0, |it| it.distance)
-    };
+    let alone = |change: &Change| distance_alone(rejected, change).unwrap_or(1.0);
     let has_helped = |it: &&Rejected| match &it.candidate.changes[..] {
         [first, second] => it.distance < HELPED * alone(first).min(alone(second)),
         _ => it.distance < HELPED,
@@ -28,6 +25,9 @@ pub(super) fn closest<'a>(
     let mut helped: Vec<_> = rejected.iter().filter(has_helped).collect();
     helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
     let mut targets: Vec<_> = remedies.map(|remedy| &remedy.changes[0].target).collect();
+    // Beside a trade-off, only a near miss that follows the cause is worth a row.
+    helped
+        .retain(|it| targets.is_empty() || it.candidate.changes.iter().all(|it| it.relevance != Relevance::Unnamed));
     helped.retain(|it| {
         let is_new = !targets.contains(&&it.candidate.changes[0].target);
         targets.push(&it.candidate.changes[0].target);

@@ -1,68 +1,140 @@
-//! The ranking of the candidates that hold.
+//! The harms of the candidates that hold, and their ranking.
 
-use super::change::Change;
-use super::plan::Candidate;
-use super::price::Cost;
+use partita_check::{Concern, Quantity, Verdict};
+use partita_scenario::Guarantee;
+
+use super::change::{Change, Relevance};
+use super::plan::{Candidate, is_of_figure};
+use super::price::{Cost, Price};
 use super::trial::Outcome;
+use super::validation::Validation;
 
-/// The classes of remedies, the best first.
+/// The loss of availability from which a change sacrifices a client, in parts per billion.
+const SACRIFICE: u64 = 50_000_000;
+
+/// A reason why a change that holds is a trade-off and not a remedy, the mildest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Harm {
+    DegradesAnswers,
+    /// A raised duration or threshold fails under other seeds.
+    PassesByChance,
+    /// A raised duration or threshold fails under longer faults.
+    OutlastsFault,
+    GivesUpPromise,
+    /// One client is served worse, so that others are served better.
+    SacrificesClient,
+    WithdrawsAcknowledgement,
+    LeavesWorkUndone,
+    DamagesData,
+}
+
+/// The classes of rows, the best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Merit {
     Design,
     Capacity,
-    /// It leaves work undone, as a fallback does.
-    Partial,
+    TradeOff,
 }
 
 impl Merit {
-    fn of(changes: &[Change], price: &[Cost]) -> Self {
-        if price.iter().any(|cost| cost.is_undone_work) {
-            Self::Partial
-        } else if adds_capacity(changes, price) {
-            Self::Capacity
-        } else {
-            Self::Design
-        }
-    }
-
-    /// The number of remedies of this class that the search reports.
+    /// The number of rows of this class that the search reports.
     pub(super) const fn wanted(self) -> usize {
-        if matches!(self, Self::Design) { 3 } else { 1 }
+        if matches!(self, Self::Capacity) { 2 } else { 3 }
     }
 }
 
 /// A candidate that holds under the seeds that it was run with.
 pub(super) struct Passed {
     pub(super) candidate: Candidate,
-    /// Its runs, each with the place of its seed.
+    /// Its audited runs, each with the place of its seed. There are none after the screening.
     pub(super) runs: Vec<(usize, Outcome)>,
-    pub(super) price: Vec<Cost>,
+    pub(super) screening: Outcome,
+    pub(super) price: Price,
     pub(super) relies_on_timing: bool,
+    pub(super) validation: Validation,
+    /// The verdict of the unchanged scenario.
+    pub(super) verdict: Verdict,
 }
 
 impl Passed {
+    /// Returns the harms, the worst first.
+    pub(super) fn harms(&self) -> Vec<Harm> {
+        let mut harms: Vec<_> = self.price.costs.iter().filter_map(|cost| self.harm_of(cost)).collect();
+        harms.extend(self.price.checks.first().map(|_| Harm::DamagesData));
+        harms.extend(self.price.guarantees.iter().filter_map(|(_, guarantee)| match guarantee {
+            Guarantee::EarlyAcknowledgement => Some(Harm::WithdrawsAcknowledgement),
+            // A lease keeps every promise as long as the clocks keep their bound, so that is only a price.
+            Guarantee::AnyClock => None,
+            // A cache is allowed to be behind. More stale reads are a harm by their own figure.
+            Guarantee::MaxAge(_) => None,
+            _ => Some(Harm::GivesUpPromise),
+        }));
+
+        if self.candidate.changes.iter().any(Change::raises_patience) {
+            harms.extend(self.validation.fails_longer_faults().then_some(Harm::OutlastsFault));
+            harms.extend(self.validation.failing_seeds.first().map(|_| Harm::PassesByChance));
+        }
+
+        harms.sort_unstable_by(|one, other| other.cmp(one));
+        harms.dedup();
+        harms
+    }
+
+    fn harm_of(&self, cost: &Cost) -> Option<Harm> {
+        match (cost.concern, cost.before.quantity, cost.after) {
+            (Concern::Data, ..) => Some(Harm::DamagesData),
+            (Concern::Work, ..) => Some(Harm::LeavesWorkUndone),
+            (Concern::Answers, ..) => Some(Harm::DegradesAnswers),
+            // Availability is the usual price of safety, and a harm only if the goal is a better availability or latency.
+            (Concern::Clients, Quantity::Share(before), Quantity::Share(after)) if is_of_figure(self.verdict) => {
+                (before >= after + SACRIFICE).then_some(Harm::SacrificesClient)
+            }
+            _ => None,
+        }
+    }
+
     pub(super) fn merit(&self) -> Merit {
-        Merit::of(&self.candidate.changes, &self.price)
+        if !self.harms().is_empty() {
+            Merit::TradeOff
+        } else if self.adds_capacity() {
+            Merit::Capacity
+        } else {
+            Merit::Design
+        }
+    }
+
+    /// Whether it adds a resource or raises a limit, or makes an autoscaler use more replicas.
+    pub(super) fn adds_capacity(&self) -> bool {
+        self.candidate.changes.iter().any(|change| change.is_capacity) || self.price.has("replica_time")
+    }
+
+    pub(super) fn relevance(&self) -> Relevance {
+        self.candidate.changes.iter().map(|change| change.relevance).max().unwrap_or(Relevance::Unnamed)
+    }
+
+    /// Whether it holds under all fresh seeds that it was run with.
+    pub(super) const fn is_reliable(&self) -> bool {
+        self.validation.failing_seeds.is_empty()
+    }
+
+    /// Whether this row makes another candidate redundant: that one has another value of the same setting, or is a pair with these
+    /// changes in it, and is no better.
+    pub(super) fn covers(&self, other: &Self) -> bool {
+        let mut changes = self.candidate.changes.iter();
+        self.merit() <= other.merit() && changes.all(|own| other.candidate.changes.iter().any(|it| own.is_like(it)))
     }
 
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let changes = &self.candidate.changes;
-        (
-            self.merit(),
-            self.relies_on_timing,
-            loses_answers(&self.price),
-            changes.len(),
-            self.price.len(),
-            changes[0].tier,
-        )
+        let worst_harm = self.harms().first().copied();
+        let class = (worst_harm.is_some(), !self.is_reliable(), self.relevance(), worst_harm);
+        let caveats = (
+            self.adds_capacity(),
+            changes.iter().any(Change::is_removal),
+            self.price.has("availability"),
+            self.relies_on_timing || self.validation.fails_longer_faults(),
+        );
+        let costs = self.price.costs.iter().filter(|cost| cost.concern != Concern::Detail).count();
+        (class, caveats, changes.len(), costs + self.price.guarantees.len(), changes[0].tier)
     }
-}
-
-pub(super) fn loses_answers(price: &[Cost]) -> bool {
-    price.iter().any(|cost| cost.before.name == "availability")
-}
-
-/// Whether a change adds a resource or raises a limit, or makes an autoscaler use more replicas.
-pub(super) fn adds_capacity(changes: &[Change], price: &[Cost]) -> bool {
-    changes.iter().any(|change| change.is_capacity) || price.iter().any(|cost| cost.before.name == "replica_time")
 }

@@ -8,6 +8,7 @@
     reason = "only Partita's own packages use this module"
 )]
 
+mod baseline;
 mod candidates;
 mod change;
 mod closest;
@@ -18,11 +19,16 @@ mod plan;
 mod price;
 mod result;
 mod search;
+mod shortlist;
 mod trial;
+mod validation;
 mod values;
 
 pub use change::{Action, Change, Edit};
-pub use price::Cost;
+pub use merit::Harm;
+pub use parallel::price_of;
+pub use price::{BrokenCheck, Cost, Price};
 pub use result::{Control, Miss, NearMiss, Remedies, Remedy, SearchEnd};
 pub use search::{ENOUGH_SEEDS, RemedySearch, SearchBudget};
 pub use trial::{Outcome, Trial};
+pub use validation::{LongerRun, Validation};

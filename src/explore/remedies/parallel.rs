@@ -2,11 +2,15 @@
 //! number of threads. Runs that it no longer wants are dropped, and do not count against its budget.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc;
 
+use partita_scenario::Scenario;
+
 use crate::quiet::quietly;
 
+use super::price::{Price, PriceSheet};
 use super::search::RemedySearch;
 
 impl RemedySearch {
@@ -51,4 +55,35 @@ impl RemedySearch {
             });
         }
     }
+}
+
+/// Returns the price of the second scenario against the first, from runs of both under each seed on `jobs` threads. Returns `None`
+/// if a run fails or `stop` is set.
+#[must_use]
+pub fn price_of(
+    scenarios: [Scenario; 2],
+    seeds: RangeInclusive<u64>,
+    jobs: usize,
+    stop: &AtomicBool,
+) -> Option<Price> {
+    let scenarios = scenarios.map(Scenario::audited);
+    let sheets = |seed: u64| {
+        if stop.load(Ordering::Relaxed) {
+            return None;
+        }
+        let [one, other] = scenarios.each_ref().map(|it| Some(PriceSheet::of(it, &it.measure(seed).ok()?)));
+        Some((seed, [one?, other?]))
+    };
+
+    let mut pairs = BTreeMap::new();
+    std::thread::scope(|scope| {
+        let shares = (0..jobs).map(|job| seeds.clone().skip(job).step_by(jobs));
+        let threads: Vec<_> =
+            shares.map(|seeds| scope.spawn(|| quietly(|| seeds.map(sheets).collect::<Option<Vec<_>>>()))).collect();
+        for thread in threads {
+            pairs.extend(thread.join().ok()??);
+        }
+        Some(())
+    })?;
+    Some(Price::of(&pairs.values().map(<[_; 2]>::each_ref).collect::<Vec<_>>()))
 }

@@ -5,7 +5,9 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use partita_check::finding::{Piece, Text};
-use partita_scenario::{Run, Scenario};
+use partita_scenario::{NamedSetting, Run, Scenario};
+
+use super::change::{Change, Relevance, Tier, is_within};
 
 /// The clients and services on the path of the witnesses of a run.
 pub(super) struct WitnessPath {
@@ -13,14 +15,18 @@ pub(super) struct WitnessPath {
     reached: BTreeSet<String>,
     /// The services that an explanation names, and their callers.
     named: BTreeSet<String>,
+    /// The settings that the causes name.
+    settings: Vec<NamedSetting>,
 }
 
 impl WitnessPath {
     pub(super) fn of(scenario: &Scenario, run: &Run) -> Self {
         let (mut reached, mut named) = (BTreeSet::new(), BTreeSet::new());
+        let mut settings = Vec::new();
         let history = run.history();
         for check in run.checks.iter().filter(|check| check.verdict.class().is_some()) {
             let explained = run.details().finding(check);
+            settings.extend(explained.settings());
             let finding = &explained.finding;
             let operations = finding.witness.operations.iter().filter_map(|&place| history.operations.get(place));
             reached.extend(operations.filter_map(|it| history.clients.get(it.client as usize).cloned()));
@@ -48,11 +54,43 @@ impl WitnessPath {
         let callers: Vec<_> = topology.calls.iter().filter(|call| named.contains(&call.to)).collect();
         named.extend(callers.into_iter().map(|call| call.from.clone()));
         reached.extend(named.iter().cloned());
-        Self { reached, named }
+        Self { reached, named, settings }
     }
 
     pub(super) fn has(&self, owner: &str) -> bool {
         self.reached.contains(owner)
+    }
+
+    /// Returns how closely a change of a resolved scenario follows the causes.
+    pub(super) fn relevance(&self, change: &Change, resolved: &Value) -> Relevance {
+        // The policy of a rollout has no effect unless the rollout is what does the harm.
+        if is_within(&change.target, "/faults") {
+            return Relevance::Cause;
+        }
+
+        // A leap in capacity, and guards in place of a client's own retries, are no specific answer to any cause.
+        if change.replaces.is_some() || change.is_capacity && change.tier == Tier::Further {
+            return Relevance::Unnamed;
+        }
+
+        // A client calls one service. A setting such as `cache.timeout` is about the service that its own object names.
+        let parent = change.target.rsplit_once('/').and_then(|(parent, _)| resolved.pointer(parent));
+        let own = parent.filter(|_| change.callee.is_some()).and_then(|it| it.get("service").unwrap_or(it).as_str());
+        let callees = [change.callee.as_deref(), resolved["clients"][&change.owner]["calls"].as_str(), own];
+
+        let matching = self.settings.iter().filter(|setting| {
+            change.concerns(&setting.name)
+                && setting.owner.as_ref().is_none_or(|owner| *owner == change.owner)
+                && (setting.callee.is_none() || callees.contains(&setting.callee.as_deref()))
+        });
+        matching
+            .map(|it| if it.is_cause { Relevance::Cause } else { Relevance::Defence })
+            .min()
+            .unwrap_or(Relevance::Unnamed)
+    }
+
+    pub(super) fn names_replicas_of(&self, service: &str) -> bool {
+        self.settings.iter().any(|it| it.name == "replicas" && it.owner.as_deref() == Some(service))
     }
 
     pub(super) fn names(&self, owner: &str) -> bool {
@@ -75,6 +113,7 @@ fn mentioned(text: &Text, run: &Run, names: &mut BTreeSet<String>) {
 }
 
 /// Returns the services of which a fault or a link names single replicas. Further replicas would escape that fault or link.
+/// The crash of one machine does not count, because escaping it is the purpose of another replica.
 pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String> {
     let mut texts = BTreeSet::new();
     let mut open: Vec<_> = ["faults", "nemesis", "network", "swarm"].map(|part| &scenario.resolved[part]).into();
@@ -82,6 +121,7 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
         match value {
             Value::String(text) => _ = texts.insert(text),
             Value::Array(elements) => open.extend(elements),
+            Value::Object(_) if value["crash"]["where"].as_array().is_some_and(|nodes| nodes.len() == 1) => {}
             Value::Object(fields) => open.extend(fields.iter().filter(|(name, _)| *name != "id").map(|(_, it)| it)),
             _ => {}
         }

@@ -1,4 +1,5 @@
-//! The order in which candidates are screened: single changes on the witness's path, then pairs, then the other single changes.
+//! The order in which candidates are screened: the settings that the cause names, the other changes on the witness's path, further
+//! steps and pairs of those that helped, and the rest.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
@@ -7,16 +8,17 @@ use serde_json::Value;
 
 use partita_check::{Class, Verdict};
 use partita_kernel::Arrange;
-use partita_scenario::{Run, Scenario};
+use partita_scenario::{Document, Guarantee, Run, Scenario};
 
 use super::candidates::candidates;
-use super::change::{Change, Tier, Versions, is_within};
+use super::change::{Action, Change, Relevance, Tier, Versions, edits, is_within};
 use super::path::{WitnessPath, pinned_services};
+use super::price::lost_guarantees;
 use super::trial::{Original, Outcome};
 
 /// The largest number of candidates that are screened before those that passed are confirmed.
 const ROUND: usize = 60;
-/// The number of single changes that are combined with others, and the number of others for each.
+/// The number of near misses that are followed or combined with others at a time, and the number of others for each.
 const BASES: usize = 3;
 const PARTNERS: usize = 25;
 /// The distance below which a change has helped by more than chance.
@@ -33,6 +35,14 @@ pub(super) struct Candidate {
     pub(super) changes: Vec<Change>,
     /// The seed to screen it with, as a place among the seeds of the search.
     pub(super) seed: usize,
+    /// Whether the first change holds by itself, and the second restores a guarantee that the first gives up.
+    pub(super) is_repair: bool,
+}
+
+impl Candidate {
+    const fn new(changes: Vec<Change>, seed: usize) -> Self {
+        Self { changes, seed, is_repair: false }
+    }
 }
 
 /// A candidate that turned out not to be a remedy.
@@ -44,10 +54,33 @@ pub(super) struct Rejected {
     pub(super) distance: f64,
 }
 
+/// The changes that a step may use.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Scope {
+    Named,
+    UpTo(Tier),
+}
+
+impl Scope {
+    fn has(self, change: &Change) -> bool {
+        match self {
+            Self::Named => change.relevance != Relevance::Unnamed,
+            Self::UpTo(tier) => change.tier <= tier,
+        }
+    }
+}
+
+/// A part of the plan. Further steps and pairs are chosen when the single changes have shown which of them help.
 enum Step {
     Round(Vec<Candidate>),
-    /// Pairs of changes up to this tier. They are chosen when the single changes have shown which of them help.
-    Pairs(Tier),
+    /// Another step of the number that has helped.
+    Follow(Scope),
+    Pairs(Scope),
+    /// Like `Follow`, but also for the settings of what was added. Two defences with their defaults are more robust than one that is
+    /// tuned to the fault, so this comes after the pairs.
+    Tune(Scope),
+    /// The end of the likely candidates. Before it, the search goes on even if it has a remedy.
+    Checkpoint,
 }
 
 /// The candidates that are still to be screened.
@@ -55,110 +88,227 @@ pub(super) struct Plan {
     schema: Value,
     path: WitnessPath,
     pinned: BTreeSet<String>,
+    guarantees: BTreeSet<(String, Guarantee)>,
+    is_of_figure: bool,
     steps: VecDeque<Step>,
-    /// The settings whose changes have been combined with others.
-    paired: BTreeSet<String>,
+    /// The near misses that have been tuned.
+    tuned: Vec<Change>,
+    /// The changes that have been combined with others of a scope.
+    paired: Vec<(Scope, Change)>,
 }
 
 impl Plan {
     pub(super) fn new(original: &Original, scenario: &Scenario, run: &Run) -> Self {
-        let schema = Scenario::tuning_schema(&original.registry);
-        let (path, pinned) = (WitnessPath::of(scenario, run), pinned_services(scenario, run));
-        let versions = Versions { file: &original.document.tree().to_value(), resolved: &scenario.resolved };
-        let mut changes = candidates(&schema, versions, &pinned);
-        changes.arrange_by_key(|change| (!path.names(&change.owner), change.tier));
-        // Other timings often just dodge the faults that show a bug, so there they come only after all structural changes and their pairs have failed.
-        let is_of_figure = is_of_figure(run.verdict);
-        let mut stages = BTreeMap::<_, Vec<_>>::new();
-        for change in changes {
-            let tier = if is_of_figure { change.tier.max(Tier::Number) } else { change.tier };
-            let stage = stages.entry((path.has(&change.owner), tier)).or_default();
-            stage.push(Candidate { changes: vec![change], seed: 0 });
-        }
-        let rounds = |is_on_path: bool, tiers: RangeInclusive<Tier>| {
-            let stages = stages.range((is_on_path, *tiers.start())..=(is_on_path, *tiers.end()));
-            stages.flat_map(|(_, stage)| stage.chunks(ROUND).map(|round| Step::Round(round.to_vec())))
+        let mut plan = Self {
+            schema: Scenario::tuning_schema(&original.registry),
+            path: WitnessPath::of(scenario, run),
+            pinned: pinned_services(scenario, run),
+            guarantees: scenario.guarantees(),
+            is_of_figure: is_of_figure(run.verdict),
+            steps: VecDeque::new(),
+            tuned: Vec::new(),
+            paired: Vec::new(),
         };
-        let steps = rounds(true, Tier::Safeguard..=Tier::Structure)
-            .chain((!is_of_figure).then_some(Step::Pairs(Tier::Structure)))
-            .chain(rounds(true, Tier::Number..=Tier::Further))
-            .chain([Step::Pairs(Tier::Further)])
-            .chain(rounds(false, Tier::Safeguard..=Tier::Further));
-        Self { steps: steps.collect(), paired: BTreeSet::new(), schema, path, pinned }
+
+        let mut changes = plan.changes_of(&original.document, scenario);
+        changes.arrange_by_key(|change| (change.relevance, !plan.path.names(&change.owner), change.tier));
+        let (named, others): (Vec<_>, Vec<_>) = changes.into_iter().partition(|change| Scope::Named.has(change));
+
+        // Other timings often just dodge the faults that show a bug, so there they come after all structural changes and their pairs.
+        let likely = if plan.is_of_figure { Tier::Number } else { Tier::Structure };
+        let mut stages = BTreeMap::<_, Vec<_>>::new();
+        for change in others {
+            stages.entry((plan.path.has(&change.owner), change.tier.max(likely))).or_default().push(change);
+        }
+        let rounds_of = |is_on_path: bool, tiers: RangeInclusive<Tier>| {
+            stages.range((is_on_path, *tiers.start())..=(is_on_path, *tiers.end())).flat_map(|(_, it)| rounds(it))
+        };
+
+        let all = Scope::UpTo(Tier::Further);
+        let mut likely_rounds = rounds_of(true, likely..=likely);
+        plan.steps.extend(rounds(&named));
+        plan.steps.extend(likely_rounds.next());
+        plan.steps.extend([
+            Step::Follow(Scope::Named),
+            Step::Pairs(Scope::Named),
+            Step::Tune(Scope::Named),
+            Step::Tune(Scope::Named),
+            Step::Checkpoint,
+        ]);
+        plan.steps.extend(likely_rounds);
+        if !plan.is_of_figure {
+            plan.steps.push_back(Step::Pairs(Scope::UpTo(Tier::Structure)));
+            plan.steps.extend(rounds_of(true, Tier::Number..=Tier::Number));
+        }
+        plan.steps.extend(rounds_of(true, Tier::Further..=Tier::Further));
+        plan.steps.extend([Step::Tune(all), Step::Pairs(all)]);
+        plan.steps.extend(rounds_of(false, Tier::Safeguard..=Tier::Further));
+        plan
     }
 
-    /// Returns the services on the path whose number of replicas stays.
-    pub(super) fn pinned(&self) -> Vec<String> {
-        self.pinned.iter().filter(|service| self.path.has(service)).cloned().collect()
+    /// Returns the candidate changes of a scenario, each with its relevance to the cause.
+    fn changes_of(&self, document: &Document, scenario: &Scenario) -> Vec<Change> {
+        let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
+        let mut changes = candidates(&self.schema, versions, &self.pinned);
+        for change in &mut changes {
+            change.relevance = self.path.relevance(change, &scenario.resolved);
+        }
+
+        // A new guard of a client can only hide a bug, by sending other requests.
+        changes.retain(|it| {
+            self.is_of_figure || !(matches!(it.action, Action::Add(_)) && is_within(&it.target, "/clients"))
+        });
+        changes
     }
 
-    /// Returns the next candidates. If `is_late`, pairs go before the remaining single changes. Pairs with capacity are left out
-    /// unless `wants_capacity`.
+    /// Returns the candidate changes of the scenario that one change produces.
+    fn changes_after(&self, original: &Original, first: &Change) -> Vec<Change> {
+        let edited = original.edited(std::slice::from_ref(&first.edit));
+        edited.map(|(document, scenario)| self.changes_of(&document, &scenario)).unwrap_or_default()
+    }
+
+    /// Returns the services on the path whose number of replicas stays, and whether the cause names that number.
+    pub(super) fn pinned(&self) -> Vec<(String, bool)> {
+        let services = self.pinned.iter().filter(|service| self.path.has(service));
+        services.map(|service| (service.clone(), self.path.names_replicas_of(service))).collect()
+    }
+
+    /// Whether the next step is a round of the likely single changes.
+    pub(super) fn has_likely_round(&self) -> bool {
+        matches!(self.steps.front(), Some(Step::Round(_))) && self.has_likely_steps()
+    }
+
+    pub(super) fn has_likely_steps(&self) -> bool {
+        self.steps.iter().skip(1).any(|step| matches!(step, Step::Checkpoint))
+    }
+
+    /// Takes the next step, and returns its candidates, which may be none; `None` at the end of the plan. If `is_late`, further steps
+    /// and pairs go before the remaining single changes. Changes for which `is_settled` is true are not built upon.
     pub(super) fn next_round(
         &mut self,
         original: &Original,
         rejected: &[Rejected],
-        (is_late, wants_capacity): (bool, bool),
+        is_late: bool,
+        is_settled: &dyn Fn(&Change) -> bool,
     ) -> Option<Vec<Candidate>> {
-        loop {
-            let pairs = self.steps.iter().position(|step| matches!(step, Step::Pairs(_)));
-            match self.steps.remove(pairs.filter(|_| is_late).unwrap_or(0))? {
-                Step::Round(round) => return Some(round),
-                Step::Pairs(tier) => {
-                    for round in self.pairs(original, rejected, tier, wants_capacity).into_iter().rev() {
-                        self.steps.push_front(Step::Round(round));
-                    }
-                }
+        let derived = self.steps.iter().position(|step| !matches!(step, Step::Round(_)));
+        let mut helped: Vec<_> = rejected.iter().filter(|it| it.distance < HELPED).collect();
+        helped.retain(|it| matches!(&it.candidate.changes[..], [only] if !is_settled(only)));
+        helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
+
+        // Of several values of one setting, only the closest counts.
+        let mut bases = Vec::<&Candidate>::new();
+        for Rejected { candidate, .. } in helped {
+            if !bases.iter().any(|base| base.changes[0].is_like(&candidate.changes[0])) {
+                bases.push(candidate);
             }
         }
+
+        let mut round = match self.steps.remove(derived.filter(|_| is_late).unwrap_or(0))? {
+            Step::Round(round) => round,
+            Step::Follow(scope) => self.further_steps(original, bases, scope, false),
+            Step::Tune(scope) => self.further_steps(original, bases, scope, true),
+            Step::Pairs(scope) => self.pairs(original, (bases, rejected), scope, is_settled),
+            Step::Checkpoint => Vec::new(),
+        };
+        round.retain(|new| !rejected.iter().any(|old| edits(&old.candidate.changes) == edits(&new.changes)));
+        Some(round)
     }
 
-    /// Combines the changes that helped most with others. The partners are the candidates of the changed scenario, so they include
-    /// the settings of a guard that was just added. A second step of the same number makes a single change.
+    /// Follows the closest near misses: another step of the same number, or, if it `tunes`, of a setting of what was added.
+    fn further_steps(
+        &mut self,
+        original: &Original,
+        mut bases: Vec<&Candidate>,
+        scope: Scope,
+        tunes: bool,
+    ) -> Vec<Candidate> {
+        bases.retain(|base| scope.has(&base.changes[0]) && !self.tuned.contains(&base.changes[0]));
+
+        let mut round = Vec::new();
+        for base in bases.into_iter().take(BASES) {
+            let first = &base.changes[0];
+            let mut next = self.changes_after(original, first);
+            next.retain(|second| tunes || second.target == first.target || !second.setting.contains('.'));
+            next.arrange_by_key(|change| change.tier);
+            let further = next.iter().filter_map(|second| first.continued_by(second));
+            round.extend(further.take(PARTNERS / 2).map(|change| Candidate::new(vec![change], base.seed)));
+            self.tuned.extend(tunes.then(|| first.clone()));
+        }
+        round
+    }
+
+    /// Combines the closest near misses with other changes, first with those that have helped too.
     fn pairs(
         &mut self,
         original: &Original,
-        rejected: &[Rejected],
-        tier: Tier,
-        wants_capacity: bool,
-    ) -> Vec<Vec<Candidate>> {
-        let is_wanted = |change: &Change| change.tier <= tier && (wants_capacity || !change.is_capacity);
-        let singles = || rejected.iter().filter(|it| it.candidate.changes.len() == 1);
-        let mut helped: Vec<_> =
-            singles().filter(|it| it.distance < HELPED && is_wanted(&it.candidate.changes[0])).collect();
-        helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
-        let is_unpaired = |base: &&Rejected| self.paired.insert(base.candidate.changes[0].target.clone());
-        let bases: Vec<_> = helped.into_iter().filter(is_unpaired).take(BASES).collect();
-        let alone = |change: &Change| {
-            let is_same = |it: &Change| (&it.target, &it.action) == (&change.target, &change.action);
-            singles().find(|it| is_same(&it.candidate.changes[0])).map(|it| it.distance)
-        };
-        let round = |(place, base): (usize, &&Rejected)| {
-            let (first, seed) = (&base.candidate.changes[0], base.candidate.seed);
-            let (document, scenario) = original.edited(std::slice::from_ref(&first.edit))?;
-            let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
-            let is_new = |change: &Change| is_within(&change.target, &first.target);
-            let may_help = |change: &Change, alone: Option<f64>| match alone {
-                Some(distance) => distance < HELPED || change.tier <= Tier::Number,
-                None => is_new(change),
-            };
-            let partners = candidates(&self.schema, versions, &self.pinned);
-            let is_known = |it: &Change| alone(it).is_some();
-            let further = partners.iter().filter_map(|second| first.continued_by(second)).filter(|it| !is_known(it));
-            let further: Vec<_> = further.map(|change| Candidate { changes: vec![change], seed }).collect();
-            let partners = partners.into_iter();
-            let is_repeated = |it: &Change| bases[..place].iter().any(|earlier| earlier.candidate.changes[0] == *it);
-            let partners = partners.filter(|it| it.target != first.target && is_wanted(it) && !is_repeated(it));
-            let mut partners: Vec<_> =
-                partners.map(|it| (alone(&it), it)).filter(|(alone, it)| may_help(it, *alone)).collect();
-            partners.arrange_by_key(|(alone, change)| match alone {
-                Some(distance) if *distance < HELPED => (0, (distance * 1e6) as u64, change.tier),
-                None if change.tier == Tier::Structure => (1, 0, change.tier),
-                _ => (2, u64::from(change.owner != first.owner), change.tier),
-            });
-            let pair = |(_, second)| Candidate { changes: vec![first.clone(), second], seed };
-            Some(further.into_iter().chain(partners.into_iter().take(PARTNERS).map(pair)).collect())
-        };
-        bases.iter().enumerate().filter_map(round).collect()
+        (mut bases, rejected): (Vec<&Candidate>, &[Rejected]),
+        scope: Scope,
+        is_settled: &dyn Fn(&Change) -> bool,
+    ) -> Vec<Candidate> {
+        bases.retain(|base| scope.has(&base.changes[0]));
+
+        let mut round = Vec::new();
+        for base in bases.into_iter().take(BASES) {
+            let first = &base.changes[0];
+            let mut partners = Vec::new();
+            for second in self.changes_after(original, first) {
+                let is_repeated = self.paired.iter().any(|(earlier, change)| *earlier == scope && *change == second);
+                if is_within(&second.target, &first.target)
+                    || !scope.has(&second)
+                    || is_repeated
+                    || is_settled(&second)
+                {
+                    continue;
+                }
+                match distance_alone(rejected, &second) {
+                    Some(distance) if distance < HELPED => partners.push(((0, (distance * 1e6) as u64), second)),
+                    _ if second.tier <= Tier::Number => {
+                        partners.push(((1, u64::from(second.owner != first.owner)), second))
+                    }
+                    _ => {}
+                }
+            }
+
+            partners.arrange_by_key(|(priority, change)| (*priority, change.relevance, change.tier));
+            let partners = partners.into_iter().take(PARTNERS);
+            round.extend(partners.map(|(_, second)| Candidate::new(vec![first.clone(), second], base.seed)));
+            self.paired.push((scope, first.clone()));
+        }
+        round
     }
+
+    /// Combines a change that gives up a guarantee with each choice that restores it, as `deduplicate` does for `resend_writes`.
+    pub(super) fn repairs(&self, original: &Original, first: &Change) -> Vec<Candidate> {
+        let mut partners = self.changes_after(original, first);
+        partners.retain(|it| it.tier == Tier::Structure && it.target != first.target && it.callee.is_none());
+
+        let mut repairs = Vec::new();
+        for second in partners
+            .into_iter()
+            .filter(|it| matches!(it.action, Action::Set { .. }) && is_within(&it.target, "/services"))
+        {
+            let changes = vec![first.clone(), Change { relevance: first.relevance, ..second }];
+            let Some((_, scenario)) = original.edited(&edits(&changes)) else { continue };
+            if lost_guarantees(&self.guarantees, &scenario.guarantees())
+                .iter()
+                .all(|(_, it)| *it == Guarantee::AnyClock)
+            {
+                repairs.push(Candidate { changes, seed: 0, is_repair: true });
+            }
+        }
+        repairs
+    }
+}
+
+fn rounds(changes: &[Change]) -> impl Iterator<Item = Step> {
+    changes
+        .chunks(ROUND)
+        .map(|round| Step::Round(round.iter().map(|it| Candidate::new(vec![it.clone()], 0)).collect()))
+}
+
+/// Returns the distance of a change that was rejected by itself.
+pub(super) fn distance_alone(rejected: &[Rejected], change: &Change) -> Option<f64> {
+    let is_same = |other: &Change| (&other.target, &other.action) == (&change.target, &change.action);
+    rejected.iter().find(|it| matches!(&it.candidate.changes[..], [only] if is_same(only))).map(|it| it.distance)
 }

@@ -1,111 +1,216 @@
-//! The price of a remedy: the figures that it makes worse.
+//! The price of a change: the guarantees that it gives up, the checks of data that it breaks, and the figures that it makes worse.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Figure, Quantity, Subject};
-use partita_kernel::Span;
-use partita_scenario::Run;
+use partita_check::finding::{self, Finding};
+use partita_check::{Class, Concern, Figure, FigureSpec, Quantity, Subject, Verdict};
+use partita_kernel::{Arrange, Gather, Span};
+use partita_scenario::{Guarantee, Run, Scenario};
 
 use crate::row::Measure;
 
-/// A figure that is worse with a remedy. Both values are means over the tested seeds.
+/// The smallest difference of two shares that counts for clients and for data, and the smallest for other concerns.
+const FINE_SHARE: f64 = 0.001;
+const COARSE_SHARE: f64 = 0.02;
+
+/// The smallest factor between two amounts of a resource that counts, and the smallest between other times or counts.
+const RESOURCE_FACTOR: f64 = 1.05;
+const FACTOR: f64 = 1.2;
+
+/// The checks of data that are priced by the number of their violations, each with the name of that number.
+const COUNTED_CHECKS: [(&str, &str); 4] = [
+    ("lost_writes", "lost_writes"),
+    ("stale_reads", "stale_reads"),
+    ("doubled", "doubled_writes"),
+    ("resurrected", "resurrected_values"),
+];
+
+/// Everything that is worse after a change.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Price {
+    /// The guarantees that are given up, each with its service or client.
+    pub guarantees: Vec<(String, Guarantee)>,
+    pub checks: Vec<BrokenCheck>,
+    /// The figures, the most serious first.
+    pub costs: Vec<Cost>,
+}
+
+/// A check of data that only the changed scenario refutes.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct BrokenCheck {
+    pub check: String,
+    pub service: String,
+    /// The number of seeds under which it is refuted.
+    pub seeds: u64,
+}
+
+/// A figure that is worse after a change. Both values are means over the seeds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Cost {
     pub before: Figure,
     pub after: Quantity,
-    /// Whether the figure counts work that is left undone, such as degraded answers or dead letters.
-    pub is_undone_work: bool,
+    pub concern: Concern,
 }
 
-/// The way in which a figure gets worse.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Worse {
-    /// A share falls.
-    Lower,
-    /// A latency rises.
-    Slower,
-    Higher,
-    /// More work is left undone.
-    Undone,
-}
-
-/// The figure for the number of replicas of all services. It is in no catalogue, because it follows from the file.
-const REPLICAS: &str = "replicas";
-
-/// The figures of a price, in the order in which they are shown.
-const PRICED: [(&str, Worse); 13] = [
-    ("degraded", Worse::Undone),
-    ("optional_calls_failed", Worse::Undone),
-    ("lost_writes", Worse::Undone),
-    ("dead_letters", Worse::Undone),
-    ("skipped_messages", Worse::Undone),
-    ("expired_messages", Worse::Undone),
-    ("availability", Worse::Lower),
-    ("fallbacks_to_async", Worse::Higher),
-    ("stale_reads", Worse::Higher),
-    ("answered_latency_p50", Worse::Slower),
-    ("answered_latency_p99", Worse::Slower),
-    (REPLICAS, Worse::Higher),
-    ("replica_time", Worse::Higher),
-];
-
-/// The smallest difference of two shares that counts.
-const SHARE: f64 = 0.001;
-/// The loss of availability from which a remedy sacrifices a client.
-const SACRIFICE: f64 = 0.05;
-/// The smallest factor between two times or counts that counts.
-const FACTOR: f64 = 1.2;
-
-/// The figures of one run that can be part of a price, by their place in [`PRICED`] and their subject.
+/// The part of one run from which a price is computed.
 #[derive(Clone, Debug)]
-pub(super) struct PricedFigures(BTreeMap<(usize, Subject), Quantity>);
+pub(super) struct PriceSheet {
+    figures: BTreeMap<(&'static str, Subject), (Concern, Quantity)>,
+    /// The names and the services of the refuted checks of the audit, without the counted ones.
+    refuted: BTreeSet<(String, String)>,
+    guarantees: BTreeSet<(String, Guarantee)>,
+}
 
-impl PricedFigures {
-    pub(super) fn of(run: &Run) -> Self {
+impl PriceSheet {
+    /// The sheet has the checks of data only if the scenario was [audited](Scenario::audited).
+    pub(super) fn of(scenario: &Scenario, run: &Run) -> Self {
+        let mut sheet =
+            Self { figures: BTreeMap::new(), refuted: BTreeSet::new(), guarantees: scenario.guarantees() };
+        let of_clients = run.figures.iter().filter(|it| matches!(it.subject, Subject::Client(_)));
+        let of_clients: BTreeSet<_> = of_clients.map(|figure| figure.name).gather();
+
+        for Figure { name, subject, quantity } in &run.figures {
+            let Some(concern) = FigureSpec::named(name).and_then(|row| row.concern) else { continue };
+            // If each client has a figure, its values for other subjects say the same once more.
+            let is_repeated = of_clients.contains(name) && !matches!(subject, Subject::Client(_));
+            sheet
+                .figures
+                .insert((name, subject.clone()), (if is_repeated { Concern::Detail } else { concern }, *quantity));
+        }
+
         let replicas = run.homes.iter().filter(|home| home.service.is_some()).count() as u64;
-        let replicas = Figure { name: REPLICAS, subject: Subject::Run, quantity: Quantity::Count(replicas) };
-        let priced = |figure: &Figure| {
-            let place = PRICED.iter().position(|(name, _)| *name == figure.name)?;
-            // Show availability per client only. The total follows from those values, and a service's availability
-            // does not matter to users.
-            let is_shown = figure.name != "availability" || matches!(figure.subject, Subject::Client(_));
-            is_shown.then(|| ((place, figure.subject.clone()), figure.quantity))
-        };
-        Self(run.figures.iter().chain([&replicas]).filter_map(priced).collect())
+        sheet.count("replicas", Subject::Run, Concern::Resources, replicas);
+        sheet.count("messages", Subject::Run, Concern::Resources, run.census.sent);
+        for finding in run.details().audit.iter().filter(|finding| finding.is_refuted()) {
+            sheet.add_violations(finding);
+        }
+        sheet
+    }
+
+    fn count(&mut self, name: &'static str, subject: Subject, concern: Concern, count: u64) {
+        self.figures.insert((name, subject), (concern, Quantity::Count(count)));
+    }
+
+    fn add_violations(&mut self, finding: &Finding) {
+        let service = finding.subject.service.clone().unwrap_or_default();
+        let late = finding.witness.late_writes;
+        if late > 0 {
+            self.count("unfinished_writes", Subject::Service(service.clone()), Concern::Work, late);
+        }
+
+        let figure = COUNTED_CHECKS.iter().find(|(check, _)| *check == finding.check);
+        match (figure, finding.measured.map(|measured| measured.value)) {
+            (Some((_, name)), Some(finding::Measure::Count(count))) => {
+                self.count(name, Subject::Service(service), Concern::Data, count)
+            }
+            _ if late > 0 && finding.verdict == Verdict::Refuted(Class::Liveness) => {}
+            _ => _ = self.refuted.insert((finding.check.clone(), service)),
+        }
     }
 }
 
-/// Returns the figures that are worse in the second runs of these pairs. Availability is the usual price of safety, but work left
-/// undone if the goal `is_of_service`: a better availability or latency.
-pub(super) fn price(pairs: &[[&PricedFigures; 2]], is_of_service: bool) -> Vec<Cost> {
-    let keys: BTreeSet<_> = pairs.iter().flat_map(|[_, changed]| changed.0.keys()).collect();
-    let cost = |key: &(usize, Subject)| {
-        let (name, worse) = PRICED[key.0];
-        // A run may lack the figure for something that never happened in it.
-        let number = |run: &PricedFigures| {
-            let number = run.0.get(key).and_then(|&quantity| Measure::from(quantity).number());
-            number.map(|(number, _)| number).or((worse == Worse::Undone).then_some(0.0))
-        };
-        let numbers: Vec<_> = pairs.iter().filter_map(|pair| Some([number(pair[0])?, number(pair[1])?])).collect();
-        let [before, after] =
-            [0, 1].map(|side| numbers.iter().map(|pair| pair[side]).sum::<f64>() / numbers.len().max(1) as f64);
-        let unit =
-            pairs.iter().filter_map(|[_, it]| it.0.get(key)).find(|&&it| Measure::from(it).number().is_some())?;
-        let quantity = |mean: f64| match unit {
-            Quantity::Share(_) => Quantity::Share((mean * 1e9).round() as u64),
-            Quantity::Time(_) => Quantity::Time(Span::from_nanos(mean.round() as u64)),
-            _ => Quantity::Count(mean.ceil() as u64),
-        };
-        let is_worse = match (worse, unit) {
-            (Worse::Lower, _) => before - after >= SHARE,
-            (_, Quantity::Share(_)) => after - before >= SHARE,
-            _ if name == REPLICAS => after > before,
-            _ => after > before * FACTOR && quantity(before) != quantity(after),
-        };
-        let is_undone_work =
-            worse == Worse::Undone || is_of_service && worse == Worse::Lower && before - after >= SACRIFICE;
-        let before = Figure { name, subject: key.1.clone(), quantity: quantity(before) };
-        is_worse.then(|| Cost { before, after: quantity(after), is_undone_work })
+impl Price {
+    /// Compares the second run of each pair with the first. The runs of a pair have the same seed.
+    pub(super) fn of(pairs: &[[&PriceSheet; 2]]) -> Self {
+        let Some([unchanged, changed]) = pairs.first() else { return Self::default() };
+
+        let mut broken = BTreeMap::<_, u64>::new();
+        for check in pairs.iter().flat_map(|[_, changed]| &changed.refuted) {
+            *broken.entry(check.clone()).or_default() += 1;
+        }
+        broken.retain(|check, _| pairs.iter().all(|[unchanged, _]| !unchanged.refuted.contains(check)));
+
+        let figures: BTreeSet<_> = pairs.iter().flat_map(|[_, changed]| changed.figures.keys()).gather();
+        let mut costs: Vec<_> = figures.into_iter().filter_map(|figure| cost(figure, pairs)).collect();
+        costs.arrange_by_key(|cost| (cost.concern, FigureSpec::all().position(|row| row.name == cost.before.name)));
+
+        Self {
+            guarantees: lost_guarantees(&unchanged.guarantees, &changed.guarantees),
+            checks: broken
+                .into_iter()
+                .map(|((check, service), seeds)| BrokenCheck { check, service, seeds })
+                .collect(),
+            costs,
+        }
+    }
+
+    pub(super) fn has(&self, figure: &str) -> bool {
+        self.costs.iter().any(|cost| cost.before.name == figure && cost.concern != Concern::Detail)
+    }
+}
+
+/// Returns the guarantees that only `before` has, without those that another one of them implies.
+pub(super) fn lost_guarantees(
+    before: &BTreeSet<(String, Guarantee)>,
+    after: &BTreeSet<(String, Guarantee)>,
+) -> Vec<(String, Guarantee)> {
+    let mut lost = before - after;
+    for (owner, guarantee) in before.difference(after) {
+        let unsynced =
+            if let Guarantee::SyncedCopies(copies) = *guarantee { Some(Guarantee::Copies(copies)) } else { None };
+        for weaker in guarantee.implied().into_iter().chain(unsynced) {
+            lost.remove(&(owner.clone(), weaker));
+        }
+    }
+
+    // A lower limit on the age is a stronger guarantee.
+    lost.retain(|limit @ (owner, guarantee)| {
+        !matches!(guarantee, Guarantee::MaxAge(_))
+            || after.range((owner.clone(), Guarantee::MaxAge(Span::ZERO))..limit.clone()).next().is_none()
+    });
+    lost.into_iter().collect()
+}
+
+/// Returns the means of a figure, if it is worse by enough to matter and by more than chance.
+fn cost(key @ (name, subject): &(&'static str, Subject), pairs: &[[&PriceSheet; 2]]) -> Option<Cost> {
+    let mut values = pairs.iter().filter_map(|[_, changed]| changed.figures.get(key));
+    let &(concern, unit) = values.find(|(_, quantity)| *quantity != Quantity::Nothing)?;
+    let is_harm = concern <= Concern::Answers;
+
+    let number = |sheet: &PriceSheet| match sheet.figures.get(key) {
+        Some((_, Quantity::Never)) => Some(f64::INFINITY),
+        Some(&(_, quantity)) => Measure::from(quantity).number().map(|(number, _)| number),
+        // A run lacks the figure for a harm that never happened in it.
+        None => is_harm.then_some(0.0),
     };
-    keys.into_iter().filter_map(cost).collect()
+    let numbers: Vec<_> = pairs.iter().filter_map(|pair| Some([number(pair[0])?, number(pair[1])?])).collect();
+    let [before, after] =
+        [0, 1].map(|side| numbers.iter().map(|pair| pair[side]).sum::<f64>() / numbers.len() as f64);
+
+    let is_worse_if_lower = FigureSpec::named(name).is_some_and(|row| row.is_worse_if_lower);
+    let [low, high] = if is_worse_if_lower { [after, before] } else { [before, after] };
+    let matters = match (unit, concern) {
+        (Quantity::Share(_), Concern::Resources | Concern::Detail) => {
+            high - low >= COARSE_SHARE && high > low * RESOURCE_FACTOR
+        }
+        (Quantity::Share(_), _) => high - low >= FINE_SHARE,
+        _ if *name == "replicas" || is_harm && is_worse_if_lower => high > low,
+        (_, Concern::Resources) => high > low * RESOURCE_FACTOR,
+        _ => high > low * FACTOR,
+    };
+    // A harm that never happened before counts even if only one seed shows it.
+    let is_real = is_harm && low == 0.0 || high.is_infinite() || is_beyond_chance(&numbers);
+
+    let [before, after] = [before, after].map(|mean| in_unit(mean, unit));
+    let figure = Figure { name, subject: subject.clone(), quantity: before };
+    (matters && is_real && before != after).then_some(Cost { before: figure, after, concern })
+}
+
+/// Whether the mean difference within some pairs is at least twice its standard error. A single pair is taken as it is.
+fn is_beyond_chance(pairs: &[[f64; 2]]) -> bool {
+    let count = pairs.len() as f64;
+    let differences = pairs.iter().map(|[before, after]| after - before);
+    let mean = differences.clone().sum::<f64>() / count;
+    let squares: f64 = differences.map(|difference| (difference - mean) * (difference - mean)).sum();
+    mean * mean * count * (count - 1.0) >= 4.0 * squares
+}
+
+/// Converts a mean to the unit of another quantity. A count is rounded up, so that a rare event does not read as none.
+fn in_unit(mean: f64, unit: Quantity) -> Quantity {
+    match unit {
+        _ if mean.is_infinite() => Quantity::Never,
+        Quantity::Share(_) => Quantity::Share((mean * 1e9).round() as u64),
+        Quantity::Time(_) | Quantity::Never => Quantity::Time(Span::from_nanos(mean.round() as u64)),
+        _ => Quantity::Count(mean.ceil() as u64),
+    }
 }

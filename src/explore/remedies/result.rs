@@ -5,8 +5,9 @@ use std::ops::RangeInclusive;
 use partita_check::finding::Finding;
 
 use super::change::{Change, Edit};
-use super::merit::adds_capacity;
-use super::price::Cost;
+use super::merit::Harm;
+use super::price::Price;
+use super::validation::Validation;
 
 /// The findings of a search so far.
 #[derive(Clone, Debug)]
@@ -17,12 +18,13 @@ pub struct Remedies {
     pub failing: u64,
     /// The same seeds with faults muted, if that was asked for and is finished.
     pub control: Option<Control>,
-    /// The remedies, the best first.
+    /// The remedies and then the trade-offs, the best first.
     pub remedies: Vec<Remedy>,
     /// The changes that helped most without being a remedy, the closest first.
     pub closest: Vec<NearMiss>,
     /// The services on the witness's path whose number of replicas was no candidate, because the file names some of them.
-    pub pinned: Vec<String>,
+    /// Each comes with whether the cause suggests more replicas.
+    pub pinned: Vec<(String, bool)>,
     /// The number of changes and pairs of changes that were run.
     pub tried: u64,
     pub runs: u64,
@@ -66,15 +68,12 @@ pub struct Remedy {
     pub is_confirmed: bool,
     /// Whether it avoids a violation of safety by other durations alone, or by a duration that outlasts the load.
     pub relies_on_timing: bool,
-    pub price: Vec<Cost>,
-}
-
-impl Remedy {
     /// Whether it needs more resources or higher limits.
-    #[must_use]
-    pub fn is_capacity(&self) -> bool {
-        adds_capacity(&self.changes, &self.price)
-    }
+    pub adds_capacity: bool,
+    pub price: Price,
+    /// The reasons why it is a trade-off, the worst first.
+    pub harms: Vec<Harm>,
+    pub validation: Validation,
 }
 
 /// Changes that help, but are no remedy.
@@ -98,7 +97,7 @@ pub struct Miss {
 /// The reason why a search has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SearchEnd {
-    /// It has found a remedy that neither adds capacity nor leaves work undone, and skips the less likely candidates.
+    /// It has found a remedy that answers the cause or needs no capacity, and skips the less likely candidates.
     Found,
     /// It has tried all its candidates.
     Complete,

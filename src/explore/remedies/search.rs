@@ -1,7 +1,7 @@
 //! The state machine of the search.
 //!
 //! It runs the unchanged scenario under successive seeds until enough of them fail. Then it screens candidates under one seed, and
-//! confirms the best of those that pass under all seeds.
+//! confirms the best of those that pass under all seeds, with all checks of data. Last, it validates each of those.
 //!
 //! A remedy is also run under the seeds that did not fail. Any change reshuffles the events, so a rare bug usually disappears from
 //! the failing seeds whatever is changed, and moves to others. If the bug showed in k of the seeds, a change that does not affect it
@@ -19,19 +19,23 @@ use partita_scenario::{Document, Registry, Run, Scenario};
 
 use crate::needed_faults::NeededFaults;
 
-use super::change::{Action, Change, Edit, Versions, edits};
+use super::baseline::Baseline;
+use super::change::{Change, Edit, Relevance, Versions, edits};
 use super::closest::{CLOSEST, closest};
-use super::merit::{Merit, Passed, loses_answers};
-use super::plan::{Candidate, Plan, Rejected, is_of_figure};
-use super::price::{Cost, price};
+use super::merit::{Harm, Merit, Passed};
+use super::plan::{Candidate, Plan, Rejected};
 use super::result::{Control, Remedies, Remedy, SearchEnd};
+use super::shortlist::Shortlist;
 use super::trial::{Original, Outcome, Trial, escapes_nemesis};
+use super::validation::{LongerFaults, LongerRun, Validation};
 
 /// The number of failing seeds that a remedy needs to be confirmed.
 pub const ENOUGH_SEEDS: u64 = 5;
 /// The number of failing seeds that the search looks for, and the most seeds that it runs for that.
 const WANTED_SEEDS: u64 = 10;
 const MOST_SEEDS: usize = 200;
+/// The number of fresh seeds of a validation.
+const FRESH_SEEDS: usize = 20;
 /// A changed run may have this many times the events of the longest unchanged one, and this many more.
 const EVENTS_FACTOR: u64 = 10;
 const EVENTS_EXTRA: u64 = 200_000;
@@ -47,9 +51,10 @@ impl SearchBudget {
     pub const DEFAULT: Self = Self { runs: 1_000, events: 100_000_000 };
 }
 
-/// The purpose of the next runs. Seeds are places in [`RemedySearch::unchanged`].
+/// The purpose of the next runs. Seeds are places in the [`Baseline`].
 enum Stage {
-    Seeds,
+    /// Runs the unchanged scenario from this seed on. The refuted run is repeated, because it lacks the checks of data.
+    Seeds(usize),
     Control {
         control: Control,
         seed: usize,
@@ -65,6 +70,8 @@ enum Stage {
         passed: Passed,
         seeds: VecDeque<usize>,
     },
+    /// Runs the candidate that was confirmed last with longer faults, unless that is done, and then under fresh seeds.
+    Validate(Option<LongerFaults>),
     Ended(SearchEnd),
 }
 
@@ -79,18 +86,13 @@ pub struct RemedySearch {
     spent: SearchBudget,
     plan: Plan,
     stage: Stage,
-    /// The runs of the unchanged scenario under successive seeds, from that of the refuted run.
-    unchanged: Vec<Outcome>,
+    baseline: Baseline,
     /// The control experiment, before its start and after its end.
     planned_control: Option<Control>,
     control: Option<Control>,
-    /// The ids of the faults that no refuted check needs.
-    harmless: BTreeSet<String>,
     /// The rest of the current round.
     unscreened: VecDeque<Candidate>,
-    /// The candidates that have passed the screening, and wait for their confirmation.
-    waiting: Vec<Passed>,
-    found: Vec<Passed>,
+    shortlist: Shortlist,
     rejected: Vec<Rejected>,
     /// The first changes of pairs that were run by themselves, and whether enough seeds failed with each.
     tested_alone: Vec<(Change, bool)>,
@@ -118,14 +120,12 @@ impl RemedySearch {
             duration: scenario.duration,
             budget,
             spent: SearchBudget { runs: 1, events: run.events + run.details().epilogue_events },
-            stage: Stage::Seeds,
-            unchanged: vec![Outcome::of(run)],
+            stage: Stage::Seeds(0),
+            baseline: Baseline { runs: vec![Outcome::of(scenario, run)], harmless: BTreeSet::new() },
             planned_control: None,
             control: None,
-            harmless: BTreeSet::new(),
             unscreened: VecDeque::new(),
-            waiting: Vec::new(),
-            found: Vec::new(),
+            shortlist: Shortlist::default(),
             rejected: Vec::new(),
             tested_alone: Vec::new(),
             tried: 0,
@@ -140,7 +140,7 @@ impl RemedySearch {
     pub fn with_needed_faults(mut self, run: &Run, needed: &[NeededFaults]) -> Self {
         let is_harmless = |place: &usize| needed.iter().all(|it| it.others.contains(place));
         let harmless = needed.first().into_iter().flat_map(|it| it.others.iter().copied()).filter(is_harmless);
-        self.harmless.extend(harmless.map(|place| run.faults[place].id.clone()));
+        self.baseline.harmless.extend(harmless.map(|place| run.faults[place].id.clone()));
         let sets = needed
             .iter()
             .filter(|it| it.stopped_after.is_none())
@@ -172,33 +172,42 @@ impl RemedySearch {
     /// Returns the next runs in their order, or none if the search has ended.
     #[must_use]
     pub fn trials(&self) -> Vec<Trial> {
-        let trial = |edits: &Arc<[Edit]>, seed| Trial {
-            original: Arc::clone(&self.original),
-            edits: Arc::clone(edits),
-            seed,
-        };
-        let seed = |place: usize| self.unchanged[0].seed.wrapping_add(place as u64);
-        let all =
-            |edits: Arc<[Edit]>, places: Vec<usize>| places.into_iter().map(|it| trial(&edits, seed(it))).collect();
+        let seeds = self.baseline.runs.len();
         match &self.stage {
-            Stage::Seeds => {
-                let missing = (WANTED_SEEDS - self.failing()) as usize;
-                all(Arc::default(), (self.unchanged.len()..self.unchanged.len() + missing).collect())
+            Stage::Seeds(next) => {
+                self.trials_with(Vec::new(), *next..seeds + (WANTED_SEEDS - self.baseline.failing()) as usize)
             }
-            Stage::Control { control, seed } => {
-                all(control.edits[..].into(), (*seed..self.unchanged.len()).collect())
-            }
-            Stage::Screen => {
-                self.unscreened.iter().map(|it| trial(&self.limited(&it.changes), seed(it.seed))).collect()
-            }
+            Stage::Control { control, seed } => self.trials_with(control.edits.clone(), *seed..seeds),
+            Stage::Screen => self
+                .unscreened
+                .iter()
+                .flat_map(|it| self.trials_with(self.limited(&it.changes, 1), [it.seed]))
+                .collect(),
             Stage::Confirm { passed, seeds } => {
-                all(self.limited(&passed.candidate.changes), seeds.iter().copied().collect())
+                self.trials_with(self.limited(&passed.candidate.changes, 1), seeds.iter().copied())
             }
             Stage::Alone { passed, seed, .. } => {
-                all(self.limited(&passed.candidate.changes[..1]), (*seed..self.unchanged.len()).collect())
+                self.trials_with(self.limited(&passed.candidate.changes[..1], 1), *seed..seeds)
+            }
+            Stage::Validate(longer) => {
+                let Passed { candidate, validation, .. } =
+                    self.shortlist.confirmed.last().expect("a candidate is confirmed");
+                let longer =
+                    longer.iter().map(|it| [self.limited(&candidate.changes, it.factor), it.edits.clone()].concat());
+                let fresh = self.trials_with(
+                    self.limited(&candidate.changes, 1),
+                    seeds + validation.seeds as usize..seeds + FRESH_SEEDS,
+                );
+                longer.flat_map(|edits| self.trials_with(edits, [0])).chain(fresh).collect()
             }
             Stage::Ended(_) => Vec::new(),
         }
+    }
+
+    fn trials_with(&self, edits: Vec<Edit>, seeds: impl IntoIterator<Item = usize>) -> Vec<Trial> {
+        let is_audited = matches!(self.stage, Stage::Seeds(_) | Stage::Confirm { .. });
+        let trial = Trial { original: Arc::clone(&self.original), edits: edits.into(), seed: 0, is_audited };
+        seeds.into_iter().map(|place| Trial { seed: self.baseline.seed(place), ..trial.clone() }).collect()
     }
 
     /// Records the outcome of the next run, which is `None` if it could not be made. Returns whether the other trials from
@@ -209,7 +218,8 @@ impl RemedySearch {
             self.spent.events += outcome.events;
         }
         let goes_on = match &self.stage {
-            Stage::Seeds => self.record_seed(outcome),
+            &Stage::Seeds(seed) => self.record_seed(seed, outcome),
+            Stage::Validate(_) => self.record_validation(outcome.as_ref()),
             Stage::Control { .. } => self.record_control(outcome),
             Stage::Screen => self.record_screening(outcome),
             Stage::Confirm { .. } => self.record_confirmation(outcome),
@@ -240,45 +250,40 @@ impl RemedySearch {
         if self.progress() >= 1.0 && !matches!(self.stage, Stage::Ended(_)) {
             let end = if self.spent.runs >= self.budget.runs { SearchEnd::OutOfRuns } else { SearchEnd::OutOfEvents };
             if let Stage::Confirm { passed, .. } = std::mem::replace(&mut self.stage, Stage::Ended(end)) {
-                self.waiting.insert(0, passed);
+                self.shortlist.waiting.insert(0, passed);
             }
         }
         !matches!(self.stage, Stage::Ended(_))
     }
 
-    fn fails(&self, seed: usize) -> bool {
-        self.unchanged[seed].fails_like(&self.unchanged[0])
-    }
-
-    fn failing(&self) -> u64 {
-        (0..self.unchanged.len()).filter(|&seed| self.fails(seed)).count() as u64
-    }
-
-    /// Returns the edits of some changes, with a limit that ends a run whose events explode.
-    fn limited(&self, changes: &[Change]) -> Arc<[Edit]> {
-        let most =
-            self.unchanged.iter().map(|run| run.events).max().unwrap_or_default() * EVENTS_FACTOR + EVENTS_EXTRA;
+    /// Returns the edits of some changes, with a limit that ends a run whose events explode. The run is `length` times as long as usual.
+    fn limited(&self, changes: &[Change], length: u64) -> Vec<Edit> {
+        let most = self.baseline.runs.iter().map(|run| run.events).max().unwrap_or_default() * length * EVENTS_FACTOR
+            + EVENTS_EXTRA;
         let is_lower = self.resolved["limits"]["events"].as_u64().is_none_or(|own| most < own);
         let versions = Versions { file: &self.file, resolved: &self.resolved };
         edits(changes).into_iter().chain(is_lower.then(|| versions.edit("/limits/events", json!(most)))).collect()
     }
 
-    fn record_seed(&mut self, outcome: Option<Outcome>) -> bool {
+    fn record_seed(&mut self, seed: usize, outcome: Option<Outcome>) -> bool {
         // The seeds have to be a range for the command that repeats them.
-        let Some(outcome) = outcome.filter(|it| (self.unchanged[0].seed..u64::MAX).contains(&it.seed)) else {
+        let Some(outcome) = outcome.filter(|it| (self.baseline.runs[0].seed..u64::MAX).contains(&it.seed)) else {
             return false;
         };
-        self.unchanged.push(outcome);
+        self.baseline.runs.truncate(seed);
+        self.baseline.runs.push(outcome);
+        self.stage = Stage::Seeds(seed + 1);
+
         // Each confirmation costs as much as these runs.
-        let (failing, spent) = (self.failing(), self.progress());
+        let (failing, spent) = (self.baseline.failing(), self.progress());
         failing < WANTED_SEEDS
-            && self.unchanged.len() < MOST_SEEDS
+            && self.baseline.runs.len() < MOST_SEEDS
             && spent < if failing < ENOUGH_SEEDS { 0.3 } else { 0.15 }
     }
 
     fn record_control(&mut self, outcome: Option<Outcome>) -> bool {
         let (Stage::Control { control, seed }, Some(outcome)) = (&mut self.stage, outcome) else { return false };
-        let first = &self.unchanged[0];
+        let first = &self.baseline.runs[0];
         let mut refuted = first.failed.iter().filter(|(_, finding)| finding.is_refuted());
         if outcome.fails_like(first) {
             control.failing += 1;
@@ -286,7 +291,7 @@ impl RemedySearch {
             control.inconclusive += 1;
         }
         *seed += 1;
-        self.control = (*seed == self.unchanged.len()).then(|| control.clone());
+        self.control = (*seed == self.baseline.runs.len()).then(|| control.clone());
         self.control.is_none()
     }
 
@@ -294,33 +299,35 @@ impl RemedySearch {
         let Some(candidate) = self.unscreened.pop_front() else { return false };
         if let Some(outcome) = outcome {
             self.tried += 1;
-            if self.passes(candidate.seed, &outcome) {
-                let runs = vec![(candidate.seed, outcome)];
+            if self.baseline.passes(candidate.seed, &outcome) {
                 let passed = Passed {
-                    price: self.price(&runs),
+                    price: self.baseline.price_of_run(candidate.seed, &outcome),
                     relies_on_timing: self.relies_on_timing(&candidate),
                     candidate,
-                    runs,
+                    runs: Vec::new(),
+                    screening: outcome,
+                    validation: Validation::default(),
+                    verdict: self.baseline.verdict(),
                 };
-                if !self.withholds_load(&passed.candidate, &passed.price) {
-                    self.waiting.push(passed);
+                if !self.baseline.withholds_load(&passed.candidate, &passed.price) {
+                    self.shortlist.waiting.push(passed);
                 }
             } else {
-                self.reject(candidate, outcome);
+                self.rejected.push(self.baseline.rejection(candidate, outcome));
             }
         }
-        !self.unscreened.is_empty() && (self.waiting.is_empty() || self.can_afford(3))
+        !self.unscreened.is_empty() && (self.shortlist.waiting.is_empty() || self.can_afford(3))
     }
 
     fn record_alone(&mut self, outcome: Option<&Outcome>) -> bool {
         let Stage::Alone { passed, seed, failures } = std::mem::replace(&mut self.stage, Stage::Screen) else {
             return false;
         };
-        let failures = failures + u64::from(outcome.is_some_and(|outcome| !self.passes(seed, outcome)));
-        let is_enough = failures >= ENOUGH_SEEDS.min(self.failing());
-        if is_enough || seed + 1 == self.unchanged.len() {
+        let failures = failures + u64::from(outcome.is_some_and(|outcome| !self.baseline.passes(seed, outcome)));
+        let is_enough = failures >= ENOUGH_SEEDS.min(self.baseline.failing());
+        if is_enough || seed + 1 == self.baseline.runs.len() {
             self.tested_alone.push((passed.candidate.changes[0].clone(), is_enough));
-            self.waiting.insert(0, passed);
+            self.shortlist.waiting.insert(0, passed);
             return false;
         }
         self.stage = Stage::Alone { passed, seed: seed + 1, failures };
@@ -332,165 +339,175 @@ impl RemedySearch {
             return false;
         };
         let (Some(seed), Some(outcome)) = (seeds.pop_front(), outcome) else { return false };
-        if !self.passes(seed, &outcome) {
-            self.reject(Candidate { seed, ..passed.candidate }, outcome);
+        if !self.baseline.passes(seed, &outcome) {
+            self.rejected.push(self.baseline.rejection(Candidate { seed, ..passed.candidate }, outcome));
             return false;
         }
+
+        // If the checks of data show a harm, other candidates may now be better.
+        let merit = passed.merit();
         passed.runs.push((seed, outcome));
-        if seeds.is_empty() {
-            self.accept(passed);
+        if passed.runs.len() == 1 || seeds.is_empty() {
+            passed.price = self.baseline.price(&passed.runs);
+        }
+        if seeds.is_empty() || passed.merit() > merit {
+            self.shortlist.waiting.insert(0, passed);
             return false;
         }
         self.stage = Stage::Confirm { passed, seeds };
         true
     }
 
-    /// Whether a changed run holds where the unchanged one fails, is no worse elsewhere, and meets the same faults.
-    fn passes(&self, seed: usize, outcome: &Outcome) -> bool {
-        let unchanged = &self.unchanged[seed];
-        let is_good = if self.fails(seed) { outcome.holds() } else { outcome.is_no_worse_than(unchanged) };
-        is_good && !outcome.escapes_fault_of(unchanged, &self.harmless)
-    }
+    fn record_validation(&mut self, outcome: Option<&Outcome>) -> bool {
+        let (Stage::Validate(longer), Some(Passed { validation, .. })) =
+            (&mut self.stage, self.shortlist.confirmed.last_mut())
+        else {
+            return false;
+        };
+        let is_refuted = outcome.is_some_and(|outcome| outcome.verdict.class().is_some());
 
-    fn price(&self, runs: &[(usize, Outcome)]) -> Vec<Cost> {
-        let pairs: Vec<_> = runs.iter().map(|(seed, run)| [&self.unchanged[*seed].figures, &run.figures]).collect();
-        price(&pairs, is_of_figure(self.unchanged[0].verdict))
+        if let Some(faults) = longer.take() {
+            let decided = outcome.filter(|outcome| is_refuted || outcome.holds());
+            validation.longer = decided.map(|outcome| LongerRun { faults, seed: outcome.seed, holds: !is_refuted });
+            return true;
+        }
+
+        let Some(outcome) = outcome else { return false };
+        validation.seeds += 1;
+        validation.failing_seeds.extend(is_refuted.then_some(outcome.seed));
+        validation.seeds < FRESH_SEEDS as u64
     }
 
     /// Whether a candidate avoids a violation of safety by durations alone, or postpones something beyond the end of the load.
     fn relies_on_timing(&self, Candidate { changes, .. }: &Candidate) -> bool {
-        self.unchanged[0].verdict.class() == Some(Class::Safety) && changes.iter().all(Change::is_timing)
+        self.baseline.runs[0].verdict.class() == Some(Class::Safety) && changes.iter().all(Change::is_timing)
             || changes.iter().any(|change| change.outlasts(self.duration))
-    }
-
-    /// Whether a new guard hides a bug by refusing the requests that show it. That is a change of the load.
-    fn withholds_load(&self, candidate: &Candidate, price: &[Cost]) -> bool {
-        let adds_guard = candidate.changes.iter().any(|change| matches!(change.action, Action::Add(_)));
-        adds_guard && loses_answers(price) && !is_of_figure(self.unchanged[0].verdict)
-    }
-
-    fn accept(&mut self, passed: Passed) {
-        let passed = Passed { price: self.price(&passed.runs), ..passed };
-        if !self.withholds_load(&passed.candidate, &passed.price)
-            && !escapes_nemesis(&self.unchanged, passed.runs.iter().map(|(_, run)| run))
-        {
-            self.found.push(passed);
-        }
-    }
-
-    fn reject(&mut self, candidate: Candidate, outcome: Outcome) {
-        let unchanged = &self.unchanged[candidate.seed];
-        // A change that the faults miss has not helped, and neither has one that moves the failure to another seed.
-        let is_moved = !self.fails(candidate.seed) && outcome.fails_like(&self.unchanged[0]);
-        let withholds_load =
-            self.withholds_load(&candidate, &price(&[[&unchanged.figures, &outcome.figures]], false));
-        let is_void = is_moved || withholds_load || outcome.escapes_fault_of(unchanged, &self.harmless);
-        let distance = if is_void { 1.0 } else { outcome.distance(unchanged) };
-        self.rejected.push(Rejected { candidate, outcome, distance });
     }
 
     /// Whether the rest of the budget pays for this number of confirmations, at the mean cost of the runs so far.
     fn can_afford(&self, confirmations: usize) -> bool {
-        let runs = (confirmations * self.unchanged.len()) as f64;
+        let runs = (confirmations * (self.baseline.runs.len() + FRESH_SEEDS)) as f64;
         self.progress() * (1.0 + runs / self.spent.runs as f64) < 1.0
-    }
-
-    fn count(&self, merit: Merit) -> usize {
-        self.found.iter().filter(|found| found.merit() == merit).count()
     }
 
     fn next_stage(&mut self) -> Stage {
         if let Some(control) = self.planned_control.take() {
             return Stage::Control { control, seed: 0 };
         }
-        self.waiting.arrange_by_key(Passed::rank);
-        while !self.waiting.is_empty() {
-            let passed = self.waiting.remove(0);
-            // Another value of the same setting would add nothing, and neither would a pair with a remedy in it.
-            let is_known = |found: &Passed| {
-                found.merit() <= passed.merit()
-                    && found
-                        .candidate
-                        .changes
-                        .iter()
-                        .all(|one| passed.candidate.changes.iter().any(|other| one.is_like(other)))
-            };
-            if self.count(passed.merit()) >= passed.merit().wanted() || self.found.iter().any(is_known) {
-                continue;
+        while let Some(passed) = self.shortlist.next_to_confirm() {
+            if let Some(stage) = self.stage_for(passed) {
+                return stage;
             }
-            if passed.candidate.changes.len() > 1 {
-                match self.tested_alone.iter().find(|(change, _)| *change == passed.candidate.changes[0]) {
-                    None => return Stage::Alone { passed, seed: 0, failures: 0 },
-                    Some((_, false)) => continue,
-                    Some((_, true)) => {}
-                }
-            }
-            let mut seeds: Vec<_> = (0..self.unchanged.len()).filter(|&seed| seed != passed.candidate.seed).collect();
-            seeds.arrange_by_key(|&seed| !self.fails(seed));
-            if !seeds.is_empty() {
-                return Stage::Confirm { passed, seeds: seeds.into() };
-            }
-            self.accept(passed);
         }
-        if self.count(Merit::Design) > 0 {
-            return Stage::Ended(SearchEnd::Found);
-        }
+
         while self.unscreened.is_empty() {
-            let wishes = (self.progress() > 0.5, self.count(Merit::Capacity) == 0);
-            match self.plan.next_round(&self.original, &self.rejected, wishes) {
+            let is_done = match self.shortlist.answers_cause() {
+                true => !self.plan.has_likely_round(),
+                false => self.shortlist.has(Merit::Design) && !self.plan.has_likely_steps(),
+            };
+            if is_done {
+                return Stage::Ended(SearchEnd::Found);
+            }
+
+            let is_late = self.progress() > 0.5;
+            match self.plan.next_round(&self.original, &self.rejected, is_late, &|it| self.shortlist.settles(it)) {
                 Some(round) => self.unscreened = round.into(),
                 None => return Stage::Ended(SearchEnd::Complete),
             }
-            let wants_capacity = wishes.1;
-            self.unscreened.retain(|it| wants_capacity || it.changes.iter().all(|change| !change.is_capacity));
+            if self.shortlist.has(Merit::Capacity) {
+                self.unscreened
+                    .retain(|it| it.changes.iter().all(|it| !it.is_capacity || it.relevance != Relevance::Unnamed));
+            }
         }
         Stage::Screen
+    }
+
+    /// Returns the next test of a candidate that has passed the screening; `None` if it is dropped.
+    fn stage_for(&mut self, passed: Passed) -> Option<Stage> {
+        let changes = &passed.candidate.changes;
+        if changes.len() > 1 && !passed.candidate.is_repair {
+            match self.tested_alone.iter().find(|(change, _)| *change == changes[0]) {
+                None => return Some(Stage::Alone { passed, seed: 0, failures: 0 }),
+                Some((_, false)) => return None,
+                Some((_, true)) => {}
+            }
+        }
+
+        let mut seeds: Vec<_> = (0..self.baseline.runs.len()).collect();
+        seeds.retain(|seed| passed.runs.iter().all(|(done, _)| done != seed));
+        seeds.arrange_by_key(|&seed| (!self.baseline.fails(seed), seed == passed.candidate.seed));
+        if !seeds.is_empty() {
+            return Some(Stage::Confirm { passed, seeds: seeds.into() });
+        }
+
+        if self.baseline.withholds_load(&passed.candidate, &passed.price)
+            || escapes_nemesis(&self.baseline.runs, passed.runs.iter().map(|(_, run)| run))
+        {
+            return None;
+        }
+        if let [change] = &changes[..]
+            && passed.harms().contains(&Harm::GivesUpPromise)
+        {
+            self.unscreened.extend(self.plan.repairs(&self.original, change));
+        }
+
+        let (_, changed) = self.original.edited(&edits(changes))?;
+        let longer = LongerFaults::of(&changed.resolved, changes);
+        self.shortlist.confirmed.push(passed);
+        Some(Stage::Validate(longer))
     }
 
     /// Returns what the search has found so far.
     #[must_use]
     pub fn result(&self) -> Remedies {
-        let failing = self.failing();
-        let remedy = |passed: &Passed, has_all_seeds: bool| {
-            let runs = if has_all_seeds { &passed.runs[..] } else { &passed.runs[..1] };
-            let missed: BTreeMap<_, _> = runs.iter().flat_map(|(_, run)| run.missed.clone()).collect();
-            Remedy {
-                changes: passed.candidate.changes.clone(),
-                edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")]
-                    .concat(),
-                missed: missed.into_values().collect(),
-                only_seed: (!has_all_seeds).then(|| runs[0].1.seed),
-                holding: runs.iter().filter(|(_, run)| run.holds()).count() as u64,
-                is_confirmed: has_all_seeds && failing >= ENOUGH_SEEDS,
-                relies_on_timing: passed.relies_on_timing,
-                price: passed.price.clone(),
-            }
+        let mut rows = self.shortlist.rows();
+        let has_remedy = rows.iter().any(|row| row.merit() != Merit::TradeOff);
+        let closest = match has_remedy {
+            true => Vec::new(),
+            false => closest(&self.rejected, &self.baseline.runs, rows.iter().map(|row| &row.candidate)),
         };
-        let mut found: Vec<_> = self.found.iter().collect();
-        found.arrange_by_key(|passed| passed.rank());
-        let mut remedies: Vec<_> = found.into_iter().map(|passed| remedy(passed, true)).collect();
-        if remedies.is_empty() {
-            let confirming = if let Stage::Confirm { passed, .. } = &self.stage { Some(passed) } else { None };
-            let mut waiting: Vec<_> = confirming.into_iter().chain(&self.waiting).collect();
-            waiting.arrange_by_key(|passed| passed.rank());
-            remedies.extend(waiting.into_iter().take(CLOSEST).map(|passed| remedy(passed, false)));
+
+        let mut remedies: Vec<_> = rows.iter().map(|row| self.remedy(row, true)).collect();
+        if rows.is_empty() {
+            rows.extend(if let Stage::Confirm { passed, .. } = &self.stage { Some(passed) } else { None });
+            rows.extend(&self.shortlist.waiting);
+            rows.arrange_by_key(|row| row.rank());
+            remedies.extend(rows.iter().take(CLOSEST).map(|row| self.remedy(row, false)));
         }
-        let first = self.unchanged[0].seed;
+
         Remedies {
-            seeds: first..=first + (self.unchanged.len() as u64 - 1),
-            failing,
+            seeds: self.baseline.seed(0)..=self.baseline.seed(self.baseline.runs.len() - 1),
+            failing: self.baseline.failing(),
             control: self.control.clone(),
-            closest: if self.count(Merit::Design) == 0 {
-                closest(&self.rejected, &self.unchanged, self.found.iter().map(|it| &it.candidate))
-            } else {
-                Vec::new()
-            },
+            closest,
             remedies,
             pinned: self.plan.pinned(),
             tried: self.tried,
             runs: self.spent.runs,
             events: self.spent.events,
             end: if let Stage::Ended(end) = self.stage { Some(end) } else { None },
+        }
+    }
+
+    fn remedy(&self, passed: &Passed, has_all_seeds: bool) -> Remedy {
+        let mut runs: Vec<_> = passed.runs.iter().map(|(_, run)| run).collect();
+        if !has_all_seeds {
+            runs = vec![runs.first().copied().unwrap_or(&passed.screening)];
+        }
+        let missed: BTreeMap<_, _> = runs.iter().flat_map(|run| run.missed.clone()).collect();
+
+        Remedy {
+            changes: passed.candidate.changes.clone(),
+            edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")].concat(),
+            missed: missed.into_values().collect(),
+            only_seed: (!has_all_seeds).then(|| runs[0].seed),
+            holding: runs.iter().filter(|run| run.holds()).count() as u64,
+            is_confirmed: has_all_seeds && self.baseline.failing() >= ENOUGH_SEEDS,
+            relies_on_timing: passed.relies_on_timing,
+            adds_capacity: passed.adds_capacity(),
+            price: passed.price.clone(),
+            harms: passed.harms(),
+            validation: passed.validation.clone(),
         }
     }
 }

@@ -13,7 +13,7 @@ use partita_scenario::{Document, Registry, Run, Scenario};
 use crate::needed_faults::excess;
 
 use super::change::Edit;
-use super::price::PricedFigures;
+use super::price::PriceSheet;
 
 /// The unchanged scenario.
 pub(super) struct Original {
@@ -38,6 +38,8 @@ pub struct Trial {
     pub(super) original: Arc<Original>,
     pub(super) edits: Arc<[Edit]>,
     pub(super) seed: u64,
+    /// Whether all checks of data are made, for the price.
+    pub(super) is_audited: bool,
 }
 
 impl Trial {
@@ -49,7 +51,10 @@ impl Trial {
             if let Some(flag) = self.original.cancelled {
                 scenario = scenario.cancelled_by(flag);
             }
-            scenario.measure(self.seed).ok().as_ref().map(Outcome::of)
+            if self.is_audited {
+                scenario = scenario.audited();
+            }
+            Some(Outcome::of(&scenario, &scenario.measure(self.seed).ok()?))
         };
         catch_unwind(AssertUnwindSafe(run)).ok().flatten()
     }
@@ -67,7 +72,7 @@ pub struct Outcome {
     pub(super) missed: BTreeMap<usize, String>,
     /// The faults of the file by their ids, and the generated ones by their nemeses.
     faults: BTreeMap<String, FaultGroup>,
-    pub(super) figures: PricedFigures,
+    pub(super) sheet: PriceSheet,
 }
 
 #[derive(Clone, Copy, Default, Debug)]
@@ -80,7 +85,7 @@ struct FaultGroup {
 }
 
 impl Outcome {
-    pub(super) fn of(run: &Run) -> Self {
+    pub(super) fn of(scenario: &Scenario, run: &Run) -> Self {
         let (mut failed, mut missed) = (Vec::new(), BTreeMap::new());
         for (place, check) in run.checks.iter().enumerate().filter(|(_, check)| check.verdict != Verdict::Holds) {
             let earlier = run.checks[..place].iter().filter(|it| (&it.name, it.phase) == (&check.name, check.phase));
@@ -101,7 +106,7 @@ impl Outcome {
         }
         let Run { seed, verdict, .. } = *run;
         let events = run.events + run.details().epilogue_events;
-        Self { seed, verdict, events, failed, missed, faults, figures: PricedFigures::of(run) }
+        Self { seed, verdict, events, failed, missed, faults, sheet: PriceSheet::of(scenario, run) }
     }
 
     /// Whether the hypothesis holds, provided that the faults that [missed](Self::missed) are allowed to.
@@ -118,10 +123,10 @@ impl Outcome {
         self.failed.iter().find(is_same).map(|(_, finding)| finding)
     }
 
-    /// Whether this run refutes a check that `first` refutes.
+    /// Whether this run refutes a check that `first` refutes, for the same class.
     pub(super) fn fails_like(&self, first: &Self) -> bool {
         let mut refuted = first.failed.iter().filter(|(_, finding)| finding.is_refuted());
-        refuted.any(|check| self.counterpart(check).is_some_and(Finding::is_refuted))
+        refuted.any(|check| self.counterpart(check).is_some_and(|own| own.verdict == check.1.verdict))
     }
 
     /// Whether no check has a worse verdict than in the unchanged run.

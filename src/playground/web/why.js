@@ -9,7 +9,7 @@ import { Stopped, Trapped } from './engine.js';
 /**
  * The result of a search, as `search` in the JSON of `partita why`.
  * @typedef {{ change: string, edits: { pointer: string, value: any }[], evidence_words: string }} Row
- * @typedef {Row & { confirmed: boolean, price_words: string }} Remedy
+ * @typedef {Row & { confirmed: boolean, harm_words: string, price_words: string }} Remedy
  * @typedef {{ remedies: Remedy[], closest: Row[], runs: number, seeds_words: string, closing_words: string }} Search
  */
 
@@ -59,9 +59,15 @@ export function why(desk) {
         return element('li', { 'data-remedy': state }, button, element('div', {}, element('strong', {}, `${label}: `), change, element('div', { class: 'quiet' }, facts)));
     }
 
+    /** @param {Remedy} remedy */
+    function ofRemedy(remedy) {
+        const facts = `${remedy.evidence_words}; price: ${remedy.price_words}`;
+        if (remedy.harm_words) return rowOf('trade-off', `Trade-off (${remedy.harm_words})`, remedy, facts);
+        return remedy.confirmed ? rowOf('confirmed', 'Remedy', remedy, facts) : rowOf('unconfirmed', 'Not confirmed', remedy, facts);
+    }
+
     /** @param {Search} search */
     function drawRows({ remedies, closest }) {
-        const ofRemedy = (/** @type {Remedy} */ it) => rowOf(it.confirmed ? 'confirmed' : 'unconfirmed', it.confirmed ? 'Remedy' : 'Not confirmed', it, `${it.evidence_words}; price: ${it.price_words}`);
         const next = element('ul', {}, ...remedies.map(ofRemedy), ...closest.map((it) => rowOf('closest', 'Not enough', it, it.evidence_words)));
         // Unchanged rows stay, so that their buttons keep the focus.
         if (next.textContent !== rows.textContent) rows.replaceChildren(...next.childNodes);

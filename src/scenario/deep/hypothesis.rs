@@ -4,6 +4,7 @@ use partita_host::ReadPreference;
 use partita_store::Promise;
 use serde_json::{Value, json};
 
+use crate::model::audit::resends_writes;
 use crate::model::deep::SystemProfile;
 use crate::model::faults::Heal;
 use crate::model::indices::ServiceIndex;
@@ -61,13 +62,4 @@ fn promised(base: &Scenario, index: ServiceIndex) -> Vec<Value> {
         expectations.push(json!({ "of": service.name, "invariants": {} }));
     }
     expectations
-}
-
-/// Whether a client, a service or one of their guards may send a write again that has already taken effect.
-fn resends_writes(settings: &Value) -> bool {
-    match settings {
-        Value::Object(fields) => settings["resend_writes"] == true || fields.values().any(resends_writes),
-        Value::Array(items) => items.iter().any(resends_writes),
-        _ => false,
-    }
 }

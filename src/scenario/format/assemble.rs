@@ -197,6 +197,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         cancelled: None,
         cleared_faults: Default::default(),
         skips_epilogue: false,
+        audit_checks: 0,
     };
     if problems.is_empty() {
         scenario.read_at_end = scenario.find_read_at_end();

@@ -86,7 +86,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
         let attempts = fields.optional(
             "attempts",
             "The largest number of attempts of an operation.",
-            count(1..=100),
+            count(1..=100).tuned(Tuning::Patience),
             usual.attempts,
         );
         let resends_writes = resend_writes(fields, usual.resends_writes);
@@ -347,8 +347,16 @@ const MOST_ANSWERS: u32 = 1_001;
 
 /// Reads how many replicas must answer a read and a write.
 fn answers(fields: &mut Fields<'_>) -> Option<Answers> {
-    let read = fields.maybe("read", "The number of replicas that have to answer a read.", count(1..=MOST_ANSWERS));
-    let write = fields.maybe("write", "The number of replicas that have to answer a write.", count(1..=MOST_ANSWERS));
+    let read = fields.maybe(
+        "read",
+        "The number of replicas that have to answer a read.",
+        count(1..=MOST_ANSWERS).tuned(Tuning::NeverAdded).tuned(Tuning::Copies),
+    );
+    let write = fields.maybe(
+        "write",
+        "The number of replicas that have to answer a write.",
+        count(1..=MOST_ANSWERS).tuned(Tuning::NeverAdded).tuned(Tuning::Copies),
+    );
     Some(Answers { read: read?, write: write? })
 }
 

@@ -39,6 +39,7 @@ const ADDITIONS: &[&str] = &[
     r#"["retry", {"timeout": "timeout/4"}]"#,
     r#"[{"hedge": {"after": "p95"}}]"#,
     r#"[{"circuit_breaker": {"window": 20, "open_for": "2s"}}]"#,
+    r#"[{"circuit_breaker": {"window": 4, "half_open_calls": 1, "open_for": "20s"}}]"#,
     r#"["throttle"]"#,
     r#"["adaptive_limit"]"#,
     r#"[{"bulkhead": {"max_concurrent": 10}}]"#,
@@ -47,7 +48,7 @@ const ADDITIONS: &[&str] = &[
 /// The guards of a client. A remedy adds no fallback, with which a client would make any system available, and no timeout by
 /// itself, which would shorten the client's own.
 pub(crate) fn client_guards() -> Shape<Arc<[Guard]>> {
-    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[2..] })
+    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[2..] }).tuned(Tuning::Replaces("attempts"))
 }
 
 /// The guards of a call, outermost first.
@@ -127,7 +128,7 @@ fn retry(fields: &mut Fields<'_>) -> Option<Retry> {
     let attempts = fields.optional(
         "attempts",
         "The largest number of attempts, the first included.",
-        count(1..=100),
+        count(1..=100).tuned(Tuning::Patience),
         usual.attempts,
     );
     let backoff = fields.optional("backoff", "The wait before the next attempt.", object(backoff), empty());

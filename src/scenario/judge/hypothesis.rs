@@ -18,10 +18,19 @@ use crate::observe::endpoints::CallerFilter;
 use crate::observe::evidence::{ServiceEvidence, history_evidence};
 use crate::observe::finished::FinishedRun;
 
-/// Judges every expectation, and then whether the run has tested them. Also returns the number of findings on each expectation.
-pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> (Vec<Judged>, Vec<usize>) {
+#[derive(Default)]
+pub(crate) struct Judgement {
+    pub(crate) judged: Vec<Judged>,
+    /// The number of findings on each expectation.
+    pub(crate) expectations: Vec<usize>,
+    /// The findings of an audit, which are not among the others.
+    pub(crate) audit: Vec<Finding>,
+}
+
+/// Judges every expectation, and then whether the run has tested them.
+pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> Judgement {
     if let Some(finding) = completeness::interruption(run) {
-        return (vec![finding.into()], Vec::new());
+        return Judgement { judged: vec![finding.into()], ..Judgement::default() };
     }
     let scenario = run.scenario;
     let mut judged = Vec::new();
@@ -43,14 +52,17 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
         expectations.push(judged.len() - earlier);
     }
 
+    expectations.truncate(expectations.len() - scenario.audit_checks);
+    let audit = judged.split_off(expectations.iter().sum()).into_iter().map(|it| it.finding).collect();
+
     if let Some(finding) = completeness::panic_in_observe(run) {
-        return (vec![finding.into()], Vec::new());
+        return Judgement { judged: vec![finding.into()], ..Judgement::default() };
     }
     judged.extend(completeness::gaps(run).into_iter().map(Judged::from));
     if judged.is_empty() {
         judged.push(completeness::without_hypothesis(scenario).into());
     }
-    (judged, expectations)
+    Judgement { judged, expectations, audit }
 }
 
 /// Judges an expectation of data for each service that it concerns.

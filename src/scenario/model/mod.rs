@@ -1,6 +1,7 @@
 //! The checked `Scenario`, and the routes between its services.
 
 pub(crate) mod amplification;
+pub(crate) mod audit;
 pub(crate) mod backends;
 pub(crate) mod client;
 pub(crate) mod connections;

@@ -112,6 +112,8 @@ pub struct Scenario {
     pub(crate) cleared_faults: BTreeMap<usize, BTreeSet<usize>>,
     /// Whether a search needs no epilogue. The checks of the final state are then inconclusive if something is open.
     pub(crate) skips_epilogue: bool,
+    /// The number of expectations at the end of the hypothesis that do not count for the verdict.
+    pub(crate) audit_checks: usize,
 }
 
 #[derive(Clone)]

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Check;
+use partita_check::finding::Finding;
 use partita_fault::FaultReport;
 use partita_host::{EndpointId, NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Span, Time};
@@ -21,6 +22,8 @@ pub struct RunDetails {
     pub(crate) findings: Vec<(Check, ExplainedFinding)>,
     /// The number of checks of each expectation. One without `of` has a check for each service that it concerns.
     pub expectations: Vec<usize>,
+    /// The findings of the checks that an [audit](crate::Scenario::audited) has added.
+    pub audit: Vec<Finding>,
     /// The events after the run was sealed, which count against the budgets of searches.
     pub epilogue_events: u64,
     /// Whether something was still open, but the scenario was run [for other checks](crate::Scenario::for_checks).
@@ -66,6 +69,7 @@ pub struct RunDetails {
 static NO_DETAILS: RunDetails = RunDetails {
     findings: Vec::new(),
     expectations: Vec::new(),
+    audit: Vec::new(),
     epilogue_events: 0,
     has_skipped_epilogue: false,
     exposure: Exposure::NONE,

@@ -43,6 +43,7 @@ impl Protocol for CacheBeside {
     fn declaration(&self) -> Declaration {
         Declaration::of(self)
             .cache()
+            .with_max_age(self.ttl)
             .with_eviction_age(self.capacity.map(|_| super::shortest_ttl(self.ttl, self.ttl_jitter)))
             .counting(["cache_hits", "cache_misses", "cache_outdated_fills"])
     }

@@ -86,6 +86,7 @@ impl Protocol for Cache {
         let cache = Declaration::of(self)
             .tracing_writes()
             .cache()
+            .with_max_age(self.ttl + self.stale_while_revalidate.max(self.stale_if_error))
             .writing_behind(matches!(self.writes, CacheWrites::Behind(_)))
             .with_eviction_age(self.capacity.map(|_| shortest_ttl(self.ttl, self.ttl_jitter)))
             .with_slow_after(circuits::slow_after(&self.guards));

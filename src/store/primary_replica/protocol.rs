@@ -3,6 +3,7 @@
 use partita_host::{Birth, Key, NodeId, NodeSet, Request, Watch};
 
 use super::observer::{EpochInvariants, LatestLog};
+use super::settings::ReplicationStage;
 use super::{DISCARDED, FAILOVERS, FALLBACKS, OBJECT_BYTES, PrimaryReplica, PrimaryReplicaNode, points};
 use crate::fences::REFUSED_BY_FENCE;
 use crate::log::TORN_TAIL;
@@ -18,11 +19,16 @@ impl Protocol for PrimaryReplica {
     }
 
     fn declaration(&self) -> Declaration {
+        let wait = self.wait_for.filter(|wait| wait.else_after.is_none());
+        let for_sync = wait.filter(|wait| wait.until != ReplicationStage::Received);
+        let [received, synced] = [wait, for_sync].map(|wait| 1 + wait.map_or(0, |wait| wait.replicas));
+
         // Even without failover it may discard writes, because a fault can change that setting.
         Declaration::of(self)
             .tracing_writes()
             .discarding_writes()
             .with_fences()
+            .with_write_copies(received, synced)
             .serving_groups(GroupSource::Changes)
             .counting([DISCARDED, FAILOVERS, FALLBACKS, REFUSED_BY_FENCE])
             .serving_replica_reads(self.replicas, self.nodes())

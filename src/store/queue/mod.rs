@@ -106,6 +106,7 @@ impl Protocol for Queue {
             .tracing_writes()
             .queue(self.replies, self.max_receives)
             .with_visibility_timeout(self.visibility_timeout)
+            .keeping_order(self.order != QueueOrder::None)
             .counting([node::DEAD_LETTERS])
     }
 

@@ -160,7 +160,7 @@ impl Protocol for Quorum {
     type Node = QuorumNode;
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self).with_quorums()
+        Declaration::of(self).with_quorums().with_write_copies(self.w, self.w)
     }
 
     fn node(&self, birth: Birth) -> QuorumNode {

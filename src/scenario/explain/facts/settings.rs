@@ -116,7 +116,6 @@ impl Settings {
                 self.defence(CallsTo(service), &["retry", "attempts", "attempt_timeout"])
             }
             FailureMode::Lost(..) | FailureMode::Died(_) => {
-                self.cause(Of(service), &["drain"]);
                 self.defence(CallsTo(service), &["outlier_detection", "retry", "attempts", "attempt_timeout"]);
                 self.defence(Of(service), &["readiness", "placement", "replicas"]);
             }
@@ -132,9 +131,7 @@ impl Settings {
             }
             FailureMode::NoFixedPrimary(..) => self.cause(Of(service), &["failover"]),
             FailureMode::NoLeader(_) | FailureMode::NoLeaderAgain => self.of_election(&nodes.group().owner),
-            FailureMode::NoReadyReplica(_) | FailureMode::KilledByProbe => {
-                self.cause(Of(service), &["wait_for_ready"])
-            }
+            FailureMode::NoReadyReplica(_) | FailureMode::KilledByProbe => self.defence(Of(service), &["if_none"]),
             FailureMode::RejectedAtEntry { guard, .. } | FailureMode::RefusedByGuard(guard) => {
                 self.defence(Of(service), &[guard])
             }
@@ -196,9 +193,7 @@ impl Settings {
             LoadCause::Repeats(shares) => self.of_repeats(shares[0].1, &shares[0].2),
             LoadCause::Scaling(service, ScalingDecision::AtMaximum(_)) => self.cause(Of(&service.0), &["max"]),
             LoadCause::Scaling(service, _) => self.cause(Of(&service.0), &["target", "min"]),
-            LoadCause::Stampede { cache, .. } => {
-                self.cause(Of(&cache.0), &["coalesce", "leases"])
-            }
+            LoadCause::Stampede { cache, .. } => self.cause(Of(&cache.0), &["coalesce", "leases"]),
             LoadCause::Misses { shares, .. } => match shares[0].1 {
                 MissReason::Expired => self.defence(Anywhere, &["ttl"]),
                 MissReason::Evicted | MissReason::Dropped => self.defence(Anywhere, &["capacity"]),

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::format::distribution::distribution;
 use crate::format::intensity::{FaultTemplate, Keeps, clocks, crashes, pauses, template};
-use crate::reader::input::{Fields, boolean, duration, name, positive_duration, ratio};
+use crate::reader::input::{Fields, Tuning, boolean, duration, name, positive_duration, ratio};
 use partita_fault::{Effect, Program, Stages, family};
 use partita_kernel::Span;
 
@@ -121,7 +121,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             let stages = fault.timetable(turn);
             let (how, (down, gap)) = (death(fault), pace(fault));
             let to = other_settings(fault);
-            let waits_for_ready = fault.maybe("wait_for_ready", boolean());
+            let waits_for_ready = fault.maybe("wait_for_ready", boolean().tuned(Tuning::Policy));
             let at = fault.at("starts");
             let (stages, how, down, gap, mut to) = (stages?, how?, down?, gap?, to?);
             to.value.waits_for_ready = waits_for_ready?.unwrap_or(false);

@@ -39,8 +39,11 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
     let steps = fields.required("steps", "The work for each request, in order.", steps());
     steps.iter().for_each(|steps| super::locked::check_fencing(fields, steps));
     let source = fields.maybe("from", "The source of the messages that it processes, with the same steps.", source());
-    let health =
-        fields.maybe("health", "The readiness and liveness probes of each replica; by default none.", object(health));
+    let health = fields.maybe(
+        "health",
+        "The readiness and liveness probes of each replica; by default none.",
+        object(health).tuned(Tuning::Values(r#"[{"readiness": {"period": "1s"}}]"#)),
+    );
     let is_worker = !matches!(source, Some(None));
     let with_guards = |guards| {
         let MessageSource { work, heartbeat, consumer } = source?.unwrap_or_default();

@@ -95,13 +95,13 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     let failure_threshold = fields.optional(
         "failure_threshold",
         "The number of failures in a row after which the host acts.",
-        count(1..=MOST_IN_A_ROW),
+        count(1..=MOST_IN_A_ROW).tuned(Tuning::Patience),
         3,
     );
     let steps = fields.optional(
         "steps",
         "The work of a probe; a `call` sends a read that is in no history. Without steps it only waits for a core.",
-        steps().tuned(Tuning::NeverAdds("fallback")),
+        steps().tuned(Tuning::NeverAdds("fallback")).tuned(Tuning::MayDrop("call")),
         serde_json::json!([]),
     )?;
     if let Some(setting) = StepSpec::flattened(&steps).into_iter().find_map(unfit_for_probe) {

@@ -20,7 +20,7 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
     let key = fields.maybe(
         "key",
         "The number of one lock for all requests; by default each object has its own.",
-        count(0..=u64::MAX >> 1).map(Key).tuned(Tuning::Fixed),
+        count(0..=u64::MAX >> 1).map(Key).tuned(Tuning::OnlyRemoved),
     );
     let retry_every = fields.optional(
         "retry_every",

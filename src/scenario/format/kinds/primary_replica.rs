@@ -35,7 +35,7 @@ pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica>
     let failover = fields.maybe(
         "failover",
         "The promotion of a replica when the primary falls silent. Without it, the first replica is always the primary.",
-        object(failover),
+        object(failover).tuned(Tuning::Values(r#"[{"fence": true}, {"fence": true, "witnesses": 1}]"#)),
     );
     let heartbeat = fields.maybe(
         "heartbeat",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_store::{Protocol, Queue, QueueOrder, QueueReplies, Raft, ReplicatedQueue};
 
 use crate::model::deployable::{Deployable, Extended};
-use crate::reader::input::{Fields, boolean, count, duration, one_of, positive_duration, service_name};
+use crate::reader::input::{Fields, Tuning, boolean, count, duration, one_of, positive_duration, service_name};
 
 /// The settings of a queue, with those for which [`Queue`] has no field.
 #[derive(Clone)]
@@ -53,7 +53,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let max_receives = fields.maybe(
         "max_receives",
         "The largest number of deliveries of a message, by default unlimited; after that it becomes a dead letter.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).tuned(Tuning::Patience),
     );
     let dead_letters_to = fields.maybe(
         "dead_letters_to",

@@ -87,7 +87,7 @@ fn heartbeat(fields: &mut Fields<'_>, acknowledges_before: Option<bool>) -> Opti
         either(
             positive_duration().map(|every| HeartbeatSpec { every, for_at_most: LONGEST_JOB }),
             object(limited_heartbeat),
-        ),
+        ).tuned(Tuning::Values(r#"["1m", "10s", "2s", "250ms"]"#)),
     );
     if let (Some(true), Some(Some(_))) = (acknowledges_before, heartbeat) {
         let says = "a `heartbeat` has no effect if messages are acknowledged `before` the work";

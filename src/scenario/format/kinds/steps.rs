@@ -83,7 +83,8 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is put into it; \
          writes invalidate the object.",
         either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside))
-            .tuned(Tuning::NeverAdded),
+            .tuned(Tuning::NeverAdded)
+            .tuned(Tuning::ShortFor("service")),
     );
     let endpoint = fields.maybe(
         "endpoint",

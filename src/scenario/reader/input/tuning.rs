@@ -27,6 +27,20 @@ pub(crate) enum Tuning {
     Replicas,
     /// A limit that may be lowered. Raising it counts as more capacity.
     Limit,
+    /// A count that makes the system wait longer for a fault to end if it is raised, such as a number of attempts.
+    Patience,
+    /// A number of the copies of an object at the service that a client calls. It never exceeds the number that there are.
+    Copies,
+    /// The only change is to leave the setting out.
+    OnlyRemoved,
+    /// The short form is the value of this field of the long form.
+    ShortFor(&'static str),
+    /// The elements of the list that have this field may be left out together.
+    MayDrop(&'static str),
+    /// If the setting is added, this other setting no longer applies.
+    Replaces(&'static str),
+    /// A setting of a fault that belongs to the design, such as the policy of a rollout. No other setting of a fault is changed.
+    Policy,
     /// A list of safeguards that are left out; each can be put back.
     Safeguards,
     /// The setting stays if it has this value.
@@ -51,6 +65,13 @@ impl Tuning {
             Self::Capacity => ("resource", json!("capacity")),
             Self::Replicas => ("resource", json!("replicas")),
             Self::Limit => ("resource", json!("limit")),
+            Self::Patience => ("patience", json!(true)),
+            Self::Copies => ("copies", json!(true)),
+            Self::OnlyRemoved => ("only_removed", json!(true)),
+            Self::ShortFor(field) => ("short_for", json!(field)),
+            Self::MayDrop(field) => ("may_drop", json!(field)),
+            Self::Replaces(field) => ("replaces", json!(field)),
+            Self::Policy => ("policy", json!(true)),
             Self::Safeguards => ("safeguards", json!(true)),
             Self::Keeps(value) => ("keeps", json!(value)),
             Self::Values(values) => ("values", parsed(values)),

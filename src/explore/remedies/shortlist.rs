@@ -1,0 +1,86 @@
+//! The candidates that hold, and the choice of those that are confirmed and reported.
+
+use partita_kernel::Arrange;
+
+use super::change::{Change, Relevance};
+use super::merit::{Merit, Passed};
+
+/// The largest number of values of one setting that are confirmed in search of one that also holds under fresh seeds, and
+/// costs no availability. A majority of two replicas is less available than one replica, and one of three is not.
+const VALUES: usize = 3;
+
+#[derive(Default)]
+pub(super) struct Shortlist {
+    /// The candidates that have passed the screening, and wait for their confirmation.
+    pub(super) waiting: Vec<Passed>,
+    /// The candidates that hold under all seeds of the search.
+    pub(super) confirmed: Vec<Passed>,
+}
+
+impl Shortlist {
+    /// Removes and returns the best waiting candidate that could become a row.
+    pub(super) fn next_to_confirm(&mut self) -> Option<Passed> {
+        self.waiting.arrange_by_key(Passed::rank);
+        while !self.waiting.is_empty() {
+            let passed = self.waiting.remove(0);
+            if self.has_room_for(&passed) {
+                return Some(passed);
+            }
+        }
+        None
+    }
+
+    fn has_room_for(&self, new: &Passed) -> bool {
+        let covering: Vec<_> = self.confirmed.iter().filter(|old| old.covers(new)).collect();
+        if covering.len() >= VALUES
+            || covering
+                .iter()
+                .any(|old| old.is_reliable() && (new.price.has("availability") || !old.price.has("availability")))
+        {
+            return false;
+        }
+
+        let rivals = self.rows().into_iter().filter(|old| old.merit() == new.merit() && old.rank() <= new.rank());
+        let of_class = self.confirmed.iter().filter(|old| old.merit() == new.merit());
+        rivals.count() < new.merit().wanted() && of_class.count() < 3 * new.merit().wanted()
+    }
+
+    /// Returns the confirmed candidates that the result lists, the best first.
+    pub(super) fn rows(&self) -> Vec<&Passed> {
+        let mut ranked = Vec::from_iter(&self.confirmed);
+        ranked.arrange_by_key(|passed| passed.rank());
+
+        let mut rows = Vec::<&Passed>::new();
+        for passed in ranked {
+            let merit = passed.merit();
+            if rows.iter().filter(|row| row.merit() == merit).count() < merit.wanted()
+                && !rows.iter().any(|row| row.covers(passed))
+            {
+                rows.push(passed);
+            }
+        }
+        rows
+    }
+
+    fn remedies(&self) -> impl Iterator<Item = &Passed> {
+        self.confirmed.iter().filter(|it| it.is_reliable() && it.merit() != Merit::TradeOff)
+    }
+
+    pub(super) fn has(&self, merit: Merit) -> bool {
+        self.remedies().any(|remedy| remedy.merit() == merit)
+    }
+
+    /// Whether a remedy changes a setting whose value is the cause, or adds a usual defence that needs no capacity.
+    pub(super) fn answers_cause(&self) -> bool {
+        self.remedies().any(|it| {
+            matches!((it.relevance(), it.merit()), (Relevance::Cause, _) | (Relevance::Defence, Merit::Design))
+        })
+    }
+
+    /// Whether a row has this change or another value of its setting, or the change would only add capacity in another way.
+    pub(super) fn settles(&self, change: &Change) -> bool {
+        let mut rows = self.confirmed.iter().filter(|it| it.is_reliable()).map(|it| &it.candidate.changes[..]);
+        change.is_capacity && self.has(Merit::Capacity)
+            || rows.any(|changes| matches!(changes, [only] if only.is_like(change)))
+    }
+}

@@ -1,0 +1,86 @@
+//! The price of a change, in words and as JSON. `why`, `compare` and the playground share them.
+
+use serde_json::{Value, json};
+
+use crate::check::{Concern, Figure, FigureSpec, FigureUnit, counted};
+use crate::explore::remedies::{BrokenCheck, Cost, Price};
+use crate::scenario::Guarantee;
+use crate::store::Promise;
+
+use super::figures::{self, label, words_of};
+use super::prose::in_prose;
+
+/// The largest number of figures in a sentence, besides those that show a harm. JSON has all of them.
+const COSTS: usize = 4;
+
+/// Names a guarantee as the object of "gives up".
+pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
+    match guarantee {
+        Guarantee::SyncedCopies(copies) => return format!("{copies} synced copies of each acknowledged write"),
+        Guarantee::Copies(copies) => return format!("{copies} copies of each acknowledged write"),
+        Guarantee::MaxAge(age) => return format!("the limit of {age} on the age of its answers"),
+        Guarantee::Promise(Promise::Linearizable) => "linearizability",
+        Guarantee::Promise(Promise::Durable) => "the durability of acknowledged writes",
+        Guarantee::Promise(Promise::Fresh) => "fresh reads",
+        Guarantee::Promise(Promise::Convergent) => "convergence",
+        Guarantee::Promise(Promise::StrictSerializable) => "serializability",
+        Guarantee::Promise(Promise::SnapshotIsolation) => "snapshot isolation",
+        Guarantee::Promise(_) => "isolation from uncommitted writes",
+        Guarantee::EarlyAcknowledgement => "the acknowledgement on receipt",
+        Guarantee::MessageOrder => "the order of messages",
+        Guarantee::Deduplication => "deduplication",
+        Guarantee::Fencing => "fencing",
+        Guarantee::NoDoubledWrites => "at-most-once writes",
+        Guarantee::AnyClock => "its independence of clocks",
+    }
+    .to_owned()
+}
+
+fn cost_words(Cost { before, after, .. }: &Cost) -> String {
+    let name = if before.name == "degraded" { "degraded_answers" } else { before.name };
+    let [from, to] = [before.quantity, *after].map(|quantity| match FigureSpec::unit_of(before.name) {
+        Some(FigureUnit::Number) => words_of(before.name, quantity),
+        _ => in_prose(quantity),
+    });
+    format!("{} {from} -> {to}", label(&Figure { name, ..before.clone() }))
+}
+
+pub(crate) fn price_words(price: &Price) -> String {
+    let guarantees = price.guarantees.iter().map(|(owner, it)| format!("{owner} gives up {}", guarantee_words(*it)));
+    let checks = price
+        .checks
+        .iter()
+        .map(|it| format!("{} of {} is refuted in {}", it.check, it.service, counted(it.seeds, "seed")));
+    let mut parts: Vec<_> = guarantees.chain(checks).collect();
+
+    // Details mostly repeat the other figures, so they appear only if there is nothing else.
+    let up_to = |concern: Concern| price.costs.partition_point(|cost| cost.concern <= concern);
+    let main = up_to(Concern::Resources);
+    let listed = if main == 0 && parts.is_empty() { price.costs.len() } else { main };
+    let shown = listed.min(if main == 0 { COSTS / 2 } else { up_to(Concern::Answers) + COSTS });
+    parts.extend(price.costs[..shown].iter().map(cost_words));
+    parts.extend((shown < listed).then(|| counted(listed - shown, "more figure")));
+
+    if parts.is_empty() { "none measured".to_owned() } else { parts.join("; ") }
+}
+
+/// Adds the fields of a price to an object.
+pub(crate) fn add_price(object: &mut Value, price: &Price) {
+    let costs = price.costs.iter().map(|Cost { before, after, .. }| {
+        let mut cost = figures::heading(before);
+        cost["before"] = figures::value(before.quantity);
+        cost["after"] = figures::value(*after);
+        cost
+    });
+    let guarantees =
+        price.guarantees.iter().map(|(owner, it)| json!({ "of": owner, "guarantee_words": guarantee_words(*it) }));
+    let checks = price
+        .checks
+        .iter()
+        .map(|BrokenCheck { check, service, seeds }| json!({ "name": check, "service": service, "seeds": seeds }));
+
+    object["price"] = costs.collect();
+    object["gives_up"] = guarantees.collect();
+    object["breaks"] = checks.collect();
+    object["price_words"] = price_words(price).into();
+}

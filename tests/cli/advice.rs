@@ -1,0 +1,223 @@
+//! Ordinary failures with the cause and the remedy that an engineer would give. Each file in `advice/` once got a wrong one.
+
+use partita::scenario::Registry;
+use serde_json::{Value as Json, json};
+
+use crate::support::program::{Folder, run_in_process};
+use crate::support::{self, by_tier, in_parallel};
+
+/// Returns the output of a command for a refuted file, on one line.
+fn output(command: &str, name: &str, options: &[&str]) -> String {
+    let path = support::root().join(format!("tests/cli/advice/{name}.json"));
+    let (code, out, errors) =
+        run_in_process(&Registry::standard(), &[&[command, path.to_str().unwrap()], options].concat());
+    assert_eq!(code, 1, "{name}: {errors}");
+    out.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// Returns the rows of a search. Only the full tier has the usual budget, and the others stop after this many runs.
+fn rows(name: &str, runs: u32) -> Vec<Json> {
+    let runs = by_tier(runs, runs, 1_000).to_string();
+    let document: Json =
+        serde_json::from_str(&output("why", name, &["--format", "json", "--jobs", "1", "--runs", &runs])).unwrap();
+    document["search"]["remedies"].as_array().unwrap().clone()
+}
+
+fn row<'a>(rows: &'a [Json], change: &str) -> &'a Json {
+    rows.iter()
+        .find(|row| row["change"].as_str().unwrap().contains(change))
+        .unwrap_or_else(|| panic!("no {change} in {rows:#?}"))
+}
+
+/// Returns a count of a row's price, before and after the change.
+fn cost(row: &Json, name: &str) -> [u64; 2] {
+    let cost = row["price"].as_array().unwrap().iter().find(|cost| cost["name"] == name);
+    ["before", "after"]
+        .map(|side| cost.unwrap_or_else(|| panic!("no {name} in {row:#}"))[side]["count"].as_u64().unwrap())
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn each_cause_is_named_and_no_wrong_one() {
+    let cases = [
+        ("no-failover", "Without `failover`, no replica takes its place", "majority"),
+        ("pg-standby-lost", "the confirmation of a replica (`wait_for`)", "majority"),
+        ("stampede", "misses of \"cache\" for a key that was already being fetched", "fault"),
+        // A restart takes 5s, and the second one waits for the default backoff too.
+        ("deep-liveness", "after up to 15s, including a `backoff` of 10s", "callers_learn_after"),
+        ("deep-liveness", "note: The liveness probe of api killed a process", "did not add replicas"),
+        // One core needs 10ms for a request.
+        ("retry-storm", "and the capacity 100.", "stampede"),
+        ("global-lock", "shared one lock (`key`)", "The largest part"),
+        ("last-attempt", "refused by cards-0, because an earlier attempt had been compensated", "got an error"),
+        ("rounded-rates", "1.4 requests came per second, and it answered 0.5.", "fault"),
+        ("probes-as-requests", "153 requests came per second", "were for \"players\""),
+        ("max-poll", "the `max_poll` of 300s. This message took 400s", "visibility_timeout"),
+        ("prefetch", "the `visibility_timeout` is 5s. It spent 86% of its time waiting at the entry", "max_poll"),
+        ("restarts", "\"pressure\" (slow) was active there. The `timeout` of the probe is 1s", "was down"),
+        ("other-class", "refuted for liveness instead without \"broker\"", "also refuted"),
+        ("volatile-queue", "lost it when it was killed by the fault \"broker\"", "dead letter"),
+    ];
+    for (name, right, wrong) in cases {
+        let report = output("why", name, &["--runs", "1"]);
+        let (causes, _) = report.split_once("It is refuted in").unwrap();
+        assert!(causes.contains(right) && !causes.contains(wrong), "{name}: {report}");
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
+    let cases = [
+        ("breaker-long", json!({ "figure": { "name": "recovered_after", "at_most": "5s" } }), "`open_for`"),
+        (
+            "breaker-long",
+            json!({ "of": "api", "figure": { "name": "refused_by_circuit_breaker", "at_most": 0 } }),
+            "stock-0, which was down",
+        ),
+        ("zone-lost", json!({ "figure": { "name": "longest_outage", "at_most": "5s" } }), "found no majority"),
+        (
+            "zone-lost",
+            json!({ "of": "etcd", "figure": { "name": "time_to_new_leader", "at_most": "1s" } }),
+            "had no leader",
+        ),
+        ("dead-host", json!({ "figure": { "name": "availability", "at_least": "99%" } }), "api-2, which was down"),
+        ("stampede", json!({ "figure": { "name": "read_latency_p99", "at_most": "300ms" } }), "stampede"),
+        (
+            "dead-letters",
+            json!({ "of": "orders", "figure": { "name": "lost_writes", "at_most": 0 } }),
+            "after 3 deliveries",
+        ),
+        ("dead-host", json!({ "figure": { "name": "availability", "at_most": "1%" } }), "the bound of 1%. It is"),
+    ];
+    for (name, expectation, cause) in cases {
+        let report = output(
+            "why",
+            name,
+            &["--runs", "1", "--set", &format!("/hypothesis={}", json!({ "always": [expectation] }))],
+        );
+        assert!(report.contains(cause), "{expectation}: {report}");
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_first_row_is_the_usual_remedy() {
+    let cases: [(&str, u32, &[&str]); 13] = [
+        ("broker-lost", 130, &["orders: replicas 1 -> 3"]),
+        ("breaker-long", 50, &["open_for 60s -> 3s"]),
+        ("dead-host", 300, &["outlier_detection", "retry"]),
+        ("optional-dep", 150, &["call to recs: add timeout"]),
+        ("cache-lost", 50, &["cache.timeout 1s -> 50ms"]),
+        ("zone-lost", 50, &[r#"-> ["a","b","c"]"#]),
+        ("global-lock", 50, &["remove locked.key"]),
+        ("bad-rollout", 50, &["wait_for_ready"]),
+        ("no-failover", 50, &["failover", "fence"]),
+        ("stampede", 50, &["coalesce false -> true"]),
+        ("restarts", 100, &["liveness.timeout 1s -> 4s"]),
+        ("visibility", 150, &["heartbeat to 2s"]),
+        ("pg-standby-lost", 100, &["replicas 2 -> 3"]),
+    ];
+    in_parallel(&cases, |&(name, runs, words)| {
+        let rows = rows(name, runs);
+        for word in words {
+            assert_eq!(row(&rows[..1], word)["harms"], json!([]), "{name}");
+        }
+    });
+
+    row(&rows("breaker", 150)[..1], "add circuit_breaker");
+    assert_eq!(row(&rows("prefetch", 150), "visibility_timeout 5s -> 20s")["harms"], json!([]));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_change_that_does_harm_is_a_trade_off() {
+    let cases = [
+        ("resend-doubles", "resend_writes false", "damages_data"),
+        ("why-doubles", "resend_writes false", "damages_data"),
+        ("sync-never", "sync always -> never", "gives_up_promise"),
+        ("why-volatile", "durable true -> false", "gives_up_promise"),
+        ("why-async", "synced -> received", "gives_up_promise"),
+        ("undo-blocks-queue", "add undo", "leaves_work_undone"),
+        ("why-lucky", "attempts 5 -> 40", "passes_by_chance"),
+    ];
+    in_parallel(&cases, |&(name, change, harm)| {
+        assert_eq!(row(&rows(name, 150), change)["harms"][0], harm, "{name}")
+    });
+
+    // One at a time, a job takes about 135ms, so 230 of the 900 are done in 31s.
+    let rows = rows("fifo-starves", 200);
+    let [before, after] = cost(row(&rows[1..], "order none -> fifo"), "unfinished_writes");
+    assert!(before == 0 && (640..700).contains(&after), "{before} -> {after}");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
+    // 24 deliveries, 2s apart, cover 46s.
+    let report = output("why", "dead-letters", &[]);
+    let (remedy, trade_off) = report.split_once("trade-off").unwrap();
+    assert!(
+        remedy.contains("remedy orders: max_receives 3 -> 24") && remedy.contains("holds if \"db-down\" lasts 45s"),
+        "{report}"
+    );
+    assert!(trade_off.starts_with(" orders: replies captured -> done [no longer acknowledges"), "{report}");
+    assert!(!report.contains("It holds without") && !report.contains("did not add replicas"), "{report}");
+
+    let rows = rows("deep-liveness", 150);
+    assert_eq!(row(&rows[..1], "remove the call to db")["harms"], json!([]));
+    assert_eq!(row(&rows, "failure_threshold")["harms"], json!(["outlasts_fault"]));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn added_load_is_a_price() {
+    row(&rows("gray-node", 60)[..1], "least_request");
+
+    let hedge = r#"/services/lb/handler/steps/0/guards=[{"hedge":{"after":"p95"}},{"timeout":"2s"}]"#;
+    let compared =
+        output("compare", "gray-node", &["--set-b", hedge, "--seeds", "1..5", "--price", "--format", "json"]);
+    let [before, after] = cost(&serde_json::from_str(&compared).unwrap(), "messages");
+    assert!(after * 100 > before * 105);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_second_change_can_restore_what_the_first_gives_up() {
+    let report = output("why", "why-doubles", &["--set", r#"/services/db={"primary_replica":{"replicas":1}}"#]);
+    assert!(
+        report.contains("remedy app: resend_writes false -> true, and db: deduplicate false -> true"),
+        "{report}"
+    );
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn no_quorum_is_larger_than_the_number_of_copies() {
+    let file = json!({
+        "version": 1, "title": "Small quorums", "duration": "2s", "network": { "latency": { "exponential": { "mean": "20ms" } } },
+        "services": { "store": { "quorum": { "r": 1 } } },
+        "clients": { "users": { "calls": "store", "arrivals": { "poisson": "50/s" }, "answers": { "write": 1 } } },
+        "hypothesis": { "always": ["stale_reads"] },
+    });
+    let found =
+        Folder::new("why-quorum").write("a.json", file.to_string()).document("why a.json", 1)["search"].take();
+    let rows = ["remedies", "closest"].iter().flat_map(|list| found[list].as_array().unwrap());
+    let edits: Vec<_> = rows
+        .flat_map(|row| row["edits"].as_array().unwrap())
+        .filter(|it| it.to_string().contains("answers"))
+        .collect();
+    assert!(!edits.is_empty() && edits.iter().all(|it| it["value"] == 2 || it["value"] == 3), "{found:#}");
+}
+
+#[test]
+#[cfg(unix)]
+fn commands_for_a_scenario_from_a_pipe_come_with_a_note() {
+    use std::io::Write as _;
+    use std::process::Stdio;
+
+    let mut command = Folder::new("why-pipe").command("why /dev/stdin --runs 1");
+    let mut running = command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    running.stdin.take().unwrap().write_all(support::text_of("tests/cli/advice/why-async.json").as_bytes()).unwrap();
+    assert!(String::from_utf8_lossy(&running.wait_with_output().unwrap().stderr).contains("was a pipe"));
+}
