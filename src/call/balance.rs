@@ -37,6 +37,18 @@ pub struct BalanceSpec {
     pub keeps_replica: bool,
     /// The count of failures that replaces `consecutive_failures`, and the time after which a success resets it.
     pub counted_failures: Option<(u32, Span)>,
+    /// The calls whose error replies are passed on as they are, as by a proxy.
+    pub passes_errors: Option<PassedErrors>,
+}
+
+/// The calls for which an error reply is an answer, and no failure of its replica.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum PassedErrors {
+    /// Reads and writes.
+    All,
+    /// Writes, unless a guard may resend them.
+    NonIdempotent,
 }
 
 impl BalanceSpec {

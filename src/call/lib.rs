@@ -17,7 +17,7 @@ mod site;
 pub use backoff::{Backoff, Jitter};
 pub use balance::{Balance, BalanceBy, OutlierDetection, SuccessRate};
 #[doc(hidden)]
-pub use balance::{BalanceSpec, Balancer, ReplicaQuery};
+pub use balance::{BalanceSpec, Balancer, PassedErrors, ReplicaQuery};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
 pub use guard::{
     AdaptiveLimit, Admission, Algorithm, Attempts, BreakerWindow, Bulkhead, Candidate, CircuitBreaker, CoDel,

@@ -6,6 +6,7 @@ use partita_host::{Cut, MessageDeed, MessageFault, NodeId, NodeSet, Simulation, 
 use partita_kernel::{EventClass, Gather, Purpose, Span, Stream, Streams, Time};
 
 use super::budget::{Keep, Out, cut_off, granted, within};
+use super::drain::Drain;
 use super::found::{Found, hit_by_cut, note_states};
 use super::link_hit::LinkHit;
 use super::links::LinkEffect;
@@ -17,7 +18,8 @@ use super::plan::{Effect, Fault, Plan};
 use super::profile::Targets;
 use super::reaction::{Reaction, aim_at};
 use super::selector::Selector;
-use super::staged::{StagedHit, Stages};
+use super::staged::Stages;
+use super::staged_hit::StagedHit;
 use super::trigger::Start;
 use super::validate::validate;
 
@@ -87,6 +89,7 @@ pub(super) struct Tracked {
     is_muted: bool,
     /// Whether it never ends, not even when everything heals.
     is_permanent: bool,
+    drain: Option<Drain>,
 }
 
 /// The targets of a fault that has started.
@@ -138,6 +141,14 @@ impl Injector {
     #[must_use]
     pub fn never_healing(mut self, ids: &BTreeSet<String>) -> Self {
         self.faults.iter_mut().for_each(|tracked| tracked.is_permanent = ids.contains(&tracked.fault.id));
+        self
+    }
+
+    /// Lets the rolling faults with these ids drain each replica before they stop it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn draining(mut self, drains: &BTreeMap<String, Drain>) -> Self {
+        self.faults.iter_mut().for_each(|tracked| tracked.drain = drains.get(&tracked.fault.id).copied());
         self
     }
 
@@ -329,9 +340,9 @@ impl Injector {
             }
             Effect::Staged { stages, program } => {
                 let lasts = tracked.fault.lasts.map(|lasts| lasts.min(self.horizon.since(now)));
-                let (stream, found) = (&mut tracked.stream, &mut tracked.found);
-                let whose = (id, budget.as_ref());
-                let hit = StagedHit::begin(program, stages, lasts, whose, simulation, stream, found);
+                let turns = program.timetable(stages, lasts, budget.as_ref(), simulation, &mut tracked.stream);
+                let mut hit = StagedHit::new(program.effect(), turns, tracked.drain, now);
+                hit.step(id, None, simulation, &mut tracked.found);
                 tracked.hit = Some(Hit::Staged(hit));
             }
         }
@@ -469,6 +480,7 @@ impl Tracked {
             ended: None,
             is_muted: false,
             is_permanent: false,
+            drain: None,
         }
     }
 
@@ -485,7 +497,9 @@ impl Tracked {
             // A rolling fault ends with its last turn.
             what @ Effect::Staged { stages, program } if what.ends_by_itself() => {
                 let turns = program.timetable(stages, None, budget, simulation, &mut self.stream);
-                Some(turns.iter().map(|turn| turn.until).max().unwrap_or_default())
+                let starts: BTreeSet<_> = turns.iter().map(|turn| turn.from).gather();
+                let draining = self.drain.map_or(Span::ZERO, Drain::shortest).times(starts.len() as u64);
+                Some(turns.iter().map(|turn| turn.until).max().unwrap_or_default() + draining)
             }
             _ => self.fault.span(),
         }

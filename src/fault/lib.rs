@@ -16,6 +16,7 @@
 #[allow(dead_code, reason = "the tests of `host` use the rest")]
 mod actors;
 mod budget;
+mod drain;
 mod families;
 mod family;
 mod found;
@@ -33,6 +34,7 @@ mod profile;
 mod reaction;
 mod selector;
 mod staged;
+mod staged_hit;
 mod targets;
 mod trigger;
 mod validate;
@@ -60,6 +62,7 @@ pub use trigger::{Start, Trigger};
 pub use validate::check;
 #[doc(hidden)]
 pub use {
+    drain::Drain,
     profile::{Demand, FaultEnd, Profile, Targets},
     reaction::Reaction,
 };

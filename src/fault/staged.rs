@@ -1,13 +1,10 @@
 //! Faults that hit their nodes repeatedly or one after the other, by a timetable that is drawn when they start.
 
-use std::collections::BTreeSet;
+use partita_host::{CrashSettings, NodeId, NodeSet, Simulation};
+use partita_kernel::{Draw, Sampler, Span};
 
-use partita_host::{CrashSettings, FaultId, NodeId, NodeSet, Simulation};
-use partita_kernel::{Draw, Gather, Sampler, Span, Time};
-
-use super::budget::{Out, skips_turn, within, within_by_turns};
+use super::budget::{Out, within, within_by_turns};
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
-use super::found::{Found, note_states};
 use super::profile::{FaultEnd, Profile};
 use super::{Keep, NodeEffect, Selector};
 
@@ -94,6 +91,12 @@ pub struct Stage {
 const DOWN: Parameter = parameter("down", "duration", "How long each process is down.");
 const EVERY: Parameter =
     parameter("every", "duration", "The time between the return of one process and the stop of the next.");
+const DRAIN: Parameter = parameter(
+    "drain",
+    "`delay`, `grace`",
+    "Shuts each replica of a handler down gracefully: callers start to learn that it leaves, it serves for `delay`, and then it only \
+     finishes its work, at most until `grace`. Later turns wait for that. By default the process is killed at once.",
+);
 const STEPS: Parameter = parameter(
     "steps",
     "list of `node`, `from`, `until`",
@@ -133,7 +136,7 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "rolling_restart",
         does: "Restarts processes one after the other; the fault ends with the last restart.",
-        parameters: &[WHERE, DOWN, EVERY, STEPS, SILENT, DISK_KEEPS],
+        parameters: &[WHERE, DOWN, EVERY, DRAIN, STEPS, SILENT, DISK_KEEPS],
         touches: "processes killed, messages lost at them",
         elsewhere: "FoundationDB",
     },
@@ -146,6 +149,7 @@ pub(super) const FAMILIES: &[Family] = &[
             TO,
             DOWN,
             EVERY,
+            DRAIN,
             parameter(
                 "wait_for_ready",
                 "boolean",
@@ -201,9 +205,6 @@ const LEAST_CYCLE: Span = Span::from_micros(100);
 
 /// The largest number of turns of one node in a fault. Cycles are lengthened where a distribution would give more turns.
 pub const MOST_TURNS: u64 = 100_000;
-
-/// The interval at which a rolling upgrade looks whether a replica is ready.
-const READINESS_CHECK: Span = Span::from_millis(100);
 
 /// The shortest turn.
 const LEAST_TURN: Span = Span::from_nanos(1);
@@ -333,130 +334,5 @@ fn again_and_again(
         let until = (from + length.max(LEAST_TURN)).min(lasts);
         stages.push(Stage { node, from, until });
         from = (until + gap).max(from + least_cycle);
-    }
-}
-
-/// Returns whether a node is unready after its turn; `None` if the fault does not wait for readiness.
-fn holds_up(what: NodeEffect, node: NodeId, simulation: &Simulation) -> Option<bool> {
-    let NodeEffect::Upgrade { settings, .. } = what else { return None };
-    simulation.holds_up_upgrade(node, settings)
-}
-
-/// A staged fault that has started.
-#[derive(Clone, Debug)]
-pub(super) struct StagedHit {
-    /// The timetable, with every choice made explicit.
-    pub(super) stages: Vec<Stage>,
-    what: NodeEffect,
-    /// The steps to come: the time, whether a turn begins or ends then, and its node. At one instant turns end before others begin.
-    steps: BTreeSet<(Time, bool, NodeId)>,
-    /// The nodes with a turn now.
-    hit: BTreeSet<NodeId>,
-    /// The upgraded nodes that are not ready yet, and when to look at them again. Meanwhile no turn begins.
-    awaited: BTreeSet<NodeId>,
-    next_check: Time,
-    /// The nodes whose turn the budget did not allow.
-    pub(super) skipped: NodeSet,
-}
-
-impl StagedHit {
-    /// Starts a program now; `lasts` is the length of the fault, if the program does not set it. All nodes of the timetable
-    /// count against a budget while the fault is active; nodes that go one at a time count as one.
-    pub(super) fn begin(
-        program: &Program,
-        stages: &Stages,
-        lasts: Option<Span>,
-        (fault, budget): (FaultId, Option<&(Keep, Out)>),
-        simulation: &mut Simulation,
-        draws: &mut impl Draw,
-        found: &mut Found,
-    ) -> Self {
-        let what = program.effect();
-        let stages = program.timetable(stages, lasts, budget, simulation, draws);
-        let now = simulation.now();
-        let both = |stage: &Stage| [(now + stage.from, true, stage.node), (now + stage.until, false, stage.node)];
-        let steps = stages.iter().flat_map(both).gather();
-        let mut started = Self {
-            stages,
-            what,
-            steps,
-            hit: BTreeSet::new(),
-            awaited: BTreeSet::new(),
-            next_check: now,
-            skipped: NodeSet::default(),
-        };
-        started.step(fault, None, simulation, found);
-        started
-    }
-
-    /// The nodes with a present or future turn, and those that are not ready after their turn.
-    pub(super) fn to_come(&self) -> NodeSet {
-        self.steps.iter().map(|&(.., node)| node).chain(self.awaited.iter().copied()).collect()
-    }
-
-    /// The nodes of the timetable, except those that were skipped.
-    pub(super) fn targets(&self) -> NodeSet {
-        self.stages.iter().map(|stage| stage.node).filter(|&node| !self.skipped.contains(node)).collect()
-    }
-
-    /// When its next step is due.
-    pub(super) fn next(&self) -> Option<Time> {
-        let step = self.steps.first().map(|&(at, ..)| at);
-        step.into_iter().chain((!self.awaited.is_empty()).then_some(self.next_check)).min()
-    }
-
-    /// Takes the steps that are due, and notes the states of their nodes. `budget` is that of a rolling fault.
-    pub(super) fn step(
-        &mut self,
-        fault: FaultId,
-        budget: Option<&(Keep, Out)>,
-        simulation: &mut Simulation,
-        found: &mut Found,
-    ) {
-        if !self.awaited.is_empty() && self.next_check <= simulation.now() {
-            let what = self.what;
-            self.awaited.retain(|&node| holds_up(what, node, simulation) == Some(true));
-            if !self.awaited.is_empty() {
-                self.postpone(simulation.now());
-            }
-        }
-        while let Some(&(at, begins, node)) = self.steps.first().filter(|(at, ..)| *at <= simulation.now()) {
-            self.steps.remove(&(at, begins, node));
-            if begins && budget.is_some_and(|budget| skips_turn(budget, node, simulation)) {
-                self.skipped.insert(node);
-            } else if begins {
-                self.hit.insert(node);
-                note_states(&[node].into_iter().collect(), simulation, found);
-                self.what.begin(simulation, fault, node);
-            } else if self.hit.remove(&node) {
-                self.what.undo(simulation, fault, node);
-                if holds_up(self.what, node, simulation).is_some()
-                    && self.awaited.insert(node)
-                    && self.awaited.len() == 1
-                {
-                    self.postpone(simulation.now());
-                }
-            }
-        }
-    }
-
-    /// Delays the turns that have not begun by one interval between readiness checks.
-    fn postpone(&mut self, now: Time) {
-        self.next_check = now + READINESS_CHECK;
-        let mut running = self.hit.clone();
-        let moved = |(at, begins, node): (Time, bool, NodeId)| {
-            let is_running = !begins && running.remove(&node);
-            (if is_running { at } else { at + READINESS_CHECK }, begins, node)
-        };
-        self.steps = std::mem::take(&mut self.steps).into_iter().map(moved).gather();
-    }
-
-    /// Ends the present turns, and cancels the others.
-    pub(super) fn end(&mut self, fault: FaultId, simulation: &mut Simulation) {
-        self.steps.clear();
-        self.awaited.clear();
-        for node in std::mem::take(&mut self.hit) {
-            self.what.undo(simulation, fault, node);
-        }
     }
 }

@@ -117,9 +117,12 @@ pub use processes::ailments::{MemoryLimit, PanicOn, PlantedPanic};
 pub use processes::computations::ComputationId;
 pub use processes::life::{CrashSettings, FaultId};
 #[doc(hidden)]
-pub use processes::machines::{MachineSize, MachineUpgrade};
-#[doc(hidden)]
 pub use processes::request_work::RequestCosts;
+#[doc(hidden)]
+pub use processes::{
+    machines::{MachineSize, MachineUpgrade},
+    parking::Departure,
+};
 #[doc(hidden)]
 pub use rules::ServiceRules;
 pub use service::Birth;

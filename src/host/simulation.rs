@@ -448,7 +448,11 @@ impl Simulation {
         let is_welcome = !self.core.limits_callers
             || self.core.part(to).callers.as_ref().is_none_or(|callers| callers.contains(from));
         let is_served = is_up && is_ready && is_welcome;
-        let refusal = if is_served { self.core.refusing(&packet).map(Some) } else { Some(None) };
+        let refusal = if is_served {
+            self.core.closed_by(to).or_else(|| self.core.refusing(&packet)).map(Some)
+        } else {
+            Some(None)
+        };
         if service == CLIENT || (!is_up && is_silent) {
             self.touch_silence(to);
             self.drop_packet(packet, DropCause::ReceiverDown);

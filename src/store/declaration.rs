@@ -3,6 +3,7 @@
 use partita_host::ReadPreference;
 use partita_kernel::Span;
 
+use crate::QueueOrder;
 use crate::health::HealthChecks;
 use crate::onward::CallPlan;
 use crate::protocol::{Dependency, Protocol};
@@ -34,7 +35,7 @@ pub struct Declaration {
     max_poll: Option<Span>,
     max_age: Option<Span>,
     write_copies: (u32, u32),
-    keeps_order: bool,
+    order: Option<QueueOrder>,
     never_computes: bool,
     discards_writes: bool,
     /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
@@ -500,12 +501,12 @@ impl Declaration {
     }
 
     /// Declares that a queue delivers the messages of a key one after the other.
-    pub(crate) fn keeping_order(self, keeps_order: bool) -> Self {
-        Self { keeps_order, ..self }
+    pub(crate) fn keeping_order(self, order: QueueOrder) -> Self {
+        Self { order: Some(order), ..self }
     }
 
-    pub const fn keeps_order(&self) -> bool {
-        self.keeps_order
+    pub const fn order(&self) -> Option<QueueOrder> {
+        self.order
     }
 
     /// Declares for how long a cache may answer with a value that it has fetched.

@@ -41,4 +41,8 @@ pub struct ProbeTiming {
     pub timeout: Span,
     pub failure_threshold: u32,
     pub success_threshold: u32,
+    /// Whether a replica that gets a new process stays ready until it has failed enough probes.
+    pub survives_restart: bool,
+    /// Whether the probe passes the guards at the entry, and so waits for a worker, like a request.
+    pub is_through_entry: bool,
 }

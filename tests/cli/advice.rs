@@ -55,6 +55,9 @@ fn each_cause_is_named_and_no_wrong_one() {
         ("max-poll", "the `max_poll` of 300s. This message took 400s", "visibility_timeout"),
         ("prefetch", "the `visibility_timeout` is 5s. It spent 86% of its time waiting at the entry", "max_poll"),
         ("restarts", "\"pressure\" (slow) was active there. The `timeout` of the probe is 1s", "was down"),
+        ("fifo", "delivers only one message at a time", "fault"),
+        ("silent-member", "until its `session_timeout`", "visibility_timeout"),
+        ("hasty-rollout", "out of service while no other one was ready", "callers_learn_after"),
         ("other-class", "refuted for liveness instead without \"broker\"", "also refuted"),
         ("volatile-queue", "lost it when it was killed by the fault \"broker\"", "dead letter"),
     ];
@@ -82,7 +85,7 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
             "had no leader",
         ),
         ("dead-host", json!({ "figure": { "name": "availability", "at_least": "99%" } }), "api-2, which was down"),
-        ("stampede", json!({ "figure": { "name": "read_latency_p99", "at_most": "300ms" } }), "stampede"),
+        ("stampede", json!({ "figure": { "name": "answered_latency_p99", "at_most": "300ms" } }), "stampede"),
         (
             "dead-letters",
             json!({ "of": "orders", "figure": { "name": "lost_writes", "at_most": 0 } }),
@@ -103,7 +106,8 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_first_row_is_the_usual_remedy() {
-    let cases: [(&str, u32, &[&str]); 13] = [
+    let cases: [(&str, u32, &[&str]); 14] = [
+        ("resend-doubles", 60, &["deploy: set drain"]),
         ("broker-lost", 130, &["orders: replicas 1 -> 3"]),
         ("breaker-long", 50, &["open_for 60s -> 3s"]),
         ("dead-host", 300, &["outlier_detection", "retry"]),
@@ -137,6 +141,7 @@ fn a_change_that_does_harm_is_a_trade_off() {
         ("why-doubles", "resend_writes false", "damages_data"),
         ("sync-never", "sync always -> never", "gives_up_promise"),
         ("why-volatile", "durable true -> false", "gives_up_promise"),
+        ("fifo", "fifo -> by_key", "gives_up_promise"),
         ("why-async", "synced -> received", "gives_up_promise"),
         ("undo-blocks-queue", "add undo", "leaves_work_undone"),
         ("why-lucky", "attempts 5 -> 40", "passes_by_chance"),
@@ -189,6 +194,9 @@ fn a_second_change_can_restore_what_the_first_gives_up() {
         report.contains("remedy app: resend_writes false -> true, and db: deduplicate false -> true"),
         "{report}"
     );
+
+    // With three copies, R + W > N again.
+    row(&rows("write-all", 200)[..1], "r 1 -> 2");
 }
 
 #[test]
@@ -197,7 +205,7 @@ fn no_quorum_is_larger_than_the_number_of_copies() {
     let file = json!({
         "version": 1, "title": "Small quorums", "duration": "2s", "network": { "latency": { "exponential": { "mean": "20ms" } } },
         "services": { "store": { "quorum": { "r": 1 } } },
-        "clients": { "users": { "calls": "store", "arrivals": { "poisson": "50/s" }, "answers": { "write": 1 } } },
+        "clients": { "users": { "calls": "store", "arrivals": { "poisson": "50/s" }, "operations": { "read": 1, "write": 1 }, "answers": { "write": 1 } } },
         "hypothesis": { "always": ["stale_reads"] },
     });
     let found =

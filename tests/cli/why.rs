@@ -112,7 +112,7 @@ fn replicas_are_added_only_if_no_fault_names_some() {
     let found = search("named", file, "");
     assert_eq!((&found["remedies"], &found["replicas_kept"]), (&json!([]), &json!(["api"])));
     let found = search("unnamed", overload(), "");
-    assert_eq!(edits(&found["remedies"]), [r#"/services/api/host={"cores":2}"#]);
+    assert_eq!(edits(&found["remedies"]), [r#"/services/api/host={"cores":2}"#, "/services/api/handler/replicas=2"]);
     assert_eq!((&found["remedies"][0]["adds_capacity"], &found["replicas_kept"]), (&json!(true), &json!([])));
 }
 
@@ -144,7 +144,7 @@ fn parameters_stay_and_a_removal_on_the_command_line_is_kept() {
     file["clients"]["users"]["arrivals"]["constant"] = json!("${n}800/min");
     let found = search("parameters", file, "--set /services/api/host=null");
     let remedy = &found["remedies"][0];
-    assert_eq!(edits(&found["remedies"]), [r#"/services/api/host={"cores":2}"#]);
+    assert_eq!(edits(&found["remedies"]), [r#"/services/api/host={"cores":2}"#, "/services/api/handler/replicas=2"]);
     assert!(!remedy["command"].as_str().expect("a command").contains("null"), "{remedy}");
 }
 
@@ -165,8 +165,8 @@ fn the_budget_ends_the_search_and_few_seeds_confirm_nothing() {
     let folder = Folder::new("why-budget");
     folder.write("lost.json", REFUTED);
     let found = folder.document("why lost.json --runs 12", 1)["search"].take();
-    // Three tenths of the budget go to seeds.
-    assert_eq!((&found["seeds"]["failing"], &found["remedies"][0]["confirmed"]), (&json!(4), &json!(false)));
+    // Three tenths of the budget go to seeds, of which the first is run twice.
+    assert_eq!((&found["seeds"]["failing"], &found["remedies"][0]["confirmed"]), (&json!(3), &json!(false)));
     assert!(found["runs"].as_u64() <= Some(12));
     let found = folder.document("why lost.json --events 1", 1)["search"].take();
     assert_eq!((&found["end"], &found["runs"]), (&json!("events"), &json!(1)));

@@ -79,7 +79,7 @@ impl<'a> Repeats<'a> {
                 assert!(named.iter().all(|&fault| self.without([fault].into(), check) == "holds"), "{clause}");
             } else if clause.contains("holds if any one of these is muted too") {
                 assert!(blamed.iter().all(|it| self.with_only(&one_less(it), check) == "holds"), "{clause}");
-            } else if clause.contains("a repeat with fewer was inconclusive") {
+            } else if clause.contains("a repeat with fewer is inconclusive") {
                 assert!(blamed.iter().any(|it| self.with_only(&one_less(it), check) == "inconclusive"), "{clause}");
             } else if clause.contains("without") {
                 let rest = if clause.contains("without them") { blamed.clone() } else { self.all() };

@@ -42,7 +42,9 @@ fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
         assert_eq!((muted.verdict, &muted.notes), (without.verdict, &without.notes));
         // The window of an upgrade that waits for readiness depends on its own restarts, and on the other faults.
         let faults = with.resolved["faults"].as_array().expect("a list");
-        if faults.iter().all(|fault| fault["rolling_upgrade"]["wait_for_ready"] != true) {
+        if faults.iter().all(|fault| {
+            fault["rolling_upgrade"]["wait_for_ready"] != true && fault["rolling_restart"]["drain"].is_null()
+        }) {
             assert_eq!(phases(&muted), phases(&with));
         }
         assert_eq!((muted.faults[place].touched, &muted.faults[place].targets[..]), (0, &[][..]));

@@ -44,6 +44,37 @@ pub fn add_to(file: &mut Json, case: u64) {
         }
     });
     file.get_mut("faults").and_then(Json::as_array_mut).into_iter().for_each(|faults| faults.append(&mut failing));
+
+    add_deployments(file, draws);
+}
+
+/// Adds the settings of proxies, probes and queues that matter with errors and restarts, and rollouts that drain.
+fn add_deployments(file: &mut Json, draws: &mut SplitMix64) {
+    let settings = [
+        ("balance", "pass_errors", json!("all")),
+        ("balance", "pass_errors", json!("non_idempotent")),
+        ("queue", "dispatch", json!("round_robin")),
+        ("readiness", "after_restart", json!("unchanged")),
+        ("readiness", "through_entry", json!(true)),
+        ("liveness", "through_entry", json!(true)),
+    ];
+    for (object, field, value) in settings {
+        each_with(file, object, &mut |owner| {
+            if owner[object].is_object() && is_drawn(draws) {
+                owner[object][field] = value.clone();
+            }
+        });
+    }
+
+    let mut rollouts = Vec::new();
+    for (name, service) in members(&mut file["services"]) {
+        if service.get("handler").is_some() && draws.below(5) == 0 {
+            let drain = json!({ "delay": time(draws, 10, 300), "grace": time(draws, 300, 600) });
+            let rollout = json!({ "where": { "all": { "of": name } }, "drain": drain, "down": "50ms", "every": "100ms", "at": "1100ms" });
+            rollouts.push(json!({ "rolling_restart": rollout, "may_miss": true }));
+        }
+    }
+    file.get_mut("faults").and_then(Json::as_array_mut).into_iter().for_each(|faults| faults.append(&mut rollouts));
 }
 
 fn is_drawn(draws: &mut SplitMix64) -> bool {

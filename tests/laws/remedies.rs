@@ -127,8 +127,15 @@ fn edited(file: &Json, edits: &Json) -> Json {
 
 /// Returns the checks of data that any of these seeds refutes when a user writes them into the hypothesis.
 fn refuted_checks_of_data(file: &Json, seeds: Range<u64>) -> BTreeSet<String> {
-    let mut checks = vec!["lost_writes", "doubled", "resurrected", "stale_reads", "linearizable", "invariants"];
-    checks.extend(["read_your_writes", "monotonic_reads"]);
+    let mut checks = vec![
+        "lost_writes",
+        "doubled",
+        "resurrected",
+        "stale_reads",
+        "linearizable",
+        "invariants",
+        "session_guarantees",
+    ];
     checks.extend((file["heal"] != "nothing").then_some("convergence"));
     let mut file = file.clone();
     file["hypothesis"] = json!({ "always": checks });

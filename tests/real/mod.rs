@@ -2,7 +2,7 @@
 //! `docs/products.md`. `tests/real/run` records the figures and prints the table.
 
 use partita::check::{Figure, Quantity, Subject};
-use partita::scenario::Scenario;
+use partita::scenario::{Run, Scenario};
 use serde_json::{Map, Value};
 
 use crate::support::{self, bundled_document, text_of};
@@ -30,9 +30,14 @@ fn scenario(experiment: &Value) -> Scenario {
     support::read_document(&document)
 }
 
-/// Returns the value of a figure such as `availability of reader`.
+/// Returns the value of a figure such as `availability of reader`, or the count of the check `doubled`.
 #[expect(clippy::cast_precision_loss, reason = "the figures are small")]
-fn value(figures: &[Figure], description: &str) -> f64 {
+fn value(Run { figures, checks, .. }: &Run, description: &str) -> f64 {
+    if description == "doubled" {
+        let check = checks.iter().find(|check| check.name == description).unwrap();
+        return check.observed.split(' ').next().unwrap().parse().unwrap();
+    }
+
     let (name, of) = description.split_once(" of ").unwrap_or((description, ""));
     let is_described = |figure: &&Figure| match &figure.subject {
         Subject::Run => figure.name == name && of.is_empty(),
@@ -62,7 +67,7 @@ fn tolerance(figure: &str, real: f64) -> f64 {
     match figure.split(' ').next().unwrap() {
         "availability" | "stale_share" => 0.03,
         "recovered_after" => 0.25,
-        "lost_writes" | "answered_latency_p50" | "answered_latency_p99" => real / 5.0,
+        "lost_writes" | "doubled" | "restarts" | "answered_latency_p50" | "answered_latency_p99" => real / 5.0,
         _ => (real / 5.0).max(0.3),
     }
 }
@@ -77,8 +82,7 @@ fn the_recorded_predictions_are_those_of_the_templates() {
         for seed in 0..3_u8 {
             let run = support::run(&scenario, seed.into());
             for figure in figure_names(&experiment) {
-                let (now, then) =
-                    (value(&run.figures, figure), recorded(&predictions[&name], figure)[usize::from(seed)]);
+                let (now, then) = (value(&run, figure), recorded(&predictions[&name], figure)[usize::from(seed)]);
                 let is_same = (now - then).abs() < 1e-4 || now.is_infinite() && then.is_infinite();
                 assert!(is_same, "{name}: {figure} is {now}, not {then}; run `tests/real/run predict`");
             }

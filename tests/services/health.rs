@@ -134,7 +134,7 @@ fn a_shallow_probe_waits_for_a_core() {
     assert_eq!(
         account(&run(&services, &parts)),
         "The one unanswered request needed api-0 when a failed liveness probe had killed the process. The one probe that led \
-         to this timed out. The longest part of its time was spent waiting for a core of api-0."
+         to this timed out. The longest part of its time was spent waiting for a core of api-0. The `timeout` of the probe is 100ms."
     );
     services["api"]["host"] = json!({ "cores": 2 });
     assert_eq!(health_figures(&run(&services, &parts)), [1, 0, 0]);

@@ -58,7 +58,7 @@ fn a_breaker_without_slow_after_is_opened_by_failures() {
 
 #[test]
 fn a_primary_does_not_vote() {
-    check("standby-down", &["waited at the primary", "`wait_for`", "\"outage\""], &["majority"]);
+    check("standby-down", &["the confirmation of a replica", "`wait_for`", "\"outage\""], &["majority"]);
     check("shard-primary-down", &["db-2, the primary of shard 1", "`failover`", "\"outage\""], &["too few"]);
 }
 

@@ -4,7 +4,7 @@ use partita_host::{Activity, CallError, NodeId, NotDone, Reply, Value};
 use partita_kernel::{Draw, Time};
 
 use super::super::guard::FailureKind;
-use super::super::{Reason, ReplicaQuery};
+use super::super::{PassedErrors, Reason, ReplicaQuery};
 use super::parts::{Conclusion, Layer, LayerState, Transition};
 use super::{CallSite, Directive, Present, Ticket};
 
@@ -60,8 +60,18 @@ impl CallSite {
         else {
             return;
         };
-        let (outcome, may_fail_over) = conclusion(result);
+        let (mut outcome, mut may_fail_over) = conclusion(result);
+        call.may_have_changed |=
+            call.may_change && matches!(outcome, Conclusion::Failed(FailureKind::Lost | FailureKind::Timeout, _));
+
         let redirect = if let Ok(Reply::NotDone(NotDone::Redirect(named))) = result { Some(*named) } else { None };
+        if self.passes_errors.is_some_and(|passed| passed == PassedErrors::All || !call.is_read)
+            && let (Ok(_), None, Conclusion::Failed(_, reason)) = (result, redirect, &outcome)
+        {
+            outcome = Conclusion::Declined(reason.clone());
+            may_fail_over = false;
+        }
+
         let has_failed = match &outcome {
             // A follower that names its leader is healthy.
             Conclusion::Failed(..) => Some(redirect.flatten().is_none()),
@@ -79,8 +89,6 @@ impl CallSite {
                 return self.fail_over(ticket, to, now);
             }
         }
-        call.may_have_changed |=
-            call.may_change && matches!(outcome, Conclusion::Failed(FailureKind::Lost | FailureKind::Timeout, _));
         if let Conclusion::Failed(FailureKind::Timeout, _) = outcome {
             call.layers[place].state = LayerState::Within;
             // A clock fault may make the timeout a little early.

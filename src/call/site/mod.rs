@@ -22,6 +22,7 @@ use partita_kernel::{Draw, Span, Table, Time};
 use super::balance::{Balancer, ShardBalancers};
 use super::guard::{Attempts, Came, FailureKind, Feedback};
 use super::{Balance, BalanceSpec, Done, Guard, Reason};
+use crate::PassedErrors;
 use memory::{GuardState, note_budget};
 use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition};
 use step_record::StepRecord;
@@ -44,6 +45,8 @@ pub struct CallSite {
     balancer: ShardBalancers,
     /// See [`BalanceSpec::keeps_replica`].
     keeps_replica: bool,
+    /// See [`BalanceSpec::passes_errors`].
+    passes_errors: Option<PassedErrors>,
     calls: Table<u64, ActiveCall>,
     begun: u64,
     /// Empty lists of layers of finished calls, for the next calls.
@@ -77,6 +80,7 @@ impl CallSite {
             guards,
             balancer: ShardBalancers::new(Balancer::new(replicas, balance, first)),
             keeps_replica: false,
+            passes_errors: None,
             calls: Table::new(),
             begun: 0,
             spare_layers: Vec::new(),
@@ -101,6 +105,12 @@ impl CallSite {
         let mut site = Self::new(guards, replicas, balance.common.clone(), first);
         site.balancer.of(0).configure(caller, balance);
         site.keeps_replica = balance.keeps_replica;
+
+        let resends_writes = site
+            .memories
+            .iter()
+            .any(|it| matches!(it, GuardState::Repeater(repeater, _) if repeater.resends_writes()));
+        site.passes_errors = balance.passes_errors.filter(|&passed| passed == PassedErrors::All || !resends_writes);
         site
     }
 

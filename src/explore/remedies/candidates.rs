@@ -250,6 +250,7 @@ impl<'a> Walk<'a> {
         let change = self.add(place, action, step.value, tier);
         change.is_capacity = is_capacity;
         change.raises_threshold = step.is_up && schema[TUNING]["patience"] == true;
+        change.depends_on_timing = schema[TUNING]["timing"] == true;
     }
 
     /// Returns the number of copies of an object at the service that a client calls.
@@ -349,6 +350,7 @@ impl<'a> Walk<'a> {
             is_capacity: false,
             replaces: None,
             raises_threshold: false,
+            depends_on_timing: false,
             relevance: Relevance::Unnamed,
             edit: self.versions.edit(&place.pointer, value),
             target: place.pointer.clone(),

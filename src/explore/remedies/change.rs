@@ -31,6 +31,8 @@ pub struct Change {
     pub edit: Edit,
     /// Whether the change raises a count such as a number of attempts.
     pub(super) raises_threshold: bool,
+    /// Whether the setting declares that it protects only as long as delays are short.
+    pub(super) depends_on_timing: bool,
     pub(super) relevance: Relevance,
     /// The pointer of the setting in the resolved scenario.
     pub(super) target: String,
@@ -124,7 +126,8 @@ impl Change {
     pub(super) fn is_timing(&self) -> bool {
         let is_duration =
             |value: &Value| value.as_str().is_some_and(|text| duration(text).is_ok_and(|span| !span.is_zero()));
-        matches!(&self.action, Action::Set { from: Some(from), to: Some(to) } if is_duration(from) && is_duration(to))
+        self.depends_on_timing
+            || matches!(&self.action, Action::Set { from: Some(from), to: Some(to) } if is_duration(from) && is_duration(to))
     }
 }
 

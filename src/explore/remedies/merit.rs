@@ -121,13 +121,21 @@ impl Passed {
     /// changes in it, and is no better.
     pub(super) fn covers(&self, other: &Self) -> bool {
         let mut changes = self.candidate.changes.iter();
-        self.merit() <= other.merit() && changes.all(|own| other.candidate.changes.iter().any(|it| own.is_like(it)))
+        let is_repaired = other.candidate.is_repair && !self.candidate.is_repair && self.merit() == Merit::TradeOff;
+        !is_repaired
+            && self.merit() <= other.merit()
+            && changes.all(|own| other.candidate.changes.iter().any(|it| own.is_like(it)))
     }
 
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let changes = &self.candidate.changes;
         let worst_harm = self.harms().first().copied();
-        let class = (worst_harm.is_some(), !self.is_reliable(), self.relevance(), worst_harm);
+        let class = (
+            worst_harm.is_some(),
+            !self.is_reliable(),
+            self.relevance(),
+            worst_harm.map(|harm| (harm, !self.candidate.is_repair)),
+        );
         let caveats = (
             self.adds_capacity(),
             changes.iter().any(Change::is_removal),

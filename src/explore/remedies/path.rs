@@ -121,7 +121,7 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
         match value {
             Value::String(text) => _ = texts.insert(text),
             Value::Array(elements) => open.extend(elements),
-            Value::Object(_) if value["crash"]["where"].as_array().is_some_and(|nodes| nodes.len() == 1) => {}
+            Value::Object(_) if is_crash_of_one_copy(value, scenario, run) => {}
             Value::Object(fields) => open.extend(fields.iter().filter(|(name, _)| *name != "id").map(|(_, it)| it)),
             _ => {}
         }
@@ -132,4 +132,12 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
         parts.any(|(_, part)| part.get("replicas").is_some() || part.get("count").is_some())
     };
     named.filter_map(|(_, home)| home.service.clone()).filter(has_count).collect()
+}
+
+/// Whether a fault crashes one machine of a service whose replicas all have the same objects. If only `n` of them have each object,
+/// more replicas would merely move the objects to other machines.
+fn is_crash_of_one_copy(fault: &Value, scenario: &Scenario, run: &Run) -> bool {
+    let Some([Value::String(node)]) = fault["crash"]["where"].as_array().map(Vec::as_slice) else { return false };
+    let service = service_of(run, node).and_then(|name| scenario.resolved["services"][name].as_object());
+    service.into_iter().flatten().all(|(_, settings)| settings.get("n").is_none())
 }

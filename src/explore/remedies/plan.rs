@@ -283,21 +283,29 @@ impl Plan {
         let mut partners = self.changes_after(original, first);
         partners.retain(|it| it.tier == Tier::Structure && it.target != first.target && it.callee.is_none());
 
+        let lost = self.losses(original, std::slice::from_ref(first)).unwrap_or_default();
         let mut repairs = Vec::new();
         for second in partners
             .into_iter()
             .filter(|it| matches!(it.action, Action::Set { .. }) && is_within(&it.target, "/services"))
         {
             let changes = vec![first.clone(), Change { relevance: first.relevance, ..second }];
-            let Some((_, scenario)) = original.edited(&edits(&changes)) else { continue };
-            if lost_guarantees(&self.guarantees, &scenario.guarantees())
-                .iter()
-                .all(|(_, it)| *it == Guarantee::AnyClock)
+            if self
+                .losses(original, &changes)
+                .is_some_and(|left| left.len() < lost.len() && left.iter().all(|it| lost.contains(it)))
             {
                 repairs.push(Candidate { changes, seed: 0, is_repair: true });
             }
         }
         repairs
+    }
+
+    /// Returns the guarantees that some changes give up, except the independence of clocks; `None` if the changes are invalid.
+    fn losses(&self, original: &Original, changes: &[Change]) -> Option<Vec<(String, Guarantee)>> {
+        let (_, scenario) = original.edited(&edits(changes))?;
+        let mut lost = lost_guarantees(&self.guarantees, &scenario.guarantees());
+        lost.retain(|(_, guarantee)| *guarantee != Guarantee::AnyClock);
+        Some(lost)
     }
 }
 

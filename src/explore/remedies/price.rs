@@ -180,6 +180,8 @@ fn cost(key @ (name, subject): &(&'static str, Subject), pairs: &[[&PriceSheet; 
     let is_worse_if_lower = FigureSpec::named(name).is_some_and(|row| row.is_worse_if_lower);
     let [low, high] = if is_worse_if_lower { [after, before] } else { [before, after] };
     let matters = match (unit, concern) {
+        // Fewer attempts than operations mean that some operations found no replica.
+        _ if *name == "attempts_per_operation" && high <= 1.0 => false,
         (Quantity::Share(_), Concern::Resources | Concern::Detail) => {
             high - low >= COARSE_SHARE && high > low * RESOURCE_FACTOR
         }

@@ -38,7 +38,7 @@ const MOST_SEEDS: usize = 200;
 const FRESH_SEEDS: usize = 20;
 /// A changed run may have this many times the events of the longest unchanged one, and this many more.
 const EVENTS_FACTOR: u64 = 10;
-const EVENTS_EXTRA: u64 = 200_000;
+const EVENTS_EXTRA: u64 = 1_000_000;
 
 /// The limits of a search. No run starts once one of them is reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

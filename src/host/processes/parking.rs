@@ -1,9 +1,29 @@
 //! The host's part in the life cycle of a replica: parked replicas, which are not needed at the moment, and draining ones.
 
+use crate::core::Core;
 use crate::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS, Simulation};
 
 /// The pseudo-fault that keeps a parked replica down. Real faults have hashes of their names as ids.
 const PARKED: FaultId = FaultId(0);
+
+/// How far a replica has got in leaving its service for a restart.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum Departure {
+    /// Callers are learning that the replica leaves. It still accepts work.
+    Announced,
+    /// The replica refuses connections, takes no messages, and finishes its work.
+    Closed,
+}
+
+impl Core {
+    /// Returns the fault for which a draining replica refuses new work.
+    #[inline]
+    pub(crate) fn closed_by(&self, node: NodeId) -> Option<FaultId> {
+        let mut departures = self.parts[node.0 as usize].departures.iter();
+        departures.find(|(_, departure)| *departure == Departure::Closed).map(|&(fault, _)| fault)
+    }
+}
 
 impl Simulation {
     /// Stops a replica that is not needed, or keeps it from starting, as an autoscaler does. Faults do not select it.
@@ -26,15 +46,45 @@ impl Simulation {
     pub fn present(&self, service: &str) -> impl Iterator<Item = NodeId> + '_ {
         self.replicas(service).filter(|&node| !self.is_parked(node))
     }
+}
 
-    /// Begins or ends the draining of a replica: see [`Context::is_draining`].
-    #[doc(hidden)]
+#[doc(hidden)]
+impl Simulation {
+    /// Sets how far a rolling fault has drained a replica; `None` returns the replica to service.
+    pub fn set_departure(&mut self, fault: FaultId, node: NodeId, departure: Option<Departure>) {
+        let departures = &mut self.core.part(node).departures;
+        departures.retain(|&(other, _)| other != fault);
+        departures.extend(departure.map(|departure| (fault, departure)));
+
+        match departure {
+            Some(Departure::Announced) => self.note_health(node, "is leaving: its callers begin to learn that"),
+            Some(Departure::Closed) => self.note_health(node, "is draining: it accepts no more work"),
+            None => {}
+        }
+    }
+
+    /// Whether a rolling fault drains a replica, or keeps it down after draining it.
+    #[must_use]
+    pub fn is_departing(&self, node: NodeId) -> bool {
+        !self.core.parts[node.0 as usize].departures.is_empty()
+    }
+
+    /// Whether a replica has no work left, and no call of its own either, such as an acknowledgement or the commit of an offset.
+    #[must_use]
+    pub fn has_drained(&self, node: NodeId) -> bool {
+        let has_calls = self.core.calls.ends().any(|(_, caller, _)| caller == node);
+        !self.is_up(node)
+            || !has_calls
+                && self.gauge_level(node, REQUESTS) <= Some(0)
+                && self.core.calls.received_by(node).is_empty()
+    }
+
+    /// Begins or ends the draining of a replica by the autoscaler: see [`Context::is_draining`].
     pub fn set_draining(&mut self, node: NodeId, is_draining: bool) {
         self.core.part(node).is_draining = is_draining;
     }
 
     /// Whether a replica has requests or messages in progress, or a request is on its way to it.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_work_in_progress(&self, node: NodeId) -> bool {
         self.is_up(node)
@@ -44,9 +94,9 @@ impl Simulation {
 }
 
 impl<N: Node> Context<'_, N> {
-    /// Whether the autoscaler is removing a replica. That replica finishes its work, and should take no more from a queue.
+    /// Whether the autoscaler or a rollout is removing a replica. That replica finishes its work, and should take no more from a queue.
     #[must_use]
     pub fn is_draining(&self, replica: NodeId) -> bool {
-        self.core.parts[replica.0 as usize].is_draining
+        self.core.parts[replica.0 as usize].is_draining || self.core.closed_by(replica).is_some()
     }
 }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use partita_kernel::{Span, Stream, Time, stable_hash_str};
 
+use crate::FaultId;
 use crate::clocks::clock_faults::ClockFaults;
 use crate::clocks::clock_sync::Daemon;
 use crate::core::CLIENT;
@@ -13,6 +14,7 @@ use crate::processes::ailments::Ailments;
 use crate::processes::computations::Computations;
 use crate::processes::life::KeptDown;
 use crate::processes::machines::NodeMachine;
+use crate::processes::parking::Departure;
 use crate::processes::run_queue::RunQueue;
 use crate::processes::uptime::ProcessCondition;
 use crate::switches::NodeOverrides;
@@ -69,6 +71,8 @@ pub(crate) struct NodeParts {
     /// The changes of its process's state, in the order of time.
     pub(crate) process_states: Vec<(Time, ProcessCondition)>,
     pub(crate) is_draining: bool,
+    /// The rolling faults that drain it, or keep it down after draining it.
+    pub(crate) departures: Vec<(FaultId, Departure)>,
     /// Whether it has yet to pass a readiness probe.
     pub(crate) is_unready: bool,
     pub(crate) drive: Drive,
@@ -133,6 +137,7 @@ impl NodeParts {
             crashed_while_down: 0,
             process_states: Vec::new(),
             is_draining: false,
+            departures: Vec::new(),
             is_unready: false,
             drive: Drive::new(Disk::new(settings.disk_capacity), settings.disk.clone()),
             stream: None,
@@ -168,6 +173,7 @@ impl NodeParts {
         self.crashed_while_down = 0;
         self.process_states.clear();
         self.is_draining = false;
+        self.departures.clear();
         self.is_unready = false;
         self.drive.reset();
         self.stream = None;

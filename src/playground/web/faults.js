@@ -58,12 +58,23 @@ export function actionsOn(desk, target) {
         { label: 'Pause', says: 'Stops the process, as a long garbage collection does', kind: 'pause', settings: { where } },
         cutOff,
         { label: 'Slow down', says: 'Makes its processor, disk and network ten times slower', kind: 'slow', settings: { where, cpu: 10, disk: 10, network: 10 } },
+        ...(file.services?.[node.service]?.handler ? deployments(node.service) : []),
         ...[...switchesOf(file.services?.[node.service])].map(([name, on]) => ({
             label: `Turn ${on ? 'off' : 'on'} ${name}`,
             says: 'Flips this switch at all replicas of the service',
             kind: 'switch',
             settings: { name, ...(on ? {} : { on: true }), where: replicas },
         })),
+    ];
+}
+
+/** @param {string} service @returns {Action[]} */
+function deployments(service) {
+    const settings = { where: { all: { of: service } } };
+    const drained = { ...settings, drain: { delay: '1500ms' } };
+    return [
+        { label: 'Deploy', says: 'Kills and restarts all replicas of the service in turn', kind: 'rolling_restart', settings },
+        { label: 'Deploy with drain', says: 'Lets each replica finish its work before its restart', kind: 'rolling_restart', settings: drained },
     ];
 }
 
@@ -114,6 +125,8 @@ export const inSeconds = (nanoseconds) => `${(nanoseconds / 1e9).toFixed(2)} s`;
  * @param {string} length one of LENGTHS
  */
 export function inject(desk, { kind, settings }, at, length) {
-    const fault = { [kind]: { ...settings, at: `${Number((at / 1e9).toFixed(3))}s`, for: length } };
+    // A rollout ends by itself, so its length is the time that each replica is down.
+    const lengthField = kind === 'rolling_restart' ? 'down' : 'for';
+    const fault = { [kind]: { ...settings, at: `${Number((at / 1e9).toFixed(3))}s`, [lengthField]: length } };
     return desk.change([{ at: '/faults/-', value: fault }], { at, to: at + LENGTHS[length] });
 }

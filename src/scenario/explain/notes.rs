@@ -7,9 +7,10 @@ use crate::model::points::Switch;
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 use crate::run::life_cycles::{LifeCycle, LifeCycles};
+use crate::run::prober::SkippedWait;
 use crate::run::replica_set::changes_in_words;
 use partita_check::finding::Text;
-use partita_check::{Figure, Quantity, Subject, counted};
+use partita_check::{Figure, Quantity, Subject, counted, text};
 use partita_fault::{Demand, Effect, Fault, FaultReport, Program, Targets};
 use partita_host::{NodeId, NodeSet, Simulation};
 use partita_kernel::Time;
@@ -28,7 +29,11 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
             rounded_instant(at)
         )
     }));
-    notes.extend(scenario.unmuted_faults().filter_map(|fault| stalled_upgrade_note(run, fault)));
+    notes.extend(
+        scenario
+            .unmuted_faults()
+            .filter_map(|fault| stalled_upgrade_note(run, fault).or_else(|| unfinished_drain_note(run, fault))),
+    );
     notes.extend(run.figures().iter().filter_map(lost_locks_note));
     notes.extend(warnings::sentences(&scenario.warnings));
     notes.extend(chaos_note(run.unmuted_faults()));
@@ -125,6 +130,20 @@ fn stalled_upgrade_note(run: &FinishedRun<'_>, fault: &Fault) -> Option<String> 
     })
 }
 
+/// Returns the note on a rollout whose draining took so long that some replicas had no turn.
+fn unfinished_drain_note(run: &FinishedRun<'_>, fault: &Fault) -> Option<String> {
+    run.scenario.drains.get(&fault.id).filter(|_| fault.nemesis.is_none())?;
+    let report = run.faults.iter().find(|it| it.id == fault.id)?;
+    let stopped = report.found.iter().map(|&(node, _)| node).collect::<NodeSet>().len();
+    (stopped < report.targets.len()).then(|| {
+        let replicas = counted(report.targets.len(), "replica");
+        format!(
+            "With `drain`, the fault \"{}\" restarted only {stopped} of {replicas}: lengthen \"duration\".",
+            fault.id
+        )
+    })
+}
+
 /// Returns the note on the requests of a service that lost their lock. A caller's retries can hide them behind a timeout.
 fn lost_locks_note(figure: &Figure) -> Option<String> {
     let ("locks_lost", Subject::Service(service), Quantity::Count(lost @ 1..)) =
@@ -154,6 +173,17 @@ fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String
     for LifeCycle { service, replicas, scaler, prober } in &life_cycles.0 {
         let name = &scenario.services[*service].name;
         notes.extend(scaler.as_ref().and_then(|scaler| scaler.note(name)));
+        if let Some(SkippedWait { waited, timeout }) = prober.as_ref().and_then(|prober| prober.skipped_wait) {
+            let note = text!(
+                "A probe of {} with a timeout of {} passed while a request had waited {} at the entry. If the real probe needs a \
+                 worker too, set `\"through_entry\": true`.",
+                name.as_str(),
+                timeout,
+                waited
+            );
+            notes.push(note.to_string());
+        }
+
         let Some(prober) = prober.as_ref().filter(|prober| prober.has_changed_readiness()) else { continue };
         let mut counts = replicas.ready_counts().to_vec();
         counts.dedup_by_key(|&mut (_, count)| count);

@@ -185,6 +185,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         services,
         clients,
         muted: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_muted),
+        drains: faults::drains(&written.breaks.faults, &plan),
         permanent: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_permanent),
         plan,
         nemeses,

@@ -1,6 +1,6 @@
 //! The load balancing settings in scenario files.
 
-use partita_call::{Balance, BalanceBy, BalanceSpec, OutlierDetection, SuccessRate};
+use partita_call::{Balance, BalanceBy, BalanceSpec, OutlierDetection, PassedErrors, SuccessRate};
 use partita_kernel::Span;
 
 use crate::format::distribution::weight_ppb;
@@ -54,12 +54,20 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
                  choose the same one. Otherwise both stay with their replica, as in HAProxy without `option redispatch`. Hedges and redirects to a leader always leave it.",
                 boolean().tuned(Tuning::NeverAdded),
             );
+            let passes_errors = fields.maybe(
+                "pass_errors",
+                "The calls whose error replies go to the caller as they are, as through a proxy: no guard reacts to them, and they do not \
+                 count against their replica. `all`; `non_idempotent`, which are writes unless a guard has `resend_writes`; or `none`, by default.",
+                one_of([("none", None), ("non_idempotent", Some(PassedErrors::NonIdempotent)), ("all", Some(PassedErrors::All))]).tuned(Tuning::NeverAdded),
+            );
+
             let (outlier_detection, counted_failures) = outlier_detection?.unzip();
             Some(BalanceSpec {
                 common: Balance { by: by?, outlier_detection, slow_start: slow_start? },
                 prefers_zone: prefers_zone?.unwrap_or(false),
                 keeps_replica: redispatch? == Some(false),
                 counted_failures: counted_failures.flatten(),
+                passes_errors: passes_errors?.flatten(),
             })
         });
         let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());

@@ -1,5 +1,6 @@
 //! The `faults` part of a scenario. Each family of faults has an [`FamilyEntry`].
 
+mod drain;
 mod entry;
 mod explicit;
 mod links;
@@ -12,7 +13,7 @@ mod staged;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
+use partita_fault::{Drain, Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
 use partita_kernel::{Gather, Span, Time};
 
 use crate::format::layout::Layout;
@@ -21,6 +22,7 @@ use crate::model::registry::Services;
 use crate::reader::document::Document;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
 use crate::reader::problem::{Place, Problem, Problems};
+pub(crate) use drain::check_drain;
 pub(crate) use entry::{FamilyEntry, FaultSettings, Harm, Timing};
 pub(crate) use explicit::explicit;
 pub(crate) use names::{Names, Unresolved};
@@ -35,6 +37,7 @@ pub(crate) struct WrittenFault {
     may_miss: bool,
     pub(super) is_muted: bool,
     pub(super) is_permanent: bool,
+    drain: Option<Spanned<Drain>>,
     nemesis: Option<String>,
     keep: Option<Spanned<Keep>>,
     pub(super) place: Place,
@@ -86,7 +89,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
         let read = fields.kind_among("fault", &families);
         let mut place = None;
         fields.check(|here, _| place = Some(here.clone()));
-        let FaultSettings { what, when: (begins, lasts), is_permanent } = read?;
+        let FaultSettings { what, when: (begins, lasts), is_permanent, drain } = read?;
         let (may_miss, nemesis, keep) = (may_miss?.unwrap_or_default(), nemesis?, keep?);
         let is_muted = muted?.unwrap_or_default();
         Some(WrittenFault {
@@ -97,6 +100,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
             may_miss,
             is_muted,
             is_permanent,
+            drain,
             nemesis,
             keep,
             place: place?,
@@ -186,6 +190,7 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
         let (may_miss, nemesis) = (fault.may_miss, fault.nemesis.clone());
         let planned = Fault { id, what, start, lasts: fault.lasts, may_miss, nemesis, keep };
         if problems.len() == before {
+            check_drain(fault.drain.as_ref(), &planned.what, layout, problems);
             check(&planned, &fault.place, layout, problems);
         }
         faults.push(planned);
@@ -197,6 +202,12 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
 pub(crate) fn ids(written: &[WrittenFault], plan: &Plan, is_selected: fn(&WrittenFault) -> bool) -> BTreeSet<String> {
     let faults = written.iter().zip(&plan.faults);
     faults.filter(|(written, _)| is_selected(written)).map(|(_, fault)| fault.id.clone()).gather()
+}
+
+/// Returns the `drain` of the faults of a plan that was built from `written`, by their ids.
+pub(crate) fn drains(written: &[WrittenFault], plan: &Plan) -> BTreeMap<String, Drain> {
+    let faults = written.iter().zip(&plan.faults);
+    faults.filter_map(|(written, fault)| Some((fault.id.clone(), written.drain.as_ref()?.value))).gather()
 }
 
 /// Reports inconsistencies between the fields of a fault.

@@ -133,6 +133,12 @@ impl Layout {
         owner.map(|(name, _)| name.clone())
     }
 
+    /// Whether a node is a replica that callers can do without, because its service could scale.
+    pub(crate) fn is_interchangeable(&self, node: NodeId) -> bool {
+        let versions = self.service_of(node).and_then(|service| self.settings.get(&service));
+        versions.is_some_and(|versions| versions[0].scales())
+    }
+
     /// Whether all zones, services and clients could be read. Only then is a mismatch with the layout certain to be an error.
     pub(crate) const fn is_whole(&self) -> bool {
         self.zones.is_some() && self.broken.is_empty() && !self.is_incomplete

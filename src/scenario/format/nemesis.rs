@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use partita_fault::{Effect, Fault, FaultEnd, Keep, Nemesis, NodeEffect, PlanError, Stages, Start};
+use partita_fault::{Drain, Effect, Fault, FaultEnd, Keep, Nemesis, NodeEffect, PlanError, Stages, Start};
 use partita_host::NodeId;
 use partita_kernel::{Sampler, Span, Streams, Time};
 
 use crate::format::distribution::distribution;
 use crate::format::faults;
-use crate::format::faults::{FaultSettings, Names, Timing, Unresolved, budget, entries, keep, kinds};
+use crate::format::faults::{FaultSettings, Names, Timing, Unresolved, budget, check_drain, entries, keep, kinds};
 use crate::format::layout::Layout;
 use crate::model::faults::Generator;
 use crate::model::registry::Services;
@@ -26,6 +26,7 @@ pub(crate) struct WrittenNemesis {
     start: Option<Span>,
     stop: Option<Span>,
     keep: Option<Spanned<Keep>>,
+    drain: Option<Spanned<Drain>>,
     place: Place,
 }
 
@@ -58,9 +59,10 @@ fn nemesis(fields: &mut Fields<'_>, families: &[Kind<FaultSettings>]) -> Option<
     let read = fields.kind_among("fault", families);
     let mut place = None;
     fields.check(|here, _| place = Some(here.clone()));
-    let what = read?.what;
+    let FaultSettings { what, drain, .. } = read?;
     Some(WrittenNemesis {
         what,
+        drain,
         every: every?,
         lasts: lasts?,
         gap: gap?,
@@ -136,6 +138,7 @@ pub(crate) fn generators(
             keep,
         };
         if problems.len() == before {
+            check_drain(written.drain.as_ref(), &nemesis.what, layout, problems);
             check_made(&nemesis, seed, &written.place, layout, problems);
         }
         generators.push(Generator {
@@ -145,6 +148,7 @@ pub(crate) fn generators(
             over_by: Time::MAX,
             surged,
             reaction: None,
+            drain: written.drain.as_ref().map(|drain| drain.value),
         });
     }
     generators

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use partita_check::{Consistency, Expectation, Guarantees, Phase};
 use partita_host::Request;
 use partita_kernel::Span;
-use partita_store::{Promise, Tolerance};
+use partita_store::{Promise, QueueOrder, Tolerance};
 use serde_json::Value;
 
 use crate::model::deployable::Deployable;
@@ -27,6 +27,8 @@ pub enum Guarantee {
     EarlyAcknowledgement,
     /// A queue delivers the messages of a key in their order.
     MessageOrder,
+    /// A queue delivers all messages in their order.
+    TotalOrder,
     /// A service recognises a repeated write.
     Deduplication,
     /// Writes under a lock carry its token.
@@ -143,7 +145,8 @@ fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
             Guarantee::EarlyAcknowledgement,
             declaration.is_queue() && (declaration.notifies() || !declaration.reports_completion()),
         ),
-        (Guarantee::MessageOrder, declaration.keeps_order()),
+        (Guarantee::MessageOrder, matches!(declaration.order(), Some(QueueOrder::ByKey | QueueOrder::Fifo))),
+        (Guarantee::TotalOrder, declaration.order() == Some(QueueOrder::Fifo)),
         (Guarantee::Deduplication, declaration.applies_once()),
         (Guarantee::Fencing, !declaration.fenced_calls().is_empty()),
         (

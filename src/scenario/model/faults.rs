@@ -1,6 +1,6 @@
 //! The faults that a run draws from its seed, and the faults that heal after its load.
 
-use partita_fault::{Nemesis, Reaction};
+use partita_fault::{Drain, Nemesis, Reaction};
 use partita_host::NodeId;
 use partita_kernel::Time;
 use partita_store::Crashes;
@@ -22,6 +22,7 @@ pub(crate) struct Generator {
     pub(crate) surged: Vec<NodeId>,
     /// The event that each of its faults waits for. Only the deep search sets one.
     pub(crate) reaction: Option<Reaction>,
+    pub(crate) drain: Option<Drain>,
 }
 
 /// The generated faults of a scenario.

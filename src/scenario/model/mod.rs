@@ -22,6 +22,7 @@ pub(crate) mod observations;
 pub(crate) mod paths;
 pub(crate) mod points;
 pub(crate) mod probes;
+pub(crate) mod read_preferences;
 pub(crate) mod registry;
 pub(crate) mod routes;
 pub(crate) mod scenario;

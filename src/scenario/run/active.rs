@@ -157,10 +157,16 @@ impl<'a> ActiveRun<'a> {
             chaos.map_or_else(Default::default, |chaos| (Some(chaos.description), chaos.points, chaos.generators));
         let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(of_chaos).collect();
         let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
+        let mut drains = scenario.drains.clone();
         for (generator, faults) in generators.into_iter().zip(drawn) {
+            drains.extend(faults.iter().filter_map(|fault| generator.drain.map(|drain| (fault.id.clone(), drain))));
             generated.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
+        let draining =
+            plan.faults.iter().filter(|it| drains.contains_key(&it.id) && !scenario.muted.contains(&it.id));
+        let drained: Vec<_> = draining.map(|fault| fault.what.may_hit(&simulation)).collect();
+
         let excess = Forecast::new(scenario, &plan).excess();
         // A memory limit of zero ends the run before its first event.
         simulation.limit_memory(if excess.is_some() { 0 } else { scenario.most_memory() });
@@ -170,6 +176,7 @@ impl<'a> ActiveRun<'a> {
         let mut injector = injector
             .up_to(horizon)
             .muting(&scenario.muted)
+            .draining(&drains)
             .never_healing(&scenario.permanent)
             .exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
         let mut first = scenario.plan.faults.len();
@@ -189,7 +196,7 @@ impl<'a> ActiveRun<'a> {
         simulation.schedule_token(end, class::CHECK, END_OF_LOAD);
         injector.schedule(&mut simulation);
         load.schedule(&mut simulation);
-        let life_cycles = LifeCycles::begin(scenario, seed, &mut simulation);
+        let life_cycles = LifeCycles::begin(scenario, &drained, seed, &mut simulation);
         let reach = Reach::new(&simulation, scenario);
         Ok(Self {
             scenario,

@@ -1,8 +1,8 @@
-//! The life cycles of replicas in services that have autoscaling or health probes.
+//! The life cycles of replicas in services that have autoscaling or health probes, or that a rollout drains.
 
-use partita_host::Simulation;
+use partita_host::{NodeSet, Simulation};
 
-use crate::model::scenario::{Scenario, ServiceSpec};
+use crate::model::scenario::Scenario;
 use crate::run::health_log::HealthLog;
 use crate::run::prober::Prober;
 use crate::run::replica_set::ReplicaSet;
@@ -21,17 +21,24 @@ pub(crate) struct LifeCycle {
 }
 
 impl LifeCycles {
-    /// Parks the replicas that are not needed at first, and plans the first probes.
-    pub(crate) fn begin(scenario: &Scenario, seed: u64, simulation: &mut Simulation) -> Self {
-        let is_managed = |(_, spec): &(usize, &ServiceSpec)| spec.operated.scale.is_some() || spec.health().is_some();
-        let begin = |(service, spec): (usize, &ServiceSpec)| {
+    /// Parks the replicas that are not needed at first, and plans the first probes. `drained` has the possible targets of each
+    /// fault with `drain`.
+    pub(crate) fn begin(scenario: &Scenario, drained: &[NodeSet], seed: u64, simulation: &mut Simulation) -> Self {
+        let mut life_cycles = Vec::new();
+        for (service, spec) in scenario.services.iter().enumerate() {
+            let is_drained =
+                drained.iter().any(|nodes| simulation.replicas(&spec.name).any(|node| nodes.contains(node)));
+            if spec.operated.scale.is_none() && spec.health().is_none() && !is_drained {
+                continue;
+            }
+
             let replicas = ReplicaSet::new(spec, simulation);
             let scaler =
                 spec.operated.scale.as_ref().map(|it| Autoscaler::new(service, it.value.clone(), simulation));
             let prober = spec.health().map(|_| Prober::new(spec, &replicas, seed, simulation));
-            LifeCycle { service, replicas, scaler, prober }
-        };
-        Self(scenario.services.iter().enumerate().filter(is_managed).map(begin).collect())
+            life_cycles.push(LifeCycle { service, replicas, scaler, prober });
+        }
+        Self(life_cycles)
     }
 
     /// Performs the replica transitions and scaling decisions that are due. The autoscalers make no decisions after the load has
@@ -47,10 +54,11 @@ impl LifeCycles {
         }
     }
 
-    /// Lets the probers look for processes that a fault or a host has just started again.
+    /// Looks for processes that a fault or a host has just started again, and for replicas that a rollout begins to drain.
     pub(crate) fn notice_starts(&mut self, simulation: &mut Simulation) {
         for LifeCycle { replicas, prober, .. } in &mut self.0 {
             prober.iter_mut().for_each(|prober| prober.notice_starts(replicas, simulation));
+            replicas.notice_departures(simulation);
         }
     }
 
@@ -65,8 +73,8 @@ impl LifeCycles {
     pub(crate) fn health_logs(&self, scenario: &Scenario) -> Vec<Option<HealthLog<'_>>> {
         let mut logs = vec![None; scenario.services.len()];
         for LifeCycle { service, replicas, prober, .. } in &self.0 {
-            logs[*service] = prober.as_ref().map(|prober| HealthLog {
-                events: prober.events(),
+            logs[*service] = Some(HealthLog {
+                events: prober.as_ref().map_or(&[], Prober::events),
                 ready_counts: replicas.ready_counts(),
                 callers_learn_after: replicas.callers_learn_after,
             });

@@ -78,6 +78,15 @@ pub(crate) struct Prober {
     /// Whether a new process that did not follow a kill has made a replica unready.
     has_reset: bool,
     events: Vec<HealthEvent>,
+    /// The longest wait at the entry that a passing probe has skipped, if it was longer than the probe's timeout.
+    pub(crate) skipped_wait: Option<SkippedWait>,
+}
+
+/// The wait of a request at the entry of a replica, at the moment when a probe passed there.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct SkippedWait {
+    pub(crate) waited: Span,
+    pub(crate) timeout: Span,
 }
 
 impl Prober {
@@ -99,6 +108,7 @@ impl Prober {
             starts: BTreeSet::new(),
             replaced: BTreeSet::new(),
             has_reset: false,
+            skipped_wait: None,
             events: Vec::new(),
         };
         let count = set.in_service().count();
@@ -158,8 +168,8 @@ impl Prober {
 
     /// Marks a replica with a new process as unready until the process passes its readiness probe, if it has one.
     fn reset_readiness(&mut self, index: usize, set: &mut ReplicaSet, simulation: &mut Simulation) {
-        let has_probe = ProbeKind::Readiness.timing(self.checks(index, simulation)).is_some();
-        if has_probe && set.set_readiness(index, false, simulation) {
+        let probe = ProbeKind::Readiness.timing(self.checks(index, simulation));
+        if probe.is_some_and(|probe| !probe.survives_restart) && set.set_readiness(index, false, simulation) {
             simulation.note_health(self.replicas[index].node, "is unready: its new process has passed no probe yet");
             self.has_reset = true;
             self.admit(index, simulation);
@@ -272,6 +282,11 @@ impl Prober {
             state.successes = state.successes.saturating_add(1);
             if kind == ProbeKind::Readiness && state.successes >= timing.success_threshold {
                 self.make_ready(index, set, simulation);
+            }
+
+            let waited = simulation.oldest_wait(node);
+            if !timing.is_through_entry && waited > timing.timeout {
+                self.skipped_wait = self.skipped_wait.max(Some(SkippedWait { waited, timeout: timing.timeout }));
             }
         } else if kind == ProbeKind::Readiness || is_same_process {
             self.fail(place, (FailedProbe::Served(span), timing), set, simulation);

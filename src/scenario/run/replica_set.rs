@@ -54,6 +54,8 @@ pub(crate) struct ReplicaSet {
     /// Whether a new replica is unready until it passes a probe.
     is_probed: bool,
     lists_all_if_none: bool,
+    /// The replicas that a rollout has taken off the list, whatever their stage.
+    departed: NodeSet,
     /// The replica lists that callers have not yet learnt, each with the time at which they learn it.
     announcements: VecDeque<(Time, NodeSet)>,
     /// The number of ready replicas after each change.
@@ -80,6 +82,7 @@ impl ReplicaSet {
             callers_learn_after: callers_learn_after.unwrap_or(CALLERS_LEARN_AFTER),
             is_probed: health.is_some(),
             lists_all_if_none: health.is_some_and(|health| health.lists_all_if_none),
+            departed: NodeSet::default(),
             announcements: VecDeque::new(),
             ready_counts: vec![(Time::ZERO, min)],
             unready_counts: vec![(Time::ZERO, 0)],
@@ -160,7 +163,9 @@ impl ReplicaSet {
                 _ => {}
             }
         }
-        if !started.is_empty() {
+
+        if !started.is_empty() || self.has_new_departures(simulation) {
+            self.departed = self.nodes().filter(|&node| simulation.is_departing(node)).collect();
             self.announce(now);
         }
         while let Some((_, listed)) = self.announcements.front().filter(|(at, _)| *at <= now) {
@@ -170,10 +175,25 @@ impl ReplicaSet {
         started
     }
 
+    /// Schedules [`Self::advance`] if a rollout has begun or ended the departure of a replica. The token comes after that of the
+    /// prober, so a new process is never announced before it is marked as unready.
+    pub(crate) fn notice_departures(&self, simulation: &mut Simulation) {
+        if self.has_new_departures(simulation) {
+            simulation.schedule_token(simulation.now(), class::CHECK, SCALE);
+            simulation.schedule_token(simulation.now() + self.callers_learn_after, class::CHECK, SCALE);
+        }
+    }
+
+    fn has_new_departures(&self, simulation: &Simulation) -> bool {
+        self.nodes().any(|node| simulation.is_departing(node) != self.departed.contains(node))
+    }
+
     fn announce(&mut self, now: Time) {
-        let all: NodeSet = self.in_service().map(|(node, ..)| node).collect();
+        let staying: Vec<_> = self.in_service().filter(|&(node, ..)| !self.departed.contains(node)).collect();
+        let all: NodeSet = staying.iter().map(|&(node, ..)| node).collect();
         let ready: NodeSet =
-            self.in_service().filter(|&(.., until)| until < Time::MAX).map(|(node, ..)| node).collect();
+            staying.iter().filter(|&&(.., until)| until < Time::MAX).map(|&(node, ..)| node).collect();
+
         self.ready_counts.push((now, ready.len() as u32));
         self.unready_counts.push((now, (all.len() - ready.len()) as u32));
         let listed = if ready.is_empty() && self.lists_all_if_none { all } else { ready };

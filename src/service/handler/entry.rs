@@ -18,7 +18,7 @@ impl HandlerNode {
     }
 
     /// Passes a request through the remaining guards at the entry, and serves it after the last one.
-    fn admit(&mut self, number: u64, cx: &mut Context<'_, Self>) {
+    pub(super) fn admit(&mut self, number: u64, cx: &mut Context<'_, Self>) {
         let now = Time::from_nanos(cx.monotonic_now());
         while let Some(job) = self.jobs.get_mut(number) {
             let place = job.permits.len();
@@ -28,7 +28,9 @@ impl HandlerNode {
                 Came::Passes(_, permit) => job.permits.push(permit),
                 Came::Refused(_) => return self.refuse(number, cx),
                 Came::Waits => {
-                    cx.begin_wait(number);
+                    if !self.probes.contains(&number) {
+                        cx.begin_wait(number);
+                    }
                     cx.record(job.span, Activity::EntryWaitBegan);
                     job.wait_ends = line.end_of_wait(now);
                     let deadline = if self.deadlines == Deadlines::Propagate { job.expires } else { u64::MAX };
@@ -53,8 +55,10 @@ impl HandlerNode {
         if let Some(job) = self.jobs.get(number) {
             cx.record(job.span, Activity::Refused { guard: self.entry[job.permits.len()].guard(), callee: None });
         }
-        cx.reached(REFUSED);
-        cx.count("refused_at_entry");
+        if !self.probes.contains(&number) {
+            cx.reached(REFUSED);
+            cx.count("refused_at_entry");
+        }
         self.end(number, (Reply::NotDone(NotDone::Overloaded), Feedback::Failure(FailureKind::Rejected)), None, cx);
     }
 
@@ -120,7 +124,10 @@ impl HandlerNode {
     /// Updates the gauges of all requests and of those that wait at the entry.
     #[inline]
     pub(super) fn measure(&mut self, cx: &mut Context<'_, Self>) {
-        let (requests, waiting) = (self.requests() as u64, self.entry.iter().map(|line| line.waiting() as u64).sum());
+        let requests = self.requests() as u64;
+        let at_entry: usize = self.entry.iter().map(|line| line.waiting()).sum();
+        let waiting = at_entry.saturating_sub(self.probes_at_entry.len()) as u64;
+
         if self.shown[0].replace(requests) != Some(requests) {
             cx.gauge(REQUESTS, requests);
         }
@@ -137,9 +144,10 @@ impl HandlerNode {
         }
     }
 
-    fn serve(&mut self, job: u64, cx: &mut Context<'_, Self>) {
+    pub(super) fn serve(&mut self, job: u64, cx: &mut Context<'_, Self>) {
         self.end_entry_wait(job, cx);
-        let strand = self.begin(job, None, 0);
+        let start = if self.probes_at_entry.is_empty() { None } else { self.probes_at_entry.remove(&job) };
+        let strand = self.begin(job, None, start.unwrap_or(0));
         self.go_on(strand, cx);
     }
 }

@@ -1,5 +1,5 @@
-//! Health probes at a handler. A probe passes no guard at the entry, waits for a core, and runs its own steps for a read of
-//! [`Key::PROBE`].
+//! Health probes at a handler. A probe waits for a core, and runs its own steps for a read of
+//! [`Key::PROBE`]. Only with `through_entry` does it pass the guards at the entry first.
 
 #![allow(missing_docs, reason = "hidden from users")]
 
@@ -56,8 +56,10 @@ impl HandlerNode {
         self.probes.insert(number);
         job.request = PROBE_READ;
         self.jobs.insert(number, job);
-        let strand = self.begin(number, None, self.program.probe_starts[usize::from(is_liveness)]);
-        self.go_on(strand, cx);
+
+        let probe = usize::from(is_liveness);
+        self.probes_at_entry.insert(number, self.program.probe_starts[probe]);
+        if self.program.probes_through_entry[probe] { self.admit(number, cx) } else { self.serve(number, cx) }
     }
 
     /// The number of requests and messages here, without the probes of this replica.

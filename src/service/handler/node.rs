@@ -63,6 +63,8 @@ pub struct HandlerNode {
     pub(super) jobs: Table<u64, Box<ActiveRequest>>,
     /// The jobs that are health probes of this replica.
     pub(super) probes: BTreeSet<u64>,
+    /// The probes that wait at the entry, each with its first instruction.
+    pub(super) probes_at_entry: BTreeMap<u64, usize>,
     pub(super) strands: Table<u64, Box<Strand>>,
     pub(super) computing: Table<ComputationId, u64>,
     /// The strands that call, by place and by the number of the call there.
@@ -175,6 +177,7 @@ impl HandlerNode {
             begun: 0,
             jobs: Table::new(),
             probes: BTreeSet::new(),
+            probes_at_entry: BTreeMap::new(),
             strands: Table::new(),
             computing: Table::new(),
             asked: Table::new(),
@@ -258,7 +261,9 @@ impl HandlerNode {
     ) {
         cx.resume(job.span);
         self.end_entry_wait(number, cx);
-        self.probes.remove(&number);
+        if self.probes.remove(&number) {
+            self.probes_at_entry.remove(&number);
+        }
         self.measure(cx);
         if let Origin::Queue { heartbeats, .. } = job.origin {
             self.end_heartbeats(heartbeats, cx);

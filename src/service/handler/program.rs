@@ -55,6 +55,8 @@ pub(super) struct HandlerProgram {
     pub(super) compensations: BTreeMap<usize, usize>,
     /// The first instruction of the readiness probe, and of the liveness probe.
     pub(super) probe_starts: [usize; 2],
+    /// Whether each of the two probes passes the guards at the entry.
+    pub(super) probes_through_entry: [bool; 2],
 }
 
 impl HandlerProgram {
@@ -67,7 +69,11 @@ impl HandlerProgram {
 
     /// Adds the instructions of health probes behind those of requests.
     pub(super) fn with_probes(mut self, health: Option<&HealthSpec>) -> Self {
-        for (probe, steps) in health.iter().flat_map(|health| &health.steps).enumerate() {
+        let Some(HealthSpec { checks, steps }) = health else { return self };
+        self.probes_through_entry =
+            [checks.readiness, checks.liveness].map(|it| it.is_some_and(|it| it.is_through_entry));
+
+        for (probe, steps) in steps.iter().enumerate() {
             self.probe_starts[probe] = self.instructions.len();
             // Even a probe without work of its own needs its turn at a core.
             if !matches!(steps.first(), Some(StepSpec::Work(_))) {

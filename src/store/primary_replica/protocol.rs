@@ -63,9 +63,6 @@ impl Protocol for PrimaryReplica {
         }
         match (self.failover, self.replicas, self.nodes()) {
             (Some(_), 1, _) => Some("a failover needs a second replica to promote".to_owned()),
-            (Some(failover), ..) if failover.only_witnesses_vote && failover.witnesses == 0 => {
-                Some("only witnesses vote, but there are none: add \"witnesses\": 3".to_owned())
-            }
             (Some(_), _, 2) => Some(
                 "one of two voters is not a majority, so a failover needs a third replica, or \"witnesses\": 1"
                     .to_owned(),

@@ -82,10 +82,10 @@ impl Default for Queue {
 }
 
 impl Queue {
-    /// A node that moves its dead letters to the queue of this name, if there is one.
+    /// Returns a node with the settings for which [`Queue`] has no field.
     #[doc(hidden)]
-    pub fn node_with_dead_letters(&self, to: Option<String>) -> QueueNode {
-        QueueNode::new(self.clone(), to)
+    pub fn extended_node(&self, dead_letters_to: Option<String>, is_round_robin: bool) -> QueueNode {
+        QueueNode::new(self.clone(), dead_letters_to, is_round_robin)
     }
 
     /// Whether a sender that asks again has to learn that its message is a dead letter.
@@ -98,7 +98,7 @@ impl Protocol for Queue {
     type Node = QueueNode;
 
     fn node(&self, _: Birth) -> QueueNode {
-        QueueNode::new(self.clone(), None)
+        QueueNode::new(self.clone(), None, false)
     }
 
     fn declaration(&self) -> Declaration {
@@ -106,7 +106,7 @@ impl Protocol for Queue {
             .tracing_writes()
             .queue(self.replies, self.max_receives)
             .with_visibility_timeout(self.visibility_timeout)
-            .keeping_order(self.order != QueueOrder::None)
+            .keeping_order(self.order)
             .counting([node::DEAD_LETTERS])
     }
 

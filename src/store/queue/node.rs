@@ -60,7 +60,7 @@ pub enum QueueTimer {
 }
 
 impl QueueNode {
-    pub(super) fn new(settings: Queue, dead_letters_to: Option<String>) -> Self {
+    pub(super) fn new(settings: Queue, dead_letters_to: Option<String>, is_round_robin: bool) -> Self {
         Self {
             dead_letters: dead_letters_to.map(DeadLetterSender::new),
             log: Log::new("queue", Acceptance::Durable),
@@ -68,7 +68,7 @@ impl QueueNode {
             captured: 0,
             accepted: 0,
             messages: Messages::new(&settings),
-            polls: Polls::default(),
+            polls: Polls::new(is_round_robin),
             waiting: BTreeMap::new(),
             senders: BTreeMap::new(),
             recognised: RecentKeys::new(settings.deduplicate_for),
@@ -229,7 +229,7 @@ impl QueueNode {
                     if self.dead_letters.is_some() { self.begin_move(number, cx) } else { self.remove(number, cx) }
                 }
                 Some(NextDelivery::Given(delivery)) => {
-                    let Some(taker) = self.polls.pop() else { return };
+                    let Some(taker) = self.polls.pop(cx) else { return };
                     let (number, deliveries) = (delivery.receipt >> RECEIVES, delivery.deliveries);
                     cx.track_message(number, MessageEvent::Delivered(deliveries));
                     let headers = self.messages.headers(&delivery);

@@ -347,7 +347,7 @@ impl RaftNode {
         while let Some(state) = self.machine.queue()
             && matches!(self.role, Role::Leader(_))
             && state.messages.ready() > self.takers.proposed
-            && let Some(taker) = self.takers.polls.pop()
+            && let Some(taker) = self.takers.polls.pop(cx)
         {
             self.takers.proposed += 1;
             self.take_step(Some(taker), QueueStep::Take, cx);
@@ -411,25 +411,26 @@ impl RaftNode {
 
     /// Redirects the waiting workers to the new leader, and tells waiting senders that their outcome is unknown.
     pub(super) fn refuse_takers(&mut self, cx: &mut Cx<'_>) {
-        let Takers { mut polls, senders, mut dead_letters, .. } = std::mem::take(&mut self.takers);
-        dead_letters.iter_mut().for_each(|sender| sender.reset());
-        self.takers.dead_letters = dead_letters;
-        while let Some(taker) = polls.pop() {
+        self.takers.proposed = 0;
+        self.takers.dead_letters.iter_mut().for_each(|sender| sender.reset());
+
+        while let Some(taker) = self.takers.polls.pop(cx) {
             cx.reply(taker, Reply::NotDone(NotDone::Redirect(self.leader)));
         }
-        for sender in senders.into_values().flatten() {
+        for sender in std::mem::take(&mut self.takers.senders).into_values().flatten() {
             cx.reply(sender, Reply::Unknown("another replica leads".to_owned()));
         }
     }
 }
 
 impl ReplicatedQueue {
-    /// A replica that moves its dead letters to the queue of this name, if there is one.
+    /// Returns a replica with the settings for which [`Queue`] has no field.
     #[doc(hidden)]
-    pub fn node_with_dead_letters(&self, birth: Birth, to: Option<String>) -> RaftNode {
+    pub fn extended_node(&self, birth: Birth, dead_letters_to: Option<String>, is_round_robin: bool) -> RaftNode {
         let mut node = self.raft.node(birth);
-        node.machine = node.machine.with_queue(QueueState::new(&self.queue, to.is_some()));
-        node.takers.dead_letters = to.map(|queue| Box::new(DeadLetterSender::new(queue)));
+        node.machine = node.machine.with_queue(QueueState::new(&self.queue, dead_letters_to.is_some()));
+        node.takers.polls = Polls::new(is_round_robin);
+        node.takers.dead_letters = dead_letters_to.map(|queue| Box::new(DeadLetterSender::new(queue)));
         node
     }
 }
@@ -438,7 +439,7 @@ impl Protocol for ReplicatedQueue {
     type Node = RaftNode;
 
     fn node(&self, birth: Birth) -> RaftNode {
-        self.node_with_dead_letters(birth, None)
+        self.extended_node(birth, None, false)
     }
 
     fn declaration(&self) -> crate::Declaration {

@@ -23,8 +23,8 @@ class Record:
 
 def figure(record: Record, description: str) -> float | None:
     name, _, subject = description.partition(" of ")
-    if name in record.own:
-        return record.own[name]
+    if (own := record.own.get(description, record.own.get(name))) is not None:
+        return own
     is_of_client = any(it.client == subject for it in record.operations)
     operations = [it for it in record.operations if it.client == subject or not is_of_client]
     measured = [it for it in operations if it.due >= record.warm_up]

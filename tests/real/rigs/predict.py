@@ -26,6 +26,9 @@ def report(experiment: Experiment, partita: str, seed: int) -> Json:
 
 
 def value(run: Json, description: str) -> float | None:
+    if description == "doubled":
+        return int(next(it["observed"] for it in run["checks"] if it["name"] == description).split()[0])
+
     name, _, subject = description.partition(" of ")
     named = (it for it in run["figures"] if it["name"] == name and it["phase"] == "always")
     found = next(it["value"] for it in named if (it.get("client") or it.get("service") or "") == subject)

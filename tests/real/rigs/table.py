@@ -12,7 +12,9 @@ Values = list[float | None]
 
 def unit(figure: str) -> str:
     name = figure.split()[0]
-    return {"availability": "share", "stale_share": "share", "lost_writes": "count", "recovered_after": "never"}.get(name, "time")
+    if name in ("lost_writes", "doubled", "restarts"):
+        return "count"
+    return {"availability": "share", "stale_share": "share", "recovered_after": "never"}.get(name, "time")
 
 
 def typical(figure: str, values: Values) -> float:

@@ -11,7 +11,13 @@ const BANNED: [(&str, &[&str]); 3] = [
 
 fn banned_names(folder: &str, code: &str) -> Vec<String> {
     let banned = BANNED.iter().find(|(name, _)| *name == folder).map_or(&[][..], |(_, banned)| banned);
-    source::paths(code).into_iter().flatten().filter(|part| banned.contains(&part.as_str())).collect()
+    // A single name is a variable.
+    source::paths(code)
+        .into_iter()
+        .filter(|path| path.len() > 1)
+        .flatten()
+        .filter(|part| banned.contains(&part.as_str()))
+        .collect()
 }
 
 #[test]

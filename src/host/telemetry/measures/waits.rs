@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 
 use super::deliveries::{LastDelivery, Worker};
 use crate::core::Core;
@@ -215,5 +215,15 @@ impl<N: Node> Context<'_, N> {
             self.core.add_time_in_line(node, lost.since);
         }
         self.core.show_messages(node);
+    }
+}
+
+impl crate::Simulation {
+    /// Returns how long the earliest request that is waiting at the entry of a node has waited so far.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn oldest_wait(&self, node: NodeId) -> Span {
+        let since = self.core.measures.node(node).and_then(|it| it.waits.values().next());
+        since.map_or(Span::ZERO, |&since| self.now().since(since))
     }
 }

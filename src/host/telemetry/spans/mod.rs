@@ -211,6 +211,8 @@ pub enum CallLoss {
     QueueFull,
     /// The callee had reached its limit of connections.
     NoConnection,
+    /// The callee was finishing its work before a restart.
+    Draining,
 }
 
 /// A span. Indices refer to its [`SpanTrees`].

@@ -450,6 +450,11 @@ impl Core {
             DropCause::Cut(_) => CallLoss::Cut,
             DropCause::StaleName(_) => CallLoss::StaleName,
             DropCause::QueueFull(_) => CallLoss::QueueFull,
+            DropCause::Refused(Some(fault))
+                if self.parts[packet.to.0 as usize].departures.contains(&(fault, crate::Departure::Closed)) =>
+            {
+                CallLoss::Draining
+            }
             DropCause::Refused(Some(_)) => CallLoss::Broken,
             DropCause::Refused(None) if receiver.is_up && receiver.is_ready => CallLoss::Forbidden,
             DropCause::Refused(None) if receiver.is_up => CallLoss::NotReady,

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use partita_host::{ReplyTo, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Span, Time};
+use partita_store::QueueOrder;
 
 use super::backlog::{Backlog, Message};
 use super::diagnosis::Diagnosis;
@@ -118,7 +119,9 @@ impl Diagnosis<'_, '_> {
         let meanwhile = self.deliveries_during(backlog, (arrived, delivered));
         let resumed = meanwhile.iter().map(|&it| spans[it].start).min().unwrap_or(delivered);
         if resumed.since(arrived).times(2) > delivered.since(arrived)
-            && let Some(stop) = self.stopped_worker(backlog, message, (arrived, resumed.min(arrived + ONSET)))
+            && let Some(stop) = self
+                .stopped_worker(backlog, message, (arrived, resumed.min(arrived + ONSET)))
+                .or_else(|| self.killed_member(backlog, arrived))
         {
             let limit = Some(self.silence_limit(backlog)).filter(|&it| it == SilenceLimit::SessionTimeout);
             return Some(stop.then(MessageCause::Stall(resumed.since(arrived), limit)));
@@ -171,7 +174,10 @@ impl Diagnosis<'_, '_> {
 
         let member = backlog.member.map(|member| self.explainer.node_name(member));
         let reason = self.stopped_worker(backlog, message, interval).or_else(|| self.time_of_deliveries(&deliveries));
-        let growth = Chain::from(MessageCause::Growth { length, arriving, finished, member });
+        let source = self.explainer.trees.all()[message.serve].node;
+        let is_fifo = self.explainer.declaration_of(source).is_some_and(|it| it.order() == Some(QueueOrder::Fifo));
+        let growth = Chain::from(MessageCause::Growth { length, arriving, finished, member })
+            .then(is_fifo.then(|| MessageCause::OneAtATime(self.explainer.owner(source))));
         Some(growth.then(self.surge(build_up.iter().map(|message| message.serve))).then(reason))
     }
 
@@ -233,6 +239,19 @@ impl Diagnosis<'_, '_> {
         let mut hindrances =
             workers.chain([source]).filter_map(|node| explainer.hindrance(node, Some(source), interval));
         hindrances.find(|it| it.impairment.is_stop()).map(|stop| stop.at(Moment::Same).into())
+    }
+
+    /// Finds a member of a group that was killed between its last delivery and an instant. Its new process is another member,
+    /// and the rebalance waits for the old one.
+    fn killed_member(&self, backlog: &Backlog<'_>, until: Time) -> Option<Chain> {
+        let explainer = self.explainer;
+        let services = backlog.workers.iter().filter(|&&it| explainer.run.scenario.subscription(it).is_some());
+        services.flat_map(|&service| explainer.run.reach.replicas(service)).find_map(|&member| {
+            let deliveries = backlog.deliveries().map(|it| &explainer.trees.all()[it]);
+            let last = deliveries.filter(|it| it.node == member && it.start <= until).map(|it| it.start).max()?;
+            let faults = explainer.killers(member, (last, until))?;
+            Some(MessageCause::MemberKilled(explainer.node_name(member), faults).into())
+        })
     }
 
     fn deliveries_during(&self, backlog: &Backlog<'_>, (from, to): (Time, Time)) -> Vec<usize> {

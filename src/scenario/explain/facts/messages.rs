@@ -25,6 +25,10 @@ pub(crate) enum MessageCause {
         finished: Rate,
         member: Option<NodeName>,
     },
+    /// This queue keeps a total order, so only one of its messages is at a worker.
+    OneAtATime(Owner),
+    /// Faults killed this member of a group, and it got no message afterwards.
+    MemberKilled(NodeName, Faults),
     LateFirstDelivery(Span, SilenceLimit),
     LateRedelivery(Span, SilenceLimit),
     /// No worker took a message for this time.

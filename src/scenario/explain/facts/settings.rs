@@ -97,10 +97,11 @@ impl Settings {
             FailureCause::ShortTimeout { caller, .. } => self.cause(Of(&caller.0), &["timeout"]),
             FailureCause::BreakerStayedOpen { caller, .. } => self.cause(Of(&caller.0), &["open_for"]),
             FailureCause::PoolsHeldConnections { node, .. } => self.cause(CallsTo(&node.group.owner.0), &["pool"]),
+            FailureCause::HastyRollout(_) => self.cause(Anywhere, &["wait_for_ready"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
             FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
             FailureCause::Probes(probes) if probes.timeout.is_some() => {
-                self.cause(Of(&probes.service.0), &["timeout"])
+                self.cause(Of(&probes.service.0), &["timeout", "through_entry"])
             }
             FailureCause::Leaderless(group, _) => self.of_election(&group.owner),
             FailureCause::SlowVotes { service, .. } => self.cause(Of(&service.0), &["election_timeout"]),
@@ -231,6 +232,7 @@ impl Settings {
                 SilenceLimit::VisibilityTimeout => self.cause(Anywhere, &["visibility_timeout"]),
             },
             MessageCause::Growth { .. } => self.defence(Anywhere, &["at_once", "replicas", "partitions"]),
+            MessageCause::OneAtATime(queue) => self.cause(Of(&queue.0), &["order"]),
             MessageCause::HotPartition(..) => self.defence(Anywhere, &["partitions"]),
             MessageCause::Uncommitted(_) => self.cause(Anywhere, &["commit_every"]),
             MessageCause::VisibilityExpired { queue, .. } => {

@@ -35,6 +35,12 @@ pub(super) fn sentences(cause: &MessageCause) -> Text {
         MessageCause::Stall(length, limit) => {
             text!("No worker took a message for the next {}{}.", rounded(*length), limit.map(rule))
         }
+        MessageCause::OneAtATime(queue) => {
+            text!("With the `order` `fifo`, {} delivers only one message at a time.", queue)
+        }
+        MessageCause::MemberKilled(member, faults) => {
+            text!("Before that, the member {} was killed by {}.", member, faults)
+        }
         MessageCause::HotPartition(member, share) => text!(
             "{} got {} of the messages, because one member alone reads each partition.",
             member,

@@ -44,6 +44,10 @@ pub(super) fn sentences(cause: &FailureCause) -> Text {
             node,
             idle,
         ),
+        FailureCause::HastyRollout(faults) => text!(
+            "A rollout took a replica out of service while no other one was ready{}.",
+            fault_clause(":", faults)
+        ),
         FailureCause::LateDiscovery => "Callers see each change only after `callers_learn_after`.".into(),
         FailureCause::LivenessKills { kills, downtime, backoff } => text!(
             "The liveness probe had killed {} {}{}.",
@@ -221,6 +225,7 @@ fn lost_call(Failure { count, nodes, .. }: &Failure, loss: CallLoss, faults: &Fa
 
     match loss {
         CallLoss::Down => text!("{} sent to {} down{}.", were, nodes_which_were, fault),
+        CallLoss::Draining => text!("{} refused by {} draining{}.", were, nodes_which_were, fault),
         CallLoss::NotReady => text!("{} sent to {} still starting.", were, nodes_which_were),
         CallLoss::Forbidden => text!("{} refused by {}, whose `callers` do not include the sender.", were, nodes),
         CallLoss::NoConnection => {

@@ -5,11 +5,12 @@ use serde_json::Value;
 use crate::format::intensity::FaultTemplate;
 use crate::format::trigger::{Begins, begins};
 use crate::model::registry::Services;
-use crate::reader::input::{Fields, Kind, Shape, boolean, kind, list, object, positive_duration};
-use partita_fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
+use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, kind, list, object, positive_duration};
+use partita_fault::{Drain, Effect, Family, LinkEffect, LinkSelector, NodeEffect};
 use partita_host::LinkFault;
 use partita_kernel::{Span, Time};
 
+use super::drain::drain;
 use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
 
 /// A family of faults.
@@ -36,6 +37,7 @@ pub(crate) struct FaultSettings {
     pub(crate) what: Unresolved<Effect>,
     pub(crate) when: When,
     pub(crate) is_permanent: bool,
+    pub(crate) drain: Option<Spanned<Drain>>,
 }
 
 /// The source of a fault's start and length.
@@ -75,12 +77,13 @@ impl FamilyEntry {
             let mut fault = FaultFields { fields, family, timing, services: &services };
             let timed = (self.read)(&mut fault);
             let is_permanent = fault.permanent();
+            let drain = if fault.says("drain").is_empty() { Some(None) } else { fault.maybe("drain", drain()) };
 
             let (what, when) = timed?;
             if is_permanent? && when.1.is_some() {
                 return fault.refuse("for", "a permanent crash never ends: leave out \"for\" or \"permanent\"");
             }
-            Some(FaultSettings { what, when, is_permanent: is_permanent? })
+            Some(FaultSettings { what, when, is_permanent: is_permanent?, drain: drain? })
         };
         kind(family.name, family.does, object(read))
     }

@@ -1,13 +1,17 @@
 //! The `health` of a handler. Names and defaults are those of Kubernetes.
 
+use partita_kernel::Span;
 use partita_service::{HealthSpec, StepSpec};
 use partita_store::{HealthChecks, ProbeTiming};
 
 use super::steps::steps;
-use crate::reader::input::{Fields, Tuning, count, duration, object, one_of, positive_duration};
+use crate::reader::input::{Fields, Tuning, boolean, count, duration, object, one_of, positive_duration};
 
 /// The maximum value of a probe's success or failure threshold.
 const MOST_IN_A_ROW: u32 = 1_000;
+
+/// The shortest period of a probe.
+const SHORTEST_PERIOD: Span = Span::from_millis(1);
 
 pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
     let readiness = fields.maybe(
@@ -21,8 +25,16 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
                 count(1..=MOST_IN_A_ROW),
                 1,
             );
+            let survives_restart = fields.maybe(
+                "after_restart",
+                "The readiness of a replica with a new process: `unready` until it passes, as in Kubernetes and by default, or \
+                 `unchanged`, as for a load balancer that sees only its own checks.",
+                one_of([("unready", false), ("unchanged", true)]).tuned(Tuning::Fixed),
+            );
+
             let (timing, steps) = probe?;
-            Some((ProbeTiming { success_threshold: success_threshold?, ..timing }, steps))
+            let survives_restart = survives_restart?.unwrap_or(false);
+            Some((ProbeTiming { success_threshold: success_threshold?, survives_restart, ..timing }, steps))
         }),
     );
     let liveness = fields.maybe(
@@ -79,7 +91,7 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
         duration().tuned(Tuning::Fixed),
         "0s",
     );
-    let period = fields.optional("period", "The interval between probes.", positive_duration(), "10s");
+    let period = fields.optional("period", "The interval between probes; at least 1ms.", positive_duration(), "10s");
     let counts_from_end = fields.maybe(
         "period_from",
         "Whether the period counts from the `start` of the previous probe, as in Kubernetes and by default, or from its `end`, as in HAProxy.",
@@ -98,6 +110,11 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
         count(1..=MOST_IN_A_ROW).tuned(Tuning::Patience),
         3,
     );
+    let is_through_entry = fields.maybe(
+        "through_entry",
+        "Whether the probe passes `max_concurrent` and the guards at the entry like a request, as in Gunicorn and Puma. By default it skips them.",
+        boolean().tuned(Tuning::OnlyRemoved),
+    );
     let steps = fields.optional(
         "steps",
         "The work of a probe; a `call` sends a read that is in no history. Without steps it only waits for a core.",
@@ -108,6 +125,11 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
         fields.refuse("steps", format!("a probe only works, waits and reads, so its steps cannot have `{setting}`"));
         return None;
     }
+    if period? < SHORTEST_PERIOD {
+        fields.refuse("period", format!("choose at least {SHORTEST_PERIOD}"));
+        return None;
+    }
+
     let timing = ProbeTiming {
         initial_delay: initial_delay?,
         period: period?,
@@ -116,6 +138,8 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
         timeout: timeout?,
         failure_threshold: failure_threshold?,
         success_threshold: 1,
+        survives_restart: false,
+        is_through_entry: is_through_entry?.unwrap_or(false),
     };
     Some((timing, steps))
 }

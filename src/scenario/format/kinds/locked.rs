@@ -38,7 +38,7 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
         "renew_every",
         "The interval at which the holder renews its lease; at least 1ms. It stops its steps, and the request fails, if a renewal is refused or \
          none has succeeded for a whole lease. By default it never renews, and never learns that the lease has ended.",
-        positive_duration().tuned(Tuning::Values(r#"["100ms", "1s"]"#)),
+        positive_duration().tuned(Tuning::Values(r#"["100ms"]"#)).tuned(Tuning::Timing),
     );
     let guards = fields.maybe(
         "guards",

@@ -30,7 +30,7 @@ pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica>
     let wait_for = fields.maybe(
         "wait_for",
         "The confirmations that the primary needs before it acknowledges a write. Without them, replication is asynchronous.",
-        object(wait_for).tuned(Tuning::Values(r#"[{"replicas": 1}, {"replicas": 1, "until": "applied"}]"#)),
+        object(wait_for).tuned(Tuning::Values(r#"[{"replicas": 1}, {"replicas": 2, "until": "applied"}, {"replicas": 1, "until": "applied"}]"#)),
     );
     let failover = fields.maybe(
         "failover",
@@ -171,6 +171,11 @@ fn failover(fields: &mut Fields<'_>) -> Option<(FailoverRule, [Option<Sampler>; 
         return None;
     }
     let only_witnesses_vote = only_witnesses_vote?.unwrap_or(false);
+    if only_witnesses_vote && witnesses == 0 {
+        fields.refuse("witnesses", "only witnesses vote, but there are none: set \"witnesses\": 3");
+        return None;
+    }
+
     let rule = FailoverRule { after, witnesses, only_witnesses_vote, fence_drift_ppb: fence.then_some(bound) };
     Some((rule, [promote_after?, demote_after?]))
 }

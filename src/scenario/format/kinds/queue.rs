@@ -13,20 +13,22 @@ pub(super) struct WrittenQueue {
     queue: Queue,
     dead_letters_to: Option<String>,
     redelivers_on_disconnect: bool,
+    is_round_robin: bool,
 }
 
 /// The service with this number of replicas, or the reason why the number is invalid.
 pub(super) fn deployed(written: WrittenQueue, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
-    let WrittenQueue { queue, dead_letters_to: to, redelivers_on_disconnect } = written;
+    let WrittenQueue { queue, dead_letters_to: to, redelivers_on_disconnect, is_round_robin } = written;
     queue.refuses(replicas).map_or(Ok(()), Err)?;
     let declaration = queue.declaration().redelivering_on_disconnect(redelivers_on_disconnect);
     let declaration = to.iter().cloned().fold(declaration, |it, to| it.moving_dead_letters_to(to));
     if replicas == 1 {
-        let build = Arc::new(move |queue: &Queue, _| queue.node_with_dead_letters(to.clone()));
+        let build = Arc::new(move |queue: &Queue, _| queue.extended_node(to.clone(), is_round_robin));
         return Ok(Extended { protocol: queue, declaration, build }.deployed(replicas, None));
     }
     let protocol = ReplicatedQueue { queue, raft: Raft::default() };
-    let build = Arc::new(move |queue: &ReplicatedQueue, birth| queue.node_with_dead_letters(birth, to.clone()));
+    let build =
+        Arc::new(move |queue: &ReplicatedQueue, birth| queue.extended_node(birth, to.clone(), is_round_robin));
     Ok(Extended { protocol, declaration, build }.deployed(replicas, None))
 }
 
@@ -49,6 +51,12 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
         "Whether the messages of a worker whose process has ended return at once, as in RabbitMQ. The queue does not learn of a \
          silent crash, or across a cut. By default they wait for `visibility_timeout`.",
         boolean(),
+    );
+    let is_round_robin = fields.maybe(
+        "dispatch",
+        "Which worker gets the next message: the one with the `oldest_poll`, by default, or each worker that has room in turn \
+         (`round_robin`), as in RabbitMQ.",
+        one_of([("oldest_poll", false), ("round_robin", true)]).tuned(Tuning::Fixed),
     );
     let max_receives = fields.maybe(
         "max_receives",
@@ -114,5 +122,6 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
         queue,
         dead_letters_to,
         redelivers_on_disconnect: redelivers_on_disconnect?.unwrap_or(false),
+        is_round_robin: is_round_robin?.unwrap_or(false),
     })
 }

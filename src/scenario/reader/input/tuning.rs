@@ -29,6 +29,8 @@ pub(crate) enum Tuning {
     Limit,
     /// A count that makes the system wait longer for a fault to end if it is raised, such as a number of attempts.
     Patience,
+    /// Adding the setting makes a violation rarer, and a long enough pause still causes one.
+    Timing,
     /// A number of the copies of an object at the service that a client calls. It never exceeds the number that there are.
     Copies,
     /// The only change is to leave the setting out.
@@ -66,6 +68,7 @@ impl Tuning {
             Self::Replicas => ("resource", json!("replicas")),
             Self::Limit => ("resource", json!("limit")),
             Self::Patience => ("patience", json!(true)),
+            Self::Timing => ("timing", json!(true)),
             Self::Copies => ("copies", json!(true)),
             Self::OnlyRemoved => ("only_removed", json!(true)),
             Self::ShortFor(field) => ("short_for", json!(field)),

@@ -2,6 +2,7 @@
 
 from .etcd import Etcd
 from .etcd_lock import EtcdLock
+from .gunicorn import Gunicorn
 from .postgresql import PostgreSql
 from .product import Product
 from .proxies import HaProxy, Nginx
@@ -11,6 +12,7 @@ from .redis_sentinel import RedisSentinel
 PRODUCTS: dict[str, type[Product]] = {
     "etcd": Etcd,
     "etcd-lock": EtcdLock,
+    "gunicorn": Gunicorn,
     "haproxy": HaProxy,
     "haproxy-maxconn": HaProxy,
     "nginx": Nginx,

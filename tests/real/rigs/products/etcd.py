@@ -1,14 +1,18 @@
-"""A cluster of etcd with one register. The setting `flags` goes to every member, and the member `follower` does not lead at first."""
+"""A cluster of etcd with one register. The setting `flags` goes to every member, and the member `follower` does not lead at first.
+
+An append puts a key of its own, whose version then says how often etcd has applied it.
+"""
 
 import base64
 import random
 import subprocess
+import time
 
-from ..experiment import Json
-from ..history import Operation, RefusedError
+from ..experiment import Json, seconds, share
+from ..history import Clock, Operation, RefusedError
 from ..lab import Lab, wait_for
 from ..programs.etcd_client import encoded, post
-from .product import Product, Session, numbered
+from .product import Ending, Product, Session, doubled, numbered
 
 
 def spawn_member(lab: Lab, node: str, members: list[str], flags: list[str]) -> subprocess.Popen[bytes]:
@@ -25,6 +29,8 @@ def wait_for_members(lab: Lab, members: list[str]) -> None:
 
 class Etcd(Product):
     packages = ("etcd-server",)
+    # TCP would repair a lost packet, so the client discards that share of the replies itself, for the whole run.
+    own_faults = ("loss",)
 
     def node_names(self) -> list[str]:
         return numbered("db", self.scenario["services"]["db"]["raft"]["replicas"])
@@ -53,6 +59,8 @@ class Etcd(Product):
         members = random.sample(self.nodes, len(self.nodes))
 
         def perform(operation: Operation) -> Json:
+            if operation.function == "enqueue":
+                return self.append(operation.value, members[0], self.scenario["clients"][client])
             path, value = ("kv/range", {}) if operation.function == "read" else ("kv/put", {"value": encoded(operation.value)})
             try:
                 answer = post(self.lab.address[members[0]], path, {"key": encoded("k"), **value}, self.timeout(client))
@@ -64,3 +72,18 @@ class Etcd(Product):
             return next((int(base64.b64decode(pair["value"])) for pair in answer.get("kvs", [])), None)
 
         return perform
+
+    def append(self, element: int, member: str, client: Json) -> None:
+        """Sends a put until its reply is not lost."""
+        for _ in range(client["attempts"]):
+            post(self.lab.address[member], "kv/put", {"key": encoded(f"e{element}")})
+            if random.random() >= share(self.scenario["faults"][0]["loss"]["share"]):
+                return
+            time.sleep(seconds(client["attempt_timeout"]))
+        raise TimeoutError
+
+    def finish(self, operations: list[Operation], clock: Clock) -> Ending:
+        if all(it.function != "enqueue" for it in operations):
+            return {}, []
+        elements = post(self.lab.address[self.leader()], "kv/range", {"key": encoded("e"), "range_end": encoded("f")})
+        return {"doubled": doubled(int(it["version"]) for it in elements["kvs"])}, []

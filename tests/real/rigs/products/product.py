@@ -3,7 +3,7 @@
 import abc
 import subprocess
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 
 from ..experiment import Json, seconds
@@ -76,6 +76,11 @@ class Product(abc.ABC):
 
 def numbered(service: str, count: int) -> list[str]:
     return [f"{service}-{number}" for number in range(count)]
+
+
+def doubled(applications: Iterable[int]) -> int:
+    """Counts the writes that were applied more than once, given how often each was applied."""
+    return sum(times > 1 for times in applications)
 
 
 def with_final_read(operations: list[Operation], clock: Clock, read: Callable[[], list[int]]) -> Ending:

@@ -1,7 +1,7 @@
 """HAProxy and nginx in front of the rigs' own servers, which follow the service `app` of the scenario.
 
 Settings: `config` has lines of HAProxy's `listen` section or of nginx's `location`, `server` the options of each server, and `http` lines
-of nginx's `http` block.
+of nginx's `http` block. `method` is that of writes.
 """
 
 import json
@@ -9,14 +9,15 @@ import random
 import socket
 import subprocess
 import time
+from collections import Counter
 
 from ..experiment import Json, seconds, share
-from ..history import Operation
+from ..history import Clock, Operation
 from ..lab import wait_for
-from .product import Product, Session, numbered
+from .http import PORT, request
+from .product import Ending, Product, Session, doubled, numbered
 
 PROXY = "proxy-0"
-PORT = 8080
 
 
 class Proxy(Product):
@@ -33,7 +34,7 @@ class Proxy(Product):
 
     def spawn_server(self, node: str) -> subprocess.Popen[bytes]:
         app = self.scenario["services"]["app"]
-        work, *further_steps = app["handler"]["steps"]
+        work, *further_steps = (step for step in app["handler"]["steps"] if "call" not in step)
         settings = {
             "workers": app["host"]["cores"],
             "mean_seconds": seconds(work["work"]["exponential"]["mean"]) * self.fault("slow", node).get("cpu", 1),
@@ -56,13 +57,15 @@ class Proxy(Product):
         return str(path)
 
     def session(self, client: str) -> Session:
-        def perform(_: Operation) -> None:
-            with socket.create_connection((self.lab.address[PROXY], PORT), self.timeout(client)) as connection:
-                connection.sendall(b"GET / HTTP/1.1\r\nHost: proxy\r\nConnection: close\r\n\r\n")
-                if connection.recv(999)[9:12] != b"200":
-                    raise ConnectionError
+        def perform(operation: Operation) -> None:
+            target = "GET /" if operation.function == "read" else f"{self.settings['method']} /{operation.value}"
+            request(self.lab.address[PROXY], target, self.timeout(client))
 
         return perform
+
+    def finish(self, operations: list[Operation], clock: Clock) -> Ending:
+        writes = (path for node in self.servers for path in self.lab.log(node).read_text().splitlines())
+        return {"doubled": doubled(Counter(writes).values())}, []
 
 
 class HaProxy(Proxy):

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+from collections import Counter
 from typing import Any
 
 import pika
@@ -9,7 +10,7 @@ import pika
 from ..experiment import seconds
 from ..history import Clock, Operation
 from ..lab import wait_for
-from .product import Ending, Product, Session, numbered
+from .product import Ending, Product, Session, doubled, numbered
 
 BROKER = "inbox-0"
 
@@ -63,12 +64,18 @@ class RabbitMq(Product):
     def finish(self, operations: list[Operation], clock: Clock) -> Ending:
         """A message waits from its confirmation until its last delivery. The work of a consumer counts as a dequeue."""
         confirmed = {it.value: it.completed for it in operations if it.is_answered}
-        waits, dequeues = [0.0], []
+        in_queue, at_consumer, dequeues = [0.0], [0.0], []
         for node in self.consumers:
+            received: dict[int, float] = {}
             for event, message, time in map(str.split, self.lab.log(node).read_text().splitlines()):
                 at, value = float(time) - clock.zero, int(message)
                 if event == "stored":
                     dequeues.append(Operation(node, "dequeue", value, None, at, at, at, "ok"))
-                elif value in confirmed:
-                    waits.append(at - confirmed[value])
-        return {"waited": max(waits), "lost_writes": len(confirmed.keys() - {it.value for it in dequeues})}, dequeues
+                    at_consumer.append(at - received[value])
+                else:
+                    received[value] = at
+                    in_queue.append(at - confirmed.get(value, at))
+
+        stored = Counter(it.value for it in dequeues)
+        figures = {"waited of inbox": max(in_queue), "waited of workers": max(at_consumer)}
+        return figures | {"lost_writes": len(confirmed.keys() - stored.keys()), "doubled": doubled(stored.values())}, dequeues

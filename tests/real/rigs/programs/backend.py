@@ -1,6 +1,7 @@
 """An HTTP server with some workers and one waiting line: `backend.py ADDRESS SETTINGS`, where the settings are JSON.
 
 A worker sleeps for an exponential time, so the server needs almost no processor. `/health` takes a worker for no time.
+It prints the path of each write that it accepts.
 """
 
 import contextlib
@@ -58,8 +59,10 @@ def serve(listener: socket.socket, settings: Settings) -> None:
             is_probe = b"/health" in (request or b"")
             if not request or (not is_probe and random.random() < settings.errors_on_arrival):
                 answer(connection, is_error=True)
-            else:
-                line.append((connection, is_probe))
+                continue
+            if request.startswith((b"PUT", b"POST")):
+                print(request.split()[1].decode(), flush=True)
+            line.append((connection, is_probe))
         while busy and busy[0][0] <= time.monotonic() + 0.0005:
             answer(heapq.heappop(busy)[2], is_error=random.random() < settings.errors_after_work)
         while line and len(busy) < settings.workers:

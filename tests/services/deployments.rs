@@ -1,0 +1,114 @@
+//! Rollouts with `drain`, and probes with `through_entry`.
+
+use partita::check::{Quantity, Verdict};
+use partita::scenario::Run;
+use serde_json::{Value as Json, json};
+
+use super::{check, figure, of_service};
+use crate::support::{run_file, try_read};
+
+/// Each of two replicas gets 50 requests a second, which take a second. `api-0` is restarted at 3.005s.
+fn rollout(drain: &Json) -> Json {
+    let mut restart = json!({ "where": ["api-0"], "at": "3005ms", "down": "1s" });
+    if !drain.is_null() {
+        restart["drain"] = drain.clone();
+    }
+    json!({
+        "version": 1, "title": "A rollout", "duration": "12s", "network": { "latency": "1us" },
+        "services": { "api": { "handler": { "replicas": 2, "steps": [{ "wait": "1s" }] } } },
+        "clients": { "app": { "calls": "api", "arrivals": { "constant": "100/s" }, "operations": { "read": 1 }, "timeout": "5s", "guards": [] } },
+        "faults": [{ "id": "deploy", "rolling_restart": restart }],
+        "hypothesis": { "always": [{ "availability": { "at_least": "100%" } }] },
+    })
+}
+
+#[track_caller]
+fn assert_cause(run: &Run, cause: &str) {
+    let explanation = &check(run, "availability").explanation;
+    assert!(explanation.contains(cause), "{explanation}");
+}
+
+#[test]
+fn only_the_work_beyond_the_grace_is_lost() {
+    assert_cause(&run_file(&rollout(&Json::Null), 1), "All 50 unanswered requests were being served by api-0");
+    // Callers stop after one second, so the last 0.4s of their requests are still in progress.
+    assert_cause(&run_file(&rollout(&json!({ "delay": "1500ms", "grace": "1600ms" })), 1), "All 20 unanswered");
+
+    // The last request ends just before 5.005s, and the process is down for a second.
+    let run = run_file(&rollout(&json!({ "delay": "1500ms" })), 1);
+    assert_eq!((run.verdict, run.faults[0].end.unwrap().as_nanos()), (Verdict::Holds, 6_005_000_000));
+}
+
+#[test]
+fn a_replica_that_closes_before_its_callers_know_refuses_them() {
+    let mut file = rollout(&json!({ "delay": "400ms" }));
+    assert_eq!(run_file(&file, 1).verdict, Verdict::Holds);
+
+    file["clients"]["app"]["balance"] = json!({ "redispatch": false });
+    assert_cause(
+        &run_file(&file, 1),
+        "All 30 unanswered requests were refused by api-0, which was draining: the fault \"deploy\"",
+    );
+}
+
+#[test]
+fn the_only_replica_leaves_none_and_a_slow_rollout_is_noted() {
+    let mut file = rollout(&json!({}));
+    file["faults"][0]["rolling_restart"]["where"] = json!(["api-0", "api-1"]);
+    assert!(run_file(&file, 1).notes.iter().any(|note| note.contains("restarted only 1 of 2 replicas")));
+
+    let mut file = rollout(&json!({}));
+    file["services"]["api"]["handler"]["replicas"] = json!(1);
+    assert_cause(&run_file(&file, 1), "had none for 6.1s from 3.005s. A rollout took a replica out of service");
+}
+
+#[test]
+fn workers_and_consumers_that_drain_double_nothing() {
+    let sources = [
+        (json!({ "queue": { "visibility_timeout": "2s" } }), json!({ "queue": "inbox", "at_once": 4 })),
+        (json!({ "topic": { "partitions": 2 } }), json!({ "topic": "inbox", "group": "g", "session_timeout": "2s" })),
+    ];
+    for (source, from) in sources {
+        for drain in [Json::Null, json!({ "delay": "0s" })] {
+            let mut file = rollout(&drain);
+            let worker = json!({ "replicas": 2, "from": from, "steps": [{ "call": "db" }, { "wait": "100ms" }] });
+            file["services"] = json!({ "db": { "single": {} }, "inbox": source, "api": { "handler": worker } });
+            file["clients"]["app"] = json!({
+                "calls": "inbox", "arrivals": { "constant": "100/s" }, "operations": { "append": 1 }, "keys": { "uniform": { "count": 50 } },
+            });
+            file["duration"] = json!("4s");
+            file["heal"] = json!("nothing");
+            file["settle"] = json!("60s");
+            file["hypothesis"] = json!({ "always": ["doubled"] });
+            assert_eq!(run_file(&file, 1).verdict == Verdict::Holds, drain.is_object(), "{file}");
+        }
+    }
+}
+
+#[test]
+fn a_store_cannot_drain_and_the_grace_includes_the_delay() {
+    let problem = try_read(&rollout(&json!({ "grace": "1s" }))).err().unwrap();
+    assert!(problem.contains("a grace of 1s cannot include a delay of 5s"), "{problem}");
+
+    let mut file = rollout(&json!({}));
+    file["services"]["api"] = json!({ "raft": {} });
+    assert!(try_read(&file).err().unwrap().contains("only the replicas of a stateless service"));
+}
+
+#[test]
+fn a_probe_waits_for_a_worker_or_the_report_says_that_it_did_not() {
+    // With 25 workers a request that arrives after n seconds waits about n seconds, and with 60 none waits.
+    for (workers, through_entry, is_killed, is_noted) in
+        [(25, true, true, false), (25, false, false, true), (60, true, false, false), (60, false, false, false)]
+    {
+        let mut file = rollout(&Json::Null);
+        file["faults"] = json!([]);
+        let handler = &mut file["services"]["api"]["handler"];
+        handler["max_concurrent"] = json!(workers);
+        handler["health"] = json!({ "liveness": { "period": "1s", "through_entry": through_entry } });
+
+        let run = run_file(&file, 1);
+        assert_eq!(figure(&run, "restarts", &of_service("api")) != Some(Quantity::Count(0)), is_killed);
+        assert_eq!(run.notes.iter().any(|note| note.contains("through_entry")), is_noted);
+    }
+}

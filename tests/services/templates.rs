@@ -1,0 +1,97 @@
+//! The templates of products with errors, repeated writes and restarts. `tests/real/` compares their figures with the real programs.
+
+use partita::check::Verdict;
+use partita::scenario::{Registry, Scenario};
+
+use crate::support::{self, bundled, bundled_document};
+
+type Changes<'a> = &'a [(&'a str, &'a str)];
+
+const ERRORS: Changes<'_> =
+    &[("/faults", r#"[{ "errors": { "where": { "all": { "of": "app" } }, "share": "10%", "at": "0s" } }]"#)];
+const WRITES: Changes<'_> = &[("/clients/users/operations", r#"{ "write": 1 }"#)];
+const SLOW_APPENDS: Changes<'_> = &[
+    ("/services/db", r#"{ "single": {} }"#),
+    (
+        "/services/app/handler/steps",
+        r#"[{ "call": "db" }, { "chance": { "share": "10%", "then": [{ "wait": "1500ms" }] } }]"#,
+    ),
+    ("/clients/users/operations", r#"{ "append": 1 }"#),
+    ("/faults", "[]"),
+    ("/hypothesis", r#"{ "always": ["doubled"] }"#),
+];
+
+fn holds(template: &str, changes: &[Changes<'_>]) -> bool {
+    let changes = [&[("/duration", "\"8s\"")], &changes.concat()[..]].concat();
+    let verdict = support::run(&bundled(&format!("products/{template}"), &changes), 1).verdict;
+    assert!(matches!(verdict, Verdict::Holds | Verdict::Refuted(_)), "{verdict:?}");
+    verdict == Verdict::Holds
+}
+
+#[test]
+fn haproxy_passes_errors_on_and_resends_only_after_a_timeout_that_it_retries() {
+    assert!(!holds("haproxy", &[ERRORS]));
+    assert!(holds("haproxy", &[ERRORS, &[("/services/proxy/handler/steps/0/balance/pass_errors", "\"none\"")]]));
+
+    assert!(holds("haproxy", &[SLOW_APPENDS]));
+    assert!(!holds(
+        "haproxy",
+        &[SLOW_APPENDS, &[("/services/proxy/handler/steps/0/guards/0/retry/on/-", "\"timeout\"")]]
+    ));
+}
+
+#[test]
+fn haproxy_does_not_notice_a_quick_restart() {
+    let restart = &[
+        ("/parameters/inter", "\"10s\""),
+        ("/faults/0/crash", r#"{ "where": { "all": { "of": "app" } }, "at": "3s", "for": "200ms" }"#),
+        ("/hypothesis/always/0/availability/at_least", "\"97%\""),
+    ];
+    assert!(holds("haproxy", &[restart]));
+    assert!(!holds(
+        "haproxy",
+        &[restart, &[("/services/app/handler/health/readiness/after_restart", "\"unready\"")]]
+    ));
+}
+
+#[test]
+fn nginx_doubles_a_put_and_fails_a_post() {
+    for is_put in [true, false] {
+        let resends = is_put.to_string();
+        let nginx = &[
+            ("/parameters/max_fails", "1000"),
+            ("/parameters/proxy_read_timeout", "\"1s\""),
+            ("/parameters/resend_writes", resends.as_str()),
+        ];
+        assert_eq!(holds("nginx", &[nginx, SLOW_APPENDS]), !is_put);
+        assert_eq!(holds("nginx", &[nginx, ERRORS, WRITES]), is_put);
+        assert!(holds("nginx", &[nginx, ERRORS]));
+    }
+}
+
+#[test]
+fn rabbitmq_shares_the_work_whatever_the_prefetch_is() {
+    // Each consumer gets a message every 71ms, and needs 60ms for it.
+    let changes = &[
+        ("/parameters/prefetch_count", "1000"),
+        ("/faults", "[]"),
+        ("/hypothesis", r#"{ "always": [{ "of": "workers", "waited": { "at_most": "1ms" } }] }"#),
+    ];
+    assert!(holds("rabbitmq", &[changes]));
+    assert!(!holds("rabbitmq", &[changes, &[("/services/inbox/queue/dispatch", "\"oldest_poll\"")]]));
+}
+
+#[test]
+fn a_bad_parameter_is_refused_for_its_own_reason() {
+    let cases = [
+        ("haproxy", "inter", "\"1ns\"", "choose at least 1ms"),
+        ("redis-sentinel", "witnesses", "0", "error: only witnesses vote"),
+    ];
+    for (template, parameter, value, reason) in cases {
+        let document = bundled_document(&format!("products/{template}"))
+            .set(&format!("/parameters/{parameter}"), value)
+            .unwrap();
+        let problems = Scenario::read(&document, &Registry::standard()).err().unwrap().to_string();
+        assert!(problems.contains(reason), "{problems}");
+    }
+}
