@@ -6,6 +6,7 @@
 )]
 
 mod measure;
+mod order;
 mod text;
 mod violations;
 
@@ -17,6 +18,7 @@ use crate::window::Phase;
 
 pub use crate::text;
 pub use measure::{ALL_DECIMALS, Limit, Measure, Number};
+pub use order::OutdatedRead;
 pub use text::{OperationMention, Piece, Text};
 pub use violations::Violations;
 
@@ -93,6 +95,8 @@ pub struct Witness {
     /// The operations that show the violation, the clearest first.
     pub operations: Vec<usize>,
     pub links: Vec<Link>,
+    /// The stalest reads, each with the write that it missed.
+    pub stale_reads: Vec<OutdatedRead>,
     /// The longest valid prefix of an object that is not linearizable.
     pub prefix: Option<Prefix>,
     /// The number of acknowledged writes that refute the expectation because they had not reached their store at the end.
@@ -121,6 +125,11 @@ impl Witness {
         Self {
             operations: operations(self.operations),
             links: self.links.into_iter().filter_map(link).collect(),
+            stale_reads: self
+                .stale_reads
+                .iter()
+                .filter_map(|it| Some(OutdatedRead { read: places[it.read]?, newer: places[it.newer]? }))
+                .collect(),
             prefix: self.prefix.map(prefix),
             ..self
         }

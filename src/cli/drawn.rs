@@ -7,10 +7,7 @@ use serde_json::Value;
 
 use crate::explore::{Measure, Row, figure_columns, over_time, pooled};
 use crate::kernel::Span;
-use crate::report::{
-    PLOT_FILES, Plotted, PointSummary, SummarySubject, SweepPage, figure_file_stem, is_plot, plots_of_figure,
-    plots_with_faults, sweep_page,
-};
+use crate::report::{Plot, Plotted, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
 use crate::scenario::{closest, duration};
 
 use super::journal::JournalHeader;
@@ -19,37 +16,48 @@ use super::output::CommandError;
 use super::protection;
 use super::writing;
 
-/// Returns the plots that a sweep's runs support, each with its file name. `scenario` is the resolved scenario of one point.
+/// Returns the plots that a sweep's runs support. `scenario` is the resolved scenario of one point.
 pub(super) fn drawn(
     header: &JournalHeader,
     rows: &Rows,
     points: &[PointSummary],
     confidence: f64,
     scenario: &Value,
-) -> Vec<(String, String)> {
+) -> Vec<Plot> {
     let rows = by_point(rows, points.len());
     let of = |point: usize| rows[point].iter().copied();
     let latencies: Vec<_> = (0..points.len()).map(|point| pooled(of(point))).collect();
     let bucket = header.detail.bucket_ns.map(Span::from_nanos);
     let moments = |point| bucket.map_or_else(Vec::new, |width| over_time(of(point), width, confidence));
     let moments: Vec<_> = (0..points.len()).map(moments).collect();
-    let plotted = Plotted { scenario: &header.scenario, points, latencies: &latencies, moments: &moments };
-    let of_figure = |column: &String| {
-        let value = |row: &Row| match row.measure(column) {
-            Measure::Never => Some(f64::INFINITY),
-            measure => measure.number().map(|(number, _)| number),
-        };
-        let values: Vec<Vec<f64>> = (0..points.len()).map(|point| of(point).filter_map(value).collect()).collect();
-        plots_of_figure(plotted, column, &values)
-    };
+
     let may_differ =
         header.varied.iter().any(|it| ["/faults", "/parameters", "/variant"].iter().any(|part| it.starts_with(part)));
-    let named = |(name, start, end)| (if may_differ { format!("{name} (first point)") } else { name }, start, end);
-    plots_with_faults(plotted, &faults(scenario).into_iter().map(named).collect::<Vec<_>>())
-        .into_iter()
-        .filter(|(file, _)| !(header.only_measures && file.starts_with("holding")))
-        .chain(header.plotted.iter().flat_map(of_figure))
-        .collect()
+    let mut faults = faults(scenario);
+    faults.iter_mut().filter(|_| may_differ).for_each(|(name, ..)| name.push_str(" (first point)"));
+
+    let title = scenario["title"].as_str().unwrap_or(&header.scenario);
+    let plotted = Plotted { scenario: title, points, latencies: &latencies, moments: &moments };
+    let study = Study { plotted, confidence: Some(confidence), faults: &faults };
+    let mut plots = study.standard_plots();
+    plots.retain(|plot| !(header.only_measures && plot.name.starts_with("holding")));
+    for column in &header.plotted {
+        let values = (0..points.len()).map(|point| of(point).filter_map(|row| number(row, column)).collect());
+        plots.extend(study.plots_of_figure(column, values.collect()));
+    }
+    plots
+}
+
+fn number(row: &Row, column: &str) -> Option<f64> {
+    match row.measure(column) {
+        Measure::Never => Some(f64::INFINITY),
+        measure => measure.number().map(|(number, _)| number),
+    }
+}
+
+/// Returns the names of a plot's SVG file and of its Vega-Lite specification.
+pub(super) fn file_names(plot: &str) -> [String; 2] {
+    ["svg", "vl.json"].map(|ending| format!("{plot}.{ending}"))
 }
 
 /// Returns a message if no run has one of these figures.
@@ -63,7 +71,7 @@ pub(super) fn unknown_figure(columns: &[String], rows: &Rows) -> Option<String> 
 
 /// Whether a file is a plot that Partita has written. A plot that was saved from an editor belongs to the user.
 fn is_ours(path: &Path) -> bool {
-    path.is_file() && fs::read_to_string(path).is_ok_and(|text| is_plot(&text))
+    path.is_file() && fs::read_to_string(path).is_ok_and(|text| Plot::is_unedited(&text))
 }
 
 /// Whether the path exists and is not a plot that Partita has written.
@@ -73,11 +81,11 @@ pub(super) fn is_foreign(path: &Path) -> bool {
 
 /// Returns the names of the files that a sweep with plots of these figures may get.
 pub(super) fn possible_names(figures: &[String]) -> impl Iterator<Item = String> {
-    PLOT_FILES.iter().map(|&name| name.to_owned()).chain(figures.iter().flat_map(|column| figure_names(column)))
+    Plot::STANDARD.into_iter().flat_map(file_names).chain(figures.iter().flat_map(|column| figure_names(column)))
 }
 
-fn figure_names(column: &str) -> [String; 2] {
-    [".svg", "-cdf.svg"].map(|ending| figure_file_stem(column) + ending)
+fn figure_names(column: &str) -> Vec<String> {
+    Plot::names_of_figure(column).iter().flat_map(|name| file_names(name)).collect()
 }
 
 /// Checks that plots of these names can be written into a folder, which may not exist yet.
@@ -96,20 +104,26 @@ pub(super) fn check(flag: &str, folder: &Path, names: impl Iterator<Item = Strin
 /// Returns the figures of these runs that have their own plots in a folder; `None` if the folder has no plots from Partita.
 pub(super) fn earlier_figures(folder: &Path, rows: &Rows) -> Option<Vec<String>> {
     let has = |name: &str| is_ours(&folder.join(name));
-    PLOT_FILES.iter().any(|name| has(name)).then(|| {
+    possible_names(&[]).any(|name| has(&name)).then(|| {
         let is_plotted = |column: &&str| figure_names(column).iter().any(|name| has(name));
         figure_columns(rows.values()).into_iter().filter(is_plotted).map(str::to_owned).collect()
     })
 }
 
-/// Writes plots into a folder, and returns their paths. Earlier standard plots that these runs do not allow are removed.
-pub(super) fn write(folder: &Path, plots: &[(String, String)]) -> Result<Vec<PathBuf>, CommandError> {
+/// Writes plots into a folder, and returns the paths of the SVG files. Earlier standard plots that these runs do not allow are removed.
+pub(super) fn write(folder: &Path, plots: &[Plot]) -> Result<Vec<PathBuf>, CommandError> {
     writing::create_folder(folder)?;
-    let paths: Vec<_> = plots.iter().map(|(name, _)| folder.join(name)).collect();
-    paths.iter().zip(plots).try_for_each(|(path, (_, svg))| writing::write(path, svg.as_bytes()))?;
-    let mut stale =
-        PLOT_FILES.iter().map(|name| folder.join(name)).filter(|path| !paths.contains(path) && is_ours(path));
-    stale.try_for_each(|path| writing::remove(&path))?;
+    let mut paths = Vec::new();
+    for plot in plots {
+        let [svg, specification] = file_names(&plot.name).map(|name| folder.join(name));
+        writing::write(&svg, plot.svg().as_bytes())?;
+        writing::write(&specification, plot.vega_lite().as_bytes())?;
+        paths.push(svg);
+    }
+
+    let stale = Plot::STANDARD.into_iter().filter(|name| plots.iter().all(|plot| plot.name != *name));
+    let stale = stale.flat_map(file_names).map(|name| folder.join(name));
+    stale.filter(|path| is_ours(path)).try_for_each(|path| writing::remove(&path))?;
     Ok(paths)
 }
 

@@ -5,6 +5,7 @@ mod delay;
 mod found;
 mod isolation;
 mod judged;
+mod page;
 mod told;
 mod vacuity;
 mod workers;
@@ -26,9 +27,10 @@ use crate::import::{self, Format, Imported, Nil, ObjectKind, Words};
 use crate::kernel::Gather;
 use crate::load::History;
 
+use super::destinations::{self, Destination};
 use super::encoding::in_utf8;
-use super::inputs;
 use super::output::{CommandError, Output};
+use super::{inputs, writing};
 use contract::{Contract, allowed};
 use isolation::{Judgement, criterion};
 use judged::{Judged, Said};
@@ -82,6 +84,9 @@ pub(super) struct HistoryArguments {
     /// The format of the histories; by default recognized by their content.
     #[arg(long, value_enum)]
     input_format: Option<FormatName>,
+    /// Writes an HTML page that draws the anomalies of one history.
+    #[arg(long, value_name = "FILE")]
+    report: Option<PathBuf>,
     /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: Printed,
@@ -187,6 +192,16 @@ enum Inquiry {
     Contract(Contract),
     Operations(Consistency),
     Transactions(Criterion),
+}
+
+impl Inquiry {
+    fn name(self) -> String {
+        match self {
+            Self::Contract(contract) => contract.to_string(),
+            Self::Operations(consistency) => consistency.to_string(),
+            Self::Transactions(criterion) => criterion.to_string(),
+        }
+    }
 }
 
 fn consistency(text: &str) -> Result<Consistency, String> {
@@ -303,6 +318,10 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
     for path in &arguments.files {
         paths.extend(found::histories(path)?);
     }
+    if let Some(report) = &arguments.report {
+        check_report(report, &paths)?;
+    }
+
     let judge = arguments.clone();
     let judged = judge_all(&paths, arguments.time_limit, move |path, budget| judge.judge(path, task, budget));
     let (mut files, mut counts): (Vec<Json>, BTreeMap<&str, u64>) = (Vec::new(), BTreeMap::new());
@@ -313,6 +332,22 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
             None => "unknown",
         };
         *counts.entry(word).or_default() += 1;
+
+        match (&arguments.report, &judged) {
+            (Some(report), Some(Ok(judged))) => {
+                let property = format!("{}, {}", arguments.model.name(), task.name());
+                let page = page::page(
+                    path,
+                    judged,
+                    &property,
+                    matches!(task, Inquiry::Operations(Consistency::Linearizable)),
+                );
+                output.written(writing::write(report, page.as_bytes()));
+            }
+            (Some(report), _) => output.hint(&format!("note: {} was not written", report.display())),
+            (None, _) => {}
+        }
+
         match (arguments.format, judged) {
             (Printed::Human, Some(Ok(judged))) => output.say(&told::line(path, &judged)),
             (Printed::Json, Some(Ok(judged))) => files.push(told::document(path, &judged)),
@@ -330,11 +365,7 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
         let document = json!({
             "version": 1,
             "model": arguments.model.name(),
-            "consistency": match task {
-                Inquiry::Contract(contract) => contract.to_string(),
-                Inquiry::Operations(consistency) => consistency.to_string(),
-                Inquiry::Transactions(criterion) => criterion.to_string(),
-            },
+            "consistency": task.name(),
             "verdicts": counts,
             "files": files,
         });
@@ -342,6 +373,18 @@ pub(super) fn history(arguments: &HistoryArguments, output: &mut Output<'_>) -> 
     }
     let codes = [("refuted", 1), ("unreadable", 2), ("unknown", 3)];
     Ok(codes.into_iter().find(|(word, _)| counts.contains_key(word)).map_or(0, |(_, code)| code))
+}
+
+fn check_report(report: &Path, histories: &[PathBuf]) -> Result<(), CommandError> {
+    let [history] = histories else {
+        let count = histories.len();
+        return Err(CommandError::usage(format!(
+            "error: --report draws one history, but there are {count}; name one file"
+        )));
+    };
+
+    inputs::record(history);
+    destinations::check_all([Destination::report("--report", report)], None, &|_| false)
 }
 
 impl HistoryArguments {

@@ -29,7 +29,7 @@ pub(super) fn start_command() {
     INPUTS.take();
 }
 
-fn record(path: &Path) {
+pub(super) fn record(path: &Path) {
     INPUTS.with_borrow_mut(|inputs| {
         inputs.entry(path.to_owned()).or_default();
     });

@@ -17,7 +17,7 @@ use super::tables::summaries;
 /// It always plots the latency distribution. For a grid it adds the share of runs that hold, availability, throughput and
 /// latency against a varied value, with confidence intervals and one curve for each combination of the other values. Two varied
 /// values also get heat maps, and a sweep with --series gets availability and latency over time. The files are reproducible byte
-/// for byte.
+/// for byte. Beside each one is a Vega-Lite specification with the same data, for other labels, sizes and scales.
 #[derive(Args)]
 pub(super) struct PlotArguments {
     /// The folder that `sweep --out` or `collect` wrote.
@@ -46,7 +46,7 @@ pub(super) fn plot(arguments: &PlotArguments, output: &mut Output<'_>) -> Result
     let points = summaries(&header, &rows, arguments.confidence);
     let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder, points.len()));
     let out = arguments.out.clone().unwrap_or_else(|| folder.join(PLOTS));
-    drawn::check("plot", &out, drawn.iter().map(|(name, _)| name.clone()))?;
+    drawn::check("plot", &out, drawn.iter().flat_map(|plot| drawn::file_names(&plot.name)))?;
     for path in drawn::write(&out, &drawn)? {
         output.say(&format!("{}\n", path.display()));
     }

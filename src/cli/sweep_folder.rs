@@ -96,9 +96,15 @@ impl FinishedSweep<'_> {
         }
         let points = tables::summaries(&header, rows, confidence);
         let mut plots = drawn::drawn(&header, rows, &points, confidence, &resolved::first(folder, points.len()));
-        for (name, _) in plots.extract_if(.., |(name, _)| drawn::is_foreign(&out.join(name))) {
-            output.hint(&format!("note: {} was edited, so it is not drawn again", out.join(name).display()));
-        }
+        plots.retain(|plot| {
+            let edited =
+                drawn::file_names(&plot.name).into_iter().map(|name| out.join(name)).find(|it| drawn::is_foreign(it));
+            edited
+                .inspect(|path| {
+                    output.hint(&format!("note: {} was edited, so it is not drawn again", path.display()))
+                })
+                .is_none()
+        });
         let count = drawn::write(&out, &plots)?.len();
         output.hint(&format!("{} {} in {}", counted(count, "plot"), by_number(count, "is", "are"), out.display()));
         Ok(())

@@ -53,25 +53,6 @@ pub(super) fn first_sentences(answer: &str, length: usize) -> String {
     kept.trim_end().to_owned()
 }
 
-/// Replaces each generated value with a letter in quotes. `values` lists the values that have a letter, and is
-/// extended.
-pub(super) fn with_letters(data: &str, values: &mut Vec<String>) -> String {
-    const DIGITS: usize = 13;
-    let is_border = |c: char| !c.is_ascii_alphanumeric() && c != '_';
-    let lettered = |part: &str| {
-        let word = part.trim_end_matches(is_border);
-        if word.len() != DIGITS || !word.bytes().all(|byte| byte.is_ascii_digit()) {
-            return part.to_owned();
-        }
-        let place = values.iter().position(|known| known == word).unwrap_or_else(|| {
-            values.push(word.to_owned());
-            values.len() - 1
-        });
-        ('A'..='Z').nth(place).map_or_else(|| part.to_owned(), |letter| format!("“{letter}”{}", &part[DIGITS..]))
-    };
-    data.split_inclusive(is_border).map(lettered).collect()
-}
-
 /// Whether the `observed` string of a user's check contains its `expected` one, as "not sorted" contains "sorted".
 pub(super) fn repeats_expected(finding: &Finding) -> bool {
     string_of(&finding.observed).is_some_and(|observed| observed.contains(&finding.expected.to_string()))
@@ -143,13 +124,6 @@ pub(super) fn shortened(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_value_keeps_its_letter() {
-        let mut values = Vec::new();
-        assert_eq!(with_letters("[1000000000002, 1000000000001, 7]", &mut values), "[“A”, “B”, 7]");
-        assert_eq!(with_letters("k1000000000001 = 1000000000001", &mut values), "k1000000000001 = “B”");
-    }
 
     #[test]
     fn an_answer_leads_with_its_first_sentence() {

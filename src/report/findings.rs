@@ -1,7 +1,5 @@
 //! Prints the typed text of findings. This is the one place that decides how many digits their numbers have in a report.
 
-use std::cell::RefCell;
-
 use crate::check::Verdict;
 use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
 use crate::kernel::Time;
@@ -9,6 +7,7 @@ use crate::load::History;
 use crate::scenario::ExplainedFinding;
 
 use super::fallback;
+use super::value_names::with_value_names;
 
 /// The number of decimals in short reports.
 const SHORT_DECIMALS: u32 = 3;
@@ -26,25 +25,17 @@ pub(super) struct Printer<'a> {
     /// The operations whose times are left out.
     untimed: Vec<OperationMention>,
     omits_asides: bool,
-    /// The generated values that have been given a letter so far, in alphabetical order. `None` if letters are not
-    /// used.
-    lettered: Option<RefCell<Vec<String>>>,
 }
 
 impl<'a> Printer<'a> {
     /// A printer with the digits of the JSON report.
     pub(super) const fn full(finding: &'a Finding) -> Self {
-        Self { finding, is_short: false, untimed: Vec::new(), omits_asides: false, lettered: None }
+        Self { finding, is_short: false, untimed: Vec::new(), omits_asides: false }
     }
 
     /// A printer with [`SHORT_DECIMALS`].
     pub(super) fn short(finding: &'a Finding) -> Self {
         Self { is_short: true, ..Self::full(finding) }
-    }
-
-    /// Prints a letter for each generated value, because those have thirteen digits.
-    pub(super) fn with_letters(self) -> Self {
-        Self { lettered: Some(RefCell::default()), ..self }
     }
 
     /// Leaves out each [`Piece::Aside`].
@@ -151,19 +142,12 @@ impl<'a> Printer<'a> {
         pieces
     }
 
-    fn data(&self, data: String) -> String {
-        match &self.lettered {
-            Some(values) => fallback::with_letters(&data, &mut values.borrow_mut()),
-            None => data,
-        }
-    }
-
     fn piece(&self, piece: &Piece) -> String {
         match piece {
             Piece::Number(number) => self.rounded(*number).to_string(),
             Piece::Instant(at) if self.is_short => brief(*at),
             Piece::Operation(mention) => self.operation(mention),
-            Piece::Data(data) => self.data(data.clone()),
+            Piece::Data(data) => with_value_names(data),
             Piece::Prose(string) => self.prose(string),
             other => other.to_string(),
         }
@@ -180,7 +164,7 @@ impl<'a> Printer<'a> {
 
     fn prose(&self, string: &str) -> String {
         let string = fallback::without_times(string, &self.untimed);
-        self.data(if self.is_short { fallback::shortened(&string) } else { string })
+        with_value_names(&if self.is_short { fallback::shortened(&string) } else { string })
     }
 }
 
@@ -198,7 +182,7 @@ pub(super) fn full_explanation(explained: &ExplainedFinding) -> String {
     let printer = Printer::full(&explained.finding);
     let text = Text::from(explained.account()).then(explained.explanation());
     let piece = |piece: &Piece| match piece {
-        Piece::Prose(string) => fallback::in_one_line(string),
+        Piece::Prose(string) => with_value_names(&fallback::in_one_line(string)),
         other => printer.piece(other),
     };
     printer.pieces(&text).into_iter().map(piece).collect()

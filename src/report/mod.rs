@@ -43,6 +43,7 @@ mod table;
 mod text;
 mod tolerance;
 mod trace;
+mod value_names;
 mod values;
 mod visible;
 #[cfg(feature = "cli")]
@@ -68,12 +69,14 @@ pub use json::document;
 pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
 pub(crate) use nondeterminism::CAUSES_OF_NONDETERMINISM;
+#[cfg(feature = "cli")]
+pub(crate) use page::RecordedPage;
 pub use page::page;
 #[cfg(feature = "playground")]
 pub(crate) use page::page_document;
 pub use paired::{Pair, paired_document, paired_story};
 #[cfg(feature = "cli")]
-pub(crate) use plot::{PLOT_FILES, figure_file_stem, is_plot, plots_of_figure, plots_with_faults};
+pub(crate) use plot::{Plot, Study};
 pub use plot::{Plotted, plots};
 pub(crate) use price::{add_price, price_words};
 #[cfg(feature = "playground")]

@@ -18,6 +18,7 @@ use crate::scenario::{Run, duration};
 
 use super::history::is_custom_result;
 use super::protocol_steps::protocol_steps;
+use super::value_names::with_value_names;
 
 /// The largest number of steps in a summary, and in the story of a run that was not shrunk.
 const FEW_STEPS: usize = 14;
@@ -166,7 +167,7 @@ fn list(text: &mut String, steps: &[StoryLine], shown: Vec<usize>) {
             let _ = writeln!(text, "     ... {} more", place - next);
         }
         let step = &steps[place];
-        let _ = writeln!(text, "{:>3}. {:<width$}  {}", place + 1, step.at.to_string(), step.says);
+        let _ = writeln!(text, "{:>3}. {:<width$}  {}", place + 1, step.at.to_string(), with_value_names(&step.says));
         next = place + 1;
     }
 }

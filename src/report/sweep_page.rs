@@ -11,7 +11,8 @@ use super::dimensions::point_name;
 use super::figures::share;
 use super::many::{PointSummary, SummarySubject, percentages};
 use super::means::{caveat, estimated, unsteady};
-use super::page::{STYLE, in_html};
+use super::page::{in_html, static_page};
+use super::plot::Plot;
 use super::sweep::{again, latency, throughput};
 
 /// A sweep to be shown.
@@ -22,14 +23,13 @@ pub(crate) struct SweepPage<'a> {
     pub(crate) scenario: &'a Value,
     pub(crate) seeds: (u64, u64),
     pub(crate) points: &'a [PointSummary],
-    /// Names and contents of SVG files.
-    pub(crate) plots: &'a [(String, String)],
+    pub(crate) plots: &'a [Plot],
 }
 
 /// The width of the drawing of an interval, in pixels.
 const WIDE: f64 = 180.0;
 
-/// One HTML file, without a script.
+/// Returns one HTML file.
 pub(crate) fn sweep_page(sweep: SweepPage<'_>) -> String {
     let SweepPage { subject, scenario, seeds, points, plots } = sweep;
     let text = |field: &str| in_html(scenario[field].as_str().unwrap_or_default());
@@ -42,25 +42,50 @@ pub(crate) fn sweep_page(sweep: SweepPage<'_>) -> String {
         seeds.1.saturating_sub(1),
         counted(runs, "run")
     );
+
+    // The main curve is a figure that the user has asked for, or else the first standard plot that is not flat.
+    let mut plots = Vec::from_iter(plots);
+    plots.sort_by_key(|plot| (!plot.varies(), Plot::STANDARD.iter().position(|name| *name == plot.name)));
+    let mut curves = plots.iter().map(|plot| {
+        format!(
+            "<figure class=\"paper-plot\">{}</figure>
+",
+            plot.svg()
+        )
+    });
+
     let mut page = format!(
-        "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
-         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src 'unsafe-inline'\">\n\
-         <title>{title}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n<main>\n\
-         <div class=\"hero\">\n<p class=\"byline\">{}</p>\n<h1>{title}</h1>\n<p class=\"story\">{}</p>\n</div>\n",
+        "<div class=\"static-head\">
+<div>
+<p class=\"byline\">{}</p>
+<h1>{title}</h1>
+<p class=\"story\">{}</p>
+</div>
+{}</div>
+",
         in_html(&byline),
         text("story"),
+        curves.next().unwrap_or_default(),
     );
-    rates(&mut page, subject, points, scenario["only_measures"] == true);
-    if !plots.is_empty() {
-        page.push_str("<section class=\"section\" id=\"curves\">\n<h2>Curves</h2>\n<div class=\"plots\">\n");
-        plots.iter().for_each(|(_, svg)| page.push_str(&format!("<figure>{svg}</figure>\n")));
-        page.push_str("</div>\n</section>\n");
+    if curves.len() > 0 {
+        page.push_str(
+            "<section class=\"section\" id=\"curves\">
+<h2>Curves</h2>
+<div class=\"plots\">
+",
+        );
+        page.extend(curves);
+        page.push_str(
+            "</div>
+</section>
+",
+        );
     }
+
+    rates(&mut page, subject, points, scenario["only_measures"] == true);
     figures(&mut page, points);
     failures(&mut page, subject, points);
-    page.push_str("</main>\n</body>\n</html>\n");
-    page
+    static_page(scenario["title"].as_str().unwrap_or_default(), &page, &Value::Null)
 }
 
 /// Returns a point's settings as a label.

@@ -16,6 +16,7 @@ use super::figures::{early, quantity, words};
 use super::findings::{Printer, full_explanation};
 use super::history::is_custom_result;
 use super::needed::needed_sentences;
+use super::value_names::with_value_names;
 use super::visible::Paint;
 
 /// How many operations of a refutation are shown.
@@ -306,8 +307,8 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
             operation.invoked.to_string(),
             operation.completed.to_string(),
             history.id(operation),
-            operation.request,
-            ended(operation)
+            with_value_names(&operation.request.to_string()),
+            with_value_names(&ended(operation))
         );
     }
 }
@@ -316,7 +317,7 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
 fn prefix(text: &mut String, run: &Run, check: &Check, width: usize) {
     let story = check.prefix.as_ref().map(|prefix| prefix.story(run.history())).unwrap_or_default();
     for (place, line) in story.iter().enumerate() {
-        wrap(text, line, if place == 0 { "              " } else { "                " }, width);
+        wrap(text, &with_value_names(line), if place == 0 { "              " } else { "                " }, width);
     }
 }
 

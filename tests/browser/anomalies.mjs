@@ -24,9 +24,8 @@ const drawings = (page) =>
                 texts: all('text', box).filter(({ says }) => says !== ''),
                 words: all('.words', box),
                 bars: all('.interval, .instant', box),
-                arrows: all('.order, .life, .death', arrow),
+                arrows: all('.order, .death', arrow),
                 numbers: all('text.number', (text) => text.textContent),
-                crosses: all('.death-cross', box),
                 faults: all('rect.fault', box),
             };
         }),
@@ -40,20 +39,19 @@ export const anomalies = {
             const { file } = pageOf(folder, name);
             assert.ok(statSync(file).size < 2e6, `${name} has ${statSync(file).size} bytes`);
             const { page, complaints } = await browser.open(file);
-            const check = await page.evaluate(() => window.partita.runs[0].checks.find((check) => check.name === 'isolation'));
-            assert.ok(check.edges.length >= 2, `${name}: ${check.edges.length} edges`);
+            const edges = await page.evaluate(() => window.partita.runs[0].checks.find((check) => check.name === 'isolation').drawings[0].arrows);
+            assert.ok(edges.length >= 2, `${name}: ${edges.length} edges`);
             const [{ arrows, bars, numbers }] = await drawings(page);
-            assert.deepEqual(arrows.map(({ says }) => says), check.edges.map(({ kind, key }) => `${kind} ${key}`));
-            assert.deepEqual(numbers, check.edges.map((_, i) => String(i + 1)));
-            const order = await page.evaluate(() => [...document.querySelectorAll('#anomaly .deed')].map((deed) => Number(deed.dataset.operation)));
-            check.edges.forEach(({ from, to }, i) => {
+            assert.deepEqual(arrows.map(({ says }) => says), edges.map(({ label }) => label));
+            assert.deepEqual(numbers, edges.map((_, i) => String(i + 1)));
+            edges.forEach(({ from, to }, i) => {
                 const { points } = arrows[i];
                 const [first, last] = [points[0], points[points.length - 1]];
-                const [a, b] = [bars[order.indexOf(from)], bars[order.indexOf(to)]];
+                const [a, b] = [bars[from], bars[to]];
                 assert.ok(a.top <= first[1] && first[1] <= a.bottom && Math.abs(first[0] - a.right) < 4, `${name}, edge ${i} begins at its bar`);
                 assert.ok(b.top - 3 <= last[1] && last[1] <= b.bottom + 3 && Math.abs(last[0] - b.right) < 8, `${name}, edge ${i} ends at its bar`);
             });
-            assert.equal(await page.locator('#anomaly ol li').count(), check.edges.length);
+            assert.equal(await page.locator('#anomaly ol li').count(), edges.length);
             assert.match(await page.locator('#anomaly figure').innerText(), /rw: the second replaces what the first read/);
             assert.deepEqual(complaints, []);
             await page.close();
@@ -63,23 +61,13 @@ export const anomalies = {
     async 'a lost write lives until a fault, and is missed afterwards'({ browser, folder }) {
         const { file } = pageOf(folder, 'first/unsynced');
         const { page, complaints } = await browser.open(file);
-        const figure = page.locator('#anomaly figure').filter({ hasText: 'lost_writes' });
-        const edges = await page.evaluate(() => window.partita.runs[0].checks.find((check) => check.name === 'lost_writes').edges);
-        assert.ok(edges.length > 3);
-        const lost = (await drawings(page)).filter(({ crosses }) => crosses.length > 0);
+        const lost = (await drawings(page)).filter(({ arrows }) => arrows.some(({ kind }) => kind === 'death'));
         assert.equal(lost.length, 3, 'a drawing for each of the first three');
-        lost.forEach(({ words, bars, crosses, faults, arrows }, i) => {
-            const keys = new Set(words.flatMap(({ says }) => says.match(/k\d+/g) ?? []));
-            assert.deepEqual([...keys], [edges[i].key], 'one object in each drawing');
+        for (const { words, bars, faults } of lost) {
             assert.match(words[0].says, /^acknowledged: write/);
             assert.match(words.at(-1).says, /missing: read k\d+ → nil|store-0 holds nil/);
-            const [cross, fault] = [crosses[0], faults[0]];
-            assert.ok(Math.abs((cross.left + cross.right) / 2 - fault.left) < 3, 'the cross is where the fault begins');
-            assert.ok(bars[0].right < cross.left && cross.right < bars.at(-1).left);
-            const death = arrows.find(({ kind }) => kind === 'death').points;
-            assert.ok(Math.abs(death[0][0] - bars[0].right) < 2 && Math.abs(death.at(-1)[0] - bars.at(-1).left) < 6, 'a line from the write to who misses it');
-        });
-        assert.match(await figure.innerText(), /In between, at 8 s, crash “power” began[^]*and \d+ more/);
+            assert.ok(bars[0].right < faults[0].left && faults[0].left < bars.at(-1).left, 'the crash lies between them');
+        }
         assert.deepEqual(complaints, []);
         await page.close();
     },

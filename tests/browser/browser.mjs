@@ -34,14 +34,17 @@ export function pageOf(folder, name, ...options) {
 
 function writePage(folder, name, options) {
     const file = join(folder, `${name.replaceAll('/', '-').replace(/^-/, '')}-${pages.size}.html`);
-    const words = ['run', ...name.split(' '), '--report', file, '--format', 'json', ...options];
-    const program = process.env.PARTITA ?? 'partita';
+    return { file, run: JSON.parse(partita('run', ...name.split(' '), '--report', file, '--format', 'json', ...options)) };
+}
+
+/** Runs the program, and returns its output. */
+export function partita(...words) {
     const settings = { cwd: ROOT, encoding: 'utf8', maxBuffer: 1 << 28, stdio: ['ignore', 'pipe', 'pipe'] };
     try {
-        return { file, run: JSON.parse(execFileSync(program, words, settings)) };
+        return execFileSync(process.env.PARTITA ?? 'partita', words, settings);
     } catch (error) {
         // A refuted run is a result like any other.
-        if (error.status === 1 || error.status === 3) return { file, run: JSON.parse(error.stdout) };
+        if (error.status === 1 || error.status === 3) return error.stdout;
         throw error;
     }
 }
@@ -106,7 +109,7 @@ export class Browser {
             if (!request.url().startsWith('blob:') && request.url().split('#')[0] !== pathToFileURL(file).href) complaints.push(`it asks for ${request.url().slice(0, 100)}`);
         });
         await page.goto(pathToFileURL(file).href + hash);
-        await page.waitForFunction(() => 'partita' in window || window.course?.position);
+        await page.waitForFunction(() => 'partita' in window || window.course?.position || document.querySelector('.static-head'));
         if (reveal) await page.evaluate(() => window.partita.reveal());
         // Drawings that were hidden get their width in the next frame.
         await drawn(page);

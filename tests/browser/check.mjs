@@ -5,10 +5,12 @@ import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { anomalies } from './anomalies.mjs';
 import { Browser, drawn, hasColour, oddPage, pageOf, pixels, withFolder } from './browser.mjs';
+import { drawings } from './drawings.mjs';
 import { learner } from './learner.mjs';
 import { looks } from './looks.mjs';
 import { narration } from './narration.mjs';
 import { frames, images } from './pictures.mjs';
+import { plots } from './plots.mjs';
 import { reworded } from './reworded.mjs';
 import { room } from './room.mjs';
 import { runTests } from './suite.mjs';
@@ -433,6 +435,8 @@ const tests = {
     ...views,
     ...room,
     ...anomalies,
+    ...drawings,
+    ...plots,
     ...looks,
     ...reworded,
 

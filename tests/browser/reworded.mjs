@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { outcome } from '../../src/playground/web/outcome.js';
 import { contrastsOf, summaryOf } from '../../src/report/page/web/contrast.js';
-import { storiesOf } from '../../src/report/page/web/contradiction.js';
 import { readDocument } from '../../src/report/page/web/model.js';
 import { journeysOf } from '../../src/report/page/web/picture/journeys.js';
 import { tilesOf } from '../../src/report/page/web/tiles.js';
@@ -25,7 +24,6 @@ function reword(json) {
     for (const run of document.runs) {
         for (const check of run.checks) {
             Object.assign(check, { observed: OTHER_WORDS, expected: OTHER_WORDS, explanation: OTHER_WORDS, cause: [OTHER_WORDS], mainCause: [OTHER_WORDS] });
-            for (const edge of check.edges) edge.words = OTHER_WORDS;
         }
         for (const figure of [...run.figures, ...run.asked]) figure.text = OTHER_WORDS;
         for (const moment of run.moments) moment.says = OTHER_WORDS;
@@ -46,7 +44,6 @@ function decisionsOf(json) {
     return {
         tiles: tilesOf(run).map(({ value, says, tone }) => ({ value, says, tone })),
         marks: [...wrongOf(run)],
-        drawings: refuted.flatMap((check) => storiesOf(run, check)).map(({ rows, arrows }) => ({ rows, arrows })),
         contrasts: contrastsOf([summaryOf(run), summaryOf(run)]),
         hops: journeysOf(run).flatMap(({ hops }) => hops).map(({ label, ...hop }) => ({ ...hop, isRetry: label?.startsWith('retry') })),
         lead,

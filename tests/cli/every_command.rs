@@ -147,7 +147,12 @@ const TABLE: &[Row] = &[
     prints("schema", &[("", 0)]),
     prints("diff", &[("small.bin small.bin", 0), ("small.bin lost/trace.bin", 1)]),
     prints("trace", &[("small.bin", 0)]),
-    prints("history", &[("lost/history.edn --model register", 1), ("empty.jsonl --input-format jsonl", 3)]),
+    Row {
+        command: "history",
+        verdicts: &[("lost/history.edn --model register", 1), ("empty.jsonl --input-format jsonl", 3)],
+        work: "lost/history.edn --model register",
+        outputs: &[Report("--report {}")],
+    },
     prints("completions", &[("bash", 0)]),
     Row { command: "man", verdicts: &[("", 0)], work: "", outputs: &[Derived("--out {}", "")] },
 ];

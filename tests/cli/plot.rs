@@ -24,7 +24,8 @@ fn a_sweep_is_drawn() {
         "latency.svg",
         "throughput.svg",
     ];
-    assert_eq!(folder.files("one/plots"), names);
+    let files: Vec<_> = names.iter().flat_map(|svg| [svg.to_string(), svg.replace(".svg", ".vl.json")]).collect();
+    assert_eq!(folder.files("one/plots"), files);
     assert_eq!(printed.lines().count(), names.len());
     folder.run("plot one --out again", 0);
     let check = |name: &str, curves: usize, bands: usize, dots: usize| {
@@ -42,12 +43,14 @@ fn a_sweep_is_drawn() {
     check("holding.svg", 1, 1, 3);
     check("availability.svg", 1, 1, 3);
     check("latency-mean.svg", 1, 1, 3);
-    assert_eq!(count(&folder.read("one/plots/latency.svg"), "dot"), 9);
+    let latency = folder.read("one/plots/latency.svg");
+    assert_eq!(count(&latency, "dot") + count(&latency, "hollow"), 9);
     check("latency-cdf.svg", 3, 0, 0);
     check("availability-over-time.svg", 3, 3, 0);
-    check("latency-over-time.svg", 6, 0, 0);
+    // Each of two quantiles has a panel with the three curves of the legend.
+    assert_eq!(count(&folder.read("one/plots/latency-over-time.svg"), "curve"), 9);
     let svg = folder.read("one/plots/holding.svg");
-    for label in [">/network/loss<", ">share of runs that hold<", ">0.1%<", ">small.json<"] {
+    for label in [">loss (%)<", ">runs that hold (%)<", ">0.1<"] {
         assert!(svg.contains(label), "no {label:?} in:\n{svg}");
     }
 }
@@ -64,9 +67,14 @@ fn two_values_make_a_heat_map() {
     // The axis has the three durations, and each loss has a curve.
     assert_eq!(count(&folder.read("two/plots/holding.svg"), "curve"), 2 * 2);
     let svg = folder.read("two/plots/holding-heat.svg");
-    assert_eq!((count(&svg, "cell"), svg.matches(">100.0%<").count()), (6, 6));
-    assert_eq!((count(&svg, "scale"), svg.matches(">50%<").count()), (20, 1));
-    assert!(svg.contains("a&amp;b.json"), "names are text, not markup:\n{svg}");
+    assert_eq!((count(&svg, "cell"), svg.matches(">100.0<").count()), (6, 6));
+    assert_eq!((count(&svg, "scale"), svg.matches(">100<").count()), (20, 1));
+
+    // A specification is there to be restyled, and is then the user's.
+    folder.run("plot two", 0);
+    folder.write("two/plots/holding.vl.json", folder.read("two/plots/holding.vl.json").replace("300", "600"));
+    folder.check("plot two", 2, "", "holding.vl.json");
+
     folder.write("empty/x", "");
     folder.check("plot empty", 2, "", "holds no sweep");
 }

@@ -52,7 +52,7 @@ fn parameters_are_columns_of_numbers_and_axes_of_plots() {
         );
     }
     let plot = folder.read("o/plots/throughput.svg");
-    assert!([">small<", ">large<", ">rate<", ">200/s<"].iter().all(|text| plot.contains(text)), "{plot}");
+    assert!([">small<", ">large<", ">rate (1/s)<", ">200<"].iter().all(|text| plot.contains(text)), "{plot}");
     folder.check("plot o --figure api.busy", 0, "figure-api.busy-cdf.svg", "");
     folder.check("plot o --figure api.bussy", 2, "", "did you mean api.busy?");
     folder.check("run q.json --set rtae=1/s", 2, "", "no parameter is named \"rtae\"");

@@ -55,7 +55,7 @@ fn a_replica_that_closes_before_its_callers_know_refuses_them() {
 fn the_only_replica_leaves_none_and_a_slow_rollout_is_noted() {
     let mut file = rollout(&json!({}));
     file["faults"][0]["rolling_restart"]["where"] = json!(["api-0", "api-1"]);
-    assert!(run_file(&file, 1).notes.iter().any(|note| note.contains("restarted only 1 of 2 replicas")));
+    assert!(run_file(&file, 1).notes.iter().any(|note| note.contains("had not finished when the load ended")));
 
     let mut file = rollout(&json!({}));
     file["services"]["api"]["handler"]["replicas"] = json!(1);
@@ -110,5 +110,18 @@ fn a_probe_waits_for_a_worker_or_the_report_says_that_it_did_not() {
         let run = run_file(&file, 1);
         assert_eq!(figure(&run, "restarts", &of_service("api")) != Some(Quantity::Count(0)), is_killed);
         assert_eq!(run.notes.iter().any(|note| note.contains("through_entry")), is_noted);
+    }
+}
+
+#[test]
+fn an_upgrade_waits_for_a_probe_even_if_the_replica_stays_listed() {
+    for (steps, upgraded) in [(json!(["fail"]), 1), (json!([]), 2)] {
+        let mut file = rollout(&Json::Null);
+        file["services"]["api"]["handler"]["health"] =
+            json!({ "readiness": { "period": "1s", "after_restart": "unchanged" } });
+        let mut to = file["services"]["api"].clone();
+        to["handler"]["health"]["readiness"]["steps"] = steps;
+        file["faults"] = json!([{ "rolling_upgrade": { "where": { "all": { "of": "api" } }, "to": to, "wait_for_ready": true, "at": "2s" } }]);
+        assert_eq!(run_file(&file, 1).faults[0].found.len(), upgraded);
     }
 }

@@ -85,6 +85,7 @@ fn rabbitmq_shares_the_work_whatever_the_prefetch_is() {
 fn a_bad_parameter_is_refused_for_its_own_reason() {
     let cases = [
         ("haproxy", "inter", "\"1ns\"", "choose at least 1ms"),
+        ("nginx", "fail_timeout", "\"10s\"", "give it as a plain number"),
         ("redis-sentinel", "witnesses", "0", "error: only witnesses vote"),
     ];
     for (template, parameter, value, reason) in cases {

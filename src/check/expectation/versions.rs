@@ -7,7 +7,7 @@ use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, count_verdict, sha
 use crate::conflicts::conflicting_reads;
 use crate::durability::resurrected_typed;
 use crate::final_state::LiveReplicas;
-use crate::finding::{Measure, Omission, Text, Violations, text};
+use crate::finding::{Measure, Omission, OutdatedRead, Text, Violations, text};
 use crate::metrics::{Reached, reaches, share_of};
 use crate::precedence::objects;
 use crate::sentence::clause;
@@ -46,7 +46,10 @@ impl Evidence<'_> {
         let verdict = count_verdict(stale.len(), at_most);
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
         let omitted = self.omitted_reads(phase, &reads, |more| (stale.len() + more.len()) as u64 > at_most);
-        let finding = Finding::new(verdict, observed, story).counting(stale.len()).with_operations(operations);
+
+        let mut finding = Finding::new(verdict, observed, story).counting(stale.len()).with_operations(operations);
+        finding.witness.stale_reads =
+            stale.iter().take(NAMED / 2).map(|it| OutdatedRead { read: it.read, newer: it.overwritten_by }).collect();
         self.unless_vacuous(finding).of_population((reads.len(), READ), phase, omitted)
     }
 

@@ -125,6 +125,7 @@ static ROWS: &[FigureSpec] = &[
     row("locks_lost", Count, Service, End).by(Declaration).showing(Symptom::Unanswered),
     // Caches.
     row("cache_hits", Count, Service, EndIfZero)
+        .costing(Concern::Resources)
         .by(Cache)
         .ending_with_load()
         .worse_if_lower()
@@ -143,7 +144,7 @@ static ROWS: &[FigureSpec] = &[
     row("never_notified", Count, Service, Middle).costing(Concern::Work).showing(Symptom::Notices),
     // Consumer groups.
     row(GROUP_LAG, Count, Service, Middle).costing(Concern::Clients).showing(Symptom::Lag),
-    row("rebalances", Count, Service, Middle),
+    row("rebalances", Count, Service, Middle).showing(Symptom::Lag),
     row("expired_messages", Count, Service, EndIfZero).costing(Concern::Work).showing(Symptom::Lag),
     row("failed_messages", Count, Service, Middle).by(Declaration).showing(Symptom::FailedWork),
     row("skipped_messages", Count, Service, Middle)

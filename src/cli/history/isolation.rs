@@ -5,6 +5,7 @@ use std::fmt::Write;
 use serde_json::{Value as Json, json};
 
 use crate::check::Budget;
+use crate::check::finding::{Link, Witness};
 use crate::check::transactions::{
     self, Anomaly, AnomalyKind, Answer, Criterion, IsolationReport, TransactionError, TransactionHistory,
 };
@@ -66,6 +67,22 @@ impl Judgement {
             }
         }
         text
+    }
+
+    /// Returns the anomalies that rule out the criterion, each with its story unless its edges tell that.
+    pub(super) fn witnesses(&self) -> Vec<(Witness, String)> {
+        let mut witnesses = Vec::new();
+        for anomaly @ Anomaly { transactions, story, edges, .. } in self.isolation.reasons_against(self.criterion) {
+            let links = edges.iter().map(Link::from).collect();
+            let witness = Witness {
+                anomaly: Some(anomaly.to_string()),
+                operations: transactions.clone(),
+                links,
+                ..Witness::default()
+            };
+            witnesses.push((witness, if story.len() == edges.len() { String::new() } else { story.join(" ") }));
+        }
+        witnesses
     }
 
     pub(super) fn add_to(&self, document: &mut Json) {

@@ -74,7 +74,7 @@ pub(super) fn document(path: &Path, judged: &Judged) -> Json {
 }
 
 /// Returns the importer's notes and the hints that accompany the verdict.
-fn hints(judged: &Judged) -> impl Iterator<Item = &str> {
+pub(super) fn hints(judged: &Judged) -> impl Iterator<Item = &str> {
     judged.imported.notes.iter().map(String::as_str).chain(judged.hints.iter().copied())
 }
 

@@ -249,6 +249,7 @@ impl<'a> Walk<'a> {
         let action = Action::Set { from: from.cloned(), to: Some(step.value.clone()) };
         let change = self.add(place, action, step.value, tier);
         change.is_capacity = is_capacity;
+        change.lowers_limit = resource == Some("limit") && !step.is_up;
         change.raises_threshold = step.is_up && schema[TUNING]["patience"] == true;
         change.depends_on_timing = schema[TUNING]["timing"] == true;
     }
@@ -350,6 +351,7 @@ impl<'a> Walk<'a> {
             is_capacity: false,
             replaces: None,
             raises_threshold: false,
+            lowers_limit: false,
             depends_on_timing: false,
             relevance: Relevance::Unnamed,
             edit: self.versions.edit(&place.pointer, value),

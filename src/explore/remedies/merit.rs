@@ -63,11 +63,7 @@ impl Passed {
         harms.extend(self.price.checks.first().map(|_| Harm::DamagesData));
         harms.extend(self.price.guarantees.iter().filter_map(|(_, guarantee)| match guarantee {
             Guarantee::EarlyAcknowledgement => Some(Harm::WithdrawsAcknowledgement),
-            // A lease keeps every promise as long as the clocks keep their bound, so that is only a price.
-            Guarantee::AnyClock => None,
-            // A cache is allowed to be behind. More stale reads are a harm by their own figure.
-            Guarantee::MaxAge(_) => None,
-            _ => Some(Harm::GivesUpPromise),
+            _ => (!guarantee.is_matter_of_degree()).then_some(Harm::GivesUpPromise),
         }));
 
         if self.candidate.changes.iter().any(Change::raises_patience) {
@@ -85,8 +81,10 @@ impl Passed {
             (Concern::Data, ..) => Some(Harm::DamagesData),
             (Concern::Work, ..) => Some(Harm::LeavesWorkUndone),
             (Concern::Answers, ..) => Some(Harm::DegradesAnswers),
-            // Availability is the usual price of safety, and a harm only if the goal is a better availability or latency.
-            (Concern::Clients, Quantity::Share(before), Quantity::Share(after)) if is_of_figure(self.verdict) => {
+            // Availability is the usual price of safety, unless the change merely admits less work.
+            (Concern::Clients, Quantity::Share(before), Quantity::Share(after))
+                if is_of_figure(self.verdict) || self.candidate.changes.iter().any(|it| it.lowers_limit) =>
+            {
                 (before >= after + SACRIFICE).then_some(Harm::SacrificesClient)
             }
             _ => None,
@@ -122,7 +120,10 @@ impl Passed {
     pub(super) fn covers(&self, other: &Self) -> bool {
         let mut changes = self.candidate.changes.iter();
         let is_repaired = other.candidate.is_repair && !self.candidate.is_repair && self.merit() == Merit::TradeOff;
+        let is_less_available =
+            other.candidate.changes.len() > 1 && self.price.has("availability") && !other.price.has("availability");
         !is_repaired
+            && !is_less_available
             && self.merit() <= other.merit()
             && changes.all(|own| other.candidate.changes.iter().any(|it| own.is_like(it)))
     }

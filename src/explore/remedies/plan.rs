@@ -300,11 +300,11 @@ impl Plan {
         repairs
     }
 
-    /// Returns the guarantees that some changes give up, except the independence of clocks; `None` if the changes are invalid.
+    /// Returns the guarantees that some changes give up, except matters of degree; `None` if the changes are invalid.
     fn losses(&self, original: &Original, changes: &[Change]) -> Option<Vec<(String, Guarantee)>> {
         let (_, scenario) = original.edited(&edits(changes))?;
         let mut lost = lost_guarantees(&self.guarantees, &scenario.guarantees());
-        lost.retain(|(_, guarantee)| *guarantee != Guarantee::AnyClock);
+        lost.retain(|(_, guarantee)| !guarantee.is_matter_of_degree());
         Some(lost)
     }
 }

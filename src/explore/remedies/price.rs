@@ -153,11 +153,7 @@ pub(super) fn lost_guarantees(
         }
     }
 
-    // A lower limit on the age is a stronger guarantee.
-    lost.retain(|limit @ (owner, guarantee)| {
-        !matches!(guarantee, Guarantee::MaxAge(_))
-            || after.range((owner.clone(), Guarantee::MaxAge(Span::ZERO))..limit.clone()).next().is_none()
-    });
+    lost.retain(|(owner, old)| !after.iter().any(|(other, new)| other == owner && new.improves_on(*old)));
     lost.into_iter().collect()
 }
 

@@ -70,16 +70,25 @@ impl Shortlist {
         self.remedies().any(|remedy| remedy.merit() == merit)
     }
 
-    /// Whether a remedy changes a setting whose value is the cause, or adds a usual defence that needs no capacity.
+    /// Whether a remedy that costs no availability changes a setting whose value is the cause, or adds a usual defence that needs no capacity.
     pub(super) fn answers_cause(&self) -> bool {
-        self.remedies().any(|it| {
-            matches!((it.relevance(), it.merit()), (Relevance::Cause, _) | (Relevance::Defence, Merit::Design))
-        })
+        self.remedies()
+            .filter(|it| {
+                !it.price.has("availability")
+                    && (it.relevance() == Relevance::Cause || !it.validation.fails_longer_faults())
+            })
+            .any(|it| {
+                matches!((it.relevance(), it.merit()), (Relevance::Cause, _) | (Relevance::Defence, Merit::Design))
+            })
     }
 
     /// Whether a row has this change or another value of its setting, or the change would only add capacity in another way.
     pub(super) fn settles(&self, change: &Change) -> bool {
-        let mut rows = self.confirmed.iter().filter(|it| it.is_reliable()).map(|it| &it.candidate.changes[..]);
+        let mut rows = self
+            .confirmed
+            .iter()
+            .filter(|it| it.is_reliable() && !it.price.has("availability"))
+            .map(|it| &it.candidate.changes[..]);
         change.is_capacity && self.has(Merit::Capacity)
             || rows.any(|changes| matches!(changes, [only] if only.is_like(change)))
     }

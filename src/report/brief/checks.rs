@@ -1,5 +1,6 @@
 //! The checks in the short report: those that do not hold, with their causes, and those that left something out.
 
+use super::super::value_names::with_value_names;
 use crate::check::{Check, Class, Phase, Verdict};
 use crate::kernel::{Arrange, Time};
 use crate::load::{Operation, Outcome};
@@ -180,7 +181,8 @@ fn operations(run: &Run, places: &[usize], width: usize) -> String {
             Outcome::Info(reason) => format!("unknown: {}", fallback::shortened(reason)),
         };
         let (from, to) = (millis(operation.invoked), millis(operation.completed));
-        let (id, request) = (history.id(operation), &operation.request);
+        let id = history.id(operation);
+        let [request, outcome] = [operation.request.to_string(), outcome].map(|data| with_value_names(&data));
         let line = format!("    {from:>digits$} .. {to:>digits$} ms  {id:<13} {request} -> {outcome}");
         if columns(&line) <= width {
             return line + "\n";

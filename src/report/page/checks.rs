@@ -2,12 +2,13 @@
 
 use serde_json::{Value, json};
 
-use crate::check::finding::{Finding, Link, Measure, Number, Piece, Text};
-use crate::check::{Check, Verdict};
+use crate::check::finding::{Finding, Measure, Number, Piece, Text, Witness};
+use crate::check::{Check, Class, Verdict};
 use crate::scenario::{ExplainedFinding, Run};
 
 use super::super::fallback;
 use super::super::findings::Printer;
+use super::drawings::DrawnHistory;
 use super::figures::{amount, measured_amount, percent};
 
 /// The largest number of a check's operations that the page shows.
@@ -30,22 +31,25 @@ fn witness(check: &Check) -> impl Iterator<Item = usize> {
 pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
     let explained = run.details().finding(check);
     let finding = &explained.finding;
-    let (printer, full) = (Printer::short(finding), Printer::full(finding));
+    let printer = Printer::short(finding);
     let place = |operation: usize| shown.binary_search(&operation).ok();
-    let edge = |link: &Link| {
-        json!({
-            "from": place(link.from),
-            "to": link.to.and_then(place),
-            "kind": link.kind,
-            "key": link.key.map(|key| key.to_string()),
-            "words": full.print(&link.words),
-            "finalState": full.print(&link.final_state),
-        })
+
+    let is_anomaly = check.verdict == Verdict::Refuted(Class::Safety);
+    let drawn =
+        if is_anomaly { Witness { links: explained.links(), ..finding.witness.clone() } } else { Witness::default() };
+    let history = DrawnHistory {
+        history: run.history(),
+        print: &|text| printer.print(text),
+        end: run.simulated,
+        is_timed: true,
+        selectable: shown,
     };
+    let outdated = drawn.outdated_read(run.history()).and_then(|it| place(it.read).zip(place(it.newer)));
+
     let (count, noun) = count_and_noun(finding).unzip();
     let cause = cause(&explained);
     let sentences = |printer: Printer<'_>| -> Vec<String> {
-        printer.with_letters().sentences(&cause).iter().map(|sentence| sentence.trim_end().to_owned()).collect()
+        printer.sentences(&cause).iter().map(|sentence| sentence.trim_end().to_owned()).collect()
     };
     json!({
         "name": check.name,
@@ -68,8 +72,20 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "notJudged": printer.omissions(false),
         "decisiveNotJudged": printer.omissions(true),
         "operations": witness(check).filter_map(place).collect::<Vec<_>>(),
-        "edges": explained.links().iter().map(edge).collect::<Vec<_>>(),
+        "drawings": history.drawings(&drawn, finding.check == "linearizable"),
+        "faults": named_faults(&cause),
+        "lostWrite": drawn.links.first().filter(|link| link.kind == "lost").and_then(|link| place(link.from)),
+        "outdatedRead": outdated.map(|(read, newer)| json!({ "read": read, "newer": newer })),
     })
+}
+
+fn named_faults(text: &Text) -> Vec<&str> {
+    let named = text.pieces().iter().flat_map(|piece| match piece {
+        Piece::Fault { id, .. } => vec![id.as_str()],
+        Piece::Aside(aside) => named_faults(aside),
+        _ => Vec::new(),
+    });
+    named.collect()
 }
 
 /// Prints the account of the requests, if there is one, and the explanation in the next line.

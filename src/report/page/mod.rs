@@ -9,29 +9,43 @@
 
 mod checks;
 mod differences;
+mod drawings;
 mod events;
 mod figures;
 mod levels;
 mod model;
 mod moments;
+mod operation_words;
+#[cfg(feature = "cli")]
+mod recorded;
 mod replicas;
 mod sampled;
 mod texts;
 mod turns;
 mod values;
-mod witness;
 mod wrong;
 
 #[cfg(feature = "playground")]
 pub(crate) use model::document as page_document;
+#[cfg(feature = "cli")]
+pub(crate) use recorded::RecordedPage;
+
+use serde_json::Value;
 
 use super::side_by_side::Side;
 
-/// The modules, each after those that it imports.
-const MODULES: &[&str] = &[
-    include_str!("web/model.js"),
+/// The modules of every page, each after those that it imports.
+const SHARED_MODULES: &[&str] = &[
     include_str!("web/bus.js"),
     include_str!("web/theme.js"),
+    include_str!("web/plot.js"),
+    include_str!("web/timeline.js"),
+    include_str!("web/figure.js"),
+];
+
+/// The further modules of the page of a run.
+const MODULES: &[&str] = &[
+    include_str!("web/model.js"),
     include_str!("web/amounts.js"),
     include_str!("web/exchanges.js"),
     include_str!("web/holdings.js"),
@@ -41,9 +55,6 @@ const MODULES: &[&str] = &[
     include_str!("web/verdict.js"),
     include_str!("web/tiles.js"),
     include_str!("web/head.js"),
-    include_str!("web/contradiction.js"),
-    include_str!("web/plot.js"),
-    include_str!("web/timeline.js"),
     include_str!("web/anomaly.js"),
     include_str!("web/ink.js"),
     include_str!("web/scene.js"),
@@ -96,7 +107,7 @@ const MODULES: &[&str] = &[
     include_str!("web/main.js"),
 ];
 
-pub(super) const STYLE: &str = concat!(
+const STYLE: &str = concat!(
     include_str!("web/head.css"),
     include_str!("web/page.css"),
     include_str!("web/views.css"),
@@ -110,12 +121,25 @@ const FRAME: &str = include_str!("web/page.html");
 #[must_use]
 pub fn page(sides: &[Side<'_>]) -> String {
     let titles: Vec<_> = sides.iter().map(|side| side.scenario.title.as_str()).collect();
+    let body = "<noscript>This page draws a run with JavaScript. Nothing is fetched from a network.</noscript>";
+    framed(&titles.join(" / "), body, &model::document(sides), MODULES)
+}
+
+/// Returns a page of finished HTML in the look of a run's page. Its script draws the `anomalies`, which may be null.
+#[cfg(feature = "cli")]
+pub(super) fn static_page(title: &str, content: &str, anomalies: &Value) -> String {
+    framed(title, &format!("<main>\n{content}</main>"), anomalies, &[include_str!("web/static.js")])
+}
+
+fn framed(title: &str, body: &str, document: &Value, modules: &[&str]) -> String {
     let parts = [
-        ("{{title}}", in_html(&titles.join(" / "))),
+        ("{{title}}", in_html(title)),
         ("{{style}}", STYLE.to_owned()),
-        ("{{document}}", in_script(&model::document(sides).to_string())),
-        ("{{script}}", script()),
+        ("{{body}}", body.to_owned()),
+        ("{{document}}", in_script(&document.to_string())),
+        ("{{script}}", script(modules)),
     ];
+
     // One pass over the frame, so that no text within a part is taken for a placeholder.
     let (mut page, mut rest) = (String::new(), FRAME);
     for (place, part) in parts {
@@ -127,8 +151,8 @@ pub fn page(sides: &[Side<'_>]) -> String {
     page + rest
 }
 
-/// Joins all modules into one script, without the comments that have lines of their own.
-fn script() -> String {
+/// Joins the shared modules and some others into one script, without the comments that have lines of their own.
+fn script(modules: &[&str]) -> String {
     let mut is_in_comment = false;
     let is_code = |line: &&str| {
         let text = line.trim();
@@ -137,7 +161,7 @@ fn script() -> String {
         is_in_comment = is_block && !text.ends_with("*/");
         !is_block && !text.starts_with("//") && !line.starts_with("import ")
     };
-    let lines = MODULES.iter().flat_map(|module| module.lines()).filter(is_code);
+    let lines = SHARED_MODULES.iter().chain(modules).flat_map(|module| module.lines()).filter(is_code);
     lines.flat_map(|line| [line.strip_prefix("export ").unwrap_or(line), "\n"]).collect()
 }
 

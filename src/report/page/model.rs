@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value, json};
 
 use crate::check::{Slice, greatest, histogram, series, traffic};
-use crate::host::Tag;
+use crate::host::{Key, Tag};
 use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Home, Run, Scenario};
@@ -24,10 +24,11 @@ use super::events::{calls_of, events};
 use super::figures::{asked_figures, figures};
 use super::levels::ReplicaLevels;
 use super::moments::moments;
+use super::operation_words::written;
 use super::sampled::sampled;
 use super::texts::TextPool;
-use super::values::values;
-use super::{witness, wrong};
+use super::values::{shown_object, values};
+use super::wrong;
 
 /// The version of the document's format.
 const VERSION: u32 = 2;
@@ -40,7 +41,8 @@ const SLICES: u64 = 120;
 
 /// The document of a page: `{ "version", "tags": [name by number - 1], "differences": [...], "runs": [...] }`.
 pub(crate) fn document(sides: &[Side<'_>]) -> Value {
-    let runs = sides.iter().map(run).collect();
+    let object = shown_object(sides);
+    let runs = sides.iter().map(|side| run(side, object)).collect();
     let differences = match sides {
         [first, second] => differences(&first.scenario.resolved, &second.scenario.resolved),
         _ => Vec::new(),
@@ -48,7 +50,7 @@ pub(crate) fn document(sides: &[Side<'_>]) -> Value {
     with(json!({ "version": VERSION, "tags": Tag::ALL.map(Tag::name), "differences": differences }), [("runs", runs)])
 }
 
-fn run(side: &Side<'_>) -> Value {
+fn run(side: &Side<'_>, object: Option<Key>) -> Value {
     let Side { name, scenario, run } = *side;
 
     // The seed may have drawn another length and other clients.
@@ -66,7 +68,7 @@ fn run(side: &Side<'_>) -> Value {
     let operations = operations(run, &shown, [&stale, &lost], &mut texts);
     let sampled = sampled(run, scenario.warm_up.as_nanos(), &shown, &moments);
     let requests = requests(name, run, &shown, &sampled, &mut texts);
-    let values = values(scenario, run, &mut texts);
+    let values = values(scenario, run, object, &mut texts);
     let census = &run.census;
     let small = json!({
         "name": name,
@@ -159,8 +161,7 @@ fn operations(run: &Run, shown: &[usize], [stale, lost]: [&BTreeSet<usize>; 2], 
         ("kind", all().map(|o| texts.id(o.request.kind())).collect()),
         ("request", all().map(|o| texts.id(&o.request.to_string())).collect()),
         ("answer", all().map(|o| texts.id(&answer(o))).collect()),
-        ("wrote", all().map(|o| witness::written(&o.request).map(|value| texts.id(&value.to_string()))).collect()),
-        ("details", witness::details(run, shown)),
+        ("wrote", all().map(|o| written(&o.request).map(|value| texts.id(&value.to_string()))).collect()),
         ("key", column(&|o| o.request.key().map_or(Value::Null, |key| integer(key.0)))),
         ("outcome", column(&|o| json!(outcome(o)))),
         ("invoked", all().map(|o| since_last(o.invoked)).collect()),

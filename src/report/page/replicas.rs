@@ -9,6 +9,7 @@ use crate::kernel::{Arrange, Time};
 use crate::scenario::{Run, Scenario};
 
 use super::super::fallback::shortened;
+use super::super::value_names::with_value_names;
 use super::levels::ReplicaLevels;
 
 /// The largest number of replicas that are shown: a longer table would hide the diagram.
@@ -102,7 +103,7 @@ fn shown(scenario: &Scenario) -> Vec<u32> {
 fn row(state: &ReplicaState, key: Option<Key>) -> Value {
     let ReplicaState { node, is_up, role, view } = state;
     let mut cells = serde_json::Map::new();
-    let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), says.into());
+    let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), with_value_names(&says).into());
     if !is_up {
         tell("role", "down".to_owned());
         return json!([node.0, cells]);

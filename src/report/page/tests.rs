@@ -86,7 +86,7 @@ fn nothing_that_an_author_writes_is_markup() {
 
 #[test]
 fn modules_share_no_name() {
-    let script = script();
+    let script = script(MODULES);
     let mut names = BTreeSet::new();
     for line in script.lines() {
         let line = line.strip_prefix("async ").unwrap_or(line);

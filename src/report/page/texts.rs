@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
+use super::super::value_names::with_value_names;
 use crate::kernel::Arrange;
 
 /// A text longer than this many characters is cut, and says so.
@@ -51,7 +52,7 @@ impl TextPool {
 }
 
 fn shortened(text: &str) -> String {
-    let text = without_long_lists(text);
+    let text = with_value_names(&without_long_lists(text));
     match text.char_indices().nth(LONGEST) {
         None => text,
         Some((end, _)) => format!("{} ... ({} characters)", &text[..end], text.chars().count()),

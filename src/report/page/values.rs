@@ -13,9 +13,10 @@ use crate::kernel::{Record, Time};
 use crate::scenario::{Run, Scenario};
 
 use super::super::json::integer;
+use super::super::side_by_side::Side;
 use super::checks::evidence;
+use super::operation_words::written;
 use super::texts::TextPool;
-use super::witness::written;
 
 /// The number of bytes of values that the inspections of a run may copy.
 const BUDGET: u64 = 40_000_000;
@@ -45,9 +46,14 @@ struct Track {
 /// - `until`: the instant from which the values are unknown, or null;
 /// - `replicas`: `[replica, changes]` for each that could hold the object. A change is `[instant, value, unsynced]`, and its value is
 ///   in the table of texts, or null while the replica is down or recovering.
-pub(super) fn values(scenario: &Scenario, run: &Run, texts: &mut TextPool) -> Json {
+pub(super) fn values(scenario: &Scenario, run: &Run, shared: Option<Key>, texts: &mut TextPool) -> Json {
     let groups = groups(scenario);
-    let Some(key) = subject(run).filter(|_| !groups.is_empty()) else { return Json::Null };
+    let shared = shared.filter(|&key| run.history().operations.iter().any(|it| it.request.key() == Some(key)));
+    let Some(key) =
+        shared.or_else(|| violated_object(run)).or_else(|| busiest_object(run)).filter(|_| !groups.is_empty())
+    else {
+        return Json::Null;
+    };
     let mut tracks: BTreeMap<NodeId, Track> =
         groups.iter().flat_map(|(_, nodes)| nodes).map(|&node| (node, Track::default())).collect();
     // A panic may have ended the run, and would end the replay too.
@@ -82,18 +88,26 @@ pub(super) fn values(scenario: &Scenario, run: &Run, texts: &mut TextPool) -> Js
     json!({ "name": key.to_string(), "until": until, "replicas": replicas })
 }
 
-/// Returns the object of the first safety violation, or else the one that is written most often.
-fn subject(run: &Run) -> Option<Key> {
-    let operations = &run.history().operations;
+/// Returns the object that all sides of a page show if they use it.
+pub(super) fn shown_object(sides: &[Side<'_>]) -> Option<Key> {
+    let mut runs = sides.iter().map(|side| side.run);
+    runs.clone().find_map(violated_object).or_else(|| runs.find_map(busiest_object))
+}
+
+/// Returns the object of the first safety violation.
+fn violated_object(run: &Run) -> Option<Key> {
     let violated = run.checks.iter().filter(|check| check.verdict == Verdict::Refuted(Class::Safety));
-    violated.flat_map(evidence).find_map(|index| operations.get(index)?.request.key()).or_else(|| {
-        let mut writes: BTreeMap<Key, usize> = BTreeMap::new();
-        let requests = operations.iter().map(|operation| &operation.request);
-        for key in requests.filter_map(|request| written(request).and(request.key())) {
-            *writes.entry(key).or_default() += 1;
-        }
-        writes.into_iter().rev().max_by_key(|&(_, count)| count).map(|(key, _)| key)
-    })
+    violated.flat_map(evidence).find_map(|index| run.history().operations.get(index)?.request.key())
+}
+
+/// Returns the object that is written most often.
+fn busiest_object(run: &Run) -> Option<Key> {
+    let mut writes: BTreeMap<Key, usize> = BTreeMap::new();
+    let requests = run.history().operations.iter().map(|operation| &operation.request);
+    for key in requests.filter_map(|request| written(request).and(request.key())) {
+        *writes.entry(key).or_default() += 1;
+    }
+    writes.into_iter().rev().max_by_key(|&(_, count)| count).map(|(key, _)| key)
 }
 
 /// Returns the replicas that store data, by service or shard, and whether each group is a shard.

@@ -1,21 +1,24 @@
 //! Heat maps: a coloured cell for each combination of two values.
 
-use super::svg::{Anchor, Drawing};
+use super::axis::Axis;
+use super::svg::{Anchor, Drawing, LINE, MARGIN, WIDTH, text_width, wrapped};
 
-/// Cells in rows and columns.
 pub(super) struct HeatMap {
     pub(super) title: String,
-    /// The label of the horizontal axis, and the value of each column.
-    pub(super) x: (String, Vec<String>),
-    /// The label of the vertical axis, and the value of each row.
-    pub(super) y: (String, Vec<String>),
+    /// What the colours stand for.
+    pub(super) quantity: String,
+    /// The categories of the columns, and of the rows.
+    pub(super) x: Axis,
+    pub(super) y: Axis,
     /// The share in each cell, row by row; `None` where there is none.
     pub(super) cells: Vec<Vec<Option<f64>>>,
 }
 
-const CELL: (f64, f64) = (72.0, 40.0);
-const LEFT: f64 = 110.0;
-const TOP: f64 = 40.0;
+/// The smallest height of a row, and of all rows.
+const ROW: f64 = 20.0;
+const HEIGHT: f64 = 150.0;
+/// The room for the label of a row.
+const ROW_LABEL: f64 = 110.0;
 /// In how many steps the scale of colours is drawn.
 const SCALE_STEPS: u32 = 20;
 
@@ -25,39 +28,60 @@ const SCALE: [(f64, f64, f64); 5] =
 
 impl HeatMap {
     pub(super) fn draw(&self) -> String {
-        let (columns, rows) = (self.x.1.len() as f64, self.y.1.len() as f64);
-        let (right, floor) = (LEFT + columns * CELL.0, TOP + rows * CELL.1);
-        let scale = right + 24.0;
-        let mut drawing = Drawing::new((scale + 70.0).max(420.0), floor + 56.0);
-        drawing.text((20.0, 22.0), Anchor::Start, "title", &self.title);
-        for (row, cells) in self.cells.iter().enumerate() {
+        let mut drawing = Drawing::titled(&self.title);
+        self.legend(&mut drawing);
+
+        let height = HEIGHT.max(self.cells.len() as f64 * ROW);
+        let floor = drawing.bottom + height;
+        let y_title = wrapped(&self.y.title, height);
+        let (row_labels, row_key) = self.y.category_labels(ROW_LABEL);
+        let widest = row_labels.iter().map(|label| text_width(label)).fold(0.0, f64::max);
+        let left = MARGIN + y_title.len() as f64 * LINE + widest + 10.0;
+        let width = WIDTH - 2.0 * MARGIN - left;
+        let cell = (width / self.x.categories.len() as f64, height / self.cells.len() as f64);
+
+        for (row, (shares, label)) in self.cells.iter().zip(&row_labels).enumerate() {
             // The first row is the lowest, as on any other vertical axis.
-            let y = floor - (row + 1) as f64 * CELL.1;
-            drawing.text((LEFT - 8.0, y + CELL.1 / 2.0 + 4.0), Anchor::End, "label", &self.y.1[row]);
-            for (column, cell) in cells.iter().enumerate() {
-                let x = LEFT + column as f64 * CELL.0;
-                let (colour, class) = cell.map_or(("#eee".to_owned(), "label"), colour);
-                drawing.rectangle((x, y), CELL, "cell", &colour);
-                let says = cell.map_or("-".to_owned(), |share| format!("{:.1}%", share * 1e2));
-                drawing.text((x + CELL.0 / 2.0, y + CELL.1 / 2.0 + 4.0), Anchor::Middle, class, &says);
+            let top = floor - (row + 1) as f64 * cell.1;
+            let baseline = top + cell.1 / 2.0 + 4.0;
+            drawing.text((left - 6.0, baseline), Anchor::End, "label", label);
+
+            for (column, share) in shares.iter().enumerate() {
+                let x = left + column as f64 * cell.0;
+                let (colour, class) = share.map_or(("#eee".to_owned(), "label"), colour);
+                drawing.rectangle((x, top), cell, "cell", &colour);
+                if cell.0 > text_width("100.0") {
+                    // Rounded down, so that only all of the runs read as 100.
+                    let says = share
+                        .map_or("-".to_owned(), |share| format!("{:.1}", libm::floor(share * 1e3 + 1e-9) / 10.0));
+                    drawing.text((x + cell.0 / 2.0, baseline), Anchor::Middle, class, &says);
+                }
             }
         }
-        for (column, value) in self.x.1.iter().enumerate() {
-            let x = LEFT + (column as f64 + 0.5) * CELL.0;
-            drawing.text((x, floor + 19.0), Anchor::Middle, "label", value);
+
+        let (ticks, column_key) = self.x.horizontal_ticks(width);
+        for (place, label) in ticks {
+            drawing.text((left + place * width, floor + 16.0), Anchor::Middle, "label", &label);
         }
-        drawing.text(((LEFT + right) / 2.0, floor + 42.0), Anchor::Middle, "label", &self.x.0);
-        drawing.upright((16.0, (TOP + floor) / 2.0), &self.y.0);
-        // Draw the colour scale, from 0% at the bottom to 100% at the top.
-        let step = (floor - TOP) / f64::from(SCALE_STEPS);
-        for number in 0..SCALE_STEPS {
-            let share = (f64::from(number) + 0.5) / f64::from(SCALE_STEPS);
-            drawing.rectangle((scale, floor - f64::from(number + 1) * step), (14.0, step), "scale", &colour(share).0);
+        drawing.upright(floor - height / 2.0, &y_title);
+        drawing.bottom = floor + 22.0;
+        drawing.axis_title(left, &self.x.title);
+        drawing.finish(column_key.iter().chain(&row_key))
+    }
+
+    fn legend(&self, drawing: &mut Drawing) {
+        let top = drawing.bottom;
+        let left = WIDTH / 2.0;
+        let step = 7.0;
+        for number in (0..SCALE_STEPS).map(f64::from) {
+            let share = (number + 0.5) / f64::from(SCALE_STEPS);
+            drawing.rectangle((left + number * step, top + 2.0), (step, 11.0), "scale", &colour(share).0);
         }
-        for (share, says) in [(0.0, "0%"), (0.5, "50%"), (1.0, "100%")] {
-            drawing.text((scale + 20.0, floor - share * (floor - TOP) + 4.0), Anchor::Start, "label", says);
-        }
-        drawing.finish()
+
+        drawing.text((MARGIN, top + 12.0), Anchor::Start, "label", &self.quantity);
+        drawing.text((left - 4.0, top + 12.0), Anchor::End, "label", "0");
+        drawing.text((left + f64::from(SCALE_STEPS) * step + 4.0, top + 12.0), Anchor::Start, "label", "100");
+        drawing.bottom += LINE + 8.0;
     }
 }
 

@@ -3,13 +3,37 @@
 use std::fmt::Write as _;
 
 use super::super::page::in_html;
+use super::super::visible;
 
-/// A drawing of a fixed size, in pixels.
-pub(super) struct Drawing {
-    body: String,
-    width: f64,
-    height: f64,
+/// The width of every plot. In a column of 8.5 cm its text has 7.6 points.
+pub(super) const WIDTH: f64 = 380.0;
+pub(super) const MARGIN: f64 = 6.0;
+/// The height of a line of text.
+pub(super) const LINE: f64 = 15.0;
+
+/// How much wider a bold text is.
+const BOLD: f64 = 1.14;
+
+/// The start of the style sheet. Commands recognise their earlier plots by it, so it stays the same in every release.
+pub(super) const STYLE_START: &str =
+    "<style>\ntext { font-family: Helvetica, Arial, sans-serif; font-size: 12px; fill: #222 }\n";
+
+/// The look of a curve. Its dashes and its marker tell it from the others in grey too.
+pub(super) struct Style {
+    pub(super) colour: &'static str,
+    dashes: &'static str,
+    /// A path that starts at the centre of the marker.
+    marker: &'static str,
 }
+
+/// People with any colour vision tell these colours apart (Okabe and Ito, Color Universal Design, 2008).
+pub(super) const STYLES: [Style; 5] = [
+    Style { colour: "#0072b2", dashes: "none", marker: "m-3 0a3 3 0 1 0 6 0a3 3 0 1 0-6 0" },
+    Style { colour: "#d55e00", dashes: "6 3", marker: "m-2.7-2.7h5.4v5.4h-5.4z" },
+    Style { colour: "#000000", dashes: "1.5 2.5", marker: "m0-3.8l3.5 6.2h-7z" },
+    Style { colour: "#009e73", dashes: "8 2.5 1.5 2.5", marker: "m0-3.8l3.8 3.8l-3.8 3.8l-3.8-3.8z" },
+    Style { colour: "#cc79a7", dashes: "13 4", marker: "m0 3.8l3.5-6.2h-7z" },
+];
 
 /// The alignment of a text relative to its position.
 #[derive(Clone, Copy)]
@@ -19,59 +43,92 @@ pub(super) enum Anchor {
     End,
 }
 
-/// Colours that people with any colour vision tell apart (Okabe and Ito, Color Universal Design, 2008).
-pub(super) const COLOURS: [&str; 8] =
-    ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000000", "#888888"];
+/// Estimates the width of a text. A viewer without Helvetica may take a wider font, so the estimate is generous.
+pub(super) fn text_width(text: &str) -> f64 {
+    visible(text).chars().map(character_width).sum()
+}
 
-/// Dash patterns that distinguish curves without colour. The first is a solid line.
-pub(super) const DASHES: [&str; 5] = ["", "7 3", "2 2.5", "9 3 2 3", "5 2 1.5 2 1.5 2"];
+const fn character_width(character: char) -> f64 {
+    match character {
+        ' ' | '.' | ',' | ':' | ';' | '/' | '\'' | 'i' | 'j' | 'l' | 'I' => 4.0,
+        'f' | 'r' | 't' | '(' | ')' | '-' | '[' | ']' | '"' => 5.2,
+        'm' | 'w' | 'M' | 'W' | '%' | '@' => 12.0,
+        'a'..='z' | '0'..='9' | '_' | 'µ' => 7.7,
+        '!'..='~' | 'À'..='ÿ' => 10.0,
+        _ => 14.0,
+    }
+}
 
-/// The start of the style sheet. Commands recognise their earlier plots by it, so it stays the same in every release.
-pub(super) const STYLE_START: &str =
-    "<style>\ntext { font-family: Helvetica, Arial, sans-serif; font-size: 12px; fill: #222 }\n";
+/// Breaks a text into lines of at most this width, within a word if that is too long by itself.
+pub(super) fn wrapped(text: &str, width: f64) -> Vec<String> {
+    let mut lines = Vec::new();
+    let mut line = String::new();
+    for word in visible(text).split_whitespace() {
+        if !line.is_empty() && text_width(&format!("{line} {word}")) > width {
+            lines.push(std::mem::take(&mut line));
+        }
+
+        line.extend((!line.is_empty()).then_some(' '));
+        for character in word.chars() {
+            if !line.is_empty() && text_width(&line) + character_width(character) > width {
+                lines.push(std::mem::take(&mut line));
+            }
+            line.push(character);
+        }
+    }
+
+    lines.extend((!line.is_empty()).then_some(line));
+    lines
+}
+
+/// A drawing that grows downwards, in pixels.
+pub(super) struct Drawing {
+    body: String,
+    /// The lower edge of everything that is drawn so far.
+    pub(super) bottom: f64,
+}
 
 impl Drawing {
-    pub(super) const fn new(width: f64, height: f64) -> Self {
-        Self { body: String::new(), width, height }
+    pub(super) fn titled(title: &str) -> Self {
+        let mut drawing = Self { body: String::new(), bottom: 0.0 };
+        let lines = wrapped(title, (WIDTH - 2.0 * MARGIN) / BOLD);
+        drawing.bottom = drawing.lines((MARGIN, MARGIN), Anchor::Start, "title", &lines) + 5.0;
+        drawing
     }
 
     pub(super) fn line(&mut self, (x1, y1): (f64, f64), (x2, y2): (f64, f64), class: &str) {
+        let _ = writeln!(self.body, r#"<line class="{class}" x1="{x1:.2}" y1="{y1:.2}" x2="{x2:.2}" y2="{y2:.2}"/>"#);
+    }
+
+    pub(super) fn curve(&mut self, points: &[(f64, f64)], Style { colour, dashes, .. }: &Style) {
+        let points = pairs(points);
         let _ = writeln!(
             self.body,
-            "<line class=\"{class}\" x1=\"{x1:.2}\" y1=\"{y1:.2}\" x2=\"{x2:.2}\" y2=\"{y2:.2}\"/>"
+            r#"<polyline class="curve" stroke="{colour}" stroke-dasharray="{dashes}" points="{points}"/>"#
         );
     }
 
-    /// Draws a polyline. An empty `dash` makes it solid.
-    pub(super) fn polyline(&mut self, points: &[(f64, f64)], colour: &str, dash: &str) {
-        let dash = if dash.is_empty() { String::new() } else { format!(" stroke-dasharray=\"{dash}\"") };
-        let points = pairs(points);
-        let _ = writeln!(self.body, "<polyline class=\"curve\" stroke=\"{colour}\"{dash} points=\"{points}\"/>");
+    /// Draws the outline of some intervals. A single interval has no area, and becomes a bar.
+    pub(super) fn band(&mut self, outline: &[(f64, f64)], Style { colour, .. }: &Style) {
+        let paint = if outline.len() > 2 { "fill" } else { "stroke" };
+        let _ = writeln!(self.body, r#"<polygon class="band" {paint}="{colour}" points="{}"/>"#, pairs(outline));
     }
 
-    /// A curve that may have gaps, where a value is not a number.
-    pub(super) fn curve(&mut self, points: &[(f64, f64)], colour: &str, dash: &str) {
-        let parts: Vec<_> = points.split(|(_, y)| y.is_nan()).filter(|part| !part.is_empty()).collect();
-        if parts.len() < 2 {
-            return self.polyline(parts.first().unwrap_or(&&[][..]), colour, dash);
-        }
-        let dash = if dash.is_empty() { String::new() } else { format!(" stroke-dasharray=\"{dash}\"") };
-        let path: String = parts.iter().map(|part| format!("M{}", pairs(part))).collect();
-        let _ = writeln!(self.body, "<path class=\"curve\" stroke=\"{colour}\"{dash} d=\"{path}\"/>");
+    pub(super) fn marker(&mut self, (x, y): (f64, f64), Style { colour, marker, .. }: &Style, class: &str) {
+        let _ = writeln!(
+            self.body,
+            r#"<path class="{class}" fill="{colour}" stroke="{colour}" d="M{x:.2} {y:.2}{marker}"/>"#
+        );
     }
 
-    pub(super) fn band(&mut self, points: &[(f64, f64)], colour: &str) {
-        let _ = writeln!(self.body, "<polygon class=\"band\" fill=\"{colour}\" points=\"{}\"/>", pairs(points));
-    }
-
-    pub(super) fn dot(&mut self, (x, y): (f64, f64), colour: &str) {
-        let _ = writeln!(self.body, "<circle class=\"dot\" cx=\"{x:.2}\" cy=\"{y:.2}\" r=\"3\" fill=\"{colour}\"/>");
+    pub(super) fn cross(&mut self, at: (f64, f64), style: &Style) {
+        self.marker(at, &Style { marker: "m-3.5-3.5l7 7m0-7l-7 7", ..*style }, "never");
     }
 
     pub(super) fn rectangle(&mut self, (x, y): (f64, f64), (width, height): (f64, f64), class: &str, colour: &str) {
         let _ = writeln!(
             self.body,
-            "<rect class=\"{class}\" x=\"{x:.2}\" y=\"{y:.2}\" width=\"{width:.2}\" height=\"{height:.2}\" fill=\"{colour}\"/>"
+            r#"<rect class="{class}" x="{x:.2}" y="{y:.2}" width="{width:.2}" height="{height:.2}" fill="{colour}"/>"#
         );
     }
 
@@ -84,33 +141,51 @@ impl Drawing {
         let text = in_html(text);
         let _ = writeln!(
             self.body,
-            "<text class=\"{class}\" x=\"{x:.2}\" y=\"{y:.2}\" text-anchor=\"{anchor}\">{text}</text>"
+            r#"<text class="{class}" x="{x:.2}" y="{y:.2}" text-anchor="{anchor}">{text}</text>"#
         );
     }
 
-    /// A text that reads upwards.
-    pub(super) fn upright(&mut self, (x, y): (f64, f64), text: &str) {
-        let text = in_html(text);
-        let _ = writeln!(
-            self.body,
-            "<text class=\"label\" transform=\"translate({x:.2} {y:.2}) rotate(-90)\" text-anchor=\"middle\">{text}</text>"
-        );
+    /// Draws lines of text below a point, and returns their lower edge.
+    pub(super) fn lines(&mut self, (x, mut y): (f64, f64), anchor: Anchor, class: &str, lines: &[String]) -> f64 {
+        for line in lines {
+            y += LINE;
+            self.text((x, y - 3.5), anchor, class, line);
+        }
+        y
     }
 
-    pub(super) fn finish(self) -> String {
-        let Self { body, width, height } = self;
+    /// Draws lines that read upwards at the left edge, centred on a height.
+    pub(super) fn upright(&mut self, middle: f64, lines: &[String]) {
+        let _ = writeln!(self.body, r#"<g transform="translate({MARGIN} {middle:.2}) rotate(-90)">"#);
+        self.lines((0.0, 0.0), Anchor::Middle, "label", lines);
+        self.body.push_str("</g>\n");
+    }
+
+    /// Adds the title of a horizontal axis that begins at `left`.
+    pub(super) fn axis_title(&mut self, left: f64, title: &str) {
+        let lines = wrapped(title, WIDTH - MARGIN - left);
+        self.bottom =
+            self.lines((f64::midpoint(left, WIDTH - MARGIN), self.bottom), Anchor::Middle, "label", &lines) + 4.0;
+    }
+
+    /// Adds the notes, and returns the file.
+    pub(super) fn finish<'a>(mut self, notes: impl Iterator<Item = &'a String>) -> String {
+        let lines: Vec<_> = notes.flat_map(|note| wrapped(note, WIDTH - 2.0 * MARGIN)).collect();
+        let height = libm::ceil(self.lines((MARGIN, self.bottom), Anchor::Start, "remark", &lines) + MARGIN);
         format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\n\
+            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{WIDTH}\" height=\"{height}\" viewBox=\"0 0 {WIDTH} {height}\">\n\
              {STYLE_START}\
-             .title {{ font-size: 14px; font-weight: bold }}\n\
+             .title {{ font-weight: bold }}\n\
+             .remark {{ fill: #555 }}\n\
              .axis {{ stroke: #222 }}\n\
              .grid {{ stroke: #ddd }}\n\
-             .curve {{ fill: none; stroke-width: 2; stroke-linejoin: round }}\n\
+             .curve {{ fill: none; stroke-width: 1.6; stroke-linejoin: round }}\n\
              .band {{ fill-opacity: 0.2 }}\n\
-             .light {{ fill: #fff }}\n\
-             .fault {{ fill-opacity: 0.2 }}\n\
+             .light, .hollow {{ fill: #fff }}\n\
+             .shade {{ fill-opacity: 0.09 }}\n\
              </style>\n\
-             <rect width=\"{width}\" height=\"{height}\" fill=\"#fff\"/>\n{body}</svg>\n"
+             <rect width=\"{WIDTH}\" height=\"{height}\" fill=\"#fff\"/>\n{}</svg>\n",
+            self.body
         )
     }
 }

@@ -1,6 +1,6 @@
 //! The notes of a run: facts that help to interpret its verdict, and do not change it.
 
-use crate::explain::words::names::rounded_instant;
+use crate::explain::words::names::{rounded, rounded_instant};
 use crate::format::chaos::CHAOS;
 use crate::lint::warnings;
 use crate::model::points::Switch;
@@ -130,15 +130,14 @@ fn stalled_upgrade_note(run: &FinishedRun<'_>, fault: &Fault) -> Option<String> 
     })
 }
 
-/// Returns the note on a rollout whose draining took so long that some replicas had no turn.
+/// Returns the note on a rollout whose draining took so long that it outlasted the load.
 fn unfinished_drain_note(run: &FinishedRun<'_>, fault: &Fault) -> Option<String> {
     run.scenario.drains.get(&fault.id).filter(|_| fault.nemesis.is_none())?;
     let report = run.faults.iter().find(|it| it.id == fault.id)?;
-    let stopped = report.found.iter().map(|&(node, _)| node).collect::<NodeSet>().len();
-    (stopped < report.targets.len()).then(|| {
-        let replicas = counted(report.targets.len(), "replica");
+    let is_unfinished = report.started && report.end.is_none_or(|end| end >= Time::ZERO + run.scenario.duration);
+    is_unfinished.then(|| {
         format!(
-            "With `drain`, the fault \"{}\" restarted only {stopped} of {replicas}: lengthen \"duration\".",
+            "The rollout \"{}\" had not finished when the load ended, so its last turns were not tested.",
             fault.id
         )
     })
@@ -179,7 +178,7 @@ fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String
                  worker too, set `\"through_entry\": true`.",
                 name.as_str(),
                 timeout,
-                waited
+                rounded(waited).max(timeout)
             );
             notes.push(note.to_string());
         }

@@ -186,7 +186,13 @@ impl<'t> Expansion<'t, '_> {
                 continue;
             };
             match self.value(name, place).map(|value| &value.node) {
-                Some(TreeValue::Text(value) | TreeValue::Number(value)) => result.push_str(value),
+                Some(TreeValue::Text(value) | TreeValue::Number(value)) => {
+                    let has_unit = value.starts_with(|it: char| it.is_ascii_digit()) && value.parse::<f64>().is_err();
+                    if has_unit && !behind.is_empty() {
+                        self.problems.note_interpolation(place, name, value, behind);
+                    }
+                    result.push_str(value);
+                }
                 Some(_) => {
                     let says =
                         format!("only a number or a string fits into a string, and {} is neither", quoted(name));

@@ -12,6 +12,7 @@ use serde_json::Value;
 use crate::model::deployable::Deployable;
 use crate::model::faults::Heal;
 use crate::model::scenario::Scenario;
+use crate::reader::units::duration;
 
 /// A property that follows from the settings of a service or a client, without a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -39,9 +40,36 @@ pub enum Guarantee {
     AnyClock,
     /// A cache answers with a value for at most this long after it has fetched it.
     MaxAge(Span),
+    /// A holder of a lock, a primary or a consumer keeps its role through a silence of this length.
+    ToleratedSilence(Span),
+    /// One that has died is replaced after this time.
+    Takeover(Span),
+    /// A primary acknowledges writes while this many of its replicas are down.
+    SpareReplicas(u32),
 }
 
 impl Guarantee {
+    /// Whether a design has to choose a bound for it, so that a weaker one is a price and no harm. A lease, for example, keeps
+    /// every promise as long as the clocks keep their bound, and a cache is allowed to be behind.
+    #[must_use]
+    pub const fn is_matter_of_degree(self) -> bool {
+        matches!(
+            self,
+            Self::AnyClock | Self::MaxAge(_) | Self::ToleratedSilence(_) | Self::Takeover(_) | Self::SpareReplicas(_)
+        )
+    }
+
+    /// Whether it is the same guarantee as another one, with a better bound.
+    #[must_use]
+    pub fn improves_on(self, other: Self) -> bool {
+        match (self, other) {
+            (Self::MaxAge(_), Self::MaxAge(_)) | (Self::Takeover(_), Self::Takeover(_)) => self < other,
+            (Self::ToleratedSilence(_), Self::ToleratedSilence(_))
+            | (Self::SpareReplicas(_), Self::SpareReplicas(_)) => self > other,
+            _ => false,
+        }
+    }
+
     /// Returns the next weaker guarantee that this one includes.
     #[must_use]
     pub const fn implied(self) -> Option<Self> {
@@ -93,6 +121,7 @@ impl Scenario {
         let mut declared = Vec::new();
         for (place, service) in self.services.iter().enumerate() {
             let own = guarantees_of_kind(&*service.what).into_iter().filter(|&it| !self.is_waived(place, it));
+            let own = own.chain(fault_tolerance(&self.resolved["services"][&service.name]));
             declared.extend(own.map(|guarantee| (&service.name, guarantee)));
         }
 
@@ -160,6 +189,24 @@ fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
         .map(Guarantee::Promise)
         .chain(given)
         .chain(declaration.max_age().map(Guarantee::MaxAge))
+        .collect()
+}
+
+/// Returns the bounds that the settings of a service put on the faults that it rides out.
+fn fault_tolerance(service: &Value) -> Vec<Guarantee> {
+    let store = &service["primary_replica"];
+    let detectors =
+        [&service["lock"]["lease"], &store["failover"]["after"], &service["handler"]["from"]["session_timeout"]];
+    let timeouts = detectors.into_iter().filter_map(|timeout| duration(timeout.as_str()?).ok());
+
+    let needed = 1 + store["wait_for"]["replicas"].as_u64().unwrap_or(0);
+    let spare = store["replicas"]
+        .as_u64()
+        .filter(|&all| all > needed)
+        .map(|all| Guarantee::SpareReplicas((all - needed) as u32));
+    timeouts
+        .flat_map(|timeout| [Guarantee::ToleratedSilence(timeout), Guarantee::Takeover(timeout)])
+        .chain(spare)
         .collect()
 }
 

@@ -3,6 +3,7 @@
 //! The rendering here is plain text without a dependency, for users of the library; `cli` draws the same
 //! problems with source lines and carets.
 
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::fmt;
 use std::ops::Range;
@@ -147,6 +148,8 @@ pub struct Problems {
     /// The service names that were read before all services were known, to be checked later.
     services: Vec<(Place, String)>,
     remarks: Vec<Problem>,
+    /// The help for any problem with the string at a place, if parameters were put into it.
+    interpolations: BTreeMap<usize, String>,
     /// Whether this is a trial read, whose hints are never shown.
     is_trial: bool,
     /// The names to suggest for an unknown field.
@@ -157,7 +160,15 @@ impl Problems {
     /// Returns an empty collection.
     #[must_use]
     pub fn new(source: Arc<Source>) -> Self {
-        Self { source, sorted: Vec::new(), services: Vec::new(), remarks: Vec::new(), is_trial: false, synonyms: &[] }
+        Self {
+            source,
+            sorted: Vec::new(),
+            services: Vec::new(),
+            remarks: Vec::new(),
+            interpolations: BTreeMap::new(),
+            is_trial: false,
+            synonyms: &[],
+        }
     }
 
     /// Sets the names to suggest for an unknown field.
@@ -185,13 +196,26 @@ impl Problems {
     }
 
     /// Adds a problem, unless it is a duplicate.
-    pub fn add(&mut self, problem: Problem) {
+    pub fn add(&mut self, mut problem: Problem) {
+        problem.help = problem.help.or_else(|| self.interpolations.get(&problem.place.span.start).cloned());
+
         let key = |problem: &Problem| (problem.place.span.start, problem.place.span.end);
         let from = self.sorted.partition_point(|known| key(known) < key(&problem));
         let to = self.sorted.partition_point(|known| key(known) <= key(&problem));
         if !self.sorted[from..to].contains(&problem) {
             self.sorted.insert(to, problem);
         }
+    }
+
+    /// Notes that a parameter with a unit of its own was put in front of more text.
+    pub(crate) fn note_interpolation(&mut self, place: &Place, parameter: &str, value: &str, behind: &str) {
+        let help = format!(
+            "the parameter {} is {}, and the file appends {}: give it as a plain number",
+            quoted(parameter),
+            quoted(value),
+            quoted(behind)
+        );
+        self.interpolations.insert(place.span.start, help);
     }
 
     /// Records a reference to a service, to be checked once all services are known.

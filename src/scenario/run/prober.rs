@@ -168,8 +168,11 @@ impl Prober {
 
     /// Marks a replica with a new process as unready until the process passes its readiness probe, if it has one.
     fn reset_readiness(&mut self, index: usize, set: &mut ReplicaSet, simulation: &mut Simulation) {
-        let probe = ProbeKind::Readiness.timing(self.checks(index, simulation));
-        if probe.is_some_and(|probe| !probe.survives_restart) && set.set_readiness(index, false, simulation) {
+        let Some(probe) = ProbeKind::Readiness.timing(self.checks(index, simulation)) else { return };
+        if probe.survives_restart {
+            // Callers keep the replica, but `wait_for_ready` still waits for a probe.
+            simulation.set_unready(self.replicas[index].node, true);
+        } else if set.set_readiness(index, false, simulation) {
             simulation.note_health(self.replicas[index].node, "is unready: its new process has passed no probe yet");
             self.has_reset = true;
             self.admit(index, simulation);
@@ -294,6 +297,7 @@ impl Prober {
     }
 
     fn make_ready(&mut self, index: usize, set: &mut ReplicaSet, simulation: &mut Simulation) {
+        simulation.set_unready(self.replicas[index].node, false);
         if set.set_readiness(index, true, simulation) {
             let replica = &mut self.replicas[index];
             replica.events.drain(..).for_each(|event| self.events[event].ready = simulation.now());

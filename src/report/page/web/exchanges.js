@@ -53,6 +53,6 @@ function exchangeOf(run, events) {
 function replyOf(run, event) {
     const { t, cause, label } = run.events;
     const [, status = '', inner = ''] = /^(\w+)\((.*)\)$/s.exec(splitLabel(run.text(label[event]))[1]) ?? [];
-    const value = inner.replaceAll(/Int\((-?\d+)\)/g, '$1').replaceAll(/List\((\[[^\]]*\])\)/g, '$1').replaceAll('Nil', 'nil');
+    const value = inner.replaceAll(/Int\((-?\w+)\)/g, '$1').replaceAll(/List\((\[[^\]]*\])\)/g, '$1').replaceAll('Nil', 'nil');
     return { status, value, isRedirect: inner.startsWith('Redirect'), cause: cause[event], sent: t[cause[event]] ?? t[event], arrived: t[event] };
 }

@@ -29,8 +29,8 @@ export function holdingAt({ values }, node, time) {
     return change && change.value !== null ? { value: change.value, isUnsynced: change.isUnsynced } : null;
 }
 
-/** Prints a value for a learner. A generated value has thirteen digits, of which the zeros in the middle are left out. @param {string} text */
-export const plainValue = (text) => (text === 'nil' ? 'empty' : text.replaceAll(/\b([1-9]\d{0,2}?)0{6,}(\d+)\b/g, '$1…$2'));
+/** Prints a value for a learner. @param {string} text */
+export const plainValue = (text) => (text === 'nil' ? 'empty' : text);
 
 /** @type {WeakMap<Run, { locks: LockHold[], memberships: Map<number, MembershipChange[]>, refusedCommits: { node: number, at: number }[] }>} */
 const COORDINATION = new WeakMap();

@@ -10,16 +10,13 @@
  * @typedef {{ name: string, kind: string, subject: string | null, phase: string, verdict: Verdict, measured: Amount | null,
  *   count: number | null, noun: string | null, limit: Amount | null, percentile: number | null, lateWrites: number,
  *   statesExpected: boolean, observed: string, expected: string, explanation: string, cause: string[], mainCause: string[],
- *   notJudged: string | null, decisiveNotJudged: string | null, operations: number[], edges: Edge[] }} Check
+ *   notJudged: string | null, decisiveNotJudged: string | null, operations: number[], drawings: import('./timeline.js').Drawing[],
+ *   faults: string[], lostWrite: number | null, outdatedRead: { read: number, newer: number } | null }} Check
  *   `count` is the measured value if that is a count, and `noun` names the counted things. `statesExpected` says that `observed`
- *   implies `expected`. `cause` has the sentences that explain the verdict, with letters for generated values, and `mainCause` has
+ *   implies `expected`. `cause` has the sentences that explain the verdict, and `mainCause` has
  *   them without advice and lesser causes. `notJudged` lists what the check left out, and `decisiveNotJudged` the parts of that which
  *   could have changed the verdict. Scripts display the sentences, and never search them.
- * @typedef {{ from: number, to: number | null, kind: string, key: string | null, words: string, finalState: string }} Edge
- *   A link from one operation to another, or to the final state of the replicas, which `finalState` describes if it is known.
- * @typedef {{ transaction?: string[], replaced?: string, holds?: string[] }} Details
- *   Further values of an operation that an anomaly may show: the parts of a transaction, the value that a compare-and-set replaced,
- *   or the values of the witnesses that are among the elements or siblings of its answer.
+ *   `faults` has the ids that the cause names. `lostWrite` and `outdatedRead` are the first of each that the witness proves.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
  * @typedef {{ id: string, kind: string, started: boolean, muted: boolean, hasWindow: boolean, from: number, to: number, isOpen: boolean, targets: number[],
  *   touched: number, touches: string, cuts: [number, number][], holds: [number, number][], settings: any }} Fault
@@ -37,7 +34,7 @@
  * @typedef {{ count: number, client: Int32Array, node: Int32Array, session: Float64Array, outcome: Uint8Array,
  *   intended: Float64Array, invoked: Float64Array, completed: Float64Array, row: Uint16Array, key: (number | string | null)[],
  *   kind: number[], request: number[], answer: number[], number: (number | string)[], calls: (number | string)[][],
- *   wrote: (number | null)[], details: Record<number, Details | undefined>,
+ *   wrote: (number | null)[],
  *   byDesign: Set<number>, stale: number[], lost: number[], lostTotal: number, total: number, finalReads: number }} Operations
  *   `row`: operations of one client that overlap are in different rows.
  * @typedef {{ width: number, invoked: number[], ok: number[], no: number[], fail: number[], info: number[],
@@ -387,7 +384,6 @@ function readOperations(data, nodes, clients, callEvents, events) {
         request: data.request,
         answer: data.answer,
         wrote: data.wrote,
-        details: data.details,
         number: data.number,
         calls: data.calls,
         byDesign: new Set(data.by_design),

@@ -15,7 +15,7 @@ pub(crate) struct Message {
     pub(crate) arrived: Time,
     /// The time at which the source first sent the message to a worker, if no worker got it from that attempt.
     pub(crate) sent_in_vain: Option<Time>,
-    /// The end of the last delivery, or the end of the run if there was none.
+    /// The end of the last delivery, or the end of the run if the message still waits.
     pub(crate) ended: Time,
 }
 
@@ -72,6 +72,7 @@ impl Explainer<'_> {
     /// Collects the messages of a source for these worker services.
     pub(crate) fn backlog<'w>(&self, source: usize, workers: &'w [usize]) -> Backlog<'w> {
         let spans = self.trees.all();
+        let keeps_failed = self.keeps_failed_messages(source, workers);
         let is_delivery = |&child: &usize| {
             spans[child].kind == SpanKind::Delivery
                 && self.service(spans[child].node).is_some_and(|service| workers.contains(&service))
@@ -84,7 +85,13 @@ impl Explainer<'_> {
             let deliveries: Vec<_> = self.trees.children(serve).filter(is_delivery).collect();
             let is_accepted =
                 self.trees.summary(serve).is_change && matches!(span.outcome, SpanOutcome::Done | SpanOutcome::Open);
-            let ended = deliveries.iter().map(|&it| spans[it].end).max().unwrap_or(self.run.simulation.now());
+            let still_waits = keeps_failed && deliveries.iter().all(|&it| spans[it].has_failed());
+            let ended = deliveries
+                .iter()
+                .map(|&it| spans[it].end)
+                .max()
+                .filter(|_| !still_waits)
+                .unwrap_or(self.run.simulation.now());
             (is_accepted || !deliveries.is_empty()).then_some(Message {
                 serve,
                 deliveries,
@@ -100,6 +107,16 @@ impl Explainer<'_> {
             !message.deliveries.is_empty() || message.sent_in_vain.is_some() || message.serve >= last
         });
         Backlog { messages, workers, member: None }
+    }
+
+    /// Whether a message stays in its queue until a delivery succeeds.
+    fn keeps_failed_messages(&self, source: usize, workers: &[usize]) -> bool {
+        let scenario = self.run.scenario;
+        let settings = |service: usize| &scenario.resolved["services"][&scenario.services[service].name];
+        let queue = &settings(source)["queue"];
+        queue["durable"] == true
+            && queue["max_receives"].is_null()
+            && workers.iter().all(|&it| settings(it)["handler"]["from"]["acknowledge"] == "after")
     }
 
     /// A message's time in the queue ends when the source sends it. A delivery follows only if a worker gets it.

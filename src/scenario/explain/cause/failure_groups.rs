@@ -92,7 +92,12 @@ impl<'a> Diagnosis<'_, 'a> {
                 let pools = if loss == CallLoss::NoConnection { self.pool_holders(group) } else { None };
                 (FailureMode::Lost(loss, fault_names(&self.faults_named_by(group))), pools.into())
             }
-            CauseKind::Died => (FailureMode::Died(fault_names(&self.faults_named_by(group))), Chain::default()),
+            CauseKind::Died => {
+                let faults = self.faults_named_by(group);
+                let drain =
+                    if let [only] = faults[..] { self.explainer.run.scenario.drains.get(&only.id) } else { None };
+                (FailureMode::Died(fault_names(&faults)), drain.map(|it| FailureCause::GraceExpired(it.grace)).into())
+            }
             CauseKind::TooFewReplicas(reached) | CauseKind::Unconfirmed(reached) => {
                 (self.replica_shortage(reached, group), Chain::default())
             }

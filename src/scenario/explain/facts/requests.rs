@@ -50,6 +50,8 @@ pub(crate) enum FailureCause {
     },
     /// Callers still had an outdated list of the ready replicas.
     LateDiscovery,
+    /// A rollout killed a process that had not finished its work within this time.
+    GraceExpired(Span),
     /// These rollouts took a replica out of service while no other was ready.
     HastyRollout(Faults),
     /// `downtime` is the longest time until a restart, and `backoff` its part beyond `restart_after`.

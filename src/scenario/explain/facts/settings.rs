@@ -98,6 +98,7 @@ impl Settings {
             FailureCause::BreakerStayedOpen { caller, .. } => self.cause(Of(&caller.0), &["open_for"]),
             FailureCause::PoolsHeldConnections { node, .. } => self.cause(CallsTo(&node.group.owner.0), &["pool"]),
             FailureCause::HastyRollout(_) => self.cause(Anywhere, &["wait_for_ready"]),
+            FailureCause::GraceExpired(_) => self.cause(Anywhere, &["grace"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
             FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
             FailureCause::Probes(probes) if probes.timeout.is_some() => {

@@ -16,7 +16,7 @@ pub(super) fn percent(percent: u64) -> Text {
 }
 
 /// Rounds a duration to three significant digits.
-pub(super) fn rounded(span: Span) -> Span {
+pub(crate) fn rounded(span: Span) -> Span {
     let step = 10u64.pow(span.as_nanos().checked_ilog10().unwrap_or_default().saturating_sub(2));
     Span::from_nanos(span.as_nanos().saturating_add(step / 2) / step * step)
 }

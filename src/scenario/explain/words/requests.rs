@@ -48,6 +48,7 @@ pub(super) fn sentences(cause: &FailureCause) -> Text {
             "A rollout took a replica out of service while no other one was ready{}.",
             fault_clause(":", faults)
         ),
+        FailureCause::GraceExpired(grace) => text!("Its `grace` of {} had run out.", grace),
         FailureCause::LateDiscovery => "Callers see each change only after `callers_learn_after`.".into(),
         FailureCause::LivenessKills { kills, downtime, backoff } => text!(
             "The liveness probe had killed {} {}{}.",

@@ -71,7 +71,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let capacity = fields.maybe(
         "capacity",
         "The largest number of messages, by default unlimited; further ones are refused.",
-        count(1..=1_000_000_000),
+        count(1..=1_000_000_000).tuned(Tuning::Limit),
     );
     let order = fields.optional(
         "order",

@@ -18,10 +18,10 @@ export function castOf(run) {
     const loaded = total - finalReads;
     const known = run.sampled.filter(({ operation }) => operation < loaded);
     if (!check || known.length < loaded) return null;
-    const lost = check.edges.find(({ kind }) => kind === 'lost');
-    const witnesses = lost ? [lost.from] : check.operations;
+    const lost = check.lostWrite;
+    const witnesses = lost === null ? check.operations : [lost];
     const related = known.filter(({ operation }) => witnesses.some((witness) => key[witness] === key[operation] || key[witness] === null));
-    const chosen = related.length <= MOST_NARRATED ? related : related.filter((request) => witnesses.includes(request.operation) || (lost && erases(run, request, lost.from)));
+    const chosen = related.length <= MOST_NARRATED ? related : related.filter((request) => witnesses.includes(request.operation) || (lost !== null && erases(run, request, lost)));
     if (chosen.length === 0 || chosen.length > MOST_NARRATED) return null;
     return { check, requests: chosen.sort((a, b) => invoked[a.operation] - invoked[b.operation] || a.operation - b.operation) };
 }
@@ -32,7 +32,7 @@ export const isServing = ({ legs }, node, time) => legs.some((leg) => leg.kind =
 /** Whether a request removed the value of a write from the first replica that lost it. @param {Run} run @param {import('../model.js').Requested} request @param {number} write */
 function erases(run, request, write) {
     const wrote = run.operations.wrote[write];
-    const has = (/** @type {string | null | undefined} */ value) => wrote !== null && Boolean(value?.match(/-?\d+/g)?.some((number) => number === run.text(wrote)));
+    const has = (/** @type {string | null | undefined} */ value) => wrote !== null && Boolean(value?.match(/-?\w+/g)?.some((number) => number === run.text(wrote)));
     const losses = [...(run.values?.replicas ?? [])].flatMap(([node, changes]) => changes.filter(({ value }, i) => value !== null && has(changes[i - 1]?.value) && !has(value)).map(({ at }) => ({ node, at })));
     const [first] = losses.sort((a, b) => a.at - b.at);
     return Boolean(first) && isServing(request, first.node, first.at);
@@ -44,29 +44,21 @@ function erases(run, request, write) {
  * @param {Run} run @param {Cast} cast
  */
 export function conclusionOf(run, { check, requests }) {
-    const { kind, key, outcome, invoked, completed, wrote, answer } = run.operations;
+    const { kind, wrote, answer } = run.operations;
     const followed = requests.map(({ operation }) => operation);
     const number = (/** @type {number} */ operation) => followed.indexOf(operation) + 1;
-    const lost = check.edges.find(({ kind }) => kind === 'lost')?.from ?? -1;
+    const lost = check.lostWrite ?? -1;
     if (check.kind === 'lost_writes' && check.lateWrites === 0 && followed.includes(lost)) {
         return { says: `Request ${number(lost)} was acknowledged, but its write is lost.`, operation: lost, usesIds: false };
     }
-    const isRead = (/** @type {number} */ operation) => run.text(kind[operation]) === 'read';
-    const accesses = followed.filter((operation) => outcome[operation] === 0 && (isRead(operation) || run.text(kind[operation]) === 'write'));
-    const valueOf = (/** @type {number} */ operation) => run.text((isRead(operation) ? answer : wrote)[operation] ?? 0);
-    /** Returns an access that had replaced the value of a read before the read began. @param {number} read @returns {number | undefined} */
-    const overtaker = (read) => {
-        const own = accesses.filter((operation) => key[operation] === key[read]);
-        const firstSeen = valueOf(read) === 'nil' ? -1 : Math.min(...own.filter((operation) => valueOf(operation) === valueOf(read)).map((operation) => completed[operation]));
-        const between = own.filter((operation) => invoked[operation] > firstSeen && completed[operation] < invoked[read] && valueOf(operation) !== valueOf(read));
-        // A read that is outdated itself proves nothing.
-        return between.findLast((operation) => !isRead(operation) || overtaker(operation) === undefined);
-    };
-    for (const read of accesses.filter((operation) => isRead(operation) && check.operations.includes(operation))) {
-        const newer = overtaker(read);
-        if (newer === undefined) continue;
-        const proof = isRead(newer) ? `request ${number(newer)} had returned ${plainValue(valueOf(newer))}` : `the write of ${plainValue(valueOf(newer))} had been acknowledged`;
-        const found = valueOf(read) === 'nil' ? 'found nothing' : `returned the older value ${plainValue(valueOf(read))}`;
+
+    const { read = -1, newer = -1 } = check.outdatedRead ?? {};
+    if (followed.includes(read) && followed.includes(newer)) {
+        const isRead = run.text(kind[newer]) === 'read';
+        const value = plainValue(run.text(wrote[newer] ?? answer[newer]));
+        const proof = isRead ? `request ${number(newer)} had returned ${value}` : `the write of ${value} had been acknowledged`;
+        const old = run.text(answer[read]);
+        const found = old === 'nil' ? 'found nothing' : `returned the older value ${old}`;
         return { says: `Request ${number(read)} began after ${proof}, and yet it ${found}.`, operation: read, usesIds: false };
     }
     return { says: check.mainCause[0] ?? check.observed, operation: -1, usesIds: true };

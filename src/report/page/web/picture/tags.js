@@ -7,7 +7,7 @@ import { put, putText, textWidth } from './marks.js';
 import { SIGNS } from './signs.js';
 
 /** The colours that tell values apart, as numbers of the palette. */
-const VALUE_COLOURS = [3, 2, 5, 4];
+const VALUE_COLOURS = [3, 2, 5, 0, 7, 4];
 
 /** The most letters of a value. A longer list shows its end. */
 const LONGEST_VALUE = 11;
@@ -35,24 +35,41 @@ export class Tag {
 }
 
 /** @type {WeakMap<import('../model.js').Run, Map<string, number>>} */
-const VALUE_ORDERS = new WeakMap();
+const COLOURS_OF_RUNS = new WeakMap();
 
-/** Returns a colour that differs between successive values. @param {import('../model.js').Run} run @param {string} value */
-function colourOfValue(run, value) {
-    let order = VALUE_ORDERS.get(run);
-    if (!order) {
-        const changes = [...(run.values?.replicas.values() ?? [])].flat().sort((a, b) => a.at - b.at);
-        const written = new Set(changes.flatMap(({ value }) => (value === null || value === 'nil' ? [] : [value])));
-        VALUE_ORDERS.set(run, (order = new Map([...written].map((value, place) => [value, place]))));
+/** Gives each value the next colour that no replica shows when the value first appears. @param {import('../model.js').Run} run */
+function assignColours(run) {
+    const changes = [...(run.values?.replicas ?? [])].flatMap(([node, own]) => own.map(({ at, value }) => ({ node, at, value })));
+    /** @type {Map<string, number>} */
+    const colours = new Map();
+    /** The colour of each replica's last value. @type {Map<number, number | undefined>} */
+    const shown = new Map();
+    let next = 0;
+    for (const { node, value } of changes.sort((a, b) => a.at - b.at)) {
+        if (value === null) continue;
+        if (value !== 'nil' && !colours.has(value)) {
+            const inTurn = VALUE_COLOURS.map((_, step) => (next + step) % VALUE_COLOURS.length);
+            const colour = inTurn.find((colour) => ![...shown.values()].includes(colour)) ?? inTurn[0];
+            colours.set(value, colour);
+            next = colour + 1;
+        }
+        shown.set(node, colours.get(value));
     }
-    return `var(--k${VALUE_COLOURS[(order.get(value) ?? 0) % VALUE_COLOURS.length]})`;
+    return colours;
+}
+
+/** @param {import('../model.js').Run} run @param {string} value */
+export function colourOfValue(run, value) {
+    const colours = COLOURS_OF_RUNS.get(run) ?? assignColours(run);
+    COLOURS_OF_RUNS.set(run, colours);
+    return `var(--k${VALUE_COLOURS[colours.get(value) ?? 0]})`;
 }
 
 /** @param {string} value */
 function shortValue(value) {
     const words = plainValue(value);
     if (words.length <= LONGEST_VALUE) return words;
-    const last = /([\d…]+)\]/.exec(words);
+    const last = /(\w+)\]/.exec(words);
     return last ? `[…, ${last[1]}]` : `${words.slice(0, LONGEST_VALUE - 1)}…`;
 }
 

@@ -1,0 +1,63 @@
+//! `partita history --report`: the witnesses of a judged file for its page.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use crate::check::Consistent;
+use crate::check::finding::Witness;
+use crate::host::Request;
+use crate::import::Imported;
+use crate::report::RecordedPage;
+
+use super::judged::{Judged, Said};
+use super::told::hints;
+
+pub(super) fn page(path: &Path, judged: &Judged, property: &str, is_about_real_time: bool) -> String {
+    let (summary, anomalies) = match &judged.said {
+        Said::Transactions(judgement) => {
+            (Some(format!("The history is {}", judgement.summary())), judgement.witnesses())
+        }
+        Said::Operations { answer: Consistent::Yes(remark), .. } => (remark.clone(), Vec::new()),
+        Said::Operations { answer: Consistent::Unknown { why }, .. } => (Some(why.clone()), Vec::new()),
+        Said::Operations { answer: Consistent::No { anomaly, explanation, operations }, prefix } => {
+            let witness = Witness {
+                anomaly: anomaly.clone(),
+                operations: operations.clone(),
+                prefix: prefix.clone(),
+                ..Witness::default()
+            };
+            (None, vec![(witness, explanation.clone())])
+        }
+    };
+
+    let mut notes = Vec::from_iter(judged.vacuous.clone().or(summary));
+    notes.extend(names_of_objects(&judged.imported, &anomalies));
+    notes.extend(hints(judged).map(str::to_owned));
+
+    let file = &path.display().to_string();
+    RecordedPage {
+        file,
+        imported: &judged.imported,
+        property,
+        verdict: judged.word(),
+        notes,
+        anomalies,
+        is_about_real_time,
+    }
+    .html()
+}
+
+/// Says which of the file's keys the objects of the witnesses stand for.
+fn names_of_objects(imported: &Imported, anomalies: &[(Witness, String)]) -> Option<String> {
+    let mut keys = BTreeSet::new();
+    for &operation in anomalies.iter().flat_map(|(witness, _)| &witness.operations) {
+        match &imported.history.operations[operation].request {
+            Request::Transaction(parts) => keys.extend(parts.iter().filter_map(Request::key)),
+            request => keys.extend(request.key()),
+        }
+    }
+
+    let names: Vec<_> =
+        keys.iter().filter_map(|key| Some(format!("{key} is {}", imported.names.get(key)?))).collect();
+    (!names.is_empty()).then(|| format!("Here {}.", names.join(", ")))
+}

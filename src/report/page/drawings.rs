@@ -1,0 +1,199 @@
+//! The drawings of an anomaly, as the type `Drawing` of `web/timeline.js`.
+//!
+//! A drawing has only operations of its witness, and only arrows that a checker has found. The page lays it out, and adds nothing.
+
+use serde_json::{Value as Json, json};
+
+use crate::check::finding::{Link, OutdatedRead, Text, Witness};
+use crate::kernel::{Arrange, Time};
+use crate::load::{History, Outcome};
+
+use super::super::findings::brief;
+use super::operation_words::{caption, found, has_found, written};
+
+/// The number of lost writes or stale reads that are drawn, each by itself.
+const MOST_DRAWINGS: usize = 3;
+
+/// The largest number of operations in a drawing without a cycle.
+const MOST_ROWS: usize = 16;
+
+/// The kinds of dependency between transactions, with their meanings.
+const DEPENDENCIES: [(&str, &str); 5] = [
+    ("ww", "the second overwrites what the first wrote"),
+    ("wr", "the second reads what the first wrote"),
+    ("rw", "the second replaces what the first read"),
+    ("session", "one session ran the first before the second"),
+    ("realtime", "the first had ended when the second began"),
+];
+
+/// A history, and the way in which its page prints it.
+pub(super) struct DrawnHistory<'a> {
+    pub(super) history: &'a History,
+    pub(super) print: &'a dyn Fn(&Text) -> String,
+    /// The end of the run.
+    pub(super) end: Time,
+    /// Whether the times are real, and do not just count events.
+    pub(super) is_timed: bool,
+    /// The operations that the page can select, in ascending order.
+    pub(super) selectable: &'a [usize],
+}
+
+/// The content of one drawing. Operations are indices into the history.
+#[derive(Default)]
+pub(super) struct Sketch {
+    /// The operations, each with its part in the anomaly.
+    pub(super) operations: Vec<(usize, String)>,
+    /// The name and the words of a last row for the final state.
+    pub(super) final_state: Option<(&'static str, String)>,
+    pub(super) arrows: Vec<Arrow>,
+    pub(super) notes: Vec<String>,
+}
+
+pub(super) struct Arrow {
+    from: usize,
+    /// `None` stands for the final state.
+    to: Option<usize>,
+    kind: &'static str,
+    label: String,
+    sentence: String,
+}
+
+impl DrawnHistory<'_> {
+    /// Returns the drawings of a witness. `is_about_real_time` says whether the order of its operations in time is part of the proof.
+    pub(super) fn drawings(&self, witness: &Witness, is_about_real_time: bool) -> Vec<Json> {
+        let sketches = match witness.links.first() {
+            Some(Link { kind: "lost", .. }) => {
+                witness.links.iter().take(MOST_DRAWINGS).map(|it| self.loss(it)).collect()
+            }
+            Some(_) => vec![self.dependencies(&witness.links)],
+            None if !witness.stale_reads.is_empty() => {
+                let mut reads = witness.stale_reads.clone();
+                reads.dedup_by_key(|it| it.newer);
+                reads
+                    .into_iter()
+                    .take(MOST_DRAWINGS)
+                    .map(|it| self.in_real_time(&[it.newer, it.read], Some(it)))
+                    .collect()
+            }
+            None if is_about_real_time => {
+                vec![self.in_real_time(&witness.operations, witness.outdated_read(self.history))]
+            }
+            None => vec![unrelated(&witness.operations)],
+        };
+        sketches.into_iter().filter_map(|sketch| self.drawing(sketch)).collect()
+    }
+
+    fn loss(&self, link: &Link) -> Sketch {
+        let missing = link.to.map(|read| (read, "missing".to_owned()));
+        let state = Some((self.print)(&link.final_state)).filter(|words| !words.is_empty());
+        Sketch {
+            operations: [(link.from, "acknowledged".to_owned())].into_iter().chain(missing).collect(),
+            final_state: link.to.is_none().then(|| ("at the end", state.unwrap_or_else(|| "it is lost".to_owned()))),
+            arrows: vec![self.arrow(link, "loss")],
+            notes: Vec::new(),
+        }
+    }
+
+    fn dependencies(&self, links: &[Link]) -> Sketch {
+        let used = DEPENDENCIES.iter().filter(|(kind, _)| links.iter().any(|link| link.kind == *kind));
+        let operations = links.iter().flat_map(|link| [Some(link.from), link.to]).flatten();
+        Sketch {
+            operations: operations.map(|operation| (operation, String::new())).collect(),
+            final_state: None,
+            arrows: links.iter().map(|link| self.arrow(link, "dependency")).collect(),
+            notes: used.map(|(kind, meaning)| format!("{kind}: {meaning}.")).collect(),
+        }
+    }
+
+    fn arrow(&self, link: &Link, kind: &'static str) -> Arrow {
+        let label = link.key.map_or_else(|| link.kind.to_owned(), |key| format!("{} {key}", link.kind));
+        Arrow { from: link.from, to: link.to, kind, label, sentence: (self.print)(&link.words) }
+    }
+
+    fn in_real_time(&self, operations: &[usize], outdated: Option<OutdatedRead>) -> Sketch {
+        let mut sketch = unrelated(operations);
+        sketch.operations.retain(|(operation, _)| *operation < self.history.operations.len());
+        for (operation, part) in &mut sketch.operations {
+            match outdated {
+                Some(OutdatedRead { read, .. }) if read == *operation => part.push_str("stale"),
+                Some(OutdatedRead { newer, .. }) if newer == *operation => part.push_str("newer"),
+                _ => {}
+            }
+        }
+
+        // Many concurrent operations have more arrows than a reader can follow, and their bars show the order anyway.
+        let drawn: Vec<_> = sketch.operations.iter().map(|&(operation, _)| operation).collect();
+        let mut order = Witness::real_time_order(self.history, &drawn);
+        if order.len() > drawn.len() {
+            order.clear();
+        }
+
+        for (from, to) in order {
+            let [first, second] = [from, to].map(|it| self.history.id(&self.history.operations[it]));
+            let sentence = format!("{first} had ended when {second} began.");
+            sketch.arrows.push(Arrow { from, to: Some(to), kind: "order", label: String::new(), sentence });
+        }
+        sketch
+    }
+
+    /// Returns `None` if the sketch has no operation of the history. A user's own check may name any index.
+    pub(super) fn drawing(&self, Sketch { mut operations, final_state, arrows, notes }: Sketch) -> Option<Json> {
+        let all = &self.history.operations;
+        operations.retain(|(operation, _)| *operation < all.len());
+        operations.arrange_by_key(|&(operation, _)| (all[operation].invoked, operation));
+        operations.dedup_by_key(|(operation, _)| *operation);
+        let last = operations.iter().map(|&(operation, _)| all[operation].completed).max()?;
+
+        let mut rows: Vec<_> = operations.iter().map(|(operation, part)| self.row(*operation, part)).collect();
+        let end = self.end.max(last).as_nanos();
+        rows.extend(final_state.iter().map(|(name, words)| {
+            json!({ "id": name, "shape": "state", "part": "", "words": words, "from": end, "to": end, "times": [] })
+        }));
+
+        let row_of = |operation: Option<usize>| match operation {
+            Some(operation) => operations.iter().position(|&(it, _)| it == operation),
+            None => final_state.as_ref().map(|_| operations.len()),
+        };
+        let arrows = arrows.iter().filter_map(|Arrow { from, to, kind, label, sentence }| {
+            Some(json!({ "from": row_of(Some(*from))?, "to": row_of(*to)?, "kind": kind, "label": label, "sentence": sentence }))
+        });
+
+        let mut sightings = Vec::new();
+        for (from, &(write, _)) in operations.iter().enumerate() {
+            let readers = operations
+                .iter()
+                .enumerate()
+                .filter(|&(to, &(read, _))| to != from && has_found(&all[read], &all[write]));
+            sightings.extend(readers.map(|(to, _)| [from, to]));
+        }
+        Some(json!({ "rows": rows, "arrows": arrows.collect::<Vec<_>>(), "sightings": sightings, "notes": notes }))
+    }
+
+    fn row(&self, index: usize, part: &str) -> Json {
+        let operation = &self.history.operations[index];
+        let is_open = matches!(operation.outcome, Outcome::Info(_));
+        let times = [Some(operation.invoked), (!is_open).then_some(operation.completed)];
+        let value = written(&operation.request).or_else(|| found(operation).cloned());
+        json!({
+            "id": self.history.id(operation),
+            "operation": self.selectable.binary_search(&index).ok(),
+            "shape": if is_open { "open" } else { "closed" },
+            "part": part,
+            "words": (self.print)(&caption(operation)),
+            "value": value.map(|value| (self.print)(&value.into())),
+            "from": operation.invoked.as_nanos(),
+            "to": operation.completed.as_nanos(),
+            "times": times.into_iter().flatten().filter(|_| self.is_timed).map(brief).collect::<Vec<_>>(),
+        })
+    }
+}
+
+/// Returns a sketch without arrows.
+fn unrelated(operations: &[usize]) -> Sketch {
+    let note = format!("These are the first {MOST_ROWS} of {} operations.", operations.len());
+    Sketch {
+        operations: operations.iter().take(MOST_ROWS).map(|&operation| (operation, String::new())).collect(),
+        notes: Vec::from_iter((operations.len() > MOST_ROWS).then_some(note)),
+        ..Sketch::default()
+    }
+}

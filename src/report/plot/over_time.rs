@@ -1,0 +1,68 @@
+//! The plots of a sweep over the time of its runs.
+
+use crate::explore::{Moment, Unit};
+use crate::kernel::Span;
+
+use super::axis::{Axis, Domain};
+use super::chart::{Chart, LabelledPoints, Point};
+use super::{Plot, Study};
+
+/// The number of faults that the note below a plot names.
+const NAMED_FAULTS: usize = 4;
+
+impl Study<'_> {
+    /// Returns no plots unless the sweep kept time series.
+    pub(super) fn plots_over_time(&self) -> Vec<Plot> {
+        if self.plotted.moments.iter().all(Vec::is_empty) {
+            return Vec::new();
+        }
+
+        let mut latencies = Vec::new();
+        for (name, share) in [("p50", 0.5), ("p99", 0.99)] {
+            let mut curves = self.curves_over_time(&|time, moment| match moment.latencies.quantile(share) {
+                Some(u64::MAX) => Point::exact(time, f64::INFINITY),
+                nanos => Point::exact(time, nanos.map_or(f64::NAN, |nanos| nanos as f64)),
+            });
+            curves.iter_mut().for_each(|(labels, _)| labels.push(name.to_owned()));
+            latencies.extend(curves);
+        }
+
+        let availability = self.curves_over_time(&|time, moment| Point::estimated(time, moment.availability));
+        vec![
+            Plot::of_chart(
+                "availability-over-time",
+                self.chart_over_time(("availability", Unit::Share), availability),
+            ),
+            Plot::of_chart("latency-over-time", self.chart_over_time(("latency", Unit::Time), latencies)),
+        ]
+    }
+
+    /// Returns a curve for each point of the grid. The value of a bucket stands at its middle.
+    fn curves_over_time(&self, point: &dyn Fn(f64, &Moment) -> Point) -> Vec<LabelledPoints> {
+        self.labelled(self.plotted.moments.iter().map(|moments| {
+            let half = moments.get(1).map_or(0.0, |second| second.start_ns as f64 / 2.0);
+            moments.iter().map(|moment| point(moment.start_ns as f64 + half, moment)).collect()
+        }))
+    }
+
+    fn chart_over_time(&self, y: (&str, Unit), curves: Vec<LabelledPoints>) -> Chart {
+        let times: Vec<_> = curves.iter().flat_map(|(_, points)| points).map(|point| point.x).chain([0.0]).collect();
+        let x = Axis::new("time", &Domain::Amounts(Unit::Time), &times, false);
+        let mut chart = Chart::new(self.plotted.scenario, x, y, curves).explained(self.confidence);
+
+        let measured = self.plotted.moments.iter().filter_map(|moments| moments.iter().find(|it| !it.is_warm_up));
+        if let Some(start @ 1..) = measured.map(|moment| moment.start_ns).max() {
+            chart.notes.push(format!("The warm-up has ended by {}.", Span::from_nanos(start)));
+        }
+
+        chart.shaded =
+            self.faults.iter().map(|(_, start, end)| (start.as_nanos() as f64, end.as_nanos() as f64)).collect();
+        let mut named: Vec<_> =
+            self.faults.iter().take(NAMED_FAULTS).map(|(name, start, _)| format!("{name} from {start}")).collect();
+        named.extend(
+            (self.faults.len() > NAMED_FAULTS).then(|| format!("and {} more", self.faults.len() - NAMED_FAULTS)),
+        );
+        chart.notes.extend((!named.is_empty()).then(|| format!("Faults are shaded: {}.", named.join(", "))));
+        chart
+    }
+}

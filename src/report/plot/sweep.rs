@@ -1,0 +1,174 @@
+//! The plots of a sweep over its varied values, and its distributions.
+
+use crate::explore::{Estimate, FigureMean, Summary, Unit};
+use crate::kernel::{Arrange, Span};
+
+use super::axis::{Axis, Domain, calls_for_logarithm};
+use super::chart::{Chart, LabelledPoints, Point};
+use super::grid::{Dimension, numbered};
+use super::heat::HeatMap;
+use super::{Content, Plot, Plotted};
+
+/// The results of a sweep, with the facts for which [`Plotted`] has no field.
+pub(crate) struct Study<'a> {
+    pub(crate) plotted: Plotted<'a>,
+    pub(crate) confidence: Option<f64>,
+    /// The name, the start and the end of each fault with a fixed time.
+    pub(crate) faults: &'a [(String, Span, Span)],
+}
+
+/// The name of a quantity in a legend, and its estimate at a point.
+type Series<'a> = (&'a str, &'a dyn Fn(&Summary) -> Option<Estimate>);
+
+fn figure<'s>(summary: &'s Summary, column: &str) -> Option<&'s FigureMean> {
+    summary.figures.iter().find(|figure| figure.column == column)
+}
+
+fn estimate_of(column: &str) -> impl Fn(&Summary) -> Option<Estimate> {
+    move |summary| Some(figure(summary, column)?.mean)
+}
+
+impl Study<'_> {
+    pub(crate) fn standard_plots(&self) -> Vec<Plot> {
+        let shares: [(&str, Series<'_>); 2] = [
+            ("holding", ("runs that hold", &|summary| summary.holding)),
+            ("availability", ("availability", &|summary| summary.availability)),
+        ];
+        let mut plots = vec![Plot::of_chart("latency-cdf", self.latency_distribution())];
+        plots.extend(
+            shares.iter().filter_map(|&(name, series)| self.over_value(name, (series.0, Unit::Share), &[series])),
+        );
+
+        let [p50, p90, p99] = ["latency_p50_ns", "latency_p90_ns", "latency_p99_ns"].map(estimate_of);
+        let quantiles: [Series<'_>; 3] = [("p50", &p50), ("p90", &p90), ("p99", &p99)];
+        plots.extend(match Dimension::all(self.plotted.points).len() {
+            1 => self.over_value("latency", ("latency", Unit::Time), &quantiles),
+            _ => self.over_value("latency", ("p99 latency", Unit::Time), &quantiles[2..]),
+        });
+        plots.extend(self.figure_over_value("latency-mean", "mean latency of answers", "answered_latency_mean_ns"));
+        plots.extend(self.figure_over_value("throughput", "answers per second", "throughput_per_second"));
+
+        plots.extend(shares.iter().filter_map(|&(name, series)| self.heat_map(name, series)));
+        plots.extend(self.plots_over_time());
+        plots
+    }
+
+    /// Returns the plots of a figure: its estimate over the varied value, if there is a grid, and its distribution over the runs.
+    /// `values` has the figure of each run at each point, infinite where something never ended.
+    #[cfg(feature = "cli")]
+    pub(crate) fn plots_of_figure(&self, column: &str, values: Vec<Vec<f64>>) -> Vec<Plot> {
+        let Some(unit) = self.unit_of(column) else { return Vec::new() };
+        let [name, name_of_distribution] = Plot::names_of_figure(column);
+        let stem = column.strip_suffix("_ns").unwrap_or(column);
+        let title = match stem.rsplit_once('.') {
+            Some((subject, figure)) => format!("{} of {subject}", figure.replace('_', " ")),
+            None => stem.replace('_', " "),
+        };
+
+        let mut curves = Vec::new();
+        for mut values in values {
+            values.arrange_by(f64::total_cmp);
+            let finite = values.iter().take_while(|value| value.is_finite()).enumerate();
+            let steps = finite.flat_map(|(below, &value)| [(value, below), (value, below + 1)]);
+            curves.push(steps.map(|(value, runs)| Point::exact(value, runs as f64 / values.len() as f64)).collect());
+        }
+
+        let distribution = Plot::of_chart(&name_of_distribution, self.distribution((&title, unit), "runs", curves));
+        self.figure_over_value(&name, &title, column).into_iter().chain([distribution]).collect()
+    }
+
+    fn unit_of(&self, column: &str) -> Option<Unit> {
+        self.plotted.points.iter().find_map(|point| Some(figure(&point.summary, column)?.unit))
+    }
+
+    /// Labels one curve for each point of the grid.
+    pub(super) fn labelled(&self, curves: impl IntoIterator<Item = Vec<Point>>) -> Vec<LabelledPoints> {
+        let dimensions = Dimension::all(self.plotted.points);
+        let labels =
+            (0..self.plotted.points.len()).map(|point| dimensions.iter().map(|it| it.label(point)).collect());
+        labels.zip(curves).collect()
+    }
+
+    fn figure_over_value(&self, name: &str, title: &str, column: &str) -> Option<Plot> {
+        self.over_value(name, (title, self.unit_of(column)?), &[(title, &estimate_of(column))])
+    }
+
+    /// Plots estimates over the numeric dimension with the most values, or else the last one; `None` without a grid.
+    fn over_value(&self, name: &str, y: (&str, Unit), series: &[Series<'_>]) -> Option<Plot> {
+        let Plotted { scenario, points, .. } = self.plotted;
+        let mut others = Dimension::all(points);
+        let along = (0..others.len()).max_by_key(|&it| {
+            (others[it].values.len() > 1, others[it].is_numeric().then_some(others[it].values.len()))
+        })?;
+        let along = others.remove(along);
+        let (axis, numbers) = along.axis();
+
+        let mut labels = Vec::new();
+        let mut estimates = Vec::new();
+        for (place, point) in points.iter().enumerate() {
+            for &(quantity, estimate) in series {
+                let quantity = (series.len() > 1).then(|| quantity.to_owned());
+                labels.push(others.iter().map(|it| it.label(place)).chain(quantity).collect::<Vec<_>>());
+                estimates.push(Point::estimated(numbers[along.places[place]], estimate(&point.summary)));
+            }
+        }
+
+        let (labels, curve_of) = numbered(labels);
+        let mut curves: Vec<LabelledPoints> = labels.into_iter().map(|labels| (labels, Vec::new())).collect();
+        curve_of.into_iter().zip(estimates).for_each(|(curve, point)| curves[curve].1.push(point));
+        curves.iter_mut().for_each(|(_, points)| points.arrange_by(|one, other| one.x.total_cmp(&other.x)));
+
+        let chart = Chart { has_markers: true, ..Chart::new(scenario, axis, y, curves) };
+        Some(Plot::of_chart(name, chart.explained(self.confidence)))
+    }
+
+    fn latency_distribution(&self) -> Chart {
+        let distributions = self.plotted.latencies.iter().map(|latencies| latencies.distribution().into_iter());
+        let mut curves = Vec::new();
+        for distribution in distributions {
+            let mut steps = Vec::<Point>::new();
+            for (nanos, share) in distribution {
+                let before = steps.last().map_or(0.0, |point| point.y);
+                steps.extend([before, share].map(|share| Point::exact(nanos as f64, share)));
+            }
+            curves.push(steps);
+        }
+        self.distribution(("latency", Unit::Time), "operations", curves)
+    }
+
+    fn distribution(&self, (name, unit): (&str, Unit), counted: &str, curves: Vec<Vec<Point>>) -> Chart {
+        let values: Vec<_> = curves.iter().flatten().map(|point| point.x).collect();
+        let x = Axis::new(name, &Domain::Amounts(unit), &values, calls_for_logarithm(&values));
+        let ends_early = curves.iter().any(|curve| curve.last().is_some_and(|point| point.y < 0.9999));
+
+        let mut chart = Chart::new(self.plotted.scenario, x, ("", Unit::Share), self.labelled(curves));
+        chart.y = Axis::new(&format!("{counted}, cumulative"), &Domain::Amounts(Unit::Share), &[0.0, 1.0], false);
+        chart
+            .notes
+            .extend(ends_early.then(|| format!("A curve ends below 100% by the {counted} whose value is never.")));
+        chart
+    }
+
+    /// Returns `None` unless the grid has two dimensions.
+    fn heat_map(&self, name: &str, (quantity, estimate): Series<'_>) -> Option<Plot> {
+        let [columns, rows] = &Dimension::all(self.plotted.points)[..] else { return None };
+        // Rows have more room for their labels, and may be many.
+        let [columns, rows] =
+            if columns.values.len() > rows.values.len() { [rows, columns] } else { [columns, rows] };
+
+        let mut cells = vec![vec![None; columns.values.len()]; rows.values.len()];
+        for (place, point) in self.plotted.points.iter().enumerate() {
+            cells[rows.places[place]][columns.places[place]] = estimate(&point.summary).map(|it| it.value);
+        }
+
+        let title = self.plotted.scenario.to_owned();
+        let map = HeatMap {
+            title,
+            quantity: format!("{quantity} (%)"),
+            x: columns.categorical_axis(),
+            y: rows.categorical_axis(),
+            cells,
+        };
+        Some(Plot { name: format!("{name}-heat"), content: Content::HeatMap(map) })
+    }
+}

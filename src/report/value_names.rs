@@ -1,0 +1,57 @@
+//! The short names of generated values.
+//!
+//! Each client writes values of its own: the first 1, 2 and so on, and the second 1000000000001, 1000000000002. Reports, stories and
+//! pages print those as `B1` and `B2`. Values also occur in the `Debug` text of users' messages, so they are found in printed data.
+
+/// The distance between the values of two clients.
+const CLIENT_STRIDE: u64 = 1_000_000_000_000;
+
+/// The limits of a generated value. Other numbers of this length, such as times in nanoseconds, are rarely within them.
+const MOST_CLIENTS: u64 = 1 << 20;
+const MOST_VALUES: u64 = 100_000_000;
+
+/// Returns printed data with a short name for each generated value.
+pub(super) fn with_value_names(data: &str) -> String {
+    let is_border = |character: char| !character.is_alphanumeric() && character != '_';
+    let mut named = String::with_capacity(data.len());
+    for part in data.split_inclusive(is_border) {
+        let word = part.trim_end_matches(is_border);
+        let name = value_name(word).filter(|_| !named.ends_with(['-', '.']));
+        named.push_str(name.as_deref().unwrap_or(word));
+        named.push_str(&part[word.len()..]);
+    }
+    named
+}
+
+fn value_name(word: &str) -> Option<String> {
+    let value: u64 = word.parse().ok()?;
+    let client = value / CLIENT_STRIDE;
+    let number = value % CLIENT_STRIDE;
+    ((1..MOST_CLIENTS).contains(&client) && (1..MOST_VALUES).contains(&number))
+        .then(|| format!("{}{number}", letters(client)))
+}
+
+/// Counts like the columns of a spreadsheet, from A for zero.
+fn letters(number: u64) -> String {
+    let before = if number >= 26 { letters(number / 26 - 1) } else { String::new() };
+    format!("{before}{}", char::from(b'A' + (number % 26) as u8))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_letter_stands_for_the_client() {
+        assert_eq!(
+            with_value_names("[7, 1000000000591, 2000000000001] | Int(26000000000003)."),
+            "[7, B591, C1] | Int(AA3)."
+        );
+    }
+
+    #[test]
+    fn other_long_numbers_stay() {
+        let others = "k1000000000001 1000000000000 1234567890123 -1000000000001 0.1000000000001";
+        assert_eq!(with_value_names(others), others);
+    }
+}
