@@ -38,7 +38,9 @@ pub(super) fn drawn(
 
     let title = scenario["title"].as_str().unwrap_or(&header.scenario);
     let plotted = Plotted { scenario: title, points, latencies: &latencies, moments: &moments };
-    let study = Study { plotted, confidence: Some(confidence), faults: &faults };
+    let is_length_fixed = moments.iter().all(|it| it.len() == moments[0].len());
+    let duration = scenario["duration"].as_str().filter(|_| is_length_fixed).and_then(|text| duration(text).ok());
+    let study = Study { plotted, duration, confidence: Some(confidence), faults: &faults };
     let mut plots = study.standard_plots();
     plots.retain(|plot| !(header.only_measures && plot.name.starts_with("holding")));
     for column in &header.plotted {

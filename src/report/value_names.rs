@@ -6,9 +6,12 @@
 /// The distance between the values of two clients.
 const CLIENT_STRIDE: u64 = 1_000_000_000_000;
 
+/// The distance between the values that one transaction writes to the same object. The second is printed as `B1_2`.
+const REWRITE_STRIDE: u64 = 100_000_000_000;
+
 /// The limits of a generated value. Other numbers of this length, such as times in nanoseconds, are rarely within them.
 const MOST_CLIENTS: u64 = 1 << 20;
-const MOST_VALUES: u64 = 100_000_000;
+const MOST_VALUES: u64 = 10_000_000;
 
 /// Returns printed data with a short name for each generated value.
 pub(super) fn with_value_names(data: &str) -> String {
@@ -26,9 +29,14 @@ pub(super) fn with_value_names(data: &str) -> String {
 fn value_name(word: &str) -> Option<String> {
     let value: u64 = word.parse().ok()?;
     let client = value / CLIENT_STRIDE;
-    let number = value % CLIENT_STRIDE;
-    ((1..MOST_CLIENTS).contains(&client) && (1..MOST_VALUES).contains(&number))
-        .then(|| format!("{}{number}", letters(client)))
+    let rewrites = value % CLIENT_STRIDE / REWRITE_STRIDE;
+    let number = value % REWRITE_STRIDE;
+    if value == number || client >= MOST_CLIENTS || !(1..MOST_VALUES).contains(&number) {
+        return None;
+    }
+
+    let prefix = if client > 0 { letters(client) } else { String::new() };
+    Some(if rewrites > 0 { format!("{prefix}{number}_{}", rewrites + 1) } else { format!("{prefix}{number}") })
 }
 
 /// Counts like the columns of a spreadsheet, from A for zero.
@@ -43,6 +51,7 @@ mod tests {
 
     #[test]
     fn a_letter_stands_for_the_client() {
+        assert_eq!(with_value_names("100000000016 1200000000016"), "16_2 B16_3");
         assert_eq!(
             with_value_names("[7, 1000000000591, 2000000000001] | Int(26000000000003)."),
             "[7, B591, C1] | Int(AA3)."

@@ -9,7 +9,10 @@ import { ROOT, partita } from './browser.mjs';
 const IS_FULL = process.env.PARTITA_TIER === 'full';
 
 /** Returns the name of a value by the rule of the manual. */
-const named = (value) => (value === null ? 'nil' : value < 1e12 ? String(value) : String.fromCharCode(65 + Math.floor(value / 1e12)) + (value % 1e12));
+function named(value) {
+    const [client, rewrites] = [Math.floor(value / 1e12), Math.floor(value / 1e11) % 10];
+    return value === null ? 'nil' : `${client > 0 ? String.fromCharCode(65 + client) : ''}${value % 1e11}${rewrites > 0 ? `_${rewrites + 1}` : ''}`;
+}
 
 const writtenBy = (operation) => operation.value ?? operation.element;
 const valuesIn = (found) => [found?.siblings ?? found].flat(2);
@@ -76,7 +79,7 @@ function checkDependency(label, first, second) {
 
 function checkDrawing({ rows, arrows, sightings, bands }, history, faults) {
     const operations = rows.map(({ id }) => history.find((it) => it.id === id || (id[0] === '…' && it.id.endsWith(id.slice(1)))));
-    rows.forEach((row, i) => (operations[i] ? checkRow(row, operations[i]) : assert.equal(row.id, 'at the end')));
+    rows.forEach((row, i) => (operations[i] ? checkRow(row, operations[i]) : assert.match(row.id, /^(at the end|failover)$/)));
 
     const drawn = rows.map((row, i) => ({ ...row, ...operations[i] })).filter(({ outcome }) => outcome);
     for (const one of drawn) {
@@ -120,7 +123,7 @@ async function checkScenario({ browser, folder }, scenario) {
     const text = await page.locator('main').textContent();
     await page.close();
     try {
-        assert.deepEqual([complaints, text.match(/.{0,60}\b[1-9]0{8}\d{4}\b/)?.[0]], [[], undefined]);
+        assert.deepEqual([complaints, text.match(/.{0,60}\b[1-9]\d0{7}\d{4}\b/)?.[0]], [[], undefined]);
         drawings.forEach((drawing) => checkDrawing(drawing, history, run.faults));
     } catch (error) {
         throw new Error(`${scenario}, seed ${run.seed}: ${error.stack}`);
@@ -158,7 +161,7 @@ const unsafe = [...golden.matchAll(/^([\w-]+\/[\w-]+) +refuted .*safety/gm)].map
 export const drawings = {
     async 'the law of drawings notices a read of a newer value that is drawn as missing'(context) {
         const { drawings, history } = await checkScenario(context, 'tests/browser/failover.json');
-        assert.deepEqual(drawings.map(({ rows }) => rows.at(-1).id), ['at the end', 'at the end', 'at the end']);
+        assert.deepEqual(drawings.map(({ rows }) => rows.at(-1).id), ['failover', 'at the end', 'at the end']);
         const write = history.find(({ id }) => id === drawings[0].rows[0].id);
         const later = history.findLast(({ operation, key, outcome }) => operation === 'read' && key === write.key && outcome === 'ok');
         assert.throws(() => checkMiss(write, later, history), /newer/);
@@ -168,7 +171,7 @@ export const drawings = {
         const markup = '</script><img src=x>';
         const events = (process, f, value) => ['invoke', 'ok'].map((type) => JSON.stringify({ type, process, f, value }));
         const lines = Array.from({ length: 99_997 }, (_, i) => events(i % 5, 'write', i)).flat();
-        lines.push(...events(0, 'write', markup), ...events(1, 'write', 'new'), ...events(2, 'read', markup));
+        lines.splice(2 * 100, 0, ...events(0, 'write', markup), ...events(1, 'write', 'new'), ...events(2, 'read', markup));
         const [history, file] = [join(folder, '<b>.json'), join(folder, 'recorded.html')];
         writeFileSync(history, `[${lines.join(',\n')}]`);
         partita('history', history, '--report', file);
@@ -177,7 +180,7 @@ export const drawings = {
         const { page, complaints } = await browser.open(file, { reveal: false });
         const [core, prefix] = await page.evaluate(readDrawings);
         assert.deepEqual(core.rows.map(({ stage, words }) => [stage, words.includes(markup)]), [['', true], ['newer: ', false], ['stale: ', true]]);
-        assert.deepEqual(prefix.rows.slice(-2).map(({ stage }) => stage), ['step 99999: ', 'cannot follow: ']);
+        assert.deepEqual(prefix.rows.slice(-2).map(({ stage }) => stage), ['step 102: ', 'cannot follow: ']);
         assert.deepEqual([await page.locator('img, b').count(), complaints], [0, []]);
         await page.close();
     },

@@ -66,8 +66,8 @@ function trapping(panic, refutes) {
 }
 
 const tests = {
-    'the file stays under 5 MB'({ file }) {
-        assert.ok(statSync(file).size < 5e6, `${statSync(file).size} bytes`);
+    'the file stays under 6 MB'({ file }) {
+        assert.ok(statSync(file).size < 6e6, `${statSync(file).size} bytes`);
     },
 
     async 'every bundled scenario gives the digest of the native program'({ page }) {

@@ -89,7 +89,7 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
         (
             "dead-letters",
             json!({ "of": "orders", "figure": { "name": "lost_writes", "at_most": 0 } }),
-            "after 3 deliveries",
+            "db-0, which was down",
         ),
         ("dead-host", json!({ "figure": { "name": "availability", "at_most": "1%" } }), "the bound of 1%. It is"),
     ];
@@ -110,7 +110,7 @@ fn the_first_row_is_the_usual_remedy() {
         ("resend-doubles", 60, &["deploy: set drain"]),
         ("broker-lost", 130, &["orders: replicas 1 -> 3"]),
         ("breaker-long", 50, &["open_for 60s -> 3s"]),
-        ("dead-host", 300, &["outlier_detection", "retry"]),
+        ("dead-host", 300, &["retry"]),
         ("optional-dep", 150, &["call to recs: add timeout"]),
         ("cache-lost", 50, &["cache.timeout 1s -> 50ms"]),
         ("zone-lost", 50, &[r#"-> ["a","b","c"]"#]),
@@ -203,7 +203,7 @@ fn a_second_change_can_restore_what_the_first_gives_up() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_quorum_is_larger_than_the_number_of_copies() {
     let file = json!({
-        "version": 1, "title": "Small quorums", "duration": "2s", "network": { "latency": { "exponential": { "mean": "20ms" } } },
+        "version": 1, "title": "Small quorums", "duration": "8s", "network": { "latency": { "exponential": { "mean": "20ms" } } },
         "services": { "store": { "quorum": { "r": 1 } } },
         "clients": { "users": { "calls": "store", "arrivals": { "poisson": "50/s" }, "operations": { "read": 1, "write": 1 }, "answers": { "write": 1 } } },
         "hypothesis": { "always": ["stale_reads"] },

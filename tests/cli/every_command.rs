@@ -187,7 +187,9 @@ impl Out {
             ]);
         }
         if is_report || matches!(self, Scenario(_)) {
-            paths.extend([("kept.jsonl", "is a corpus"), ("mine/../endless.json", "is an input")]);
+            let input =
+                if work.contains("history.edn") { "mine/../lost/history.edn" } else { "mine/../endless.json" };
+            paths.extend([("kept.jsonl", "is a corpus"), (input, "is an input")]);
         }
         if is_report || matches!(self, Corpus(_)) {
             paths.extend([("utf16.json", "is a scenario"), ("commented.json", "is a scenario")]);

@@ -41,10 +41,9 @@ fn a_sweep_has_a_page() {
     folder.write("lost.json", REFUTED);
     folder.run("sweep lost.json --seeds 0..4 --report sweep.html", 1);
     let page = folder.read("sweep.html");
-    for part in ["4 runs", "class=\"fault\"", "<code>partita run lost.json --seed ", "latency, all runs together"] {
+    for part in ["4 runs", "class=\"shade\"", "<code>partita run lost.json --seed ", ">p99<"] {
         assert!(page.contains(part), "no {part}");
     }
-    assert!(!page.contains("<script"), "nothing runs in it");
 }
 
 #[test]

@@ -46,6 +46,8 @@ fn a_guard_that_cannot_trigger_changes_no_operation_and_no_figure() {
         each_with(&mut file, "steps", &mut |handler| {
             remove(handler, &["max_concurrent", "max_waiting", "max_wait", "order", "codel"]);
         });
+        // With `non_idempotent`, even an idle guard declares by `resend_writes` that writes are idempotent.
+        each_with(&mut file, "pass_errors", &mut |balance| balance["pass_errors"] = json!("all"));
         // A timeout of a cache replaces its default limit, which a run can reach.
         each_with(&mut file, "ttl", &mut |cache| {
             let guards = cache.get_mut("guards").and_then(Json::as_array_mut);

@@ -127,18 +127,14 @@ fn edited(file: &Json, edits: &Json) -> Json {
 
 /// Returns the checks of data that any of these seeds refutes when a user writes them into the hypothesis.
 fn refuted_checks_of_data(file: &Json, seeds: Range<u64>) -> BTreeSet<String> {
-    let mut checks = vec![
-        "lost_writes",
-        "doubled",
-        "resurrected",
-        "stale_reads",
-        "linearizable",
-        "invariants",
-        "session_guarantees",
-    ];
+    let mut checks = vec!["lost_writes", "doubled", "resurrected", "stale_reads", "linearizable", "invariants"];
     checks.extend((file["heal"] != "nothing").then_some("convergence"));
     let mut file = file.clone();
     file["hypothesis"] = json!({ "always": checks });
+    file["hypothesis"]["always"]
+        .as_array_mut()
+        .expect("a list")
+        .push(json!({ "session_guarantees": ["read_your_writes"] }));
 
     let scenario = read(&file);
     let all = seeds.flat_map(|seed| scenario.measure(seed).expect("a run").checks);

@@ -14,6 +14,10 @@ fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
         remove(&mut fixed, &["swarm"]);
         for (_, service) in members(&mut scaled["services"]).filter(|(_, service)| service.get("scale").is_some()) {
             service["scale"]["target"] = json!({ "requests": 1_000_000 });
+            if service["handler"].get("health").is_none() {
+                // The fixed service has no place for this setting, so callers learn of its drains after the default.
+                service["scale"]["callers_learn_after"] = json!("1s");
+            }
         }
         for (_, service) in members(&mut fixed["services"]).filter(|(_, service)| service.get("scale").is_some()) {
             service["handler"]["replicas"] = service["scale"]["min"].clone();

@@ -125,11 +125,10 @@ static ROWS: &[FigureSpec] = &[
     row("locks_lost", Count, Service, End).by(Declaration).showing(Symptom::Unanswered),
     // Caches.
     row("cache_hits", Count, Service, EndIfZero)
-        .costing(Concern::Resources)
         .by(Cache)
         .ending_with_load()
         .worse_if_lower()
-        .neutral()
+        .costing(Concern::Resources)
         .showing(Symptom::Misses),
     row("cache_misses", Count, Service, EndIfZero).by(Cache).ending_with_load().showing(Symptom::Misses),
     row("cache_stale_answers", Count, Service, EndIfZero).by(Cache).costing(Concern::Clients),

@@ -41,6 +41,7 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         history: run.history(),
         print: &|text| printer.print(text),
         end: run.simulated,
+        promotion: explained.discarding_promotion(),
         is_timed: true,
         selectable: shown,
     };

@@ -32,6 +32,8 @@ pub(super) struct DrawnHistory<'a> {
     pub(super) print: &'a dyn Fn(&Text) -> String,
     /// The end of the run.
     pub(super) end: Time,
+    /// The new primary whose promotion discarded the first lost write, and the time of that promotion.
+    pub(super) promotion: Option<(&'a str, Time)>,
     /// Whether the times are real, and do not just count events.
     pub(super) is_timed: bool,
     /// The operations that the page can select, in ascending order.
@@ -43,8 +45,8 @@ pub(super) struct DrawnHistory<'a> {
 pub(super) struct Sketch {
     /// The operations, each with its part in the anomaly.
     pub(super) operations: Vec<(usize, String)>,
-    /// The name and the words of a last row for the final state.
-    pub(super) final_state: Option<(&'static str, String)>,
+    /// The name, the words and the time of a last row for the state that proves a loss.
+    pub(super) final_state: Option<(&'static str, String, Time)>,
     pub(super) arrows: Vec<Arrow>,
     pub(super) notes: Vec<String>,
 }
@@ -62,9 +64,13 @@ impl DrawnHistory<'_> {
     /// Returns the drawings of a witness. `is_about_real_time` says whether the order of its operations in time is part of the proof.
     pub(super) fn drawings(&self, witness: &Witness, is_about_real_time: bool) -> Vec<Json> {
         let sketches = match witness.links.first() {
-            Some(Link { kind: "lost", .. }) => {
-                witness.links.iter().take(MOST_DRAWINGS).map(|it| self.loss(it)).collect()
-            }
+            Some(Link { kind: "lost", .. }) => witness
+                .links
+                .iter()
+                .take(MOST_DRAWINGS)
+                .enumerate()
+                .map(|(place, link)| self.loss(link, place == 0))
+                .collect(),
             Some(_) => vec![self.dependencies(&witness.links)],
             None if !witness.stale_reads.is_empty() => {
                 let mut reads = witness.stale_reads.clone();
@@ -83,12 +89,18 @@ impl DrawnHistory<'_> {
         sketches.into_iter().filter_map(|sketch| self.drawing(sketch)).collect()
     }
 
-    fn loss(&self, link: &Link) -> Sketch {
+    fn loss(&self, link: &Link, is_first: bool) -> Sketch {
         let missing = link.to.map(|read| (read, "missing".to_owned()));
         let state = Some((self.print)(&link.final_state)).filter(|words| !words.is_empty());
+        let acknowledged = self.history.operations.get(link.from).map(|write| write.completed);
+        let proof = match self.promotion.filter(|&(_, at)| is_first && acknowledged < Some(at)) {
+            Some((primary, at)) => ("failover", format!("{primary} takes over without it"), at),
+            None => ("at the end", state.unwrap_or_else(|| "it is lost".to_owned()), self.end),
+        };
+
         Sketch {
             operations: [(link.from, "acknowledged".to_owned())].into_iter().chain(missing).collect(),
-            final_state: link.to.is_none().then(|| ("at the end", state.unwrap_or_else(|| "it is lost".to_owned()))),
+            final_state: link.to.is_none().then_some(proof),
             arrows: vec![self.arrow(link, "loss")],
             notes: Vec::new(),
         }
@@ -145,8 +157,8 @@ impl DrawnHistory<'_> {
         let last = operations.iter().map(|&(operation, _)| all[operation].completed).max()?;
 
         let mut rows: Vec<_> = operations.iter().map(|(operation, part)| self.row(*operation, part)).collect();
-        let end = self.end.max(last).as_nanos();
-        rows.extend(final_state.iter().map(|(name, words)| {
+        rows.extend(final_state.iter().map(|(name, words, at)| {
+            let end = last.max(*at).as_nanos();
             json!({ "id": name, "shape": "state", "part": "", "words": words, "from": end, "to": end, "times": [] })
         }));
 
@@ -178,7 +190,7 @@ impl DrawnHistory<'_> {
             "id": self.history.id(operation),
             "operation": self.selectable.binary_search(&index).ok(),
             "shape": if is_open { "open" } else { "closed" },
-            "part": part,
+            "part": if part.is_empty() && matches!(operation.outcome, Outcome::Fail(_)) { "no effect" } else { part },
             "words": (self.print)(&caption(operation)),
             "value": value.map(|value| (self.print)(&value.into())),
             "from": operation.invoked.as_nanos(),
@@ -188,12 +200,13 @@ impl DrawnHistory<'_> {
     }
 }
 
-/// Returns a sketch without arrows.
+/// Returns a sketch without arrows. A long witness has its decisive operation at one of its ends.
 fn unrelated(operations: &[usize]) -> Sketch {
-    let note = format!("These are the first {MOST_ROWS} of {} operations.", operations.len());
-    Sketch {
-        operations: operations.iter().take(MOST_ROWS).map(|&operation| (operation, String::new())).collect(),
-        notes: Vec::from_iter((operations.len() > MOST_ROWS).then_some(note)),
-        ..Sketch::default()
+    let mut sketch =
+        Sketch { operations: operations.iter().map(|&it| (it, String::new())).collect(), ..Sketch::default() };
+    if operations.len() > MOST_ROWS {
+        sketch.operations.drain(MOST_ROWS / 2..operations.len() - MOST_ROWS / 2);
+        sketch.notes.push(format!("These are {MOST_ROWS} of the {} operations of the witness.", operations.len()));
     }
+    sketch
 }

@@ -45,6 +45,7 @@ pub(super) fn caption(operation @ Operation { request, outcome, .. }: &Operation
         (_, Outcome::Ok(value)) if request.is_read() || *value != Value::Nil && written(request).is_none() => {
             text!("{} → {}", request, value)
         }
+        (Request::Dequeue { .. }, Outcome::Ok(_)) => text!("{} → empty", request),
         (_, Outcome::Ok(_)) => request.into(),
         (_, Outcome::No(value)) if operation.is_degraded() => text!("{} → degraded: {}", request, value),
         (_, Outcome::No(Value::Nil)) => text!("{} → no", request),

@@ -36,7 +36,14 @@ impl RecordedPage<'_> {
     pub(crate) fn html(&self) -> String {
         let Imported { history, is_timed, .. } = self.imported;
         let print = |text: &Text| self.print(&text.to_string());
-        let drawn = DrawnHistory { history, print: &print, end: Time::ZERO, is_timed: *is_timed, selectable: &[] };
+        let drawn = DrawnHistory {
+            history,
+            print: &print,
+            end: Time::ZERO,
+            promotion: None,
+            is_timed: *is_timed,
+            selectable: &[],
+        };
 
         let mut figures = Vec::new();
         for (witness, explanation) in self.anomalies.iter().take(MOST_ANOMALIES) {

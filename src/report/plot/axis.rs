@@ -44,12 +44,12 @@ pub(super) fn range(values: impl Iterator<Item = f64>) -> (f64, f64) {
     finite.reduce(|(low, high), (value, _)| (low.min(value), high.max(value))).unwrap_or_default()
 }
 
-/// Whether a linear scale would crowd most of these values into its lowest fifth.
+/// Whether a linear scale would crowd most of these values into its lowest fifth, or the lowest into zero.
 pub(super) fn calls_for_logarithm(values: &[f64]) -> bool {
     let finite = values.iter().copied().filter(|value| value.is_finite());
     let (low, high) = range(finite.clone());
     let crowded = finite.clone().filter(|&value| value < high / 5.0).count();
-    low > 0.0 && high >= low * WIDE_RATIO && crowded * 2 >= finite.count()
+    low > 0.0 && high >= low * WIDE_RATIO && (crowded * 2 >= finite.count() || high >= low * WIDE_RATIO * WIDE_RATIO)
 }
 
 /// Returns the smallest step of 1, 2 or 5 times a power of ten that is at least `rough`.
@@ -76,7 +76,7 @@ impl Axis {
     /// Returns an axis that covers these values. A logarithmic one ignores values that are not positive.
     pub(super) fn new(name: &str, domain: &Domain, values: &[f64], is_logarithmic: bool) -> Self {
         let (low, high) = range(values.iter().copied().filter(|&value| !is_logarithmic || value > 0.0));
-        let typical = if is_logarithmic { low * 100.0 } else { high };
+        let typical = if is_logarithmic { libm::sqrt(low * high) * 5.0 } else { high };
         let (unit, symbol) = match domain {
             Domain::Amounts(Unit::Share) => (0.01, " (%)"),
             Domain::Amounts(Unit::Time) if typical >= 1e9 || typical == 0.0 => (1e9, " (s)"),

@@ -156,7 +156,9 @@ impl Panel<'_> {
         }
 
         for point in curve.points.iter().filter(|point| point.y.is_infinite()) {
-            drawing.cross(self.position(curve, point.x, point.y), style);
+            // Each curve has its own row of crosses, so that none hides another.
+            let (x, top) = self.position(curve, point.x, point.y);
+            drawing.cross((x, top + 6.0 * curve.series as f64), style);
         }
     }
 }

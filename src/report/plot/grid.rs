@@ -55,7 +55,16 @@ impl Dimension {
 
         let mut dimensions = Vec::new();
         for (place, pointer) in pointers.iter().enumerate() {
-            let (values, places) = numbered(points.iter().map(|point| point.values[place].1.clone()).collect());
+            let texts: Vec<_> = points.iter().map(|point| point.values[place].1.clone()).collect();
+
+            // Numbers ascend, in whatever order they were given.
+            let numbers = amounts(texts.iter().map(String::as_str)).into_iter().flat_map(|(numbers, _)| numbers);
+            let mut sorted: Vec<_> = numbers.zip(&texts).collect();
+            sorted.sort_by(|one, other| one.0.total_cmp(&other.0));
+            let (values, mut places) =
+                numbered(sorted.iter().map(|(_, text)| *text).chain(&texts).cloned().collect());
+            places.drain(..sorted.len());
+
             dimensions.push(Self { name: short_name(pointer, &pointers), values, places });
         }
         dimensions

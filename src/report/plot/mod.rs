@@ -39,7 +39,7 @@ pub struct Plotted<'a> {
 /// Returns the file name and the content of each plot that the sweep's data allows.
 #[must_use]
 pub fn plots(plotted: Plotted<'_>) -> Vec<(String, String)> {
-    let plots = Study { plotted, confidence: None, faults: &[] }.standard_plots();
+    let plots = Study { plotted, confidence: None, duration: None, faults: &[] }.standard_plots();
     plots.iter().map(|plot| (format!("{}.svg", plot.name), plot.svg())).collect()
 }
 

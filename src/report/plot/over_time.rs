@@ -40,13 +40,22 @@ impl Study<'_> {
     /// Returns a curve for each point of the grid. The value of a bucket stands at its middle.
     fn curves_over_time(&self, point: &dyn Fn(f64, &Moment) -> Point) -> Vec<LabelledPoints> {
         self.labelled(self.plotted.moments.iter().map(|moments| {
-            let half = moments.get(1).map_or(0.0, |second| second.start_ns as f64 / 2.0);
-            moments.iter().map(|moment| point(moment.start_ns as f64 + half, moment)).collect()
+            let width = moments.get(1).map(|second| second.start_ns);
+            let middles = moments.iter().map(|&Moment { start_ns: start, .. }| {
+                let end_of_load = self.duration.map(Span::as_nanos).filter(|&end| end > start);
+                start.midpoint(width.map(|width| start + width).into_iter().chain(end_of_load).min().unwrap_or(start))
+            });
+            middles.zip(moments).map(|(middle, moment)| point(middle as f64, moment)).collect()
         }))
     }
 
     fn chart_over_time(&self, y: (&str, Unit), curves: Vec<LabelledPoints>) -> Chart {
-        let times: Vec<_> = curves.iter().flat_map(|(_, points)| points).map(|point| point.x).chain([0.0]).collect();
+        let times: Vec<_> = curves
+            .iter()
+            .flat_map(|(_, points)| points)
+            .map(|point| point.x)
+            .chain([0.0, self.duration.unwrap_or_default().as_nanos() as f64])
+            .collect();
         let x = Axis::new("time", &Domain::Amounts(Unit::Time), &times, false);
         let mut chart = Chart::new(self.plotted.scenario, x, y, curves).explained(self.confidence);
 

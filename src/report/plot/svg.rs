@@ -122,7 +122,7 @@ impl Drawing {
     }
 
     pub(super) fn cross(&mut self, at: (f64, f64), style: &Style) {
-        self.marker(at, &Style { marker: "m-3.5-3.5l7 7m0-7l-7 7", ..*style }, "never");
+        self.marker(at, &Style { marker: "m-2.5-2.5l5 5m0-5l-5 5", ..*style }, "never");
     }
 
     pub(super) fn rectangle(&mut self, (x, y): (f64, f64), (width, height): (f64, f64), class: &str, colour: &str) {

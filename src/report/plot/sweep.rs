@@ -13,6 +13,8 @@ use super::{Content, Plot, Plotted};
 pub(crate) struct Study<'a> {
     pub(crate) plotted: Plotted<'a>,
     pub(crate) confidence: Option<f64>,
+    /// The length of the load, if all points have the same.
+    pub(crate) duration: Option<Span>,
     /// The name, the start and the end of each fault with a fixed time.
     pub(crate) faults: &'a [(String, Span, Span)],
 }
@@ -137,7 +139,8 @@ impl Study<'_> {
     }
 
     fn distribution(&self, (name, unit): (&str, Unit), counted: &str, curves: Vec<Vec<Point>>) -> Chart {
-        let values: Vec<_> = curves.iter().flatten().map(|point| point.x).collect();
+        // The lowest values would stretch a logarithmic axis over decades in which no curve visibly rises.
+        let values: Vec<_> = curves.iter().flatten().filter(|point| point.y >= 0.002).map(|point| point.x).collect();
         let x = Axis::new(name, &Domain::Amounts(unit), &values, calls_for_logarithm(&values));
         let ends_early = curves.iter().any(|curve| curve.last().is_some_and(|point| point.y < 0.9999));
 

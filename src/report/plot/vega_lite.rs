@@ -54,6 +54,7 @@ pub(super) fn of_chart(chart: &Chart) -> String {
             let mut row = json!({ "x": value(&chart.x, x), "y": value(&chart.y, y), "series": visible(&chart.series[curve.series]) });
             if chart.panels.len() > 1 {
                 row["panel"] = json!(visible(&chart.panels[curve.panel]));
+                row["order"] = json!(curve.panel);
             }
             if let Some((low, high)) = interval {
                 row["low"] = value(&chart.y, low);
@@ -68,7 +69,8 @@ pub(super) fn of_chart(chart: &Chart) -> String {
 
     let layers = layers(chart);
     let view = if chart.panels.len() > 1 {
-        let facet = json!({ "field": "panel", "type": "nominal", "title": null, "sort": null });
+        let facet =
+            json!({ "field": "panel", "type": "nominal", "title": null, "sort": { "field": "order", "op": "min" } });
         json!({ "facet": facet, "columns": 2, "spec": { "width": 150, "height": 115, "layer": layers } })
     } else {
         json!({ "width": 300, "height": 190, "layer": layers })
@@ -122,10 +124,13 @@ fn layers(chart: &Chart) -> Vec<Value> {
 /// Returns a layer whose curves differ in colour, and in one more channel if there is one.
 fn layer(chart: &Chart, mark: Value, y: &str, further_channel: Option<&str>) -> Value {
     let names: Vec<_> = chart.series.iter().map(|name| visible(name)).collect();
-    let legend = names
+    let mut legend = names
         .iter()
         .any(|name| !name.is_empty())
         .then(|| json!({ "title": null, "orient": "bottom", "columns": 1, "symbolOpacity": 1 }));
+    if let Some(legend) = legend.as_mut().filter(|_| !chart.has_markers) {
+        legend["symbolType"] = json!("stroke");
+    }
     let series = json!({ "field": "series", "type": "nominal", "legend": legend, "scale": { "domain": names } });
 
     let mut encoding = json!({ "x": channel("x", &chart.x), "y": channel(y, &chart.y), "color": series });

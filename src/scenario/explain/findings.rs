@@ -7,10 +7,12 @@ use crate::explain::cause::{Explainer, follow_lead};
 use crate::explain::facts::chain::{Account, Cause, Chain};
 use crate::explain::facts::settings::{NamedSetting, named_settings};
 use crate::explain::facts::signature::CauseSignature;
+use crate::explain::facts::writes::WriteLoss;
 use crate::explain::words::causes;
 use crate::judge::lead::Judged;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
+use partita_kernel::Time;
 
 /// A finding with its causes.
 #[derive(Clone, Debug)]
@@ -38,6 +40,19 @@ impl ExplainedFinding {
     #[must_use]
     pub fn links(&self) -> Vec<Link> {
         causes::links(&self.finding, &self.causes)
+    }
+
+    /// Returns the new primary whose promotion discarded the first lost write, and the time of that promotion.
+    #[must_use]
+    pub fn discarding_promotion(&self) -> Option<(&str, Time)> {
+        self.causes.0.iter().find_map(|cause| match cause {
+            Cause::LostWrite { explanation: 0, loss: Some(WriteLoss::Discarded(it)), .. }
+                if it.old != it.new && !it.is_addition =>
+            {
+                Some((it.new.0.as_str(), it.promoted?))
+            }
+            _ => None,
+        })
     }
 
     /// Whether the explanation goes beyond what the checker saw.

@@ -121,7 +121,13 @@ impl Scenario {
         let mut declared = Vec::new();
         for (place, service) in self.services.iter().enumerate() {
             let own = guarantees_of_kind(&*service.what).into_iter().filter(|&it| !self.is_waived(place, it));
-            let own = own.chain(fault_tolerance(&self.resolved["services"][&service.name]));
+            let own = own.chain(
+                self.resolved["services"][&service.name]
+                    .as_object()
+                    .into_iter()
+                    .flat_map(|it| it.values())
+                    .flat_map(fault_tolerance),
+            );
             declared.extend(own.map(|guarantee| (&service.name, guarantee)));
         }
 
@@ -166,7 +172,12 @@ fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
     let is_durable =
         declaration.is_queue() && kind.recovers() || declaration.is_cache() && !declaration.writes_behind();
 
+    let holders =
+        (0..kind.replicas() / kind.shards().unwrap_or(1)).filter(|&it| !declaration.is_witness(it as usize));
+    let spare = (holders.count() as u32).saturating_sub(copies.max(1));
+
     let conditional = [
+        (Guarantee::SpareReplicas(spare), spare > 0 && declaration.serves_replica_reads()),
         (Guarantee::Promise(Promise::Durable), is_durable),
         (Guarantee::SyncedCopies(synced), synced > 1),
         (Guarantee::Copies(copies), copies > 1),
@@ -192,22 +203,12 @@ fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
         .collect()
 }
 
-/// Returns the bounds that the settings of a service put on the faults that it rides out.
-fn fault_tolerance(service: &Value) -> Vec<Guarantee> {
-    let store = &service["primary_replica"];
-    let detectors =
-        [&service["lock"]["lease"], &store["failover"]["after"], &service["handler"]["from"]["session_timeout"]];
+/// Returns the bounds that the settings of a service put on the detection of failures.
+fn fault_tolerance(settings: &Value) -> Vec<Guarantee> {
+    let detectors = [&settings["lease"], &settings["failover"]["after"], &settings["from"]["session_timeout"]];
     let timeouts = detectors.into_iter().filter_map(|timeout| duration(timeout.as_str()?).ok());
 
-    let needed = 1 + store["wait_for"]["replicas"].as_u64().unwrap_or(0);
-    let spare = store["replicas"]
-        .as_u64()
-        .filter(|&all| all > needed)
-        .map(|all| Guarantee::SpareReplicas((all - needed) as u32));
-    timeouts
-        .flat_map(|timeout| [Guarantee::ToleratedSilence(timeout), Guarantee::Takeover(timeout)])
-        .chain(spare)
-        .collect()
+    timeouts.flat_map(|timeout| [Guarantee::ToleratedSilence(timeout), Guarantee::Takeover(timeout)]).collect()
 }
 
 /// Whether a client, a service or one of their guards may send a write again that has already taken effect.

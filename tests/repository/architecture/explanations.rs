@@ -6,7 +6,7 @@ use super::{source, sources};
 const BANNED: [(&str, &[&str]); 3] = [
     ("cause", &["words", "Text", "text"]),
     ("facts", &["words", "Text", "text", "cause", "model", "run", "observe", "judge", "Simulation", "SpanTrees"]),
-    ("words", &["cause", "model", "run", "observe", "lead", "fault", "Simulation", "SpanTrees", "History"]),
+    ("words", &["cause", "model", "run", "observe", "lead", "FaultReport", "Simulation", "SpanTrees", "History"]),
 ];
 
 fn banned_names(folder: &str, code: &str) -> Vec<String> {

@@ -111,12 +111,12 @@ impl Explainer<'_> {
 
     /// Whether a message stays in its queue until a delivery succeeds.
     fn keeps_failed_messages(&self, source: usize, workers: &[usize]) -> bool {
-        let scenario = self.run.scenario;
-        let settings = |service: usize| &scenario.resolved["services"][&scenario.services[service].name];
-        let queue = &settings(source)["queue"];
-        queue["durable"] == true
-            && queue["max_receives"].is_null()
-            && workers.iter().all(|&it| settings(it)["handler"]["from"]["acknowledge"] == "after")
+        let services = &self.run.scenario.services;
+        let queue = &services[source].what;
+        queue.declaration().is_queue()
+            && queue.recovers()
+            && queue.declaration().max_deliveries().is_none()
+            && workers.iter().all(|&it| !services[it].what.declaration().acknowledges_before_work())
     }
 
     /// A message's time in the queue ends when the source sends it. A delivery follows only if a worker gets it.

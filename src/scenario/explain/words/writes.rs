@@ -13,7 +13,7 @@ use crate::judge::endings::shown_in_epilogue;
 pub(super) fn sentences(cause: &WriteCause) -> Text {
     match cause {
         WriteCause::KilledAfterAcknowledgement { node, at, faults } => {
-            text!("{} had acknowledged it at {}, and was then killed by {}.", node, at, faults)
+            text!("{} had acknowledged the write at {}, and was then killed by {}.", node, at, faults)
         }
         WriteCause::Unsynced(_) => text!("The write had not been synced to a disk yet."),
         WriteCause::PrimaryRestarted(faults) => text!("The restart was due to {}.", faults),
