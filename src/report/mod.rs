@@ -78,6 +78,7 @@ pub use paired::{Pair, paired_document, paired_story};
 #[cfg(feature = "cli")]
 pub(crate) use plot::{Plot, Study};
 pub use plot::{Plotted, plots};
+#[cfg(feature = "cli")]
 pub(crate) use price::{add_price, price_words};
 #[cfg(feature = "playground")]
 pub(crate) use remedies::remedies_document;

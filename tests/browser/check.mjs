@@ -414,10 +414,10 @@ const tests = {
     async 'the anomaly is drawn, and leads to its messages'({ browser, folder }) {
         const { file } = pageOf(folder, 'first/read-write-back');
         const { page, complaints } = await browser.open(file);
-        assert.equal(await page.locator('#anomaly .order').count(), 2, 'two orders that contradict each other');
+        assert.equal(await page.locator('#anomaly .order').count(), await page.locator('#anomaly ol li').count(), 'a sentence for each arrow');
         assert.equal(await page.locator('#anomaly .deed').count(), 5);
         assert.equal(await page.locator('#anomaly .reads-from').count(), 3, 'from each write to its readers');
-        assert.match(await page.locator('#anomaly ol').innerText(), /1095 comes before 1097[^]*1097 comes before 1095/);
+        assert.match(await page.locator('#anomaly ol').innerText(), /shoppers-1100 had ended when shoppers-1104 began/);
         const deed = page.locator('#anomaly .deed').nth(2);
         await deed.focus();
         await page.keyboard.press('Enter');

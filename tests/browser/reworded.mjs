@@ -44,6 +44,7 @@ function decisionsOf(json) {
     return {
         tiles: tilesOf(run).map(({ value, says, tone }) => ({ value, says, tone })),
         marks: [...wrongOf(run)],
+        drawings: refuted.flatMap(({ drawings }) => drawings),
         contrasts: contrastsOf([summaryOf(run), summaryOf(run)]),
         hops: journeysOf(run).flatMap(({ hops }) => hops).map(({ label, ...hop }) => ({ ...hop, isRetry: label?.startsWith('retry') })),
         lead,

@@ -123,10 +123,10 @@ impl Outcome {
         self.failed.iter().find(is_same).map(|(_, finding)| finding)
     }
 
-    /// Whether this run refutes a check that `first` refutes, for the same class.
+    /// Whether this run refutes a check that `first` refutes. The class may differ: a job is late in one seed and fails in another.
     pub(super) fn fails_like(&self, first: &Self) -> bool {
         let mut refuted = first.failed.iter().filter(|(_, finding)| finding.is_refuted());
-        refuted.any(|check| self.counterpart(check).is_some_and(|own| own.verdict == check.1.verdict))
+        refuted.any(|check| self.counterpart(check).is_some_and(Finding::is_refuted))
     }
 
     /// Whether no check has a worse verdict than in the unchanged run.

@@ -149,7 +149,7 @@ pub struct Problems {
     services: Vec<(Place, String)>,
     remarks: Vec<Problem>,
     /// The help for any problem with the string at a place, if parameters were put into it.
-    interpolations: BTreeMap<usize, String>,
+    interpolations: Arc<BTreeMap<usize, String>>,
     /// Whether this is a trial read, whose hints are never shown.
     is_trial: bool,
     /// The names to suggest for an unknown field.
@@ -165,7 +165,7 @@ impl Problems {
             sorted: Vec::new(),
             services: Vec::new(),
             remarks: Vec::new(),
-            interpolations: BTreeMap::new(),
+            interpolations: Arc::default(),
             is_trial: false,
             synonyms: &[],
         }
@@ -215,7 +215,7 @@ impl Problems {
             quoted(value),
             quoted(behind)
         );
-        self.interpolations.insert(place.span.start, help);
+        Arc::make_mut(&mut self.interpolations).insert(place.span.start, help);
     }
 
     /// Records a reference to a service, to be checked once all services are known.

@@ -81,6 +81,8 @@ export class Timeline {
         this.height = this.top + drawing.rows.length * STEP_TALL + 8;
         /** @type {Upright[]} */
         this.uprights = [];
+        /** The centres of the arrows' numbers. @type {number[][]} */
+        this.badges = [];
         const arrows = drawing.arrows.flatMap((arrow, number) => this.arrow(arrow, number));
         const threads = drawing.sightings.map(([from, to]) => this.thread(from, to));
         const rows = drawing.rows.map((row, place) => this.row(row, place));
@@ -133,7 +135,11 @@ export class Timeline {
         const points = isBeside ? [[end, y0], [x, y0], [x, y1], [goal - 2, y1]] : [[x, y0 + 8 * Math.sign(y1 - y0)], [x, y1], [goal - 2, y1]];
         const line = svg('path', { class: kind === 'loss' ? 'death' : kind, d: elbow(points), 'marker-end': 'url(#tip)' });
         if (kind === 'loss') return [line];
-        return [line, ...(isBeside && x - end > 26 ? badge(end + 13, y0) : badge(x, (y0 + y1) / 2 + 6))];
+
+        const places = [...(isBeside && x - end > 26 ? [[end + 13, y0]] : []), ...[6, 26, -14].map((shift) => [x, (y0 + y1) / 2 + shift])];
+        const free = places.find(([x, y]) => this.badges.every((other) => Math.hypot(other[0] - x, other[1] - y) > 19)) ?? places[0];
+        this.badges.push(free);
+        return [line, ...badge(free[0], free[1])];
     }
 
     /** Draws a line from a write to an operation that found its value. @param {number} from @param {number} to */
