@@ -221,11 +221,15 @@ const REPLACED = ['attempts', 'attempt_timeout', 'backoff', 'resend_writes'];
  * @param {string} kind
  * @returns {Act}
  */
-export function addGuard({ file }, guarded, kind) {
+export function addGuard(system, guarded, kind) {
+    const { file } = system;
     const order = Object.keys(GUARDS);
     const value = { [kind]: GUARDS[kind].start };
     const owner = guarded.replace(/\/guards$/, '');
     const list = valueAt(file, guarded);
+    // The list may be a parameter, such as "$guards".
+    if (typeof list === 'string') return addGuard(system, `/parameters/${list.slice(1)}`, kind);
+
     const kindOf = (/** @type {any} */ guard) => (typeof guard === 'string' ? guard : Object.keys(guard)[0]);
     const isClient = owner.startsWith('/clients/');
     const own = list ?? (isClient ? ownAttempts(valueAt(file, owner)).filter((guard) => kindOf(guard) !== kind) : []);
