@@ -7,6 +7,7 @@ use clap::{Arg, Args};
 
 use crate::scenario::{Document, Problem, Registry, Scenario, pointer_of};
 
+use super::courses;
 use super::ending::cancelled;
 use super::inputs::{self, STDIN};
 use super::layout::{self, GRID, MANIFEST, RESOLVED};
@@ -88,10 +89,12 @@ pub(super) struct ChangedFile<'a> {
 
 impl<'a> ChangedFile<'a> {
     pub(super) fn open(name: &'a str, changes: &[String]) -> Result<Self, CommandError> {
-        let bytes = source(name)?;
-        let shown = if name == STDIN { "<stdin>" } else { name };
-        let written =
-            Document::parse(shown, &bytes).map_err(|problems| CommandError::Problems(Box::new(problems)))?;
+        let written = document(name)?;
+        if courses::is_course(&written) {
+            let help = format!("name one of its scenarios as {name}#NAME, or use the command `learn`");
+            return Err(CommandError::usage(format!("error: {name} is a course; {help}")));
+        }
+
         let wrong = |says| CommandError::usage(format!("error: --set {says}"));
         let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
         check_parameters(&written, "--set", &changes)?;
@@ -170,6 +173,12 @@ pub(super) fn kept_digest(name: &str) -> Option<String> {
     layout::first_value(&Path::new(name).join(MANIFEST))["result"]["digest"].as_str().map(str::to_owned)
 }
 
+/// Parses the file of a scenario or a course.
+pub(super) fn document(name: &str) -> Result<Document, CommandError> {
+    let shown = if name == STDIN { "<stdin>" } else { name };
+    Document::parse(shown, &source(name)?).map_err(courses::refused)
+}
+
 /// The bytes of a scenario.
 fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
     let (path, read) = (Path::new(name), |path: &Path| inputs::read_once(path).map_err(inputs::unreadable));
@@ -198,6 +207,9 @@ fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
     if !path.exists() {
         if let Some(bundled) = bundled::find(name) {
             return Ok(bundled.text.as_bytes().into());
+        }
+        if let Some(text) = courses::scenario_text(name)? {
+            return Ok(text);
         }
         let with_ending = format!("{name}.json");
         if Path::new(&with_ending).exists() {

@@ -1,4 +1,4 @@
-//! `partita learn`: a course through the bundled scenarios.
+//! `partita learn`: our workshop, or a course file, as text.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -6,23 +6,28 @@ use std::fmt::Write as _;
 use clap::Args;
 use serde_json::{Map, Value};
 
-use crate::kernel::{Arrange, Gather};
+use crate::kernel::Gather;
 use crate::report::{shell_word, wrap};
 
 use super::output::{CommandError, Output};
-use crate::course::lessons::{Half, Lesson, Route, Task, halves, route};
+use super::{courses, files};
+use crate::course::CourseFile;
+use crate::course::lessons::{Course, Lesson, LessonExperiment, Route, Task};
+use crate::scenario::Registry;
 
 /// Says where a teacher gets the course as screens.
-const PLAYGROUND: &str = "The playground shows the lessons in a browser, with nothing to install. It is the file playground.html \
-                          in the archive of each release; in a checkout, src/playground/build writes it.";
+const PLAYGROUND: &str = "The playground shows the lessons in a browser, with nothing to install. In a checkout, src/playground/build writes it as one file, playground.html.";
 
 /// Lists the lessons of the course, or prints one; playground.html shows them in a browser.
 ///
-/// Each lesson has questions to predict, the commands that answer them, and a question to discuss. The recommended route
-/// takes 90 minutes, with six lessons and a challenge. The archive of each release contains playground.html.
+/// Each lesson has questions to predict, the commands that answer them, and a question to discuss. Each route takes
+/// 90 minutes, and ends with a challenge.
 #[derive(Args)]
 pub(super) struct LearnArguments {
-    /// The number of a lesson.
+    /// The number of a lesson, or a course file.
+    #[arg(value_name = "LESSON|COURSE")]
+    first: Option<String>,
+    /// The number of a lesson of that course file.
     lesson: Option<usize>,
     /// Prints the whole course in Markdown, as in docs/workshop.md
     #[arg(long, conflicts_with = "lesson")]
@@ -32,77 +37,110 @@ pub(super) struct LearnArguments {
     words: bool,
 }
 
-pub(super) fn learn(arguments: &LearnArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
-    let program = output.program.clone();
-    let course = halves();
-    match arguments.lesson {
-        _ if arguments.markdown => output.say(&markdown(&course)),
-        _ if arguments.words => output.say(&glossary(&course, output.width)),
+/// A course, and its file unless it is our workshop.
+struct Taught<'a> {
+    course: Course,
+    file: Option<&'a str>,
+}
+
+impl Taught<'_> {
+    fn command(&self, experiment: &LessonExperiment) -> Vec<String> {
+        experiment.command(&|name| match self.file {
+            Some(file) if self.course.scenarios.contains_key(name) => format!("{}#{name}", files::operand(file)),
+            _ => name.to_owned(),
+        })
+    }
+
+    /// Returns the command that lists its lessons.
+    fn learn_command(&self, program: &str) -> String {
+        let words: Vec<_> = ["learn".to_owned()].into_iter().chain(self.file.map(files::operand)).collect();
+        command(program, &words)
+    }
+}
+
+pub(super) fn learn(
+    registry: &Registry,
+    arguments: &LearnArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let first = arguments.first.as_deref();
+    let (file, number) = match first.and_then(|word| word.parse().ok()) {
+        Some(number) if arguments.lesson.is_none() => (None, Some(number)),
+        _ => (first, arguments.lesson),
+    };
+    let course = match file {
+        Some(name) => CourseFile::read(&files::document(name)?, registry).map_err(courses::refused)?.course,
+        None => Course::workshop(),
+    };
+    let taught = Taught { course, file };
+    let course = &taught.course;
+    let learn = taught.learn_command(&output.program);
+
+    match number {
+        None if arguments.markdown => output.say(&markdown(&taught)),
+        None if arguments.words => output.say(&glossary(course, output.width)),
         None => {
-            output.say(&contents(&course, output.width));
-            output.hint(&format!("\nbegin: {program} learn 1"));
+            output.say(&contents(course, output.width));
+            output.hint(&format!("\nbegin: {learn} {}", course.lessons[0].number));
+        }
+        Some(_) if arguments.markdown || arguments.words => {
+            return Err(CommandError::usage(
+                "error: --markdown and --words cannot be used with the number of a lesson",
+            ));
         }
         Some(number) => {
-            let mut rest = lessons(&course).skip_while(|lesson| lesson.number != number);
+            let mut rest = course.lessons.iter().skip_while(|lesson| lesson.number != number);
             let Some(lesson) = rest.next() else {
-                let count = lessons(&course).count();
-                return Err(CommandError::usage(format!(
-                    "error: there is no lesson {number}; choose from 1 to {count}"
-                )));
+                return Err(CommandError::usage(format!("error: there is no lesson {number}; `{learn}` lists them")));
             };
-            output.say(&screen(lesson, &program, output.width));
+            output.say(&screen(&taught, lesson, &output.program, output.width));
             if let Some(next) = rest.next() {
-                output.hint(&format!("\nnext: {program} learn {}", next.number));
+                output.hint(&format!("\nnext: {learn} {}", next.number));
             }
         }
     }
     Ok(0)
 }
 
-/// All lessons, in the order of their numbers.
-fn lessons(course: &[Half]) -> impl Iterator<Item = &Lesson> {
-    let mut all: Vec<_> = course.iter().flat_map(|half| &half.lessons).collect();
-    all.arrange_by_key(|lesson| lesson.number);
-    all.into_iter()
-}
-
 /// The minutes of a route's lessons, and those of the whole route.
-fn minutes_of(route: &Route, course: &[Half]) -> (u32, u32) {
-    let chosen = lessons(course).filter(|lesson| route.lessons.contains(&lesson.number));
+fn minutes_of(route: &Route, course: &Course) -> (u32, u32) {
+    let chosen = course.lessons.iter().filter(|lesson| route.lessons.contains(&lesson.number));
     let taught = chosen.map(|lesson| lesson.minutes).sum();
-    (taught, taught + route.discussion + route.challenge.minutes)
+    (taught, taught + route.discussion + route.challenge.as_ref().map_or(0, |it| it.minutes))
 }
 
-/// A sentence for the recommended route and for each half, each with its name in the playground's address.
-fn routes(course: &[Half]) -> Vec<(String, String)> {
-    let listed = |numbers: &[usize]| numbers.iter().map(usize::to_string).collect::<Vec<_>>().join(", ");
-    let route = route();
-    let (taught, total) = minutes_of(&route, course);
-    let recommended = format!(
-        "{} takes {total} minutes: {taught} for its lessons ({}), {} for discussion and {} for {}. The other lessons are optional.",
-        route.title,
-        listed(&route.lessons),
-        route.discussion,
-        route.challenge.minutes,
-        route.challenge.name,
-    );
-    let half = |half: &Half| {
-        let numbers: Vec<_> = half.lessons.iter().map(|lesson| lesson.number).collect();
-        (half.name.clone(), format!("{} takes {} minutes: lessons {}.", half.title, half.minutes(), listed(&numbers)))
-    };
-    [(route.name, recommended)].into_iter().chain(course.iter().map(half)).collect()
+fn route_sentence(route: &Route, course: &Course) -> String {
+    let numbers: Vec<_> = route.lessons.iter().map(usize::to_string).collect();
+    let (taught, total) = minutes_of(route, course);
+
+    let mut parts = vec![format!("{taught} for its lessons ({})", numbers.join(", "))];
+    parts.extend((route.discussion > 0).then(|| format!("{} for discussion", route.discussion)));
+    parts.extend(route.challenge.iter().map(|it| format!("{} for {}", it.minutes, it.name)));
+    format!("{} takes {total} minutes: {}.", route.title, parts.join(", "))
+}
+
+/// Escapes the characters of an author's text that Markdown would read as markup.
+fn literal(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in text.chars() {
+        if "\\`*_[]<&|#~".contains(character) {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
 }
 
 /// A line for each lesson, the routes through them, and where to get the playground.
-fn contents(course: &[Half], width: usize) -> String {
-    let widest = lessons(course).map(|lesson| lesson.title.len()).max().unwrap_or_default();
+fn contents(course: &Course, width: usize) -> String {
+    let widest = course.lessons.iter().map(|lesson| lesson.title.chars().count()).max().unwrap_or_default();
     let row = |lesson: &Lesson| {
         let Lesson { number, title, minutes, .. } = lesson;
         format!("{number:>3}  {title:<widest$}  {minutes:>2} min  {}\n", lesson.scenario())
     };
-    let mut text: String = lessons(course).map(row).collect();
+    let mut text: String = course.lessons.iter().map(row).collect();
     text.push('\n');
-    routes(course).iter().for_each(|(_, says)| wrap(&mut text, says, "", width));
+    course.routes.iter().for_each(|route| wrap(&mut text, &route_sentence(route, course), "", width));
     text.push('\n');
     wrap(&mut text, PLAYGROUND, "", width);
     text
@@ -115,87 +153,124 @@ fn command(program: &str, words: &[String]) -> String {
 }
 
 /// A lesson as text for a terminal, on one screen.
-fn screen(lesson: &Lesson, program: &str, width: usize) -> String {
+fn screen(taught: &Taught<'_>, lesson: &Lesson, program: &str, width: usize) -> String {
     let mut text = format!("{}  {}  ({} minutes)\n\n", lesson.number, lesson.title, lesson.minutes);
-    wrap(&mut text, &lesson.about(), "  ", width);
+    wrap(&mut text, &taught.course.about(lesson), "  ", width);
     text.push_str("\nPredict, then run:\n");
-    let experiments = lesson.experiments.iter().map(|experiment| (experiment.question(), experiment.command()));
+    let experiments =
+        lesson.experiments.iter().map(|experiment| (taught.course.question(experiment), taught.command(experiment)));
     let last = lesson.terminal.iter().map(|step| (step.says.clone(), step.command.clone()));
     for (says, words) in experiments.chain(last) {
         wrap(&mut text, &format!("- {says}"), "  ", width);
         let _ = writeln!(text, "  {}", command(program, &words));
     }
     text.push('\n');
-    wrap(&mut text, &format!("Discuss: {}", lesson.discuss), "", width);
+    if let Some(discuss) = taught.course.discussion(lesson) {
+        wrap(&mut text, &format!("Discuss: {discuss}"), "", width);
+    }
     let names: Vec<_> = lesson.words.keys().map(String::as_str).collect();
-    wrap(&mut text, &format!("Words: {} ({program} learn --words)", names.join(", ")), "", width);
+    if !names.is_empty() {
+        wrap(
+            &mut text,
+            &format!("Words: {} ({} --words)", names.join(", "), taught.learn_command(program)),
+            "",
+            width,
+        );
+    }
     text
 }
 
 /// The terms of all lessons with their definitions, in alphabetical order.
-fn words(course: &[Half]) -> BTreeMap<&str, &str> {
-    let all = lessons(course).flat_map(|lesson| &lesson.words);
+fn words(course: &Course) -> BTreeMap<&str, &str> {
+    let all = course.lessons.iter().flat_map(|lesson| &lesson.words);
     all.map(|(word, meaning)| (word.as_str(), meaning.as_str().unwrap_or_default())).gather()
 }
 
-fn glossary(course: &[Half], width: usize) -> String {
+fn glossary(course: &Course, width: usize) -> String {
     let mut text = String::new();
     words(course).into_iter().for_each(|(word, meaning)| wrap(&mut text, &format!("{word}: {meaning}"), "", width));
     text
 }
 
 /// The whole course in Markdown.
-fn markdown(course: &[Half]) -> String {
-    let mut text = "# Workshop\n\n\
+fn markdown(taught: &Taught<'_>) -> String {
+    let course = &taught.course;
+    let ours = "# Workshop\n\n\
          A course on what consistency costs and how systems are built for failure, as `partita learn --markdown` prints it.\n\
          These are the teacher's notes: the right prediction is in bold, and each task has its solution.\n\n\
          [The playground](playground.md#the-course) shows the lessons as screens, with nothing to install; `playground.html#lesson=7`\n\
          opens lesson 7. It judges each task on twenty seeds. `partita learn 7` prints the lesson in a terminal, where\n\
-         `--report lesson.html` makes `run` and `compare` write [a page](page.md) for a projector.\n\n\
-         ## Routes\n\n| route | opens with |\n|---|---|\n"
-        .to_owned();
-    for (name, says) in routes(course) {
-        let _ = writeln!(text, "| {says} | `playground.html#route={name}` |");
+         `--report lesson.html` makes `run` and `compare` write [a page](page.md) for a projector.\n";
+    let (mut text, page) = match taught.file {
+        None => (ours.to_owned(), "playground.html"),
+        Some(_) => (format!("# {}\n", literal(&course.title)), "course.html"),
+    };
+
+    if !course.routes.is_empty() {
+        text.push_str("\n## Routes\n\n| route | opens with |\n|---|---|\n");
+    }
+    for route in &course.routes {
+        let _ = writeln!(text, "| {} | `{page}#route={}` |", literal(&route_sentence(route, course)), route.name);
     }
     text.push_str("\n## Lessons\n");
-    lessons(course).for_each(|lesson| lesson_in_markdown(&mut text, lesson));
-    text.push_str("\n## Words\n\n| word | meaning |\n|---|---|\n");
-    for (word, meaning) in words(course) {
-        let _ = writeln!(text, "| {word} | {meaning} |");
+    course.lessons.iter().for_each(|lesson| lesson_in_markdown(&mut text, taught, lesson));
+
+    if !words(course).is_empty() {
+        text.push_str("\n## Words\n\n| word | meaning |\n|---|---|\n");
     }
-    text.push_str("\nThe words of Partita itself are in the [glossary](glossary.md).\n");
+    for (word, meaning) in words(course) {
+        let _ = writeln!(text, "| {} | {} |", literal(word), literal(meaning));
+    }
+    if taught.file.is_none() {
+        text.push_str("\nThe words of Partita itself are in the [glossary](glossary.md).\n");
+    }
     text
 }
 
-fn lesson_in_markdown(text: &mut String, lesson: &Lesson) {
-    let Lesson { number, title, minutes, discuss, .. } = lesson;
-    let _ = writeln!(text, "\n### {number}. {title}\n\n{minutes} minutes. {}\n", lesson.about());
+fn lesson_in_markdown(text: &mut String, taught: &Taught<'_>, lesson: &Lesson) {
+    let Lesson { number, title, minutes, .. } = lesson;
+    let _ = writeln!(
+        text,
+        "\n### {number}. {}\n\n{minutes} minutes. {}\n",
+        literal(title),
+        literal(&taught.course.about(lesson))
+    );
     let mut step = |says: &str, words: &[String]| {
         let _ = writeln!(text, "{says}\n\n```sh\n{}\n```\n", command("partita", words));
     };
     for experiment in &lesson.experiments {
         let choices = experiment.choices.iter();
-        let choices: Vec<_> =
-            choices.map(|it| if it.right { format!("**{}**", it.says) } else { it.says.clone() }).collect();
-        step(&format!("{} ({})", experiment.question(), choices.join(" / ")), &experiment.command());
+        let choices: Vec<_> = choices
+            .map(|it| if it.right { format!("**{}**", literal(&it.says)) } else { literal(&it.says) })
+            .collect();
+        step(
+            &format!("{} ({})", literal(&taught.course.question(experiment)), choices.join(" / ")),
+            &taught.command(experiment),
+        );
     }
     if let Some(last) = &lesson.terminal {
-        step(&last.says, &last.command);
+        step(&literal(&last.says), &last.command);
     }
-    task_in_markdown(text, &lesson.task);
-    let _ = writeln!(text, "**Discuss:** {discuss}");
+    if let Some(task) = &lesson.task {
+        task_in_markdown(text, task);
+    }
+    if let Some(discuss) = taught.course.discussion(lesson) {
+        let _ = writeln!(text, "**Discuss:** {}", literal(&discuss));
+    }
 }
 
-fn task_in_markdown(text: &mut String, Task { says, solution, wrong, impossible, found }: &Task) {
+fn task_in_markdown(text: &mut String, Task { says, solution, wrong, impossible, found, .. }: &Task) {
     let settings = |labels: &Map<String, Value>| {
         let setting =
             |(control, label): (&String, &Value)| format!("{control} = {}", label.as_str().unwrap_or_default());
         labels.iter().map(setting).collect::<Vec<_>>().join("; ")
     };
     let best = if *impossible { "There is no solution. The closest attempt" } else { "Solution" };
-    let (solution, wrong) = (settings(solution), settings(wrong));
-    let _ =
-        writeln!(text, "**Task:** {says}\n\n- {best}: {solution}.\n- An attempt that fails: {wrong}.\n- {found}\n");
+    let _ = writeln!(text, "**Task:** {}\n\n- {best}: {}.", literal(says), literal(&settings(solution)));
+    if let Some(wrong) = wrong {
+        let _ = writeln!(text, "- An attempt that fails: {}.", literal(&settings(wrong)));
+    }
+    let _ = writeln!(text, "- {}\n", literal(found));
 }
 
 #[cfg(test)]
@@ -204,26 +279,21 @@ mod tests {
 
     use super::super::{Arguments, Command};
     use super::*;
-    use crate::scenario::Registry;
 
-    #[test]
-    fn each_half_takes_45_minutes_and_each_number_names_one_lesson() {
-        let course = halves();
-        assert_eq!(course.each_ref().map(Half::minutes), [45, 45]);
-        let numbers: Vec<_> = lessons(&course).map(|lesson| lesson.number).collect();
-        assert_eq!(numbers, (1..=numbers.len()).collect::<Vec<_>>());
-        assert!(course.iter().all(|half| half.lessons.is_sorted_by_key(|lesson| lesson.number)));
+    fn workshop() -> Taught<'static> {
+        Taught { course: Course::workshop(), file: None }
     }
 
     #[test]
-    fn the_recommended_route_takes_90_minutes() {
-        assert_eq!(minutes_of(&route(), &halves()).1, 90);
+    fn each_route_takes_90_minutes() {
+        let course = Course::workshop();
+        assert_eq!(course.routes.iter().map(|route| minutes_of(route, &course).1).collect::<Vec<_>>(), [90; 3]);
     }
 
     #[test]
     fn each_lesson_fits_a_screen() {
-        for lesson in lessons(&halves()) {
-            let text = screen(lesson, "partita", 80);
+        for lesson in &workshop().course.lessons {
+            let text = screen(&workshop(), lesson, "partita", 80);
             let lines: usize = text.lines().map(|line| line.len().div_ceil(80).max(1)).sum();
             // Two more lead to the next lesson.
             assert!(lines <= 22, "{lines} lines:\n{text}");
@@ -233,9 +303,9 @@ mod tests {
     #[test]
     fn each_command_of_a_lesson_is_right() {
         let registry = Registry::standard();
-        for lesson in lessons(&halves()) {
+        for lesson in &workshop().course.lessons {
             let last = lesson.terminal.iter().map(|step| step.command.clone());
-            for command in lesson.experiments.iter().map(|experiment| experiment.command()).chain(last) {
+            for command in lesson.experiments.iter().map(|experiment| workshop().command(experiment)).chain(last) {
                 let words = ["partita"].into_iter().chain(command.iter().map(String::as_str));
                 let parsed = Arguments::try_parse_from(words).unwrap_or_else(|error| panic!("{command:?}: {error}"));
                 let read = match parsed.command {

@@ -8,6 +8,7 @@ mod cluster;
 mod collect;
 mod compare;
 mod corpus;
+mod courses;
 mod crashes;
 mod destinations;
 mod diagnostics;
@@ -235,7 +236,7 @@ fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> R
         Command::Validate(arguments) => validate::validate(registry, &arguments, output),
         Command::Topology(arguments) => topology::topology(registry, &arguments, output),
         Command::List(arguments) => list::list(registry, &arguments, output),
-        Command::Learn(arguments) => learn::learn(&arguments, output),
+        Command::Learn(arguments) => learn::learn(registry, &arguments, output),
         Command::New(arguments) => new::new(&arguments, output),
         Command::Schema(arguments) => schema::schema(registry, &arguments, output),
         Command::Diff(arguments) => diff::diff(&arguments, output),

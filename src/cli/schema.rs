@@ -12,6 +12,9 @@ pub(super) struct SchemaArguments {
     /// Prints tables of all fields instead, as in docs/scenario-reference.md
     #[arg(long)]
     markdown: bool,
+    /// Prints the schema of course files instead.
+    #[arg(long, conflicts_with = "markdown")]
+    course: bool,
 }
 
 /// Prints the schema.
@@ -20,8 +23,13 @@ pub(super) fn schema(
     arguments: &SchemaArguments,
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
-    let printed =
-        if arguments.markdown { reference_page(registry) } else { format!("{:#}\n", Scenario::schema(registry)) };
+    let printed = if arguments.markdown {
+        reference_page(registry)
+    } else if arguments.course {
+        format!("{:#}\n", crate::course::schema())
+    } else {
+        format!("{:#}\n", Scenario::schema(registry))
+    };
     output.say(&printed);
     Ok(0)
 }

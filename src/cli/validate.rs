@@ -1,14 +1,16 @@
-//! `partita validate`: validation of scenario files without a run.
+//! `partita validate`: validation of scenario files without a run, and of courses.
 
 use clap::Args;
 
-use crate::scenario::{Registry, Scenario};
+use crate::course::CourseFile;
+use crate::scenario::{Document, Problems, Registry, Scenario};
 
+use super::courses;
 use super::discovery;
 use super::files;
 use super::output::{CommandError, Output};
 
-/// Checks scenario files without running them.
+/// Checks scenario files without running them, and courses against their runs.
 ///
 /// Shows all errors with their locations and fixes, and warns of valid settings that are probably not intended. Exit code: 0
 /// if all files are valid, else 2.
@@ -29,6 +31,14 @@ pub(super) fn validate(
 ) -> Result<u8, CommandError> {
     let mut code = 0;
     for name in &discovery::scenarios(&arguments.files, output)? {
+        if let Some(course) = files::document(name).ok().filter(courses::is_course) {
+            match check_course(&course, registry, output) {
+                Ok(()) => output.say(&format!("{name}: ok\n")),
+                Err(problems) => code = output.fail(&courses::refused(problems)),
+            }
+            continue;
+        }
+
         match files::scenario(registry, name, &arguments.changes) {
             Ok(scenario) => {
                 output.warn(&scenario.warnings);
@@ -43,6 +53,13 @@ pub(super) fn validate(
         }
     }
     Ok(code)
+}
+
+fn check_course(document: &Document, registry: &Registry, output: &mut Output<'_>) -> Result<(), Problems> {
+    let (mut errors, mut warnings) = (document.problems(), document.problems());
+    CourseFile::read(document, registry)?.check_answers(&mut errors, &mut warnings);
+    output.warn(&warnings);
+    if errors.is_empty() { Ok(()) } else { Err(errors) }
 }
 
 /// Returns a warning if the scenario has a question without an answer, or an answer without a question.

@@ -29,6 +29,8 @@ pub(crate) const SCENARIOS: &[Bundled] = bundled![
     "schedules/late-store",
     "schedules/crash-point",
     "vacuous/idle-link",
+    "cap/one-key-raft",
+    "cap/one-key-quorum",
     "cap/partition-raft",
     "cap/partition-quorum",
     "cap/quorum-overlap",

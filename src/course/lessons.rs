@@ -1,34 +1,35 @@
-//! The course: two halves, whose lessons are in `cap.json` and `resilience.json`, and the recommended route in `route.json`.
-//!
-//! The playground shows the same files as screens, and `src/playground/web/course/syllabus.js` describes all their fields.
-//! This module reads those that a terminal needs.
+//! The content of a course, as far as a terminal and the checks need it. `format` describes all fields.
 
 use serde::Deserialize;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::bundled::find;
+use super::measure::Measure;
 use crate::scenario::Document;
 
-/// A part of the course that can be taught alone.
+/// The text of our own course.
+pub(super) const WORKSHOP: &str = include_str!("workshop.json");
+
 #[derive(Deserialize)]
-pub(crate) struct Half {
-    /// Its name on the command line and in the playground's address.
-    pub(crate) name: String,
+pub(crate) struct Course {
     pub(crate) title: String,
-    /// In the order of their numbers.
+    #[serde(default)]
+    pub(crate) scenarios: Map<String, Value>,
     pub(crate) lessons: Vec<Lesson>,
+    #[serde(default)]
+    pub(crate) routes: Vec<Route>,
 }
 
-/// A selection of lessons that leaves time for discussion and a challenge.
+/// Some lessons that are taught together.
 #[derive(Deserialize)]
 pub(crate) struct Route {
-    /// Its name in the playground's address.
     pub(crate) name: String,
     pub(crate) title: String,
     pub(crate) lessons: Vec<usize>,
     /// The minutes for discussion, in addition to those of the lessons.
+    #[serde(default)]
     pub(crate) discussion: u32,
-    pub(crate) challenge: RouteChallenge,
+    pub(crate) challenge: Option<RouteChallenge>,
 }
 
 #[derive(Deserialize)]
@@ -44,57 +45,72 @@ pub(crate) struct Lesson {
     pub(crate) number: usize,
     pub(crate) title: String,
     pub(crate) minutes: u32,
-    about: String,
+    pub(super) about: String,
     pub(crate) experiments: Vec<LessonExperiment>,
-    pub(crate) task: Task,
+    pub(crate) task: Option<Task>,
     pub(crate) terminal: Option<TerminalStep>,
-    pub(crate) discuss: String,
+    pub(crate) discuss: Option<String>,
     /// The terms that the lesson introduces, with their definitions.
+    #[serde(default)]
     pub(crate) words: Map<String, Value>,
 }
 
 /// A question, and the run or the comparison that answers it.
 #[derive(Deserialize)]
 pub(crate) struct LessonExperiment {
-    ask: String,
+    pub(super) ask: String,
     pub(crate) choices: Vec<Prediction>,
-    run: LessonRun,
-    /// The second side of a comparison. It inherits the scenario and the changes of `run`.
-    versus: Option<LessonRun>,
-    /// The number of seeds, if the experiment is a sweep.
-    seeds: Option<u64>,
+    pub(super) run: Variant,
+    pub(super) versus: Option<Variant>,
+    pub(super) seeds: Option<u64>,
+    pub(super) measures: Vec<Measure>,
+    pub(super) explain: String,
+    #[serde(default)]
+    pub(super) narrated: bool,
 }
 
 /// An answer that a learner can choose.
 #[derive(Deserialize)]
 pub(crate) struct Prediction {
     pub(crate) says: String,
+    pub(super) range: (f64, Option<f64>),
     #[serde(default)]
     pub(crate) right: bool,
 }
 
-#[derive(Deserialize)]
-struct LessonRun {
-    #[serde(default)]
-    scenario: String,
+/// A scenario with changes.
+#[derive(Clone, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Variant {
+    pub(super) scenario: String,
     /// Values by JSON Pointer.
-    #[serde(default)]
-    set: Map<String, Value>,
+    pub(super) set: Map<String, Value>,
+    pub(super) label: String,
 }
 
 /// A problem that the learner solves with the controls of the playground.
 #[derive(Deserialize)]
 pub(crate) struct Task {
     pub(crate) says: String,
+    scenario: String,
+    #[serde(default)]
+    set: Map<String, Value>,
+    pub(super) controls: Vec<String>,
+    pub(super) measures: Vec<Measure>,
+    pub(super) goals: Vec<Goal>,
     /// The label of a setting by the name of its control.
     pub(crate) solution: Map<String, Value>,
-    /// A tempting attempt that fails, in the same form.
-    pub(crate) wrong: Map<String, Value>,
-    /// Whether no setting meets all goals. `solution` is then the closest attempt.
+    pub(crate) wrong: Option<Map<String, Value>>,
     #[serde(default)]
     pub(crate) impossible: bool,
-    /// The closing sentence.
     pub(crate) found: String,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Goal {
+    phase: String,
+    within: Option<String>,
+    pub(super) expect: Value,
 }
 
 /// A last step that only the command line offers.
@@ -105,18 +121,40 @@ pub(crate) struct TerminalStep {
     pub(crate) command: Vec<String>,
 }
 
-pub(crate) fn route() -> Route {
-    serde_json::from_str(include_str!("route.json")).expect("the bundled route is valid")
-}
+impl Course {
+    pub(crate) fn workshop() -> Self {
+        serde_json::from_str(WORKSHOP).expect("the bundled course is valid")
+    }
 
-pub(crate) fn halves() -> [Half; 2] {
-    [include_str!("cap.json"), include_str!("resilience.json")]
-        .map(|text| serde_json::from_str(text).expect("the bundled course is valid"))
-}
+    /// Returns the file of a variant, or the reason why there is none.
+    pub(super) fn document(&self, Variant { scenario, set, .. }: &Variant) -> Result<Document, String> {
+        let document = match (self.scenarios.get(scenario), find(scenario)) {
+            (Some(own), _) => Document::from_value(scenario, own),
+            (None, Some(bundled)) => Document::parse(scenario, bundled.text.as_bytes()),
+            (None, None) => return Err(format!("no scenario is named \"{scenario}\"")),
+        };
+        let document = document.map_err(|problems| problems.to_string())?;
+        set.iter().try_fold(document, |document, (pointer, value)| document.set(pointer, &value.to_string()))
+    }
 
-impl Half {
-    pub(crate) fn minutes(&self) -> u32 {
-        self.lessons.iter().map(|lesson| lesson.minutes).sum()
+    /// Returns the sentence that introduces a lesson.
+    pub(crate) fn about(&self, lesson: &Lesson) -> String {
+        self.told(&lesson.about, &lesson.experiments[0])
+    }
+
+    pub(crate) fn discussion(&self, lesson: &Lesson) -> Option<String> {
+        lesson.discuss.as_ref().map(|text| self.told(text, &lesson.experiments[0]))
+    }
+
+    pub(crate) fn question(&self, experiment: &LessonExperiment) -> String {
+        self.told(&experiment.ask, experiment)
+    }
+
+    /// Returns a text with the settings of an experiment's last side. Reading a course has checked that they exist.
+    fn told(&self, text: &str, experiment: &LessonExperiment) -> String {
+        self.document(&experiment.last_side())
+            .and_then(|it| with_settings(text, &it))
+            .unwrap_or_else(|_| text.to_owned())
     }
 }
 
@@ -125,28 +163,29 @@ impl Lesson {
     pub(crate) fn scenario(&self) -> &str {
         &self.experiments[0].run.scenario
     }
-
-    /// The sentence that introduces that scenario.
-    pub(crate) fn about(&self) -> String {
-        with_settings(&self.about, &[&self.experiments[0].run])
-    }
 }
 
 impl LessonExperiment {
-    /// The question, with the settings of the last side.
-    pub(crate) fn question(&self) -> String {
-        with_settings(&self.ask, &[&self.run].into_iter().chain(&self.versus).collect::<Vec<_>>())
+    /// Returns `versus` with what it inherits, or else `run`.
+    pub(super) fn last_side(&self) -> Variant {
+        let mut side = self.run.clone();
+        if let Some(Variant { scenario, set, label }) = self.versus.clone() {
+            side.scenario = if scenario.is_empty() { side.scenario } else { scenario };
+            side.set.extend(set);
+            side.label = label;
+        }
+        side
     }
 
-    /// The command that runs the experiment, without the program's name.
-    pub(crate) fn command(&self) -> Vec<String> {
+    /// The command that runs the experiment, without the program's name. `operand` says how a command names a scenario.
+    pub(crate) fn command(&self, operand: &dyn Fn(&str) -> String) -> Vec<String> {
         let verb = match (&self.versus, self.seeds) {
             (Some(_), _) => "compare",
             (None, Some(_)) => "sweep",
             (None, None) => "run",
         };
-        let mut words = vec![verb.to_owned(), self.run.scenario.clone()];
-        words.extend(self.versus.iter().map(|other| other.scenario.clone()).filter(|name| !name.is_empty()));
+        let mut words = vec![verb.to_owned(), operand(&self.run.scenario)];
+        words.extend(self.versus.iter().filter(|it| !it.scenario.is_empty()).map(|it| operand(&it.scenario)));
         words.extend(self.run.options("--set"));
         words.extend(self.versus.iter().flat_map(|other| other.options("--set-b")));
         words.extend(self.seeds.into_iter().flat_map(|count| ["--seeds".to_owned(), format!("0..{count}")]));
@@ -154,37 +193,63 @@ impl LessonExperiment {
     }
 }
 
-impl LessonRun {
+impl Variant {
     fn options(&self, flag: &str) -> impl Iterator<Item = String> {
         self.set.iter().flat_map(move |(pointer, value)| [flag.to_owned(), format!("{pointer}={value}")])
     }
 }
 
-/// Replaces each `{/json/pointer}` in a text with that setting of the scenario that `layers` describe together.
-fn with_settings(text: &str, layers: &[&LessonRun]) -> String {
-    let bundled = layers.iter().rev().find_map(|run| find(&run.scenario)).expect("a lesson uses a bundled scenario");
-    let mut document = Document::parse(bundled.name, bundled.text.as_bytes()).expect("a bundled scenario is JSON");
-    for (pointer, value) in layers.iter().flat_map(|run| &run.set) {
-        document = document.set(pointer, &value.to_string()).expect("a lesson changes a setting that exists");
-    }
-    let fill = |part: &str| match part.split_once('}') {
-        Some((pointer, rest)) => {
-            let setting = document.tree().pointer(pointer).expect("a lesson names a setting that exists");
-            setting_in_prose(&setting.to_value()) + rest
+impl Task {
+    /// Returns its scenario, with the goals as the hypothesis.
+    pub(super) fn variant(&self) -> Variant {
+        let mut hypothesis = json!({});
+        for Goal { phase, within, .. } in &self.goals {
+            let expectations: Value =
+                self.goals.iter().filter(|it| it.phase == *phase).map(|it| it.expect.clone()).collect();
+            if hypothesis.get(phase).is_none() {
+                hypothesis[phase] =
+                    if phase == "after" { json!({ "within": within, "hold": expectations }) } else { expectations };
+            }
         }
-        None => part.to_owned(),
-    };
-    text.split('{').map(fill).collect()
+
+        let mut set = self.set.clone();
+        set.insert("/hypothesis".to_owned(), hypothesis);
+        Variant { scenario: self.scenario.clone(), set, label: String::new() }
+    }
+}
+
+/// Replaces each `{/json/pointer}` in a text with that setting of a scenario, and `{/a - /b}` with the difference of two.
+pub(super) fn with_settings(mut text: &str, scenario: &Document) -> Result<String, String> {
+    let mut filled = String::new();
+    while let Some((start, length)) = text.find("{/").and_then(|start| Some((start, text[start..].find('}')?))) {
+        let inner = &text[start + 1..start + length];
+        filled += &text[..start];
+        filled += &match inner.split_once(" - ") {
+            None => setting_in_prose(inner, scenario)?,
+            Some((one, other)) => match (
+                setting_in_prose(one, scenario)?.parse::<f64>(),
+                setting_in_prose(other, scenario)?.parse::<f64>(),
+            ) {
+                (Ok(one), Ok(other)) => (one - other).to_string(),
+                _ => return Err(format!("{{{inner}}} needs two numbers or lists")),
+            },
+        };
+        text = &text[start + length + 1..];
+    }
+    Ok(filled + text)
 }
 
 /// A list reads as its length, and a duration gets a space before its unit.
-fn setting_in_prose(setting: &Value) -> String {
-    match setting {
-        Value::Array(items) => items.len().to_string(),
-        Value::String(text) => match text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(0)) {
+fn setting_in_prose(pointer: &str, scenario: &Document) -> Result<String, String> {
+    Ok(match scenario.tree().pointer(pointer).map(|setting| setting.to_value()) {
+        None | Some(Value::Object(_)) => {
+            return Err(format!("the scenario file has no number, text or list at {pointer}"));
+        }
+        Some(Value::Array(items)) => items.len().to_string(),
+        Some(Value::String(text)) => match text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(0)) {
             (number, unit @ ("ms" | "s")) => format!("{number} {unit}"),
-            _ => text.clone(),
+            _ => text,
         },
-        other => other.to_string(),
-    }
+        Some(other) => other.to_string(),
+    })
 }

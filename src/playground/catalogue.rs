@@ -3,15 +3,16 @@
 use serde_json::{Value, json};
 
 use crate::course::bundled::{Bundled, SCENARIOS};
-use crate::course::lessons::{Lesson, LessonExperiment, halves};
+use crate::course::lessons::{Course, Lesson, LessonExperiment};
 use crate::host::{Key, Request, Value as ObjectValue};
 use crate::scenario::{Registry, Scenario};
 
 pub(super) fn catalogue(registry: &Registry) -> Value {
+    let course = Course::workshop();
     json!({
         "version": env!("CARGO_PKG_VERSION"),
         "scenarios": SCENARIOS.iter().map(scenario).collect::<Vec<_>>(),
-        "lessons": halves().iter().flat_map(|half| &half.lessons).map(lesson).collect::<Vec<_>>(),
+        "lessons": course.lessons.iter().map(|it| lesson(&course, it)).collect::<Vec<_>>(),
         "schema": Scenario::plain_schema(registry),
         "answers": registry.names().filter_map(|(kind, _)| answers(registry, kind)).collect::<Value>(),
     })
@@ -41,11 +42,12 @@ fn scenario(bundled: &Bundled) -> Value {
     json!({ "name": bundled.name, "title": file["title"], "text": bundled.text })
 }
 
-fn lesson(lesson: &Lesson) -> Value {
+fn lesson(course: &Course, lesson: &Lesson) -> Value {
     let Lesson { number, title, minutes, experiments, discuss, words, .. } = lesson;
-    let attempt = |it: &LessonExperiment| json!({ "says": it.question(), "command": it.command() });
+    let attempt =
+        |it: &LessonExperiment| json!({ "says": course.question(it), "command": it.command(&str::to_owned) });
     json!({
-        "number": number, "title": title, "minutes": minutes, "about": lesson.about(), "scenario": lesson.scenario(),
+        "number": number, "title": title, "minutes": minutes, "about": course.about(lesson), "scenario": lesson.scenario(),
         "tries": experiments.iter().skip(1).map(attempt).collect::<Vec<_>>(),
         "discuss": discuss, "words": words.iter().collect::<Vec<_>>(),
     })

@@ -50,7 +50,12 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
         Ok(PageRequest::Catalogue {}) => catalogue::catalogue(&registry),
         Ok(PageRequest::Read(written)) => runs::read(&registry, &written).unwrap_or_else(texts::problems),
         Ok(PageRequest::File(written)) => texts::file(&registry, written).unwrap_or_else(texts::problems),
-        Ok(PageRequest::Run { sides }) => runs::run(&registry, &sides).unwrap_or_else(texts::problems),
+        Ok(PageRequest::Course { name, text }) => {
+            texts::course(&registry, &name, &text).unwrap_or_else(texts::problems)
+        }
+        Ok(PageRequest::Run { sides, measures }) => {
+            runs::run(&registry, &sides, &measures).unwrap_or_else(texts::problems)
+        }
         Ok(PageRequest::Sweep { of, first, count, to_failure }) => {
             runs::sweep(&registry, &of, (first, count, to_failure), &mut tell).unwrap_or_else(texts::problems)
         }

@@ -3,6 +3,8 @@
 use serde::{Deserialize, Deserializer, de};
 use serde_json::Value;
 
+use crate::course::measure::Measure;
+
 /// A request.
 #[derive(Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
@@ -14,7 +16,14 @@ pub(super) enum PageRequest {
     /// The text of a scenario with its seed in it.
     File(EditorText),
     /// A run, or two beside each other.
-    Run { sides: Vec<EditorText> },
+    Run {
+        sides: Vec<EditorText>,
+        /// The numbers that a lesson shows of each side.
+        #[serde(default)]
+        measures: Vec<Measure>,
+    },
+    /// The content of a course file.
+    Course { name: String, text: String },
     /// Runs with at most `count` seeds, or until one fails.
     Sweep {
         of: EditorText,

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::check::{Check, Verdict};
+use crate::course::measure::Measure;
 use crate::explore::{
     Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
@@ -40,7 +41,7 @@ fn control(control: &Control) -> Value {
 }
 
 /// One run, or two on one clock, as the page shows them.
-pub(super) fn run(registry: &Registry, sides: &[EditorText]) -> Result<Value, Problems> {
+pub(super) fn run(registry: &Registry, sides: &[EditorText], measures: &[Measure]) -> Result<Value, Problems> {
     let played: Vec<_> = sides.iter().map(|written| play(registry, written)).collect::<Result<_, _>>()?;
     let shown: Vec<_> = sides
         .iter()
@@ -56,6 +57,9 @@ pub(super) fn run(registry: &Registry, sides: &[EditorText]) -> Result<Value, Pr
     let mut reply = json!({ "sides": played.iter().map(told).collect::<Vec<_>>() });
     // Not within `json!`, which would copy it.
     reply["page"] = page_document(&shown);
+    for (side, (_, scenario, run)) in played.iter().enumerate().filter(|_| !measures.is_empty()) {
+        reply["page"]["runs"][side]["measured"] = measures.iter().map(|it| json!(it.in_run(scenario, run))).collect();
+    }
     Ok(reply)
 }
 

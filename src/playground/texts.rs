@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::course::CourseFile;
 use crate::course::bundled::find;
 use crate::scenario::{Document, Place, Problem, Problems, Registry, RunError, Scenario, TreeValue, escaped};
 
@@ -30,6 +31,13 @@ impl EditorText {
 pub(super) fn file(registry: &Registry, mut written: EditorText) -> Result<Value, Problems> {
     written.changes.extend(written.seed.map(|seed| TextChange { at: "/seed".into(), value: Some(seed.into()) }));
     written.scenario(registry).map(|(document, _)| json!({ "text": document.source().text }))
+}
+
+/// Checks a course file without running it, and returns its content.
+pub(super) fn course(registry: &Registry, name: &str, text: &str) -> Result<Value, Problems> {
+    let document = Document::parse(name, text.as_bytes())?;
+    CourseFile::read(&document, registry)?;
+    Ok(json!({ "course": CourseFile::content(&document) }))
 }
 
 impl TextChange {

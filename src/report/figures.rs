@@ -23,7 +23,7 @@ pub(super) fn early(run: &Run) -> u64 {
 }
 
 /// A figure's name as prose: `latency p99 of shoppers during faults`.
-pub(super) fn label(figure: &Figure) -> String {
+pub(crate) fn label(figure: &Figure) -> String {
     let name = figure.name.replace('_', " ");
     match &figure.subject {
         Subject::Run => name,

@@ -107,6 +107,8 @@ pub(crate) use why::{why_document, why_head, why_remedies};
 pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
+#[cfg(any(feature = "cli", feature = "playground"))]
+pub(crate) use {figures::label as figure_label, page::wrong::stale as stale_reads_of};
 
 /// The earlier name of [`SummarySubject`].
 #[deprecated = "it is called `SummarySubject`"]

@@ -109,7 +109,7 @@ export class Browser {
             if (!request.url().startsWith('blob:') && request.url().split('#')[0] !== pathToFileURL(file).href) complaints.push(`it asks for ${request.url().slice(0, 100)}`);
         });
         await page.goto(pathToFileURL(file).href + hash);
-        await page.waitForFunction(() => 'partita' in window || window.course?.position || document.querySelector('.static-head'));
+        await page.waitForFunction(() => 'partita' in window || window.course?.position || document.querySelector('.static-head, .welcome h1'));
         if (reveal) await page.evaluate(() => window.partita.reveal());
         // Drawings that were hidden get their width in the next frame.
         await drawn(page);

@@ -60,7 +60,7 @@ function* offered({ at, options, chosen, offers, toggle, scalar, removal, moveUp
 }
 
 /** Refusals because of another setting, which the panel shows as they are. Any other one means that a control writes a wrong value. */
-const CONFLICTS = /applies only to|only if|needs? |has no transactions|without a limit|there cannot be|`undo` exists for|stands in front of|must give its quantiles|holds no lock|ignores fencing tokens/;
+const CONFLICTS = /only witnesses vote|applies only to|only if|needs? |has no transactions|without a limit|there cannot be|`undo` exists for|stands in front of|must give its quantiles|holds no lock|ignores fencing tokens/;
 
 /** What is chosen, the keys of the controls that are used with the option or text for each, and the place with its value afterwards. */
 const EDITS = [
@@ -299,7 +299,6 @@ export const build = {
     },
 
     async 'no label of a picture that is scaled down is under 11 pixels'({ browser, file }) {
-        // The first has a size of its own, and a challenge fills the panel.
         for (const name of ['outages/dual-write-outbox', 'challenges/failover']) {
             const { page } = await browser.open(file, { reveal: false, hash: `#play=${name}`, motion: 'reduce' });
             await settled(page);
@@ -312,6 +311,19 @@ export const build = {
             }
             await page.close();
         }
+    },
+
+    async 'a new system holds with each store, until it is split with the mouse'({ page }) {
+        for (const kind of [...STORES, 'raft']) {
+            await open(page, { name: 'mine', text: BLANK.replace('"single"', `"${kind}"`) });
+            assert.equal((await settled(page)).verdict, 'holds', kind);
+        }
+        await showPanel(page, 'Break');
+        for (const name of ['store-0', 'users']) await page.locator(`[data-move="${name}"]`).click();
+        await after(page, () => page.getByRole('button', { name: 'Split' }).click());
+        const { faults } = JSON.parse(await page.evaluate(() => window.playground.held.text));
+        assert.deepEqual([faults[0].partition.groups[1], (await settled(page)).verdict], [['store-0', 'users'], 'refuted']);
+        await showPanel(page, 'Build');
     },
 
     async 'quick clicks all count'({ page }) {

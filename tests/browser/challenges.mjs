@@ -7,7 +7,7 @@ import { brokenRule } from '../../src/playground/web/challenges/rules.js';
 import { valueAt } from '../../src/playground/web/system.js';
 import { after, open, runAlone, settled, showPanel } from './workbench.mjs';
 
-const [ORDERS, RECOMMENDATIONS, FAILOVER] = CHALLENGES;
+const [ORDERS, RECOMMENDATIONS, FAILOVER, PARTITION] = CHALLENGES;
 
 const SHOP = '/services/shop/handler';
 const ADVICE = `${SHOP}/steps/1/by_request/reads/0`;
@@ -67,7 +67,7 @@ export const challenges = {
         await page.reload();
         assert.match(await page.locator('.challenge h2').innerText(), /recommendations/);
         await tool(page, 'all').click();
-        assert.deepEqual(await page.locator('.challenge-card .stake').allInnerTexts(), ['Won at $110', 'Budget $90', 'Budget $160']);
+        assert.deepEqual(await page.locator('.challenge-card .stake').allInnerTexts(), ['Won at $110', 'Budget $90', 'Budget $160', 'Budget $240']);
         await page.keyboard.press('Escape');
     },
 
@@ -132,6 +132,21 @@ export const challenges = {
             await open(page, { name: challenge.name, text: JSON.stringify(design(challenge, changes)) });
             assert.match(await judged(page), new RegExp(`^You win, at \\$${challenge.cheapest} `));
         }
+    },
+
+    async 'the cart and the stock need different quorums'({ page }) {
+        const available = { replicas: 3, r: 1, w: 1, sloppy: false };
+        const overlapping = { ...available, r: 2, w: 2 };
+        for (const [cart, stock, goals] of [
+            [available, available, ['fresh']],
+            [overlapping, overlapping, ['shopping']],
+            [{ ...available, versions: 'last_writer_wins' }, overlapping, ['kept']],
+            [available, overlapping, []],
+        ]) {
+            await open(page, { name: PARTITION.name, text: JSON.stringify(design(PARTITION, { '/services/cart/quorum': cart, '/services/stock/quorum': stock })) });
+            assert.deepEqual(await unmet(page), goals);
+        }
+        assert.match(await judged(page), /^You win, at \$240 /);
     },
 
     async 'naive fixes lose, and the hint says why'({ page }) {

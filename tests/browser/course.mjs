@@ -1,15 +1,11 @@
 // The course of the playground, as a learner and a teacher use it.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { GOLDEN, ROOT, drawn, elapsed, smallTexts } from './browser.mjs';
+import { GOLDEN, ROOT, drawn, elapsed, smallTexts, withFolder } from './browser.mjs';
 
-const HALVES = ['cap', 'resilience'].map((name) => JSON.parse(readFileSync(join(ROOT, `src/course/${name}.json`), 'utf8')));
-
-const LESSONS = HALVES.flatMap(({ lessons }) => lessons);
-
-const ROUTE = JSON.parse(readFileSync(join(ROOT, 'src/course/route.json'), 'utf8'));
+const { lessons: LESSONS, routes: ROUTES } = JSON.parse(readFileSync(join(ROOT, 'src/course/workshop.json'), 'utf8'));
 
 /** A phone, a laptop and a projector. */
 const SIZES = [[390, 844], [1366, 650], [1920, 1080]];
@@ -151,38 +147,87 @@ async function walkLesson(page, { experiments, task }) {
     await assertFits(page);
     await turn(page);
     for (const experiment of experiments) await walkExperiment(page, experiment);
-    await walkTask(page, task);
+    if (task) await walkTask(page, task);
     await assertFits(page);
     await turn(page);
 }
 
-/** A test for each lesson. Those of a half share a page, in which each leads to the next and the last to the challenges. */
-const walks = HALVES.flatMap(({ name, lessons }) => {
+/** A test for each lesson. They share a page, in which each leads to the next and the last to the challenges. */
+function walksOf(lessons) {
     let opened = null;
     const walk = async ({ browser, file }, lesson, next) => {
-        const hash = `#lesson=${lesson.number}.1&route=${name}`;
+        const hash = `#lesson=${lesson.number}.1`;
         const { page, complaints } = (opened ??= await browser.open(file, { hash, reveal: false, motion: 'reduce' }));
         // After a lesson that failed or was left out.
         if ((await hashOf(page)) !== hash) await turn(page, () => page.evaluate((hash) => (location.hash = hash), hash));
         await ready(page);
         await walkLesson(page, lesson);
         assert.deepEqual(complaints.splice(0), []);
-        if (next) return assert.equal(await hashOf(page), `#lesson=${next.number}.1&route=${name}`);
+        if (next) return assert.equal(await hashOf(page), `#lesson=${next.number}.1`);
         await assertFits(page);
         await page.getByRole('button', { name: 'Challenges' }).click();
         await page.locator('dialog[open]').waitFor();
         await page.close();
     };
     return lessons.map((lesson, index) => [`lesson ${lesson.number} fits every screen, its runs show the right choices, and its task has the stated solution`, (context) => walk(context, lesson, lessons[index + 1])]);
-});
+}
 
 export const course = {
-    ...Object.fromEntries(walks),
+    ...Object.fromEntries(walksOf(LESSONS)),
+
+    'a course file is opened, saved as one page and played there, and its text stays text': ({ browser, file }) =>
+        withFolder(async (folder) => {
+            const own = JSON.parse(readFileSync(join(ROOT, 'docs/courses.md'), 'utf8').split('```json')[1].split('```')[0]);
+            own.title = '</script><!-- <b>Quorums</b> $& {x}';
+            own.lessons[0].words = { 'C++ (': '<i>a term</i>' };
+            const { page } = await browser.open(file, { reveal: false });
+            const choose = (content) => {
+                writeFileSync(join(folder, 'own.json'), JSON.stringify(content));
+                return page.locator('.picker input[type="file"]').setInputFiles(join(folder, 'own.json'));
+            };
+            await choose({ ...own, titel: '' });
+            await page.getByText(/Line 1: .*titel/).waitFor();
+            await choose(own);
+            const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Save with this course' }).click()]);
+            await download.saveAs(join(folder, 'own.html'));
+            await page.close();
+
+            const saved = await browser.open(join(folder, 'own.html'), { reveal: false, motion: 'reduce' });
+            assert.equal(await saved.page.locator('.welcome h1').innerText(), own.title);
+            await turn(saved.page, () => saved.page.getByRole('button', { name: 'The short tour' }).click());
+            assert.deepEqual(await textsOf(saved.page, '.lesson-sentence'), ['A write waits for 3 replicas.']);
+            await visit(saved.page, '1.3');
+            assert.deepEqual(await textsOf(saved.page, '.feedback'), ['The run shows: Hardly any']);
+            await turn(saved.page);
+            assert.deepEqual([await judged(saved.page), await attempt(saved.page, { W: '2' })], [[0], [20]]);
+            assert.deepEqual(saved.complaints, []);
+            await saved.page.close();
+        }),
+
+    'the CAP lesson tells what each store does behind the wall, and after it': (context) =>
+        withCourse(context, '#lesson=16', async (page) => {
+            const story = async (screen) => {
+                const steps = [];
+                for (await visit(page, `${screen}&part=1`); (await hashOf(page)).includes('part='); await turn(page)) {
+                    steps.push(`${await textsOf(page, '.lesson-sentence')} [${await page.locator('.log-entry.is-uncommitted').count()}]`);
+                }
+                return steps.join(' ');
+            };
+            assert.match(await story('16.3'), /2 of 5 is no majority[^[]*\[2\].*request 3: 1\..*heals.*is gone there.*request 4: 1\./);
+            assert.match(await story('16.5'), /stands in.*keeps 2.*acknowledges request 2.*older value 1.*heals.*catches up.*request 4: 2\./);
+        }, { motion: 'reduce' }),
+
+    'an arrow key on a choice moves to the next value': (context) =>
+        withCourse(context, '#lesson=1.8', async (page) => {
+            await page.locator('[data-control="Replicas:2"]').press('ArrowRight');
+            await page.locator('[data-control="Replicas:3"][aria-pressed="true"]').waitFor();
+            assert.doesNotMatch(await hashOf(page), /part=/);
+        }, { motion: 'reduce' }),
 
     async 'the texts of a lesson are single sentences without typed numbers'() {
         for (const { about, experiments, task, discuss } of LESSONS) {
             const labels = experiments.flatMap(({ run, versus, measures }) => [run.label, versus?.label, ...measures.map(({ label }) => label)]);
-            for (const text of [about, task.says, task.found, discuss, ...experiments.flatMap(({ ask, explain }) => [ask, explain]), ...labels.filter(Boolean)]) {
+            for (const text of [about, task?.says ?? '', task?.found ?? '', discuss, ...experiments.flatMap(({ ask, explain }) => [ask, explain]), ...labels.filter(Boolean)]) {
                 assert.doesNotMatch(text.replaceAll(/\{.+?\}|p99/g, ''), /\d|[.?!] /, text);
             }
         }
@@ -192,7 +237,7 @@ export const course = {
         for (const { number, experiments, task } of LESSONS) {
             // The comparisons of lesson 1 vary the damage, and offer no remedy.
             const remedies = number === 1 ? [] : experiments.filter(({ versus }) => versus);
-            for (const { measures, ask, says } of [...remedies, task]) assert.ok(measures.length >= 2, ask ?? says);
+            for (const { measures, ask, says } of remedies.concat(task ?? [])) assert.ok(measures.length >= 2, ask ?? says);
         }
     },
 
@@ -212,7 +257,7 @@ export const course = {
 
     async 'no fixed strategy wins more than half of the predictions'() {
         const places = [() => 0, (count) => (count - 1) >> 1, (count) => count >> 1, (count) => count - 1];
-        for (const lessons of [LESSONS, ...HALVES.map(({ lessons }) => lessons), LESSONS.filter(({ number }) => ROUTE.lessons.includes(number))]) {
+        for (const lessons of [LESSONS, ...ROUTES.map((route) => LESSONS.filter(({ number }) => route.lessons.includes(number)))]) {
             const experiments = lessons.flatMap(({ experiments }) => experiments);
             // A strategy has one place for single runs, and one for comparisons.
             for (const [single, compared] of places.flatMap((one) => places.map((other) => [one, other]))) {
@@ -265,7 +310,7 @@ export const course = {
         }, { motion: 'reduce' }),
 
     'the first screen plays up to the fault, and a prediction comes before the result': (context) =>
-        withCourse(context, '', async (page) => {
+        withCourse(context, '#lesson=1', async (page) => {
             const time = () => page.evaluate(() => window.course.stage.clock.time);
             const first = await time();
             await page.waitForFunction((first) => window.course.stage.clock.time > first, first);
@@ -413,6 +458,6 @@ export const course = {
             }
             await visit(page, '13.8&route=short');
             await page.getByRole('button', { name: 'Challenge', exact: true }).click();
-            await page.waitForFunction(() => location.hash.startsWith('#play=challenges/orders'));
+            await page.waitForFunction(() => location.hash.startsWith('#play=challenges/failover'));
         }),
 };

@@ -364,7 +364,7 @@ async function picture(browser, file) {
 async function times(browser, file) {
     const pictured = (page) => page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(() => resolve(performance.now())))));
     for (const rest of [0, 300, 0, 300, 0, 300, 0, 300, 0, 300]) {
-        const { page } = await browser.open(file, { reveal: false });
+        const { page } = await browser.open(file, { hash: '#lesson=1', reveal: false });
         await page.locator('.lesson-picture [data-node]').first().waitFor();
         const first = await pictured(page);
         await page.locator('.lesson-title').click();

@@ -7,6 +7,7 @@ mod bad_input;
 mod caveats;
 mod commands;
 mod corpus;
+mod courses;
 mod crashes;
 mod every_command;
 mod explore;

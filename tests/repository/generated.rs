@@ -28,6 +28,7 @@ fn the_page_of_points_is_what_is_printed() {
 #[test]
 fn the_committed_schema_is_what_is_printed() {
     assert_printed("scenario.schema.json", "schema");
+    assert_printed("course.schema.json", "schema --course");
 }
 
 #[test]

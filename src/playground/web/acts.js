@@ -23,6 +23,7 @@ const CAPTURED = ['write', 'append', 'insert', 'add'];
 export const BLANK = `{
   "version": 1,
   "title": "My system",
+  "warm_up": "1s",
   "duration": "10s",
   "network": { "latency": "1ms" },
   "services": {
@@ -39,7 +40,7 @@ export const BLANK = `{
   "hypothesis": {
     "always": [
       { "availability": { "at_least": "99%" } },
-      "linearizable"
+      "stale_reads"
     ]
   }
 }

@@ -36,7 +36,17 @@ function drawn(desk, control) {
     if (kind === 'choice') {
         const choice = (/** @type {import('./desk.js').State} */ { label }, /** @type {number} */ state) =>
             element('button', { 'aria-pressed': String(state === now), 'data-control': key(state), onclick: () => set(state) }, label);
-        return element('div', { class: 'control', role: 'group', 'aria-label': name }, element('span', { class: 'name' }, name), element('span', { class: 'choices' }, ...states.map(choice)));
+        const buttons = states.map(choice);
+        const onkeydown = (/** @type {KeyboardEvent} */ event) => {
+            const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+            if (!step || event.altKey) return;
+            event.preventDefault();
+            event.stopPropagation();
+            const next = buttons[buttons.findIndex((button) => button === event.target) + step];
+            next?.focus();
+            next?.click();
+        };
+        return element('div', { class: 'control', role: 'group', 'aria-label': name, onkeydown }, element('span', { class: 'name' }, name), element('span', { class: 'choices' }, ...buttons));
     }
     const value = element('output', {}, states[now]?.label ?? '');
     const slider = /** @type {HTMLInputElement} */ (

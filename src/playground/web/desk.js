@@ -206,6 +206,11 @@ export class Desk extends EventTarget {
         void this.play(next);
     }
 
+    /** Returns the numbers that the engine adds to each run. Only a lesson has any. @returns {object[] | undefined} */
+    measures() {
+        return undefined;
+    }
+
     /** Shows the run beside the one of the scenario as it came, or alone again. */
     async compare() {
         this.before = this.before ? null : this.came;
@@ -221,7 +226,7 @@ export class Desk extends EventTarget {
         this.setBusy(true);
         try {
             const sides = this.before ? [this.before, side] : [side];
-            const reply = await this.engine.ask({ run: { sides: sides.map(({ seed, ...rest }) => (seed ? { ...rest, seed } : rest)) } });
+            const reply = await this.engine.ask({ run: { sides: sides.map(({ seed, ...rest }) => (seed ? { ...rest, seed } : rest)), measures: this.measures() } });
             this.failure = '';
             if (reply.problems) {
                 // Positions are those of the changed text, which is not here: a refused change is told in words.

@@ -3,6 +3,7 @@
 
 import { element, withCode } from '../../report/page/web/bus.js';
 import { contrast, contrastsOf } from '../../report/page/web/contrast.js';
+import { download } from './share.js';
 
 /**
  * A panel with `isOffered` has its tab only while that is true.
@@ -24,7 +25,11 @@ export class Dock {
         const tool = (/** @type {string} */ label, /** @type {string} */ title, /** @type {() => void} */ act) => element('button', { class: 'tool', title, 'data-dock': title, onclick: act }, label);
         this.undo = tool('↶', 'Undo', () => desk.undo());
         this.redo = tool('↷', 'Redo', () => desk.redo());
-        this.compare = tool('Compare', 'Beside the run before the changes', () => void desk.compare());
+        this.compare = tool('Compare', 'Beside the run before the changes', () => {
+            // Build would cover the comparison.
+            if (this.panels[this.opened]?.title === 'Build') this.open(-1);
+            void desk.compare();
+        });
         this.stop = tool('Stop', 'Stop the run', () => desk.stop());
         this.element = element(
             'aside',
@@ -134,8 +139,6 @@ export class Dock {
         const { name, seed } = this.desk.held;
         const text = await this.desk.file();
         const file = `${name.split('/').at(-1)?.replace(/\.json$/, '')}-${seed}.json`;
-        const link = element('a', { href: URL.createObjectURL(new Blob([text], { type: 'application/json' })), download: file });
-        link.click();
-        URL.revokeObjectURL(/** @type {HTMLAnchorElement} */ (link).href);
+        download(file, text, 'application/json');
     }
 }

@@ -5,7 +5,8 @@ import { element } from '../../report/page/web/bus.js';
 import { build } from './build.js';
 import { controls } from './controls.js';
 import { Course } from './course/course.js';
-import { LESSONS, lessonWith, positionIn, startOf } from './course/syllabus.js';
+import { LESSONS, WORKSHOP, lessonWith, positionIn, startOf, useCourse } from './course/syllabus.js';
+import { Welcome } from './course/welcome.js';
 import { Desk } from './desk.js';
 import { Dock } from './dock.js';
 import { Engine } from './engine.js';
@@ -25,18 +26,24 @@ const DAMAGED = 'The link is damaged: perhaps its end was cut off.';
 const part = (/** @type {string} */ id) => document.getElementById(id)?.textContent ?? '';
 
 async function start() {
+    const original = /** @type {HTMLElement} */ (document.documentElement.cloneNode(true));
+    useCourse(part('own-course') ? JSON.parse(part('own-course')) : WORKSHOP);
+
     const engine = Engine.of(part('engine'), part('worker'));
     const place = element('div', { id: 'page' });
     const lead = element('span', { class: 'lead-in' }, element('span', { class: 'wordmark' }, 'partita'));
     const desk = new Desk(engine, place, lead);
     const course = new Course(desk, () => picker.open());
-    const picker = new Picker(desk, (position) => void course.go(position));
+    const picker = new Picker(desk, (position) => void course.go(position), () => welcome);
+    /** @type {Welcome} */
+    const welcome = new Welcome(desk, course, picker, original);
     lead.append(picker.button, lessonButton(desk, course));
     const dock = new Dock(desk, { Change: controls, Break: touch, Build: build, Seeds: seeds, File: sheet, 'Why?': why });
     // For a hand on the keys; else everything on the page comes first.
     lead.prepend(element('button', { class: 'tool skip', onclick: () => (dock.tabs[dock.opened] ?? dock.tabs[0]).focus() }, 'To the controls'));
-    document.body.replaceChildren(course.element, place, dock.element, menu(desk), picker.dialog);
+    document.body.replaceChildren(welcome.element, course.element, place, dock.element, menu(desk), picker.dialog);
     const route = async () => {
+        if (!location.hash) return welcome.show();
         if (!/[#&]play=/.test(location.hash)) {
             const position = positionIn(location.hash);
             return course.show(position ?? startOf(LESSONS[0]), position ? '' : 'The link names a lesson that does not exist. This is the first one instead.');

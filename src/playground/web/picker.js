@@ -32,8 +32,13 @@ const GROUPS = {
 };
 
 export class Picker {
-    /** @param {import('./desk.js').Desk} desk @param {(position: import('./course/syllabus.js').Position) => void} learn shows a screen of the course */
-    constructor(desk, learn) {
+    /**
+     * @param {import('./desk.js').Desk} desk
+     * @param {(position: import('./course/syllabus.js').Position) => void} learn shows a screen of the course
+     * @param {() => import('./course/welcome.js').Welcome} welcome returns the first screen
+     */
+    constructor(desk, learn, welcome) {
+        this.welcome = welcome;
         this.desk = desk;
         this.learn = learn;
         this.search = /** @type {HTMLInputElement} */ (element('input', { type: 'search', placeholder: 'Search: cache, raft, retry, partition …', 'aria-label': 'Search scenarios', oninput: () => this.sift() }));
@@ -53,6 +58,11 @@ export class Picker {
         });
     }
 
+    /** Replaces the groups of the course after another one was opened. */
+    listCourse() {
+        this.course().forEach((group, place) => this.list.children[place].replaceWith(group));
+    }
+
     /** Returns the groups of the course: its routes, its lessons, and the challenges. */
     course() {
         const entry = (/** @type {string} */ title, /** @type {string} */ note, /** @type {() => void} */ choose) =>
@@ -63,8 +73,8 @@ export class Picker {
             start.dataset.route = route.name;
             return start;
         });
-        const lessons = LESSONS.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${ROUTES[0].lessons.includes(lesson) ? '' : 'optional · '}${lesson.minutes} min`, () => this.learn(startOf(lesson))));
-        return [group('Routes through the course', routes), group('Lessons', lessons), group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
+        const lessons = LESSONS.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${lesson.minutes} min`, () => this.learn(startOf(lesson))));
+        return [group('Routes through the course', [...routes, entry('The first screen', '', () => void this.welcome().go())]), group('Lessons', lessons), group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
     }
 
     /** @param {Catalogue} catalogue */
@@ -118,7 +128,11 @@ export class Picker {
         // The same file may be chosen again when it has changed.
         this.file.value = '';
         if (file.size > MOST_BYTES) return this.desk.fail(`${file.name} has ${Math.round(file.size / 1e6)} MB. A scenario has at most 2 MB.`);
-        await this.desk.open({ name: file.name, seed: null, text: decoded(new Uint8Array(await file.arrayBuffer())) });
+
+        const text = decoded(new Uint8Array(await file.arrayBuffer()));
+        // A course with a syntax error should get the messages of a course too, so the text is not parsed here.
+        if (/"lessons"\s*:\s*\[/.test(text)) await this.welcome().open(file.name, text);
+        else await this.desk.open({ name: file.name, seed: null, text });
     }
 }
 

@@ -55,3 +55,10 @@ export async function unpackedText(packed) {
 function through(blob, stream) {
     return new Response(blob.stream().pipeThrough(/** @type {any} */ (stream))).arrayBuffer();
 }
+
+/** Offers a text as a file to save. @param {string} name @param {string} text @param {string} type */
+export function download(name, text, type) {
+    const link = Object.assign(document.createElement('a'), { href: URL.createObjectURL(new Blob([text], { type })), download: name });
+    link.click();
+    URL.revokeObjectURL(link.href);
+}

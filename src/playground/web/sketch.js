@@ -44,14 +44,12 @@ export class Sketch {
             });
         };
         const { scrollLeft, scrollTop } = paper;
-        // In a challenge the panel has a height of its own.
-        const fills = paper.closest('.in-challenge') !== null;
         this.picture?.end();
         this.picture?.faults.remove();
-        this.picture = system.parts.length > 0 ? new Picture(desk.run, clock, { structure: system, worth, adopt, fills }) : null;
+        this.picture = system.parts.length > 0 ? new Picture(desk.run, clock, { structure: system, worth, adopt }) : null;
         paper.replaceChildren(this.picture?.element ?? element('p', { class: 'quiet' }, 'An empty sheet. Add a store.'));
-        if (this.picture) (fills ? this.picture.element : this.controls).append(this.picture.faults);
-        if (fills) this.picture?.fit();
+        this.picture?.element.append(this.picture.faults);
+        this.picture?.fit();
         Object.assign(paper, { scrollLeft, scrollTop });
     }
 }

@@ -4,6 +4,7 @@
 import { element } from '../../report/page/web/bus.js';
 import { DEFAULT_LENGTH, LENGTHS, actionsOn, clockOf, fileOf, inSeconds, inject, nodesOf, startOfFault } from './faults.js';
 import { faultInWords } from './faultwords.js';
+import { splitRow } from './split.js';
 
 /** @param {string} label @param {() => void} [onchange] */
 const select = (label, onchange = () => {}) => /** @type {HTMLSelectElement} */ (element('select', { 'aria-label': label, onchange }));
@@ -25,6 +26,7 @@ export function touch(desk) {
         { class: 'touch' },
         element('p', { class: 'line' }, 'At ', when, ' for ', length, ' break ', node, ' ', onNode),
         element('p', { class: 'line' }, 'or its link to ', peer, ' ', onLink),
+        splitRow(desk, (action) => inject(desk, action, startOfFault(desk), length.value)),
         faults,
     );
     /** @type {(() => void)[]} */

@@ -23,7 +23,7 @@ mod sampled;
 mod texts;
 mod turns;
 mod values;
-mod wrong;
+pub(super) mod wrong;
 
 #[cfg(feature = "playground")]
 pub(crate) use model::document as page_document;
@@ -98,6 +98,7 @@ const MODULES: &[&str] = &[
     include_str!("web/narration/cast.js"),
     include_str!("web/narration/requests.js"),
     include_str!("web/narration/surroundings.js"),
+    include_str!("web/narration/copies.js"),
     include_str!("web/narration/script.js"),
     include_str!("web/narration/narrator.js"),
     include_str!("web/contrast.js"),

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value as Json, json};
 
 use crate::check::{Class, Verdict};
-use crate::host::{Key, NodeId, Simulation, Tag, Value};
+use crate::host::{Key, NodeId, Request, Simulation, Tag, Value, View};
 use crate::kernel::{Record, Time};
 use crate::scenario::{Run, Scenario};
 
@@ -24,6 +24,9 @@ const BUDGET: u64 = 40_000_000;
 /// The cost of an inspection apart from its values, in the same unit.
 const INSPECTION: u64 = 200;
 
+/// Only a narration shows logs, so runs with more operations than this leave them out.
+const MOST_WITH_LOGS: usize = 6;
+
 /// A replica's state for the tracked object.
 #[derive(Clone, PartialEq, Default)]
 struct Holding {
@@ -31,6 +34,8 @@ struct Holding {
     value: Option<Value>,
     /// Whether its disk has had unsynced writes ever since the value changed.
     is_unsynced: bool,
+    /// The last entries of its log, each as `[index, term, command, committed]`.
+    log: Vec<Json>,
 }
 
 #[derive(Default)]
@@ -38,13 +43,17 @@ struct Track {
     changes: Vec<(Time, Holding)>,
     /// Whether the replica reports its objects, so that a missing entry means a missing object.
     reports: bool,
+    /// Whether the object belongs to other replicas, so that this one can only stand in for them.
+    is_stranger: bool,
+    keeps_log: bool,
 }
 
 /// Returns null if the run writes no object, and else:
 ///
 /// - `name`: the object;
 /// - `until`: the instant from which the values are unknown, or null;
-/// - `replicas`: `[replica, changes]` for each that could hold the object. A change is `[instant, value, unsynced]`, and its value is
+/// - `strangers`: the replicas that do not own it;
+/// - `replicas`: `[replica, changes]` for each that could hold the object. A change is `[instant, value, unsynced, log]`, and its value is
 ///   in the table of texts, or null while the replica is down or recovering.
 pub(super) fn values(scenario: &Scenario, run: &Run, shared: Option<Key>, texts: &mut TextPool) -> Json {
     let groups = groups(scenario);
@@ -54,8 +63,11 @@ pub(super) fn values(scenario: &Scenario, run: &Run, shared: Option<Key>, texts:
     else {
         return Json::Null;
     };
+    let mut strangers = strangers(scenario, key);
+    let keeps_log = run.load_operations().len() <= MOST_WITH_LOGS;
+    let track = |node| Track { is_stranger: strangers.contains(&node), keeps_log, ..Track::default() };
     let mut tracks: BTreeMap<NodeId, Track> =
-        groups.iter().flat_map(|(_, nodes)| nodes).map(|&node| (node, Track::default())).collect();
+        groups.iter().flat_map(|(_, nodes)| nodes).map(|&node| (node, track(node))).collect();
     // A panic may have ended the run, and would end the replay too.
     let is_of_replica = |Record { fact, .. }: &&Record| {
         let is_about_node = Tag::from_number(fact.tag).is_some_and(Tag::is_about_nodes);
@@ -82,10 +94,13 @@ pub(super) fn values(scenario: &Scenario, run: &Run, shared: Option<Key>, texts:
         // The other shards are not responsible for the object.
         if any(|track| track.reports) && (!is_shard || any(Track::has_held)) {
             replicas.extend(nodes.iter().map(|node| json!([node.0, tracks[node].json(texts)])));
+        } else {
+            strangers.retain(|node| !nodes.contains(node));
         }
     }
     let until = until.map(|at| integer(at.as_nanos()));
-    json!({ "name": key.to_string(), "until": until, "replicas": replicas })
+    let strangers: Vec<_> = strangers.iter().filter(|node| tracks.contains_key(node)).map(|node| node.0).collect();
+    json!({ "name": key.to_string(), "until": until, "strangers": strangers, "replicas": replicas })
 }
 
 /// Returns the object that all sides of a page show if they use it.
@@ -125,6 +140,29 @@ fn groups(scenario: &Scenario) -> Vec<(bool, Vec<NodeId>)> {
     groups
 }
 
+/// Returns the replicas of all services that do not own an object.
+fn strangers(scenario: &Scenario, key: Key) -> Vec<NodeId> {
+    let (mut strangers, mut first) = (Vec::new(), 0);
+    for (_, service) in scenario.services() {
+        let replicas: Vec<_> = (first..first + service.replicas()).map(NodeId).collect();
+        strangers.extend(replicas.iter().filter(|&&node| !service.holds(key, node, &replicas)));
+        first += service.replicas();
+    }
+    strangers
+}
+
+/// Reads the facts `committed` and `log`, whose format is `index (term): command; …`.
+fn log_entries(view: &View) -> Option<Vec<Json>> {
+    let fact = |name: &str| view.facts.iter().find(|(it, _)| *it == name).map(|(_, value)| value);
+    let committed: u64 = fact("committed")?.parse().ok()?;
+    let entry = |text: &str| {
+        let (index, rest) = text.split_once(" (")?;
+        let (term, command) = rest.split_once("): ")?;
+        Some(json!([index, term, command, index.parse::<u64>().ok()? <= committed]))
+    };
+    fact("log")?.split("; ").map(entry).collect()
+}
+
 impl Track {
     /// Records a change of the replica's holding, and returns the cost of the inspection.
     fn inspect(&mut self, simulation: &Simulation, node: NodeId, key: Key, at: Time) -> u64 {
@@ -134,12 +172,20 @@ impl Track {
             let view = simulation.inspect(node);
             cost += view.entries.iter().map(|(.., value)| u64::from(value.size_bytes())).sum::<u64>();
             self.reports |= !view.hides_objects && (view.applied.is_some() || !view.entries.is_empty());
+            let log = if self.keeps_log { log_entries(&view).unwrap_or_default() } else { Vec::new() };
+            let hint = view.captured.into_iter().find_map(|request| match request {
+                Request::Write { key: written, value } if self.is_stranger && written == key => Some(value),
+                _ => None,
+            });
             let value = view.entries.into_iter().find(|(held, ..)| *held == key).map(|(.., value)| value);
-            let value = value.unwrap_or_default();
+            let value = value.or(hint).unwrap_or_default();
             let is_recent = before
                 .is_some_and(|before| before.is_unsynced || before.value.as_ref().is_some_and(|old| *old != value));
-            now =
-                Holding { value: Some(value), is_unsynced: is_recent && simulation.disk(node).unsynced_bytes() > 0 };
+            now = Holding {
+                value: Some(value),
+                is_unsynced: is_recent && simulation.disk(node).unsynced_bytes() > 0,
+                log,
+            };
         }
         if before != Some(&now) {
             self.changes.push((at, now));
@@ -152,8 +198,8 @@ impl Track {
     }
 
     fn json(&self, texts: &mut TextPool) -> Json {
-        let change = |(at, Holding { value, is_unsynced }): &(Time, Holding)| {
-            json!([integer(at.as_nanos()), value.as_ref().map(|value| texts.id(&value.in_brief())), is_unsynced])
+        let change = |(at, Holding { value, is_unsynced, log }): &(Time, Holding)| {
+            json!([integer(at.as_nanos()), value.as_ref().map(|value| texts.id(&value.in_brief())), is_unsynced, log])
         };
         self.changes.iter().map(change).collect()
     }

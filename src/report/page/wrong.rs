@@ -15,7 +15,7 @@ pub(super) fn total(run: &Run, figure: &str) -> u64 {
 }
 
 /// Returns the stale reads, as indices into the history.
-pub(super) fn stale(run: &Run) -> BTreeSet<usize> {
+pub(crate) fn stale(run: &Run) -> BTreeSet<usize> {
     if total(run, "stale_reads") == 0 {
         return BTreeSet::new();
     }

@@ -3,6 +3,7 @@
 
 import { FAILOVER } from './failover.js';
 import { ORDERS } from './orders.js';
+import { PARTITION } from './partition.js';
 import { RECOMMENDATIONS } from './recommendations.js';
 
 /**
@@ -21,7 +22,7 @@ import { RECOMMENDATIONS } from './recommendations.js';
  */
 
 /** @type {Challenge[]} */
-export const CHALLENGES = [ORDERS, RECOMMENDATIONS, FAILOVER];
+export const CHALLENGES = [ORDERS, RECOMMENDATIONS, FAILOVER, PARTITION];
 
 /** Returns the challenge that a scenario of this name is. @param {string} name */
 export const challengeOf = (name) => CHALLENGES.find((challenge) => challenge.name === name);

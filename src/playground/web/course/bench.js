@@ -19,11 +19,20 @@ export class Bench extends Desk {
         this.ownFaults = [];
         /** The ids of the faults that its controls can add. @type {string[]} */
         this.controlledFaults = [];
+        /** @type {import('./measure.js').Measure[]} */
+        this.taskMeasures = [];
     }
 
-    /** @param {string} name @param {string} text */
-    load(name, text) {
+    /** @param {string} name @param {string} text @param {import('./measure.js').Measure[]} measures */
+    load(name, text, measures) {
+        this.taskMeasures = measures;
         return this.play({ name, text });
+    }
+
+    /** Returns those of the task, and the cost of a fault that the learner adds. Such a fault does not extend the period that is measured. */
+    measures() {
+        const faults = this.latest.length > 0 ? this.ownFaults : undefined;
+        return [...this.taskMeasures.map((measure) => ({ faults, ...measure })), { of: 'served_total' }];
     }
 
     /** Whether the learner has added a fault by hand, rather than with a control. */

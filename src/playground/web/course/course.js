@@ -80,7 +80,7 @@ export class Course {
         );
         document.documentElement.dataset.theme = preferredTheme();
         this.menu = menu(this.bench);
-        this.controls = controls(this.bench, () => this.position?.lesson.task.controls ?? []);
+        this.controls = controls(this.bench, () => this.position?.lesson.task?.controls ?? []);
         this.bench.on(['page'], () => this.showPlayed());
         this.bench.on(['busy'], () => this.element.classList.toggle('is-running', this.bench.busy));
         this.bench.on(['problems'], () => this.notify(this.bench.failure));
@@ -106,6 +106,7 @@ export class Course {
         [this.isSolved, this.isReminded] = [false, false];
         this.position = position;
         this.element.hidden = false;
+        this.element.dispatchEvent(new Event('shown'));
         this.element.setAttribute('aria-busy', 'true');
         try {
             const results = await this.resultsFor(position);
@@ -134,7 +135,6 @@ export class Course {
         this.noticeTimer = window.setTimeout(() => this.notice.replaceChildren(), NOTICE_TIME);
     }
 
-    /** @private */
     hide() {
         this.turn++;
         this.position = null;
@@ -151,11 +151,11 @@ export class Course {
         const { kind, index } = screenAt(position);
         const { experiments, aliases } = position.lesson;
         if (kind === 'task') return [];
-        if (position.part > 0) return [await this.runner.shrunk(experiments[index].run, aliases)];
-        const { seeds } = experiments[index];
+        if (position.part > 0) return [await this.runner.narrated(experiments[index], aliases)];
+        const { seeds, measures } = experiments[index];
         const variants = variantsOf(experiments[index]).slice(kind === 'result' ? 0 : -1);
         const result = async (/** @type {import('./syllabus.js').Variant} */ variant) => ({
-            ...(await this.runner.play(variant, aliases)),
+            ...(await this.runner.play(variant, aliases, measures)),
             verdicts: seeds && kind === 'result' ? await this.runner.sweep(variant, seeds) : undefined,
         });
         return Promise.all(variants.map(result));
@@ -190,7 +190,7 @@ export class Course {
         if (position.part > 0) return this.drawNarration(position);
         const experiment = lesson.experiments[index];
         const { run, file } = this.results[this.results.length - 1];
-        const sentences = { intro: lesson.about, predict: experiment.ask, result: experiment.explain, discuss: lesson.discuss, end: LAST_SENTENCE };
+        const sentences = { intro: lesson.about, predict: experiment.ask, result: experiment.explain, discuss: lesson.discuss ?? '', end: LAST_SENTENCE };
         this.sentence.textContent = withSettings(sentences[kind], file);
         if (kind === 'result') this.drawResult(experiment, picks[index] ?? null);
         else if (kind === 'intro' || kind === 'predict') this.stage.preview(run);
@@ -200,23 +200,24 @@ export class Course {
 
     /** @private @param {Position} position @param {number} turn */
     async drawTask({ lesson: { task, aliases }, part, tried }, turn) {
+        if (!task) return;
         const text = await this.runner.text(variantOfTask(task), aliases);
         if (turn !== this.turn) return;
         this.sentence.textContent = part > 0 ? task.found : task.says;
         if (part > 0) this.sentence.dataset.heading = task.impossible ? 'No solution' : 'Solution';
         this.stage.clear();
-        if (await this.bench.load(task.scenario, text)) this.input.replaceChildren(this.controls, this.menu);
+        if (await this.bench.load(task.scenario, text, task.measures)) this.input.replaceChildren(this.controls, this.menu);
         else if (this.bench.failure) throw new Error(this.bench.failure);
         if (part > 0 && !tried && turn === this.turn) await this.bench.change(changesFor(this.bench.controls, task.solution));
     }
 
     /** @private @param {Position} position */
     drawNarration(position) {
-        const [{ run }] = this.results;
+        const [{ run, isShrunk }] = this.results;
         const script = scriptOf(run);
-        if (!script) throw new Error('Its shrunk run is too long to narrate.');
+        if (!script) throw new Error('Its run is too long to narrate.');
         position.part = Math.min(position.part, script.steps.length);
-        this.sentence.dataset.heading = `The smallest run with this bug · step ${position.part} of ${script.steps.length}`;
+        this.sentence.dataset.heading = `${isShrunk ? 'The smallest run with this bug' : run.title} · step ${position.part} of ${script.steps.length}`;
         this.sentence.replaceChildren(...captionParts(script.steps[position.part - 1].says));
         this.stage.narrate(run, script, position.part - 1);
     }
@@ -236,7 +237,7 @@ export class Course {
     /** Shows the numbers of a task's run, before and after the last change, and judges the setting. @private */
     showPlayed() {
         const { latest, ownFaults } = this.bench;
-        if (!this.position || latest.length === 0) return;
+        if (!this.position?.lesson.task || latest.length === 0) return;
         const shown = element('div', { class: 'task-run' }, element('span', {}, 'In the run below:'), playedNumbers(latest, this.position.lesson.task.measures, ownFaults));
         this.figures.replaceChildren(this.judge.element, shown);
         void this.judgeTask(this.position);
@@ -247,6 +248,7 @@ export class Course {
     /** Closes the task with its sentence while the learner's setting meets all goals. @private @param {Position} position */
     async judgeTask(position) {
         const { task } = position.lesson;
+        if (!task) return;
         const show = (/** @type {boolean} */ isSolved) => {
             if (this.position !== position || position.part > 0) return;
             this.isSolved = isSolved;
@@ -328,7 +330,7 @@ export class Course {
         const { kind, index } = screenAt(position);
         const [side, before] = variantsOf(position.lesson.experiments[index]).map(sideOf).reverse();
         const shrunk = kind === 'result' && position.part > 0 ? this.results[0] : undefined;
-        if (kind === 'task') await desk.openSides({ ...bench.held, name: position.lesson.task.scenario, text: bench.held.text || undefined }, null, queryOf(position));
+        if (kind === 'task') await desk.openSides({ ...bench.held, name: position.lesson.task?.scenario ?? '', text: bench.held.text || undefined }, null, queryOf(position));
         else if (shrunk) await desk.openSides({ name: side.name, text: JSON.stringify(shrunk.file, null, 2), seed: String(shrunk.run.seed) }, null, queryOf(position));
         else await desk.openSides(side, kind === 'result' ? (before ?? null) : null, queryOf(position));
         if (kind !== 'intro' && kind !== 'predict') desk.page?.tell(true);

@@ -2,11 +2,13 @@
 // Runs the scenarios of the course one at a time, and keeps the latest runs so that the next screen is ready.
 
 import { readDocument } from '../../../report/page/web/model.js';
+import { MOST_NARRATED } from '../../../report/page/web/narration/cast.js';
+import { COURSE } from './syllabus.js';
 
 /**
  * @typedef {import('./syllabus.js').Variant} Variant
  * A run with its scenario file.
- * @typedef {{ run: import('../../../report/page/web/model.js').Run, file: any }} Played
+ * @typedef {{ run: import('../../../report/page/web/model.js').Run, file: any, isShrunk?: boolean }} Played
  */
 
 /** The number of results to keep: those of the previous, the current and the next screen. */
@@ -17,7 +19,8 @@ const SHRINKING_BUDGET = 1000;
 
 /** Returns a variant as the engine and the desk take it. @param {Variant} variant @returns {import('../desk.js').Side} */
 export function sideOf({ scenario, set = {} }) {
-    return { name: scenario, changes: Object.entries(set).map(([at, value]) => ({ at, value })) };
+    const own = COURSE.scenarios?.[scenario];
+    return { name: scenario, text: own && JSON.stringify(own, null, 2), changes: Object.entries(set).map(([at, value]) => ({ at, value })) };
 }
 
 export class Runner {
@@ -30,15 +33,22 @@ export class Runner {
         this.queue = Promise.resolve();
     }
 
-    /** @param {Variant} variant @param {Record<string, string>} [aliases] @returns {Promise<Played>} */
-    play(variant, aliases) {
-        return this.cached(['run', sideOf(variant)], async () => {
+    /** @param {Variant} variant @param {Record<string, string>} [aliases] @param {import('./measure.js').Measure[]} [measures] @returns {Promise<Played>} */
+    play(variant, aliases, measures = []) {
+        return this.cached(['run', sideOf(variant), aliases, measures], async () => {
             const side = aliases ? { name: variant.scenario, text: await this.renamed(variant, aliases) } : sideOf(variant);
-            const reply = await this.ask({ run: { sides: [side] } });
+            const reply = await this.ask({ run: { sides: [side], measures } });
             // The texts of a lesson point into the file with its original names.
             const { text } = aliases ? await this.ask({ read: sideOf(variant) }) : reply.sides[0];
             return { run: readDocument(reply.page)[0], file: JSON.parse(text) };
         });
+    }
+
+    /** Returns the run to narrate: the experiment's own if it is small, and else a shrunk one. @param {import('./syllabus.js').Experiment} experiment @param {Record<string, string>} [aliases] */
+    async narrated({ run: variant, measures }, aliases) {
+        const played = await this.play(variant, aliases, measures);
+        const { total, finalReads } = played.run.operations;
+        return total - finalReads <= MOST_NARRATED ? played : { ...(await this.shrunk(variant, aliases)), isShrunk: true };
     }
 
     /** Returns the smallest run that fails as a variant does. @param {Variant} variant @param {Record<string, string>} [aliases] @returns {Promise<Played>} */

@@ -13,17 +13,17 @@ import { measured, supportedChoice } from './measure.js';
 
 /** Returns the large numbers: of one run, or from the first of two to the second. @param {Evidence[]} sides @param {Measure[]} measures */
 export function numbers(sides, measures) {
-    const values = (/** @type {Measure} */ measure) => {
-        const all = sides.map((side) => measured(side, measure));
+    const values = (/** @type {Measure} */ measure, /** @type {number} */ place) => {
+        const all = sides.map((side) => measured(side, measure, place));
         // The price of a remedy may be a figure that only the remedy has.
-        return all.filter(({ value }, side) => side === all.length - 1 || !(measure.remedyOnly || Number.isNaN(value))).map(({ text }) => text);
+        return all.filter(({ value }, side) => side === all.length - 1 || !(measure.remedy_only || Number.isNaN(value))).map(({ text }) => text);
     };
-    return contrast(measures.map((measure) => ({ label: measure.label, values: values(measure) })));
+    return contrast(measures.map((measure, place) => ({ label: measure.label, values: values(measure, place) })));
 }
 
 /**
  * Returns the numbers of the run that a task shows. A fault that the learner adds can improve the lesson's number by turning requests away, so
- * the requests served appear beside it. It does not extend the period that the lesson measures.
+ * the requests served appear beside it.
  * @param {import('../../../report/page/web/model.js').Run[]} runs before and after the last change
  * @param {Measure[]} measures
  * @param {string[]} faults the ids of the lesson's own faults
@@ -33,7 +33,7 @@ export function playedNumbers(runs, measures, faults) {
     const showsCost = measures.some(({ of, client, kind, during, last }) => ['served', 'served_count', 'unanswered'].includes(of) && !(client || kind || during || last));
     /** @type {Measure[]} */
     const cost = isBroken && !showsCost ? [{ of: 'served_total', label: 'served in the whole run' }] : [];
-    return numbers(runs.map((run) => ({ run })), [...measures.map((measure) => ({ faults, ...measure })), ...cost]);
+    return numbers(runs.map((run) => ({ run })), [...measures, ...cost]);
 }
 
 /** Returns one square for each seed of a sweep. @param {string[]} verdicts */
@@ -63,7 +63,7 @@ export function predictions({ choices }, picked, pick) {
  * @param {number | null} picked
  */
 export function feedback({ choices, measures }, evidence, picked) {
-    const shown = supportedChoice(choices, measured(evidence, measures[0]).value);
+    const shown = supportedChoice(choices, measured(evidence, measures[0], 0).value);
     const answer = element('strong', { 'data-answer': shown }, choices[shown]?.says ?? 'None of these');
     if (picked === shown) return element('p', { class: 'feedback is-right' }, '✓ You predicted it: ', answer);
     const guess = picked === null ? '' : `You predicted “${choices[picked].says}”. `;

@@ -1,12 +1,10 @@
 // @ts-check
 // The course as a sequence of screens, and the address of each screen.
 
-import cap from '../../../course/cap.json';
-import resilience from '../../../course/resilience.json';
-import recommended from '../../../course/route.json';
+import workshop from '../../../course/workshop.json';
 
 /**
- * A bundled scenario with changed values by JSON Pointer. `label` names it in a comparison.
+ * A scenario with changed values by JSON Pointer. `label` names it in a comparison.
  * @typedef {{ scenario: string, set?: Record<string, any>, label?: string }} Variant
  *
  * A prediction. It is right if the first measure of the last side lies in `range`: a share from 0 to 1, a count, or
@@ -15,7 +13,7 @@ import recommended from '../../../course/route.json';
  *
  * A question with the run, the comparison or the sweep of `seeds` that answers it. `versus` inherits from `run`.
  * In a `tradeoff` neither side is the fix, so each shows its own numbers. Texts name settings as `{/json/pointer}`.
- * If it is `narrated`, the result is followed by the narration of `run`, shrunk.
+ * If it is `narrated`, the result is followed by the narration of `run`, shrunk if need be.
  * @typedef {{ ask: string, choices: Choice[], run: Variant, versus?: Partial<Variant>, seeds?: number, tradeoff?: boolean, narrated?: boolean,
  *   measures: import('./measure.js').Measure[], explain: string }} Experiment
  *
@@ -29,7 +27,7 @@ import recommended from '../../../course/route.json';
  *
  * `aliases` are the names under which services appear. Names do not affect a run. `words` are the definitions of its terms.
  * @typedef {{ number: number, title: string, minutes: number, about: string, aliases?: Record<string, string>,
- *   experiments: Experiment[], task: Task, discuss: string, words: Record<string, string> }} Lesson
+ *   experiments: Experiment[], task?: Task, discuss?: string, words?: Record<string, string> }} Lesson
  *
  * Some lessons that are taught together, perhaps with a challenge at the end.
  * @typedef {{ name: string, title: string, lessons: Lesson[], minutes: number, challenge?: string }} Route
@@ -43,19 +41,29 @@ import recommended from '../../../course/route.json';
  * @typedef {{ lesson: Lesson, step: number, part: number, route: Route | null, picks: (number | null)[], tried?: string }} Position
  */
 
-const HALVES = /** @type {{ name: string, title: string, lessons: Lesson[] }[]} */ (/** @type {unknown} */ ([cap, resilience]));
+/** Our own course. `src/course/format.rs` describes the fields. @type {any} */
+export const WORKSHOP = workshop;
 
-export const LESSONS = HALVES.flatMap(({ lessons }) => lessons).sort((a, b) => a.number - b.number);
+/** The course that is open. @type {{ title: string, scenarios?: Record<string, object>, lessons: Lesson[], routes?: any[] }} */
+export let COURSE;
 
-const minutesOf = (/** @type {Lesson[]} */ lessons) => lessons.reduce((sum, { minutes }) => sum + minutes, 0);
+/** @type {Lesson[]} */
+export let LESSONS;
 
-const CORE = LESSONS.filter(({ number }) => recommended.lessons.includes(number));
+/** @type {Route[]} */
+export let ROUTES;
 
-/** The recommended route, and then the halves. @type {Route[]} */
-export const ROUTES = [
-    { ...recommended, lessons: CORE, minutes: minutesOf(CORE) + recommended.discussion + recommended.challenge.minutes, challenge: recommended.challenge.name },
-    ...HALVES.map((half) => ({ ...half, minutes: minutesOf(half.lessons) })),
-];
+/** Opens a course that the engine has checked. @param {typeof COURSE} course */
+export function useCourse(course) {
+    COURSE = course;
+    LESSONS = course.lessons;
+    ROUTES = (course.routes ?? []).map(({ name, title, lessons: numbers, discussion = 0, challenge }) => {
+        /** @type {Lesson[]} */
+        const lessons = numbers.map((/** @type {number} */ wanted) => LESSONS.find(({ number }) => number === wanted));
+        const minutes = lessons.reduce((sum, { minutes }) => sum + minutes, discussion + (challenge?.minutes ?? 0));
+        return { name, title, lessons, minutes, challenge: challenge?.name };
+    });
+}
 
 /** Returns the first screen of a lesson. @param {Lesson} lesson @param {Route | null} [route] @returns {Position} */
 export const startOf = (lesson, route = null) => ({ lesson, step: 0, part: 0, route, picks: [] });
@@ -67,8 +75,8 @@ export function screensOf({ lesson, route }) {
     return [
         screen('intro', 0),
         ...lesson.experiments.flatMap((_, index) => [screen('predict', index), screen('result', index)]),
-        screen('task', 0),
-        screen('discuss', 0),
+        ...(lesson.task ? [screen('task', 0)] : []),
+        ...(lesson.discuss ? [screen('discuss', 0)] : []),
         ...(isLast ? [screen('end', lesson.experiments.length - 1)] : []),
     ];
 }
@@ -86,7 +94,7 @@ export function moved(position, by) {
 
 /** Returns the sides of an experiment, each complete. @param {Experiment} experiment @returns {Variant[]} */
 export function variantsOf({ run, versus }) {
-    return versus ? [run, { ...run, ...versus, set: { ...run.set, ...versus.set } }] : [run];
+    return versus ? [run, { ...run, label: '', ...versus, set: { ...run.set, ...versus.set } }] : [run];
 }
 
 /** Returns the first screen of the first lesson that uses a scenario. @param {string} name */
@@ -130,7 +138,7 @@ export function withSettings(text, file) {
         const value = pointer.split('/').slice(1).reduce((part, key) => part?.[key], file);
         return Array.isArray(value) ? value.length : value;
     };
-    return text.replaceAll(/\{(.+?)\}/g, (_, inner) => {
+    return text.replaceAll(/\{(\/.*?)\}/g, (_, inner) => {
         const [value, subtracted] = inner.split(' - ').map(setting);
         return String(subtracted === undefined ? value : value - subtracted).replace(/^(\d+)(m?s)$/, '$1\u00a0$2');
     });

@@ -5,12 +5,13 @@ import { LESSONS, screensOf, variantsOf } from './syllabus.js';
 
 /** @typedef {import('./syllabus.js').Position} Position */
 
-const TERMS = LESSONS.flatMap(({ words }) => Object.entries(words)).map(([term, meaning]) => {
+/** @param {[string, string]} definition */
+function withPattern([term, meaning]) {
     // "acknowledged" is also found as "acknowledges".
-    const stem = term.replace(/(?<=\w{5})(ed|ing)$/, '');
+    const stem = term.replace(/(?<=\w{5})(ed|ing)$/, '').replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
     // An abbreviation is in capitals, so that "CAP" is not found in "cap".
-    return { term, meaning, pattern: new RegExp(`\\b${stem}(e|es|ed|ing|s)?\\b`, term === term.toUpperCase() ? '' : 'i') };
-});
+    return { term, meaning, pattern: new RegExp(`(?<!\\w)${stem}(e|es|ed|ing|s)?(?!\\w)`, term === term.toUpperCase() ? '' : 'i') };
+}
 
 /** Returns the words that a screen shows, without its settings. @param {import('./syllabus.js').Lesson} lesson @param {import('./syllabus.js').Screen} screen */
 function textOf({ title, about, experiments, task, discuss }, { kind, index }) {
@@ -20,7 +21,7 @@ function textOf({ title, about, experiments, task, discuss }, { kind, index }) {
         intro: [title, about],
         predict: [experiment.ask, ...experiment.choices.map(({ says }) => says)],
         result: [experiment.explain, ...labels(variantsOf(experiment)), ...labels(experiment.measures)],
-        task: [task.says, ...task.controls, ...task.goals.map(({ says }) => `seeds ${says}`), ...labels(task.measures)],
+        task: !task ? [] : [task.says, ...task.controls, ...task.goals.map(({ says }) => `seeds ${says}`), ...labels(task.measures)],
         discuss: [discuss],
         end: [],
     };
@@ -34,5 +35,6 @@ export function newTerms(position) {
         const screens = screensOf({ ...position, lesson });
         return screens.slice(0, lesson === position.lesson ? position.step + 1 : undefined).map((screen) => textOf(lesson, screen));
     });
-    return TERMS.filter(({ pattern }) => texts.findIndex((text) => pattern.test(text)) === texts.length - 1);
+    const terms = LESSONS.flatMap(({ words = {} }) => Object.entries(words)).map(withPattern);
+    return terms.filter(({ pattern }) => texts.findIndex((text) => pattern.test(text)) === texts.length - 1);
 }

@@ -29,6 +29,9 @@ export function holdingAt({ values }, node, time) {
     return change && change.value !== null ? { value: change.value, isUnsynced: change.isUnsynced } : null;
 }
 
+/** Returns the last entries of a replica's log. @param {Run} run @param {number} node @param {number} time */
+export const logAt = ({ values }, node, time) => latestOf(values?.replicas.get(node) ?? [], time)?.log ?? [];
+
 /** Prints a value for a learner. @param {string} text */
 export const plainValue = (text) => (text === 'nil' ? 'empty' : text);
 

@@ -53,7 +53,8 @@
  * @typedef {{ operation: number, why: 'slow' | 'unanswered' | 'sampled', legs: Leg[] }} Requested
  * @typedef {{ at: number[], replicas: Record<string, number[] | undefined>[], breakers: [number, number, number[]][] }} Levels
  *   See `src/report/page/levels.rs`.
- * @typedef {{ name: string, until: number, replicas: Map<number, { at: number, value: string | null, isUnsynced: boolean }[]> }} Values
+ * @typedef {{ index: string, term: string, says: string, isCommitted: boolean }} LogEntry
+ * @typedef {{ name: string, until: number, strangers: number[], replicas: Map<number, { at: number, value: string | null, isUnsynced: boolean, log: LogEntry[] }[]> }} Values
  *   The changes of one object on each replica: see `src/report/page/values.rs`.
  * @typedef {{ name: string, title: string, story: string, question: string, answer: Answer | null, asked: Figure[], seed: number | string, digest: string,
  *   verdict: Verdict, warmUp: number, duration: number, end: number, checks: Check[], notes: string[], chaos: string | null,
@@ -124,9 +125,10 @@ function readRun(data, tags) {
 }
 
 /** @param {any} data @param {(id: number) => string} text @returns {Values} */
-function readValues({ name, until, replicas }, text) {
-    const change = (/** @type {any[]} */ [at, value, isUnsynced]) => ({ at: Number(at), value: value === null ? null : text(value), isUnsynced });
-    return { name, until: until === null ? Infinity : Number(until), replicas: new Map(replicas.map((/** @type {any[]} */ [node, changes]) => [node, changes.map(change)])) };
+function readValues({ name, until, strangers, replicas }, text) {
+    const entry = (/** @type {any[]} */ [index, term, says, isCommitted]) => ({ index, term, says, isCommitted });
+    const change = (/** @type {any[]} */ [at, value, isUnsynced, log]) => ({ at: Number(at), value: value === null ? null : text(value), isUnsynced, log: log.map(entry) });
+    return { name, strangers, until: until === null ? Infinity : Number(until), replicas: new Map(replicas.map((/** @type {any[]} */ [node, changes]) => [node, changes.map(change)])) };
 }
 
 /** @param {Answer | null} answer */

@@ -112,7 +112,7 @@ pub fn by_pointer<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)
 
 /// An object whose keys are human-readable titles, in the order of the file.
 #[must_use]
-pub(crate) fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
+pub fn titled<T: 'static>(shape: Shape<T>) -> Shape<Vec<(Spanned<String>, T)>> {
     Shape::new(Entrywise { shape, keys: TITLES, known: Vec::new() })
 }
 

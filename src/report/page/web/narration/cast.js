@@ -5,25 +5,28 @@ import { plainValue } from '../holdings.js';
 
 /**
  * @typedef {import('../model.js').Run} Run
- * @typedef {{ check: import('../model.js').Check, requests: import('../model.js').Requested[] }} Cast The requests are in the order of invocation.
+ * @typedef {{ check: import('../model.js').Check | null, requests: import('../model.js').Requested[] }} Cast The requests are in the order of invocation.
  */
 
 /** With at most this many operations on the object, a narration follows them all. */
-const MOST_NARRATED = 6;
+export const MOST_NARRATED = 6;
 
-/** Returns the operations that show the first safety violation; null unless the page has the legs of every operation. @param {Run} run @returns {Cast | null} */
+/** Returns the operations that show the first safety violation, or all of a small run without one; null unless the page has the legs of every operation. @param {Run} run @returns {Cast | null} */
 export function castOf(run) {
     const { key, total, finalReads, invoked } = run.operations;
     const check = run.checks.find(({ verdict, operations }) => verdict.name === 'refuted' && verdict.class === 'safety' && operations.length > 0);
     const loaded = total - finalReads;
     const known = run.sampled.filter(({ operation }) => operation < loaded);
-    if (!check || known.length < loaded) return null;
+    const inOrder = (/** @type {Cast['requests']} */ requests) => requests.sort((a, b) => invoked[a.operation] - invoked[b.operation] || a.operation - b.operation);
+    if (loaded === 0 || known.length < loaded) return null;
+    if (!check) return loaded <= MOST_NARRATED ? { check: null, requests: inOrder(known) } : null;
+
     const lost = check.lostWrite;
     const witnesses = lost === null ? check.operations : [lost];
     const related = known.filter(({ operation }) => witnesses.some((witness) => key[witness] === key[operation] || key[witness] === null));
     const chosen = related.length <= MOST_NARRATED ? related : related.filter((request) => witnesses.includes(request.operation) || (lost !== null && erases(run, request, lost)));
     if (chosen.length === 0 || chosen.length > MOST_NARRATED) return null;
-    return { check, requests: chosen.sort((a, b) => invoked[a.operation] - invoked[b.operation] || a.operation - b.operation) };
+    return { check, requests: inOrder(chosen) };
 }
 
 /** Whether a replica was serving a request at an instant. @param {import('../model.js').Requested} request @param {number} node @param {number} time */
@@ -44,6 +47,8 @@ function erases(run, request, write) {
  * @param {Run} run @param {Cast} cast
  */
 export function conclusionOf(run, { check, requests }) {
+    if (!check) return { says: '', operation: -1, usesIds: false };
+
     const { kind, wrote, answer } = run.operations;
     const followed = requests.map(({ operation }) => operation);
     const number = (/** @type {number} */ operation) => followed.indexOf(operation) + 1;

@@ -2,8 +2,8 @@
 // The picture of a narration with the list of its requests, and the view that shows both on the page of a run.
 
 import { element, withCode } from '../bus.js';
-import { plainValue } from '../holdings.js';
-import { operationId } from '../model.js';
+import { logAt, plainValue } from '../holdings.js';
+import { nodeName, operationId } from '../model.js';
 import { Clock } from '../picture/clock.js';
 import { Picture } from '../picture/picture.js';
 import { stepByKeys } from '../steps.js';
@@ -15,6 +15,15 @@ export function captionParts(says) {
     return withCode(says).flatMap((part) => (typeof part === 'string' ? unbroken(part) : [part]));
 }
 
+/** Returns the last two entries of a replica's log. @param {import('../model.js').Run} run @param {number} node @param {number} at */
+function logRow(run, node, at) {
+    const entries = logAt(run, node, at).slice(-2).map(({ index, term, says, isCommitted }) => {
+        const words = says === 'no-op' ? `term ${term} begins` : says;
+        return element('span', { class: isCommitted ? 'log-entry' : 'log-entry is-uncommitted' }, `#${index} ${words}`);
+    });
+    return element('p', {}, element('b', {}, nodeName(run, node)), ...entries);
+}
+
 export class Narrator {
     /** @param {import('../model.js').Run} run @param {import('./script.js').Script} script */
     constructor(run, script) {
@@ -23,12 +32,14 @@ export class Narrator {
         this.clock = new Clock([run]);
         this.picture = new Picture(run, this.clock, undefined, { isNarrated: true });
         this.requests = element('ol', { class: 'narrated-requests', 'aria-label': 'The requests so far' });
-        this.element = element('div', { class: 'narrator' }, element('div', { class: 'narrated-picture' }, this.picture.element), this.requests);
+        this.logged = [...(run.values?.replicas ?? [])].filter(([, changes]) => changes.some(({ log }) => log.length > 0)).map(([node]) => node);
+        this.logs = element('div', { class: 'narrated-logs' });
+        this.element = element('div', { class: 'narrator' }, element('div', { class: 'narrated-picture' }, this.picture.element), this.logged.length > 0 && this.logs, this.requests);
     }
 
     /** @param {number} step */
     show(step) {
-        const { run, script: { steps, operations, culprit, usesIds } } = this;
+        const { run, script: { steps, operations, culprit, blamedAt, usesIds } } = this;
         const { at, messages } = steps[step];
         const { request, answer, kind, outcome, invoked, completed } = run.operations;
         this.clock.seek(at);
@@ -39,10 +50,11 @@ export class Narrator {
             const result = completed[operation] > at ? 'waiting' : [isBare ? 'acknowledged' : said, 'refused', 'error', 'error'][outcome[operation]];
             const id = usesIds ? ` (${operationId(run, operation)})` : '';
             // Later requests keep their room, so that the picture does not move.
-            const state = invoked[operation] > at ? 'later' : step === steps.length - 1 && operation === culprit ? 'wrong' : '';
+            const state = invoked[operation] > at ? 'later' : step >= blamedAt && operation === culprit ? 'wrong' : '';
             return element('li', { 'data-state': state }, element('b', {}, String(place + 1)), `${plainValue(run.text(request[operation]))}${id} → `, element('strong', {}, result));
         };
         this.requests.replaceChildren(...operations.map(item));
+        this.logs.replaceChildren(element('p', { class: 'quiet' }, 'Logs (dashed: not known to be committed)'), ...this.logged.map((node) => logRow(run, node, at)));
     }
 
     end() {

@@ -37,9 +37,10 @@ export function faultBeats(run, since) {
         const isCut = fault.kind === 'partition' && fault.cuts.length > 0;
         const [one] = fault.cuts[0] ?? [];
         const apart = fault.cuts.filter(([from]) => from === one).map(([, to]) => to);
-        const leaders = isCut ? [one, ...apart].filter((node) => conditionOf(run, node, Math.max(fault.from, since - 1)).leads) : [];
+        const side = [...run.nodes.keys()].filter((node) => apart.every((other) => fault.cuts.some(([from, to]) => from === node && to === other)));
+        const leaders = isCut ? [...side, ...apart].filter((node) => conditionOf(run, node, Math.max(fault.from, since - 1)).leads) : [];
         const roles = leaders.map((node) => ` ${nodeName(run, node)} is the ${leaderWord(run, node)}.`).join('');
-        const begins = isCut ? `A partition cuts ${nodeName(run, one)} off from ${joinedNames(run, apart)}.${roles}` : `A fault begins (${faultCaption(run, fault)}).`;
+        const begins = isCut ? `A partition cuts ${joinedNames(run, side)} off from ${joinedNames(run, apart)}.${roles}` : `A fault begins (${faultCaption(run, fault)}).`;
         const ends = isCut ? 'The partition heals.' : `A fault ends (${faultCaption(run, fault)}).`;
         return [{ at: fault.from, says: begins }, ...(fault.isOpen ? [] : [{ at: fault.to, says: ends }])];
     });
@@ -85,7 +86,7 @@ export function leaseBeats(run) {
  * @param {Run} run @param {import('../model.js').Requested[]} followed @returns {Beat[]}
  */
 export function changeBeats(run, followed) {
-    const replicas = [...(run.values?.replicas ?? [])];
+    const replicas = [...(run.values?.replicas ?? [])].filter(([node]) => !run.values?.strangers.includes(node));
     return replicas.flatMap(([node, all]) => {
         const peers = replicas.filter(([other]) => other !== node && run.nodes[other].service === run.nodes[node].service);
         const changes = all.flatMap(({ at, value }) => (value === null ? [] : [{ at, value }]));

@@ -21,7 +21,6 @@ import { Traffic } from './traffic.js';
  * @typedef {object} Editing
  * @property {import('./parts.js').Structure} structure
  * @property {import('./arrows.js').Worth} worth
- * @property {boolean} fills whether it fits the size of its parent, as other pictures do; otherwise it has a size of its own
  * @property {(shape: SVGElement, at: string) => void} adopt receives each part and call, to make it a control
  */
 
@@ -65,12 +64,11 @@ export class Picture {
         this.drawing = null;
         /** @type {Traffic | null} */
         this.traffic = null;
-        const hasOwnSize = editing && !editing.fills;
         this.svg = svg('svg', { class: editing ? 'sketch' : null, role: 'group', 'aria-label': 'The system' });
         this.faults = element('div', { class: 'active-faults' });
         this.caption = element('p', { class: 'following', role: 'status' });
         const key = run?.values?.replicas.size ? element('p', { class: 'value-key' }, `Values of ${run.values.name}`) : null;
-        this.element = element('div', { class: `picture${hasOwnSize ? ' edited' : ''}${isNarrated ? ' is-narrated' : ''}` }, this.svg, ...(editing ? [] : [key, this.faults, this.caption]));
+        this.element = element('div', { class: `picture${isNarrated ? ' is-narrated' : ''}` }, this.svg, ...(editing ? [] : [key, this.faults, this.caption]));
         this.isVisible = false;
         this.ended = new AbortController();
         clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
@@ -81,10 +79,9 @@ export class Picture {
                 clock?.setViewer(this, this.isVisible);
                 this.update();
             }),
-            new ResizeObserver(() => (hasOwnSize ? this.followOwnSize() : this.fit())),
+            new ResizeObserver(() => this.fit()),
         ];
         this.observers.forEach((observer) => observer.observe(this.element));
-        if (hasOwnSize) this.showAtFullSize();
         if (!editing && !isNarrated) this.listen();
     }
 
@@ -105,18 +102,6 @@ export class Picture {
     leastGap() {
         const hasBreaker = this.structure.calls.some(({ guards }) => guards.some(({ kind }) => kind === 'circuit_breaker'));
         return hasBreaker || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
-    }
-
-    showAtFullSize() {
-        const plan = this.plan(false, this.leastGap());
-        this.draw(plan);
-        put(this.svg, 'viewBox', `0 0 ${plan.width} ${plan.height}`);
-        put(this.element, 'style', `--full-width: ${Math.round(plan.width)}px`);
-    }
-
-    /** Keeps the words legible when the style sheet shrinks a picture that has a size of its own. */
-    followOwnSize() {
-        if (this.drawing && this.svg.clientWidth > 0) this.keepLegible(this.svg.clientWidth / this.drawing.plan.width);
     }
 
     /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. */

@@ -1,0 +1,197 @@
+//! Checks the answers of a course against its runs: the right predictions, and the solutions of the tasks.
+
+use serde_json::{Map, Value};
+
+use crate::check::{Class, Verdict};
+use crate::scenario::{Control, Document, Problems, Run, RunOptions, Scenario};
+
+use super::CourseFile;
+use super::lessons::{LessonExperiment, Task};
+use super::measure::Measure;
+
+/// A task is judged under the seeds from 1 to this one, as in the playground.
+const SEEDS: u64 = 20;
+
+/// A narration follows at most this many operations.
+const MOST_NARRATED: usize = 6;
+
+/// All settings of a task are tried if it has at most this many.
+const MOST_SETTINGS: usize = 64;
+
+/// The place of one setting for each control of a task.
+type Setting = Vec<usize>;
+
+impl CourseFile<'_> {
+    /// Adds the answers that the runs contradict to `errors`, and the results that one seed decides to `warnings`.
+    pub(crate) fn check_answers(&self, errors: &mut Problems, warnings: &mut Problems) {
+        for (at, lesson) in self.lessons() {
+            for (place, experiment) in lesson.experiments.iter().enumerate() {
+                self.check_prediction(&format!("{at}/experiments/{place}"), experiment, errors);
+            }
+            if let Some(task) = &lesson.task {
+                self.check_solution(&format!("{at}/task"), task, errors, warnings);
+            }
+        }
+    }
+
+    /// Runs a scenario, and reports the measures that find nothing in the run.
+    fn measured_run(
+        &self,
+        at: &str,
+        scenario: &Scenario,
+        measures: &[Measure],
+        errors: &mut Problems,
+    ) -> Option<Run> {
+        let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: false });
+        let run = run.map_err(|error| errors.add(self.problem(at, error.to_string()))).ok()?;
+        for (place, measure) in measures.iter().enumerate() {
+            if measure.of != "seeds" && measure.in_run(scenario, &run).is_none() {
+                let problem = self.problem(&format!("{at}/measures/{place}"), "the run has nothing for this measure");
+                errors
+                    .add(problem.help(
+                        "check its filters and its name; `partita run --details` lists the figures and checks",
+                    ));
+            }
+        }
+        Some(run)
+    }
+
+    fn check_prediction(&self, at: &str, experiment: &LessonExperiment, errors: &mut Problems) -> Option<()> {
+        if experiment.narrated {
+            let run = self.measured_run(at, &self.scenario(at, &experiment.run, errors)?.1, &[], errors)?;
+            if run.load_operations().len() > MOST_NARRATED && run.verdict != Verdict::Refuted(Class::Safety) {
+                let says = format!(
+                    "only a run that violates safety, or has at most {MOST_NARRATED} operations, can be narrated"
+                );
+                errors.add(self.problem(&format!("{at}/narrated"), says));
+            }
+        }
+
+        let (_, scenario) = self.scenario(at, &experiment.last_side(), errors)?;
+        let run = self.measured_run(at, &scenario, &experiment.measures, errors)?;
+        let deciding = &experiment.measures[0];
+        let value = match experiment.seeds.filter(|_| deciding.of == "seeds") {
+            None => deciding.in_run(&scenario, &run)?.value,
+            Some(seeds) => {
+                let holding =
+                    (0..seeds).filter(|&seed| scenario.measure(seed).is_ok_and(|it| it.verdict == Verdict::Holds));
+                holding.count() as f64 / seeds as f64
+            }
+        };
+
+        let choices = &experiment.choices;
+        let shown = choices.iter().find(|it| (it.range.0..=it.range.1.unwrap_or(f64::INFINITY)).contains(&value));
+        if shown.is_none_or(|choice| !choice.right) {
+            let which = shown.map_or("in no range".to_owned(), |choice| format!("\"{}\"", choice.says));
+            let says = format!(
+                "this choice is marked as right, but the run measures {}, which is {which}",
+                (value * 1e4).round() / 1e4
+            );
+            errors.add(self.problem(&format!("{at}/choices/{}", choices.iter().position(|it| it.right)?), says));
+        }
+        Some(())
+    }
+
+    fn check_solution(&self, at: &str, task: &Task, errors: &mut Problems, warnings: &mut Problems) -> Option<()> {
+        let (document, scenario) = self.scenario(at, &task.variant(), errors)?;
+        let controls: Vec<_> = scenario.controls.iter().filter(|it| task.controls.contains(&it.title)).collect();
+        let start = setting_of(&controls, &Map::new());
+        let solution = setting_of(&controls, &task.solution);
+        let wrong = task.wrong.as_ref().map(|labels| setting_of(&controls, labels));
+
+        let mut settings = all_settings(&controls);
+        settings.extend([start.clone(), solution.clone()].into_iter().chain(wrong.clone()));
+        settings.sort_unstable();
+        settings.dedup();
+
+        for setting in settings {
+            let is_solution = setting == solution;
+            let Some(changed) = self.with_setting(&document, &controls, &setting) else {
+                if is_solution {
+                    errors.add(
+                        self.problem(&format!("{at}/solution"), "these settings together are no valid scenario"),
+                    );
+                }
+                continue;
+            };
+            if is_solution {
+                self.measured_run(at, &changed, &task.measures, errors);
+            }
+
+            let labels = controls
+                .iter()
+                .zip(&setting)
+                .map(|(it, &place)| format!("{} = {}", it.title, it.settings[place].label));
+            let labels = labels.collect::<Vec<_>>().join("; ");
+            let failing: Vec<_> = (1..=SEEDS).filter(|&seed| !meets_goals(&changed, task, seed)).take(2).collect();
+            match failing[..] {
+                [seed, ..] if is_solution && !task.impossible => {
+                    errors.add(
+                        self.problem(
+                            &format!("{at}/solution"),
+                            format!("the solution misses a goal under seed {seed}"),
+                        ),
+                    );
+                }
+                [] if setting == start => {
+                    errors.add(self.problem(&format!("{at}/goals"), "the task is solved before any control is moved"))
+                }
+                [] if task.impossible => {
+                    errors.add(self.problem(&format!("{at}/impossible"), format!("{labels} meets all goals")))
+                }
+                [] if Some(&setting) == wrong.as_ref() => {
+                    errors.add(self.problem(&format!("{at}/wrong"), "this attempt meets all goals"))
+                }
+                [seed] => {
+                    let problem = self.problem(&format!("{at}/goals"), format!("only seed {seed} rejects {labels}"));
+                    warnings
+                        .add(problem.help("move the goal further from this setting's result, or lengthen the run"));
+                }
+                _ => {}
+            }
+        }
+        Some(())
+    }
+
+    fn with_setting(&self, document: &Document, controls: &[&Control], setting: &[usize]) -> Option<Scenario> {
+        let moved = controls.iter().zip(setting).filter(|(control, place)| control.now != **place);
+        let changed = document.set_all(moved.flat_map(|(control, &place)| control.changes(place))).ok()?;
+        Scenario::read(&changed, self.registry).ok()
+    }
+}
+
+/// Returns the setting with these labels. The other controls stay where they are.
+fn setting_of(controls: &[&Control], labels: &Map<String, Value>) -> Setting {
+    let places = controls.iter().map(|control| {
+        let label = labels.get(&control.title).and_then(Value::as_str);
+        control.settings.iter().position(|it| Some(it.label.as_str()) == label).unwrap_or(control.now)
+    });
+    places.collect()
+}
+
+/// Returns all combinations of some controls, or none if they are too many.
+fn all_settings(controls: &[&Control]) -> Vec<Setting> {
+    let mut all = vec![Vec::new()];
+    for control in controls {
+        if all.len() * control.settings.len() > MOST_SETTINGS {
+            return Vec::new();
+        }
+        all = all
+            .iter()
+            .flat_map(|start| (0..control.settings.len()).map(|place| [&start[..], &[place]].concat()))
+            .collect();
+    }
+    all
+}
+
+/// Other checks do not count, such as that of a fault which a setting has made harmless.
+fn meets_goals(scenario: &Scenario, task: &Task, seed: u64) -> bool {
+    let Ok(run) = scenario.measure(seed) else { return false };
+    task.goals.iter().all(|goal| {
+        let own = run.checks.iter().filter(|check| {
+            let kind = &run.details().finding(check).finding.check;
+            goal.expect == **kind || goal.expect.get(kind).is_some()
+        });
+        own.map(|check| check.verdict == Verdict::Holds).reduce(|one, other| one && other) == Some(true)
+    })
+}

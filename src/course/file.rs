@@ -1,0 +1,249 @@
+//! Reads a course file, and checks without a run that its names and scenarios fit together.
+
+use std::collections::BTreeSet;
+
+use serde_json::{Map, Value};
+
+use crate::scenario::{Document, Place, Problem, Problems, Registry, Scenario, escaped};
+
+use super::bundled::SCENARIOS;
+use super::format;
+use super::lessons::{Course, Lesson, Task, Variant, with_settings};
+use super::measure::Measure;
+
+/// A course with its text, in which problems have their positions.
+pub(crate) struct CourseFile<'a> {
+    pub(crate) course: Course,
+    document: &'a Document,
+    pub(super) registry: &'a Registry,
+}
+
+impl<'a> CourseFile<'a> {
+    pub(crate) fn read(document: &'a Document, registry: &'a Registry) -> Result<Self, Problems> {
+        let mut problems = document.problems();
+        if format::course().read(document, &mut problems).is_none() || !problems.is_empty() {
+            return Err(problems);
+        }
+
+        let course = match serde_json::from_value(Self::content(document)) {
+            Ok(course) => course,
+            Err(error) => {
+                problems.add(Problem::new(&Place { pointer: String::new(), span: 0..1 }, error.to_string()));
+                return Err(problems);
+            }
+        };
+        let file = Self { course, document, registry };
+        file.check_routes(&mut problems);
+        file.check_own_scenarios(&mut problems);
+
+        // Each lesson would repeat the problems of its scenario.
+        if problems.is_empty() {
+            file.lessons().for_each(|(at, lesson)| file.check_lesson(&at, lesson, &mut problems));
+        }
+        if problems.is_empty() { Ok(file) } else { Err(problems) }
+    }
+
+    /// Returns the JSON of a course without its comments.
+    pub(crate) fn content(document: &Document) -> Value {
+        let mut content = document.tree().to_value();
+        let mut open = vec![&mut content];
+        while let Some(value) = open.pop() {
+            match value {
+                Value::Array(elements) => open.extend(elements),
+                Value::Object(fields) => {
+                    fields.retain(|name, value| name != "note" || value.is_object());
+                    open.extend(fields.values_mut());
+                }
+                _ => {}
+            }
+        }
+        content
+    }
+
+    /// Returns each lesson with its pointer.
+    pub(super) fn lessons(&self) -> impl Iterator<Item = (String, &Lesson)> {
+        self.course.lessons.iter().enumerate().map(|(place, lesson)| (format!("/lessons/{place}"), lesson))
+    }
+
+    /// Returns the position of a value, or of the nearest value around it that the file has.
+    pub(super) fn place(&self, pointer: &str) -> Place {
+        match self.document.tree().pointer(pointer) {
+            Some(tree) => Place { pointer: pointer.to_owned(), span: tree.span.clone() },
+            None => self.place(pointer.rsplit_once('/').map_or("", |(parent, _)| parent)),
+        }
+    }
+
+    pub(super) fn problem(&self, pointer: &str, says: impl Into<String>) -> Problem {
+        Problem::new(&self.place(pointer), says)
+    }
+
+    fn check_routes(&self, problems: &mut Problems) {
+        let mut numbers = BTreeSet::new();
+        for (at, lesson) in self.lessons().filter(|(_, lesson)| !numbers.insert(lesson.number)) {
+            problems
+                .add(self.problem(&format!("{at}/number"), format!("two lessons have the number {}", lesson.number)));
+        }
+
+        let mut names = BTreeSet::new();
+        for (place, route) in self.course.routes.iter().enumerate() {
+            if !names.insert(&route.name) {
+                problems.add(self.problem(&format!("/routes/{place}/name"), "two routes have this name"));
+            }
+
+            let mut left = numbers.clone();
+            for (step, number) in route.lessons.iter().enumerate().filter(|(_, number)| !left.remove(number)) {
+                let says =
+                    if numbers.contains(number) { "the route already has lesson" } else { "there is no lesson" };
+                problems.add(self.problem(&format!("/routes/{place}/lessons/{step}"), format!("{says} {number}")));
+            }
+        }
+    }
+
+    fn check_own_scenarios(&self, problems: &mut Problems) {
+        for (name, scenario) in &self.course.scenarios {
+            let read = Document::from_value(name, scenario).and_then(|it| Scenario::read(&it, self.registry));
+            for problem in read.err().iter().flat_map(Problems::iter) {
+                let place = self.place(&format!("/scenarios/{}{}", escaped(name), problem.place.pointer));
+                problems.add(Problem { place, ..problem.clone() });
+            }
+        }
+    }
+
+    /// Reads the variant at a pointer. A problem in a changed value stands at that change.
+    pub(super) fn scenario(
+        &self,
+        at: &str,
+        variant: &Variant,
+        problems: &mut Problems,
+    ) -> Option<(Document, Scenario)> {
+        let known = self.course.scenarios.keys().map(String::as_str).chain(SCENARIOS.iter().map(|it| it.name));
+        if known.clone().all(|name| name != variant.scenario) {
+            problems.add(Problem::unknown_name(
+                &self.place(&format!("{at}/scenario")),
+                "scenario",
+                &variant.scenario,
+                known,
+            ));
+            return None;
+        }
+
+        let document = self
+            .course
+            .document(variant)
+            .map_err(|says| problems.add(self.problem(&format!("{at}/set"), says)))
+            .ok()?;
+        let scenario = Scenario::read(&document, self.registry);
+        for problem in scenario.as_ref().err().into_iter().flat_map(Problems::iter) {
+            let inner = &problem.place.pointer;
+            let pointer = match variant.set.keys().find(|changed| inner.starts_with(*changed)) {
+                Some(changed) if changed == "/hypothesis" && at.ends_with("/task") => format!("{at}/goals"),
+                Some(changed) => format!("{at}/set/{}{}", escaped(changed), &inner[changed.len()..]),
+                None => format!("{at}/set"),
+            };
+            problems.add(Problem { place: self.place(&pointer), ..problem.clone() });
+        }
+        Some((document, scenario.ok()?))
+    }
+
+    fn check_lesson(&self, at: &str, lesson: &Lesson, problems: &mut Problems) {
+        for (place, experiment) in lesson.experiments.iter().enumerate() {
+            let here = format!("{at}/experiments/{place}");
+            let last_side = experiment.last_side();
+            let Some((first, _)) = self.scenario(&format!("{here}/run"), &experiment.run, problems) else { continue };
+            let Some((last, scenario)) = self.scenario(&format!("{here}/versus"), &last_side, problems) else {
+                continue;
+            };
+
+            let mut texts = vec![
+                (format!("{here}/run/label"), &experiment.run.label, &first),
+                (format!("{here}/ask"), &experiment.ask, &last),
+                (format!("{here}/explain"), &experiment.explain, &last),
+            ];
+            texts.extend(experiment.versus.iter().map(|it| (format!("{here}/versus/label"), &it.label, &last)));
+            if place == 0 {
+                texts.push((format!("{at}/about"), &lesson.about, &last));
+                texts.extend(lesson.discuss.iter().map(|text| (format!("{at}/discuss"), text, &last)));
+            }
+            for (pointer, text, document) in texts {
+                with_settings(text, document)
+                    .err()
+                    .into_iter()
+                    .for_each(|says| problems.add(self.problem(&pointer, says)));
+            }
+            self.check_measures(&here, &experiment.measures, &scenario, experiment.seeds.is_some(), problems);
+        }
+
+        if let Some(task) = &lesson.task {
+            self.check_task(&format!("{at}/task"), task, problems);
+        }
+    }
+
+    fn check_measures(
+        &self,
+        at: &str,
+        measures: &[Measure],
+        scenario: &Scenario,
+        has_seeds: bool,
+        problems: &mut Problems,
+    ) {
+        let clients = scenario.resolved["clients"].as_object().into_iter().flat_map(Map::keys).map(String::as_str);
+        for (place, measure) in measures.iter().enumerate() {
+            let here = format!("{at}/measures/{place}");
+            if let Some(client) = measure.client.as_ref().filter(|&it| clients.clone().all(|known| known != it)) {
+                problems.add(Problem::unknown_name(
+                    &self.place(&format!("{here}/client")),
+                    "client",
+                    client,
+                    clients.clone(),
+                ));
+            }
+            if measure.of == "seeds" && !has_seeds {
+                problems.add(self.problem(&here, "this measure needs an experiment with \"seeds\""));
+            }
+        }
+    }
+
+    fn check_task(&self, at: &str, task: &Task, problems: &mut Problems) {
+        let Some((_, scenario)) = self.scenario(at, &task.variant(), problems) else { return };
+        self.check_measures(at, &task.measures, &scenario, false, problems);
+
+        let titles = scenario.controls.iter().map(|control| control.title.as_str());
+        for (place, name) in
+            task.controls.iter().enumerate().filter(|(_, it)| titles.clone().all(|title| title != *it))
+        {
+            problems.add(Problem::unknown_name(
+                &self.place(&format!("{at}/controls/{place}")),
+                "control",
+                name,
+                titles.clone(),
+            ));
+        }
+
+        let attempts = [("solution", Some(&task.solution)), ("wrong", task.wrong.as_ref())];
+        for (field, labels) in attempts {
+            for (name, label) in labels.into_iter().flatten() {
+                let place = self.place(&format!("{at}/{field}/{}", escaped(name)));
+                let label = label.as_str().unwrap_or_default();
+                match scenario.controls.iter().find(|control| control.title == *name) {
+                    _ if !task.controls.contains(name) => {
+                        problems.add(Problem::unknown_name(
+                            &place,
+                            "control",
+                            name,
+                            task.controls.iter().map(String::as_str),
+                        ));
+                    }
+                    Some(control) if control.settings.iter().all(|it| it.label != label) => {
+                        problems.add(Problem::unknown_name(
+                            &place,
+                            "setting",
+                            label,
+                            control.settings.iter().map(|it| it.label.as_str()),
+                        ));
+                    }
+                    _ => {}
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+// @ts-check
+// The first screen: what this is, the routes of the course, Build, the challenges, and a teacher's own course.
+
+import { element } from '../../../report/page/web/bus.js';
+import { BLANK } from '../acts.js';
+import { openChallenges } from '../challenges/picker.js';
+import { download } from '../share.js';
+import { COURSE, LESSONS, ROUTES, WORKSHOP, startOf, useCourse } from './syllabus.js';
+
+const WHAT_THIS_IS = 'Partita simulates distributed systems in your browser. Predict what a crash or a partition does, watch it happen, and change the design until it holds.';
+
+export class Welcome {
+    /**
+     * @param {import('../desk.js').Desk} desk
+     * @param {import('./course.js').Course} course
+     * @param {import('../picker.js').Picker} picker
+     * @param {HTMLElement} original a copy of this page as it was loaded
+     */
+    constructor(desk, course, picker, original) {
+        this.desk = desk;
+        this.course = course;
+        this.picker = picker;
+        this.original = original;
+        this.element = element('div', { class: 'welcome', role: 'main', hidden: true });
+        desk.on(['opened'], () => this.hide());
+        desk.on(['problems'], () => !this.element.hidden && desk.failure && this.show([desk.failure]));
+        course.element.addEventListener('shown', () => this.hide());
+    }
+
+    hide() {
+        this.element.hidden = true;
+        this.element.replaceChildren();
+    }
+
+    /** Shows the screen as a new entry of the browser's history. @param {string[]} [problems] */
+    async go(problems) {
+        await this.desk.keepAddress();
+        if (location.hash) history.pushState(null, '', '#');
+        this.show(problems);
+    }
+
+    /** @param {string[]} problems of a file that was not opened */
+    show(problems = []) {
+        const { desk, course, picker } = this;
+        desk.hide();
+        course.hide();
+        document.title = `${COURSE.title} · Partita`;
+
+        const routes = ROUTES.map((route) => {
+            const titles = route.lessons.map(({ title }) => title).join(' · ');
+            return card(route.title, `${route.minutes} minutes: ${titles}${route.challenge ? ' · a challenge' : ''}`, () => course.go(startOf(route.lessons[0], route)));
+        });
+        if (routes.length === 0) routes.push(card('Start', LESSONS.map(({ title }) => title).join(' · '), () => course.go(startOf(LESSONS[0]))));
+
+        const others = [
+            card('Build', 'Put a system together, and break it.', () => desk.open({ name: 'mine', seed: null, text: BLANK }).then(() => desk.tell('build'))),
+            card('Challenges', 'Repair a design within a budget.', () => openChallenges(desk)),
+            card('All lessons and scenarios', 'Choose any of them.', () => picker.open()),
+        ];
+        const open = element('button', { class: 'tool', onclick: () => picker.file.click() }, 'Open a course file …');
+        const save = COURSE !== WORKSHOP && element('button', { class: 'tool', onclick: () => this.save() }, 'Save with this course');
+
+        this.element.replaceChildren(
+            element('span', { class: 'wordmark' }, 'partita'),
+            element('div', { class: 'welcome-problems', role: 'alert' }, ...problems.map((problem) => element('p', {}, problem))),
+            element('h1', {}, COURSE.title),
+            element('p', { class: 'welcome-lead' }, WHAT_THIS_IS),
+            element('div', { class: 'welcome-cards is-course' }, ...routes),
+            element('div', { class: 'welcome-cards' }, ...others),
+            element('p', { class: 'welcome-teachers' }, 'For teachers:', open, save),
+        );
+        this.element.hidden = false;
+    }
+
+    /** Replaces the course by that of a file, or lists the file's problems. @param {string} name @param {string} text */
+    async open(name, text) {
+        const engine = this.desk.engine.twin();
+        const { course, problems } = await engine.ask({ course: { name, text } }).finally(() => engine.end());
+        if (problems) {
+            const lines = problems.map((/** @type {any} */ { line, says, label, help }) => `Line ${line}: ${[says, label, help].filter(Boolean).join('; ')}`);
+            return this.go([`${name} was not opened.`, ...lines]);
+        }
+
+        useCourse(course);
+        this.picker.listCourse();
+        return this.go();
+    }
+
+    /** Downloads this page with the course inside. @private */
+    save() {
+        const place = /** @type {Element} */ (this.original.querySelector('#own-course'));
+        place.textContent = JSON.stringify(COURSE).replaceAll('<', '\\u003c');
+        download('course.html', `<!doctype html>\n${this.original.outerHTML}`, 'text/html');
+    }
+}
+
+/** @param {string} title @param {string} says @param {() => unknown} onclick */
+function card(title, says, onclick) {
+    return element('button', { class: 'welcome-card', onclick }, element('strong', {}, title), element('span', {}, says));
+}
