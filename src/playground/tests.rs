@@ -138,8 +138,9 @@ fn a_remedy_can_be_applied_and_a_trial_that_panicked_is_passed_over() {
     let changes = json!([{ "at": edit["pointer"], "value": edit["value"] }]);
     let (applied, _) = ask(&json!({ "run": { "sides": [{ "name": of["name"], "changes": changes }] } }));
     assert_eq!(applied["sides"][0]["verdict"], "holds");
-    // The last trial confirms the remedy.
-    let (reply, _) = ask(&json!({ "why": { "of": of, "panicked": [told.len() - 1] } }));
+    // The trial before the remedy is first listed confirms it.
+    let listed = told.iter().position(|it| it["search"]["remedies"][0]["confirmed"] == true).expect("a remedy");
+    let (reply, _) = ask(&json!({ "why": { "of": of, "panicked": [listed - 1] } }));
     let remedies = reply["search"]["remedies"].as_array().expect("the search ends");
     assert!(remedies.iter().all(|remedy| remedy["edits"][0] != *edit));
 }

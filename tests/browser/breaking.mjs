@@ -97,7 +97,7 @@ export const breaking = {
         for (const [kind, services] of Object.entries(SYSTEMS)) {
             await start(page, scenario(services));
             await page.getByLabel('What to break').selectOption('it-0');
-            assert.deepEqual(await offered(page), Object.keys(EFFECTS));
+            assert.deepEqual(await offered(page), [...Object.keys(EFFECTS), ...(services.it.handler ? ['Deploy', 'Deploy with drain'] : [])], kind);
             for (const [label, check] of Object.entries(EFFECTS)) check(await press(page, label, 'it-0'), kind);
         }
     },

@@ -213,8 +213,8 @@ export const course = {
                 }
                 return steps.join(' ');
             };
-            assert.match(await story('16.3'), /2 of 5 is no majority[^[]*\[2\].*request 3: 1\..*heals.*is gone there.*request 4: 1\./);
-            assert.match(await story('16.5'), /stands in.*keeps 2.*acknowledges request 2.*older value 1.*heals.*catches up.*request 4: 2\./);
+            assert.match(await story('16.3'), /2 of 5 is no majority[^[]*\[2\].*request 3: 10.*heals.*is gone there.*request 4: 10/);
+            assert.match(await story('16.5'), /stands in.*keeps 20.*acknowledges request 2.*older value 10.*heals.*gets 20 from store-1.*request 4: 20/);
         }, { motion: 'reduce' }),
 
     'an arrow key on a choice moves to the next value': (context) =>

@@ -194,16 +194,40 @@ fn edn() {
 
 #[test]
 fn courses() {
-    const WORDS: &[&str] = &["null", "[]", "{}", "0", "1.0", "-1", "1e99", "{/", "}", " - ", "é", "\"note\": \"\",", "\"versus\": {},", "\"after\""];
+    const WORDS: &[&str] = &[
+        "null",
+        "[]",
+        "{}",
+        "0",
+        "1.0",
+        "-1",
+        "1e99",
+        "{/",
+        "}",
+        " - ",
+        "é",
+        "\"note\": \"\",",
+        "\"versus\": {},",
+        "\"after\"",
+    ];
     let manual = support::text_of("docs/courses.md");
     let example = manual.split("```json").nth(1).unwrap().split("```").next().unwrap();
     fuzz(vec![example.as_bytes().to_vec()], WORDS, 50, |bytes| {
         // The command line reads each path only once.
-        let path = support::scratch(format!("fuzzed-course-{:x}.json", std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), bytes)));
+        let path = support::scratch(format!(
+            "fuzzed-course-{:x}.json",
+            std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), bytes)
+        ));
         std::fs::write(&path, bytes).unwrap();
         let arguments = ["partita", "learn", path.to_str().unwrap(), "--markdown"].map(Into::into);
         let mut errors = Vec::new();
-        partita::cli::run_with(&partita::scenario::Registry::standard(), arguments, &mut Vec::new(), &mut errors, false);
+        partita::cli::run_with(
+            &partita::scenario::Registry::standard(),
+            arguments,
+            &mut Vec::new(),
+            &mut errors,
+            false,
+        );
         std::fs::remove_file(path).unwrap();
         String::from_utf8_lossy(&errors).lines().next().unwrap_or_default().to_owned()
     });

@@ -66,11 +66,11 @@ fn a_primary_does_not_vote() {
 fn a_missing_write_is_followed_to_where_it_stopped() {
     let down = "smtp-0, which was down: the fault \"outage\" (crash)";
     check("dead-letters-of-a-down-store", &[down], &["kept the promise", "It began in"]);
-    check("write-behind", &["c-0 had acknowledged it", "killed by the fault \"oom\""], &["It began in"]);
+    check("write-behind", &["c-0 had acknowledged the write", "killed by the fault \"oom\""], &["It began in"]);
     check("wiped-disk", &["killed by the fault \"disk\""], &["blip", "2 faults"]);
     let cut = "db-0 was cut off from db-1 by the fault \"cut\"";
     check("failover-behind-a-service", &["A failover discarded", "The first lost write", cut], &[]);
-    check("queue-without-a-disk", &["q-0 had acknowledged it", "killed by the fault \"oom\""], &[]);
+    check("queue-without-a-disk", &["q-0 had acknowledged the write", "killed by the fault \"oom\""], &[]);
     check("expiry-before-a-restart", &["`keep_for`"], &["harmless"]);
     // One worker needs 105 ms for a message.
     let late = check("late-writes", &["computing at w-0"], &[]);

@@ -172,7 +172,8 @@ impl Track {
             let view = simulation.inspect(node);
             cost += view.entries.iter().map(|(.., value)| u64::from(value.size_bytes())).sum::<u64>();
             self.reports |= !view.hides_objects && (view.applied.is_some() || !view.entries.is_empty());
-            let log = if self.keeps_log { log_entries(&view).unwrap_or_default() } else { Vec::new() };
+            let log =
+                if self.keeps_log { log_entries(&simulation.observe(node)).unwrap_or_default() } else { Vec::new() };
             let hint = view.captured.into_iter().find_map(|request| match request {
                 Request::Write { key: written, value } if self.is_stranger && written == key => Some(value),
                 _ => None,

@@ -37,10 +37,10 @@ export function standInBeats(run) {
     );
 }
 
-/** @param {Run} run @param {number} to @param {number} at @param {string} label @returns {import('../picture/messages.js').ShownMessage[]} */
+/** Returns the first message that brought a value to a replica, if there is one. @param {Run} run @param {number} to @param {number} at @param {string} label @returns {import('../picture/messages.js').ShownMessage[]} */
 function arrivals(run, to, at, label) {
-    const senders = new Set(receivedFromPeers(run, to, at, at).map(({ from }) => from));
-    return [...senders].filter((from) => holdingAt(run, from, at)?.value === label).map((from) => ({ from, to, label, fate: 'arrived' }));
+    const carriers = receivedFromPeers(run, to, 0, at).filter(({ event }) => run.text(run.events.label[event]).includes(`Int(${label})`));
+    return carriers.slice(0, 1).map(({ from }) => ({ from, to, label, fate: 'arrived' }));
 }
 
 /** Returns a beat for each owner that takes a value which a peer already had before a fault ended. @param {Run} run @returns {Beat[]} */

@@ -36,13 +36,15 @@ export function receivedFromPeers(run, node, since, until) {
     const { from, to, ended, fate, count } = run.messages;
     const peers = peersOf(run, node);
     const all = Array.from({ length: count }, (_, i) => i).filter((i) => to[i] === node && fate[i] === 0 && since <= ended[i] && ended[i] <= until && peers.includes(from[i]));
-    return all.map((i) => ({ from: from[i], at: ended[i] })).sort((a, b) => a.at - b.at);
+    return all.map((i) => ({ from: from[i], at: ended[i], event: run.messages.event[i] })).sort((a, b) => a.at - b.at);
 }
 
 /** @param {Run} run @param {import('../model.js').Requested} request @param {number} number its place in the narration, from 1 @returns {Beat[]} */
 export function requestBeats(run, { operation, legs }, number) {
     const all = legs.filter(({ kind }) => kind === 'call').sort((a, b) => a.start - b.start).map((leg) => ({ leg, exchange: exchangeOfLeg(run, leg) }));
-    const calls = all.filter(({ exchange }) => !exchange?.reply?.isRedirect);
+    // A redirect is no news, unless the replica had first passed the request on.
+    const wasTakenUp = (/** @type {Leg} */ call) => legs.some(({ kind, node, start, peer }) => kind === 'message' && node === call.peer && peer !== call.node && call.start < start && start < call.end);
+    const calls = all.filter(({ leg, exchange }) => !exchange?.reply?.isRedirect || wasTakenUp(leg));
     const last = calls.findLast(({ leg }) => leg.parent === null);
     const beats = calls.flatMap(({ leg, exchange }, place) => {
         const earlier = calls.slice(0, place).filter((other) => other.leg.parent === leg.parent && other.exchange?.request === exchange?.request);
@@ -65,7 +67,7 @@ function callBeats(run, leg, exchange, { number, isRetry, isLast }) {
     const { node: from, peer: to } = leg;
     const isOwn = leg.parent === null;
     const hasOneClient = run.nodes.filter(({ service }) => service === null).length === 1;
-    const caller = isOwn ? `Request ${number}: a client${hasOneClient ? '' : ` of ${nodeName(run, from)}`}` : nodeName(run, from);
+    const caller = isOwn ? `Request ${number}: ${hasOneClient ? 'a client' : `the client ${nodeName(run, from)}`}` : nodeName(run, from);
     const [callee, label, reply] = [nodeName(run, to), plainValue(exchange?.request ?? leg.said), exchange?.reply];
     const asks = `${caller} ${isRetry ? 'retries, and asks' : 'asks'} ${callee} to ${leg.said === 'transaction' ? 'run the ' : ''}${label}`;
     const arrived = exchange?.arrived ?? null;

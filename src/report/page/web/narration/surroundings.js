@@ -7,7 +7,7 @@ import { faultCaption } from '../picture/captions.js';
 import { conditionOf, isBlocked } from '../picture/conditions.js';
 import { roleName } from '../picture/signs.js';
 import { isServing } from './cast.js';
-import { joinedNames, receivedFromPeers } from './requests.js';
+import { joinedNames, peersOf, receivedFromPeers } from './requests.js';
 
 /**
  * @typedef {import('../model.js').Run} Run
@@ -68,7 +68,9 @@ export function electionBeats(run, since) {
         if (!stepsDown) return [rivalry];
         const isInEpoch = (/** @type {number} */ replica) => epoch > former.epoch && run.lanes[replica].roles.findLast(({ from }) => from <= next.from)?.epoch === epoch;
         const informants = isInEpoch(former.node) ? sendersAt(run, former.node, next.from).filter(isInEpoch) : [];
-        if (informants.length === 0) return [rivalry, { at: next.from, says: `${rival} steps down as the ${role}.`, node: former.node }];
+        const peers = peersOf(run, former.node);
+        const isInMinority = 2 * peers.filter((peer) => isBlocked(run, peer, former.node, next.from)).length > peers.length;
+        if (informants.length === 0) return [rivalry, { at: next.from, says: `${rival}${isInMinority ? ', which cannot hear a majority,' : ''} steps down as the ${role}.`, node: former.node }];
         const says = `${rival} learns from ${joinedNames(run, informants)} that a newer ${role} has been elected, and steps down.`;
         return [rivalry, { at: next.from, says, messages: informants.map((from) => ({ from, to: former.node, label: '', fate: /** @type {const} */ ('arrived') })) }];
     });
