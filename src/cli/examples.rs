@@ -7,7 +7,8 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
     (
         "",
         &[
-            ("Run a bundled scenario", "run first/read-write-back"),
+            ("Run a bundled scenario", "run cap/replication-async"),
+            ("Find out what to change", "why cap/replication-async"),
             ("Find bundled scenarios", "list retry"),
             ("Start your own", "new mine"),
             ("Show the options and examples of a command", "help sweep"),

@@ -18,7 +18,7 @@ use crate::scenario::Registry;
 /// Says where a teacher gets the course as screens.
 const PLAYGROUND: &str = "The playground shows the lessons in a browser, with nothing to install. In a checkout, src/playground/build writes it as one file, playground.html.";
 
-/// Lists the lessons of the course, or prints one; playground.html shows them in a browser.
+/// Prints the lessons of our workshop, or of a course file.
 ///
 /// Each lesson has questions to predict, the commands that answer them, and a question to discuss. Each route takes
 /// 90 minutes, and ends with a challenge.

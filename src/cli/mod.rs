@@ -35,6 +35,7 @@ mod many;
 mod new;
 mod nondeterminism;
 mod output;
+mod overview;
 mod paired;
 mod plan;
 mod plot;
@@ -79,8 +80,8 @@ use output::{CommandError, Output, Terminal, wants_colours};
 
 /// A deterministic simulator of distributed systems.
 ///
-/// A scenario file describes services, clients, faults and a hypothesis. Partita simulates it under a seed and prints a verdict.
-/// Wherever a command reads a scenario, a history or a trace, `-` stands for standard input.
+/// A scenario file describes services, clients, faults and a hypothesis. `run` tests what you thought of, `hunt` finds what you
+/// did not, and `why` says what to change. Wherever a command reads a scenario, a history or a trace, `-` stands for standard input.
 ///
 /// Exit codes: 0 the hypothesis holds; 1 it is refuted; 2 the command line or a file is invalid, or a result could not be written;
 /// 3 the run is inconclusive; 4 two runs of one seed differed.
@@ -125,7 +126,8 @@ enum Command {
 
 /// Returns the definition of the command line for a program of this name.
 fn definition(program: &str) -> clap::Command {
-    examples::with_examples(with_operands(Arguments::command()).bin_name(program.to_owned()), program)
+    let command = overview::with_grouped_commands(with_operands(Arguments::command()));
+    examples::with_examples(command.bin_name(program.to_owned()), program)
 }
 
 /// Reads the scenario `-x.json` as `./-x.json`, so that suggested commands can repeat the name.

@@ -22,7 +22,7 @@ use super::many::{self, Effort, Rows};
 use super::output::{CommandError, Output, OutputFormat};
 use super::results_folder::ResultsFolder;
 
-/// Finds the value of a setting, such as message loss, at which the hypothesis starts to fail.
+/// Finds the value of a setting, such as message loss, at which the hypothesis fails.
 ///
 /// Tests five points over the range, then bisects the interval with the first failure. Each point uses the same seeds until a
 /// sequential test decides: the share of runs that hold reaches --holding, or is over --margin below it. Exit code: 0 if a value is

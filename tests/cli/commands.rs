@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::support::program::{APOSTROPHE, Folder, REFUTED, SMALL};
+use crate::support::program::{APOSTROPHE, Folder, REFUTED, SMALL, listed_commands};
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
@@ -184,10 +184,9 @@ fn the_schema_is_json() {
 fn every_command_explains_itself() {
     let folder = Folder::new("help");
     let help = folder.check("--help", 0, "Exit codes: 0 the hypothesis holds; 1 it is refuted", "").stdout;
-    let commands = help.split("Commands:\n").nth(1).and_then(|rest| rest.split("\n\n").next()).expect("commands");
-    for line in commands.lines().filter(|line| line.starts_with("  ") && !line.starts_with("   ")) {
-        let (name, about) = line.trim().split_once(' ').unwrap_or_else(|| panic!("{line:?} says nothing"));
-        assert!(!about.trim().is_empty());
+    assert_eq!(listed_commands(&help)[..3], ["run", "hunt", "why"]);
+    assert!(help.lines().all(|line| line.trim().is_empty() || !line.ends_with(' ')), "a command has no description");
+    for name in listed_commands(&help) {
         folder.check(&format!("help {name}"), 0, "Usage: partita", "");
     }
     folder.check("--version", 0, concat!("partita ", env!("CARGO_PKG_VERSION"), "\n"), "");

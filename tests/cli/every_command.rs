@@ -7,7 +7,7 @@ use std::fs::{self, File};
 use std::path::Path;
 use std::process::Stdio;
 
-use crate::support::program::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of};
+use crate::support::program::{ENDLESS, Folder, Printed, REFUTED, SMALL, end_of, listed_commands};
 
 struct Row {
     command: &'static str,
@@ -344,14 +344,7 @@ fn two_outputs_with_one_name_are_refused() {
 /// Adds the commands at and below this one, each with its options that name a file or a folder.
 fn read_help(folder: &Folder, command: &str, found: &mut BTreeMap<String, BTreeSet<String>>) {
     let help = folder.run(&format!("{command} -h"), 0).stdout;
-    let listed = help
-        .split_once("\nCommands:\n")
-        .into_iter()
-        .flat_map(|(_, rest)| rest.lines().take_while(|it| !it.is_empty()));
-    let inner: Vec<_> = listed
-        .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
-        .filter(|name| !["", "help"].contains(name))
-        .collect();
+    let inner = listed_commands(&help);
     for name in &inner {
         read_help(folder, format!("{command} {name}").trim(), found);
     }

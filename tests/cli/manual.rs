@@ -1,6 +1,6 @@
 //! Examples in `--help`, shell completions and manual pages.
 
-use crate::support::program::Folder;
+use crate::support::program::{Folder, listed_commands};
 
 #[test]
 fn help_ends_with_examples() {
@@ -44,10 +44,7 @@ fn every_command_has_a_manual_page() {
     folder.run("man --out man1", 0);
     assert_eq!(folder.read("man1/partita.1"), folder.run("man", 0).stdout);
     let help = folder.run("-h", 0).stdout;
-    let commands = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
-    let commands =
-        commands.filter_map(|line| line[2..].split(' ').next()).filter(|name| !["", "help"].contains(name));
-    for command in commands.chain(["corpus-add"]) {
+    for command in listed_commands(&help).into_iter().chain(["corpus-add"]) {
         let page = folder.read(&format!("man1/partita-{command}.1"));
         assert!(page.contains(".SH EXAMPLES\n.nf\n") && page.ends_with(".fi\n"), "{page}");
     }

@@ -190,3 +190,10 @@ pub const ENDLESS: &str = r#"{
   "clients": { "shoppers": { "calls": "store", "arrivals": { "constant": "1/m" }, "operations": { "read": 1, "write": 1 } } },
   "hypothesis": { "always": ["linearizable"] }
 }"#;
+
+/// Returns the commands that a text of `-h` lists, without `help`.
+pub fn listed_commands(help: &str) -> Vec<&str> {
+    let lines = help.split("\nOptions:").next().unwrap().lines().skip_while(|line| !line.starts_with("Usage:"));
+    let names = lines.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    names.filter(|name| name.starts_with(char::is_lowercase) && *name != "help").collect()
+}
