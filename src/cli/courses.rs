@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use crate::scenario::{Document, Problems};
 
-use super::files;
+use super::inputs;
 use super::output::CommandError;
 
 /// Whether a file is meant as a course, even if it has mistakes.
@@ -24,7 +24,8 @@ pub(super) fn scenario_text(operand: &str) -> Result<Option<Rc<[u8]>>, CommandEr
         return Ok(None);
     };
 
-    let document = files::document(file)?;
+    let bytes = inputs::read_once(Path::new(file)).map_err(inputs::unreadable)?;
+    let document = Document::parse(file, &bytes).map_err(refused)?;
     let Some(scenario) = document.tree().get("scenarios").and_then(|all| all.get(name)) else {
         return Err(CommandError::usage(format!("error: {file} has no scenario \"{name}\" under \"scenarios\"")));
     };

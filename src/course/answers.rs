@@ -126,12 +126,15 @@ impl CourseFile<'_> {
             let failing: Vec<_> = (1..=SEEDS).filter(|&seed| !meets_goals(&changed, task, seed)).take(2).collect();
             match failing[..] {
                 [seed, ..] if is_solution && !task.impossible => {
-                    errors.add(
-                        self.problem(
-                            &format!("{at}/solution"),
-                            format!("the solution misses a goal under seed {seed}"),
-                        ),
-                    );
+                    let mut problem = self
+                        .problem(&format!("{at}/solution"), format!("the solution misses a goal under seed {seed}"));
+                    let unmet = changed
+                        .measure(seed)
+                        .ok()
+                        .and_then(|run| run.checks.into_iter().find(|it| it.verdict != Verdict::Holds));
+                    problem.help =
+                        unmet.map(|it| format!("{} is {}: {}", it.name, it.verdict.name(), it.explanation));
+                    errors.add(problem);
                 }
                 [] if setting == start => {
                     errors.add(self.problem(&format!("{at}/goals"), "the task is solved before any control is moved"))

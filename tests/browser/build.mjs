@@ -28,7 +28,7 @@ const SCENARIOS = readdirSync(join(ROOT, 'scenarios'), { recursive: true })
     .map((file) => ({ name: file.slice(0, -'.json'.length), text: readFileSync(join(ROOT, 'scenarios', file), 'utf8') }));
 
 /** An own system with a short run. */
-const SMALL = BLANK.replace('"10s"', '"1s"');
+const SMALL = BLANK.replace('"1s"', '"0s"').replace('"10s"', '"1s"');
 
 /** The calls in bundled scenarios, as their files are read by hand. */
 const DRAWN = {
@@ -296,6 +296,7 @@ export const build = {
         await page.getByRole('button', { name: 'Compare' }).click();
         await page.locator('#both').waitFor();
         assert.deepEqual(await page.locator('#both h3').allTextContents(), ['Before the change', 'After the change']);
+        await showPanel(page, 'Build');
     },
 
     async 'no label of a picture that is scaled down is under 11 pixels'({ browser, file }) {

@@ -67,7 +67,7 @@ export class Welcome {
             element('p', { class: 'welcome-lead' }, WHAT_THIS_IS),
             element('div', { class: 'welcome-cards is-course' }, ...routes),
             element('div', { class: 'welcome-cards' }, ...others),
-            element('p', { class: 'welcome-teachers' }, 'For teachers:', open, save),
+            element('p', { class: 'welcome-teachers' }, 'For teachers:', open, save, save && 'Only “partita validate” checks its answers.'),
         );
         this.element.hidden = false;
     }
@@ -77,7 +77,7 @@ export class Welcome {
         const engine = this.desk.engine.twin();
         const { course, problems } = await engine.ask({ course: { name, text } }).finally(() => engine.end());
         if (problems) {
-            const lines = problems.map((/** @type {any} */ { line, says, label, help }) => `Line ${line}: ${[says, label, help].filter(Boolean).join('; ')}`);
+            const lines = problems.map((/** @type {any} */ { line, says, label, help }) => `Line ${line}: ${[says, label, help].filter(Boolean).join(' · ')}`);
             return this.go([`${name} was not opened.`, ...lines]);
         }
 

@@ -53,7 +53,7 @@ export function catchUpBeats(run) {
             if (!value || !old || value === old || !wasHeldUp) return [];
             const messages = arrivals(run, node, at, value);
             const source = messages.length > 0 ? ` from ${joinedNames(run, messages.map(({ from }) => from))}` : '';
-            return [{ at, says: `${nodeName(run, node)} catches up: it gets ${plainValue(value)}${source}${old === 'nil' ? '' : `, in place of ${old}`}.`, messages }];
+            return [{ at, says: `${nodeName(run, node)} catches up: it gets ${plainValue(value)}${source}${old === 'nil' ? '' : `, which replaces ${old}`}.`, messages }];
         }),
     );
 }
@@ -76,7 +76,7 @@ export function logBeats(run, operation) {
     const all = peersOf(run, origin.node).length + 1;
     const { at } = others.at(-1) ?? origin;
     const holders = copies.length === all ? `all ${all} logs` : `the log${others.length > 0 ? 's' : ''} of ${joinedNames(run, copies.map(({ node }) => node))}`;
-    const verdict = copies.length * 2 > all ? 'A majority has it, so the leader can commit it.' : `${copies.length} of ${all} is no majority, so it is not committed, and changes no value.`;
+    const verdict = copies.length * 2 > all ? 'A majority has it, so the leader can commit it; the others apply it when they learn of that.' : `${copies.length} of ${all} is no majority, so it is not committed, and changes no value.`;
     /** @type {Beat[]} */
     const beats = [{ at, says: `The write is now in ${holders}. ${verdict}`, messages: others.map(({ node }) => ({ from: origin.node, to: node, label: '', fate: 'arrived' })) }];
 

@@ -145,7 +145,7 @@ function unawaitedPeers(run, { to: server, arrived }, replied) {
 function answerBeat(run, operation, legs, exchange, number) {
     const { outcome, answer, completed, kind, node: clients } = run.operations;
     const [at, said, isRead] = [completed[operation], plainValue(run.text(answer[operation])), run.text(kind[operation]) === 'read'];
-    const reply = exchange?.reply;
+    const reply = exchange?.reply?.isRedirect ? null : exchange?.reply;
     /** @param {string} label @returns {ShownMessage[]} */
     const back = (label) => (exchange && reply ? [{ from: exchange.to, to: clients[operation], label, fate: outcome[operation] > 1 ? 'wrong' : 'arrived' }] : []);
     if (outcome[operation] > 1 || !exchange || !reply) return { at, answers: operation, says: `Request ${number} ends${outcome[operation] > 1 ? ' with an error' : ''}: ${said}.`, messages: back('error') };
