@@ -125,7 +125,8 @@ export const narration = {
         const path = join(folder, 'lag.json');
         writeFileSync(path, JSON.stringify({ version: 1, title: 'Lag', duration: '5s', services: { db: { primary_replica: { replicas: 2, apply: '1s' } } }, clients, hypothesis: { always: ['linearizable'] } }));
         const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
-        assert.equal((await presented(page)).at(-1).says, 'Request 3 began after the write of 6 had been acknowledged, and yet it returned the older value 5.');
+        const blames = (await presented(page)).map(({ says }) => says).filter((says) => says.includes('and yet'));
+        assert.deepEqual(blames, ['Request 3 began after the write of 6 had been acknowledged, and yet it returned the older value 5.']);
         await page.close();
     },
 

@@ -8,6 +8,8 @@
 
 mod fuzzer;
 
+use std::sync::atomic::{AtomicU64, Ordering};
+
 use fuzzer::Fuzzer;
 use partita::check::transactions::{TransactionHistory, check};
 use partita::check::{
@@ -194,6 +196,7 @@ fn edn() {
 
 #[test]
 fn courses() {
+    static FILES: AtomicU64 = AtomicU64::new(0);
     const WORDS: &[&str] = &[
         "null",
         "[]",
@@ -214,10 +217,7 @@ fn courses() {
     let example = manual.split("```json").nth(1).unwrap().split("```").next().unwrap();
     fuzz(vec![example.as_bytes().to_vec()], WORDS, 50, |bytes| {
         // The command line reads each path only once.
-        let path = support::scratch(format!(
-            "fuzzed-course-{:x}.json",
-            std::hash::BuildHasher::hash_one(&std::hash::RandomState::new(), bytes)
-        ));
+        let path = support::scratch(format!("fuzzed-course-{:x}.json", FILES.fetch_add(1, Ordering::Relaxed)));
         std::fs::write(&path, bytes).unwrap();
         let arguments = ["partita", "learn", path.to_str().unwrap(), "--markdown"].map(Into::into);
         let mut errors = Vec::new();
