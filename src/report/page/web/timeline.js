@@ -197,8 +197,13 @@ export class Timeline {
         const crossing = this.uprights.filter(({ top, bottom }) => top < y && y - 10 < bottom).map(({ x }) => x);
         const [x0] = this.ends(place);
         const fits = (/** @type {number} */ x) => x >= this.left - 16 && x + wide <= most && crossing.every((line) => line < x - 4 || line > x + wide + 4);
-        const tries = [x0, ...crossing.flatMap((line) => [line + 10, line - 10 - wide])].sort((a, b) => Math.abs(a - x0) - Math.abs(b - x0));
-        const x = tries.find(fits) ?? Math.max(this.left, Math.min(x0, most - wide));
+        const tries = [x0, ...crossing.flatMap((line) => [line + 6, line - 6 - wide])].sort((a, b) => Math.abs(a - x0) - Math.abs(b - x0));
+        const free = tries.find(fits);
+
+        // Between close arrows, the words lose their beginning: their end has the value, and the row's title has all of them.
+        if (free === undefined && crossing.length > 0 && shown.length > 8) return this.label(stage, `…${shown.slice(2)}`, place);
+
+        const x = free ?? Math.max(this.left, Math.min(x0, most - wide));
         return svg('text', { class: 'words', x, y }, ...(lead ? [svg('tspan', { class: 'stage' }, lead)] : []), shown);
     }
 
