@@ -36,8 +36,7 @@ pub struct Finding {
     pub witness: Witness,
     /// The number of operations, calls or other items on which the verdict rests; `None` if the check counts none.
     pub judged: Option<u64>,
-    /// The items that the check left out, with reasons. Their counts and `judged` add up to the check's whole
-    /// population.
+    /// What the check left out or could not see, with reasons. A count may overlap with `judged`, or be an estimate.
     pub not_judged: Vec<Omission>,
     /// The result in a few words.
     pub observed: Text,

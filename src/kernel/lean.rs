@@ -2,7 +2,7 @@
 //!
 //! The standard library generates its whole sort, 9 kB of optimised code, for each closure that it is called with, and for each
 //! `collect` into a B-tree. Here all callers share one sort, at the price of an indirect call for each comparison and a word for each
-//! item. Inner loops use the standard sorts.
+//! item. Inner loops use the standard sorts. A type-erased map would shorten builds further, but slow down every check.
 
 use std::cmp::Ordering;
 

@@ -3,6 +3,8 @@
 //! Each kind has one entry: its name, its description, the reader of its settings, and the [`Protocol`] built from these
 //! settings. Some built-in kinds use private entry points that are not available to a user's kind, either to choose a protocol by
 //! their settings or to have a default number of replicas above the minimum.
+//!
+//! It belongs to the model because a scenario whose seed draws values keeps it, to read its file again.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

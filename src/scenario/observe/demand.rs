@@ -34,7 +34,7 @@ pub(crate) fn own_limit_of(recording: &Recording, index: usize) -> Option<String
 
 /// The calls that other services made, or wanted to make, to a service.
 pub(crate) struct DemandOfServices {
-    /// The [history of the calls](hops::history), and the attempts that failed unsent for want of the service.
+    /// The [history of the calls](hops::history), and the attempts that failed unsent because the service was not available.
     pub(crate) history: History,
     /// The requests that only met a limit of their caller, each with its time and the name of the guard.
     pub(crate) held_back: Vec<(Time, String)>,

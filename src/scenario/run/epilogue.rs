@@ -3,6 +3,8 @@
 //! The state at the end of `settle` is often not final. A restarted Raft replica shows nil until it has a leader, and a wiped disk
 //! shows nothing at all while its machine is down. The first part runs with the faults as `heal` left them. If that is not enough,
 //! they end too, and the second part follows.
+//!
+//! Async nodes cannot be cloned, so the nodes move on, and the sealed run keeps their last reports.
 
 use std::collections::BTreeSet;
 
