@@ -1,6 +1,7 @@
 //! Rollouts with `drain`, and probes with `through_entry`.
 
 use partita::check::{Quantity, Verdict};
+use partita::host::Touch;
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
@@ -60,6 +61,56 @@ fn the_only_replica_leaves_none_and_a_slow_rollout_is_noted() {
     let mut file = rollout(&json!({}));
     file["services"]["api"]["handler"]["replicas"] = json!(1);
     assert_cause(&run_file(&file, 1), "had none for 6.1s from 3.005s. A rollout took a replica out of service");
+}
+
+#[test]
+fn a_replica_that_has_only_left_the_list_is_an_effect_and_is_counted_once() {
+    for delay in ["1500ms", "20s"] {
+        let run = run_file(&rollout(&json!({ "delay": delay })), 1);
+        assert_eq!((run.verdict, run.faults[0].tally.of(Touch::Processes)), (Verdict::Holds, 1));
+        assert_eq!(figure(&run, "fewest_ready_replicas", &of_service("api")), Some(Quantity::Count(1)));
+    }
+}
+
+#[test]
+fn the_autoscaler_removes_the_replica_that_drains() {
+    // The surge needs two replicas, and one is enough again while `api-0` drains.
+    let mut file = rollout(&json!({ "delay": "10s" }));
+    file["duration"] = json!("16s");
+    file["services"]["api"] = json!({
+        "handler": { "replicas": 3, "steps": [{ "work": "10ms" }] },
+        "scale": { "min": 1, "every": "1s", "ready_after": "1s", "stabilize_down": "3s" },
+    });
+    file["clients"]["app"]["arrivals"] = json!({ "constant": "20/s" });
+    file["faults"][0]["rolling_restart"]["at"] = json!("9s");
+    file["faults"]
+        .as_array_mut()
+        .unwrap()
+        .push(json!({ "surge": { "where": ["app"], "factor": 4.5, "at": "1s", "for": "8s" } }));
+
+    let run = run_file(&file, 1);
+    assert!(run.notes.iter().any(|note| note.ends_with("1 from 13s.")), "{:?}", run.notes);
+    assert_eq!(run.verdict, Verdict::Holds);
+}
+
+#[test]
+fn a_kill_is_named_for_the_holder_of_a_lock_and_for_requests_at_a_paused_process() {
+    let mut file = rollout(&Json::Null);
+    file["faults"]
+        .as_array_mut()
+        .unwrap()
+        .push(json!({ "pause": { "where": ["api-0"], "at": "500ms", "for": "5s" } }));
+    assert_cause(&run_file(&file, 1), "lost the connection to api-0 due to the fault \"deploy\"");
+
+    let mut file = rollout(&Json::Null);
+    file["services"]["locks"] = json!({ "lock": { "lease": "3s" } });
+    file["services"]["api"]["handler"]["steps"] =
+        json!([{ "locked": { "by": "locks", "steps": [{ "wait": "1s" }] } }]);
+    file["clients"]["app"]["arrivals"] = json!({ "constant": "4/s" });
+    file["clients"]["app"]["keys"] = json!({ "sequential": { "count": 20 } });
+    file["hypothesis"] = json!({ "always": [{ "of": "locks", "mutual_exclusion": {} }] });
+    let explanation = &run_file(&file, 1).checks[0].explanation;
+    assert!(explanation.contains("was killed by the fault \"deploy\""), "{explanation}");
 }
 
 #[test]

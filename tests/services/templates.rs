@@ -55,6 +55,30 @@ fn haproxy_does_not_notice_a_quick_restart() {
 }
 
 #[test]
+fn haproxy_answers_at_once_if_no_server_is_up() {
+    // The checks take all servers out by 2.4s, and bring them back after 6s. Retries would carry 3s of requests over to that time.
+    let outage = &[
+        ("/parameters/inter", "\"100ms\""),
+        ("/faults/0/crash", r#"{ "where": { "all": { "of": "app" } }, "at": "2s", "for": "4s" }"#),
+        ("/hypothesis/always/0/availability/at_least", "\"45%\""),
+    ];
+    assert!(!holds("haproxy", &[outage]));
+    assert!(holds("haproxy", &[outage, &[("/services/proxy/handler/steps/0/balance/pass_errors", "\"none\"")]]));
+}
+
+#[test]
+fn nginx_keeps_a_server_whose_clients_leave_before_its_timeout() {
+    // A third of the requests go to the server that hangs.
+    let hang = &[
+        ("/clients/users/timeout", "\"1s\""),
+        ("/faults", r#"[{ "pause": { "where": ["app-0"], "at": "2s" } }]"#),
+        ("/hypothesis/always/0/availability/at_least", "\"80%\""),
+    ];
+    assert!(!holds("nginx", &[hang]));
+    assert!(holds("nginx", &[hang, &[("/parameters/proxy_read_timeout", "\"300ms\"")]]));
+}
+
+#[test]
 fn nginx_doubles_a_put_and_fails_a_post() {
     for is_put in [true, false] {
         let resends = is_put.to_string();

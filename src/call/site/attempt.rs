@@ -34,7 +34,13 @@ impl CallSite {
             };
             self.last_step.activities.push((ticket.call, activity));
             self.last_step.withheld.push((ticket, reason.clone()));
-            let outcome = Conclusion::Failed(FailureKind::Unavailable, reason);
+
+            // A proxy without a server answers with an error of its own, and does not try again.
+            let is_passed_on = reason == Reason::NoReadyReplica && self.passes_errors == Some(PassedErrors::All);
+            let outcome = match is_passed_on {
+                true => Conclusion::Declined(reason),
+                false => Conclusion::Failed(FailureKind::Unavailable, reason),
+            };
             return self.work.push_back(Transition::Leave(ticket.call, parent, outcome));
         };
         // The balancer chooses even if the caller has, so that a replayed operation shifts no later choice.

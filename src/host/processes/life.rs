@@ -54,7 +54,9 @@ impl Simulation {
         if !was_up {
             return self.crash_again(fault, node, settings);
         }
-        self.core.touch(fault, Touch::Processes, 1);
+        // A rollout that drains has counted the process when its replica began to leave.
+        let is_counted = self.core.part(node).departures.iter().any(|&(other, _)| other == fault);
+        self.core.touch(fault, Touch::Processes, u64::from(!is_counted));
         self.record_external(Tag::Crash, node, u64::from(settings.silent), 0);
         let crash = self.core.moment;
         let state = self.core.state(node);

@@ -1,7 +1,7 @@
 //! The host's part in the life cycle of a replica: parked replicas, which are not needed at the moment, and draining ones.
 
 use crate::core::Core;
-use crate::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS, Simulation};
+use crate::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS, Simulation, Touch};
 
 /// The pseudo-fault that keeps a parked replica down. Real faults have hashes of their names as ids.
 const PARKED: FaultId = FaultId(0);
@@ -57,7 +57,11 @@ impl Simulation {
         departures.extend(departure.map(|departure| (fault, departure)));
 
         match departure {
-            Some(Departure::Announced) => self.note_health(node, "is leaving: its callers begin to learn that"),
+            Some(Departure::Announced) => {
+                // The fault has an effect from now on, even if it ends before it stops the process.
+                self.core.touch(fault, Touch::Processes, 1);
+                self.note_health(node, "is leaving: its callers begin to learn that");
+            }
             Some(Departure::Closed) => self.note_health(node, "is draining: it accepts no more work"),
             None => {}
         }

@@ -18,7 +18,7 @@ pub enum Touch {
     DiskOperations,
     /// Readings of a clock that is wrong or reports a wrong error bound, and polls of time servers.
     ClockReadings,
-    /// Processes that were killed, kept down, or started with other settings.
+    /// Processes that were drained, killed, kept down, or started with other settings.
     Processes,
     /// Processor work that was slowed or paused.
     Work,

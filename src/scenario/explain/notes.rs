@@ -169,7 +169,7 @@ fn chaos_note<'a>(faults: impl Iterator<Item = &'a FaultReport>) -> Option<Strin
 /// Returns notes on the decisions of autoscalers, and on the readiness changes and restarts that probes caused.
 fn life_cycle_notes(scenario: &Scenario, life_cycles: &LifeCycles) -> Vec<String> {
     let mut notes = Vec::new();
-    for LifeCycle { service, replicas, scaler, prober } in &life_cycles.0 {
+    for LifeCycle { service, replicas, scaler, prober, .. } in &life_cycles.0 {
         let name = &scenario.services[*service].name;
         notes.extend(scaler.as_ref().and_then(|scaler| scaler.note(name)));
         if let Some(SkippedWait { waited, timeout }) = prober.as_ref().and_then(|prober| prober.skipped_wait) {

@@ -57,7 +57,8 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
             let passes_errors = fields.maybe(
                 "pass_errors",
                 "The calls whose error replies go to the caller as they are, as through a proxy: no guard reacts to them, and they do not \
-                 count against their replica. `all`; `non_idempotent`, which are writes unless a guard has `resend_writes`; or `none`, by default.",
+                 count against their replica. `all`, which includes the lack of a ready replica; `non_idempotent`, which are writes \
+                 unless a guard has `resend_writes`; or `none`, by default.",
                 one_of([("none", None), ("non_idempotent", Some(PassedErrors::NonIdempotent)), ("all", Some(PassedErrors::All))]).tuned(Tuning::NeverAdded),
             );
 

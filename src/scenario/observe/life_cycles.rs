@@ -1,4 +1,4 @@
-//! The figures and gauges of the services that scale or have health probes.
+//! The figures and gauges of the services that scale, have health probes or are drained.
 
 use crate::model::scenario::Scenario;
 use crate::observe::gauges::{Gauge, RESTARTS, UNREADY_REPLICAS};
@@ -16,15 +16,17 @@ impl LifeCycles {
             Quantity::Time(times.fold(Span::ZERO, |sum, time| sum + time))
         };
         let mut figures = Vec::new();
-        for LifeCycle { service, replicas, scaler, prober } in &self.0 {
+        for LifeCycle { service, replicas, scaler, prober, is_drained } in &self.0 {
             let mut own = Vec::new();
             if let Some(scaler) = scaler {
                 own.push(("most_replicas", Quantity::Count(counts(scaler.decided()).max().unwrap_or_default())));
                 own.push(("replica_time", integral(scaler.decided())));
             }
-            if let Some(prober) = prober {
+            if prober.is_some() || *is_drained {
                 let fewest = counts(replicas.ready_counts()).min().unwrap_or_default();
                 own.push(("fewest_ready_replicas", Quantity::Count(fewest)));
+            }
+            if let Some(prober) = prober {
                 own.push(("unready_time", integral(replicas.unready_counts())));
                 own.push((RESTARTS, Quantity::Count(prober.restarts().filter(|&at| at >= warm_up).count() as u64)));
             }
@@ -41,7 +43,7 @@ impl LifeCycles {
     /// The numbers of desired, ready and unready replicas, and of restarts, over time.
     pub(crate) fn gauges(&self, scenario: &Scenario) -> Vec<Gauge> {
         let mut gauges = Vec::new();
-        for LifeCycle { service, replicas, scaler, prober } in &self.0 {
+        for LifeCycle { service, replicas, scaler, prober, .. } in &self.0 {
             let mut add = |name, steps: &[(Time, u32)]| {
                 let steps = steps.iter().map(|&(at, count)| (at, count.into())).collect();
                 gauges.push(Gauge { name, of: scenario.services[*service].name.clone(), steps });

@@ -18,6 +18,8 @@ pub(crate) struct LifeCycle {
     pub(crate) replicas: ReplicaSet,
     pub(crate) scaler: Option<Autoscaler>,
     pub(crate) prober: Option<Prober>,
+    /// Whether a fault with `drain` may hit the service.
+    pub(crate) is_drained: bool,
 }
 
 impl LifeCycles {
@@ -36,7 +38,7 @@ impl LifeCycles {
             let scaler =
                 spec.operated.scale.as_ref().map(|it| Autoscaler::new(service, it.value.clone(), simulation));
             let prober = spec.health().map(|_| Prober::new(spec, &replicas, seed, simulation));
-            life_cycles.push(LifeCycle { service, replicas, scaler, prober });
+            life_cycles.push(LifeCycle { service, replicas, scaler, prober, is_drained });
         }
         Self(life_cycles)
     }

@@ -210,15 +210,18 @@ impl ReplicaSet {
         simulation.schedule_token(ready_at + self.callers_learn_after, class::CHECK, SCALE);
     }
 
-    /// Removes replicas in the same order as Kubernetes: first starting replicas, then unready or down replicas, then the newest
-    /// ones.
+    /// Removes replicas in the same order as Kubernetes: first starting replicas, then those that are unready, down or
+    /// drained by a rollout, then the newest ones.
     pub(crate) fn remove(&mut self, count: u32, simulation: &mut Simulation) {
         let now = simulation.now();
         let check_at = now + self.callers_learn_after + LEAST_DRAIN;
         let rank = |(index, &(node, stage)): (usize, &(NodeId, ReplicaStage))| match stage {
             ReplicaStage::Starting { ready_at } => Some((2, ready_at, index)),
             ReplicaStage::Unready { since } => Some((1, since, index)),
-            ReplicaStage::Ready { since, .. } => Some((u8::from(!simulation.is_responsive(node)), since, index)),
+            ReplicaStage::Ready { since, .. } => {
+                let is_out = !simulation.is_responsive(node) || simulation.is_departing(node);
+                Some((u8::from(is_out), since, index))
+            }
             ReplicaStage::Parked | ReplicaStage::Draining { .. } => None,
         };
         let mut ranked: Vec<_> = self.replicas.iter().enumerate().filter_map(rank).collect();

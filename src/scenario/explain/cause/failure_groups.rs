@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_fault::FaultReport;
 use partita_host::{CallLoss, SpanKind, SpanOutcome};
-use partita_kernel::{Arrange, Gather};
+use partita_kernel::{Arrange, Gather, Span};
 
 use super::diagnosis::Diagnosis;
 use super::failure::{CauseKind, RequestCause, nodes_of, places_of};
-use super::faults::{active_at, fault_names, separates};
+use super::faults::{Whereabouts, active_at, fault_names, separates};
 use super::slowdown::Slowdown;
 use crate::explain::facts::chain::{Account, Cause, Chain};
 use crate::explain::facts::requests::{Attempt, Failed, Failure, FailureCause, FailureMode};
@@ -153,7 +153,12 @@ impl<'a> Diagnosis<'_, 'a> {
         let reason = group[0].name.filter(|_| outcome == SpanOutcome::Unknown).map(str::to_owned);
         let faults = match outcome {
             SpanOutcome::ConnectionReset => {
-                active_at(&self.explainer.suspects, &places, |_, harm| harm == Harm::Breaks)
+                // A request that waits at a paused process is reset by a kill, although nothing has served it.
+                let is_down = |&(node, (_, at)): &Whereabouts| {
+                    self.explainer.run.simulation.time_responsive(node, at, at + Span::from_nanos(1)).is_zero()
+                };
+                let harm = if places.iter().all(is_down) { Harm::Kills } else { Harm::Breaks };
+                active_at(&self.explainer.suspects, &places, |_, other| other == harm)
             }
             SpanOutcome::LockLost => active_at(&self.explainer.suspects, &places, separates),
             SpanOutcome::InjectedError => self.faults_named_by(group),

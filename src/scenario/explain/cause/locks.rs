@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{NodeId, SpanKind, SpanOutcome};
+use partita_host::{NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Time};
 
 use super::diagnosis::Diagnosis;
@@ -25,11 +25,7 @@ impl Diagnosis<'_, '_> {
         let killed: Vec<_> = holders.filter(|(_, request)| request.outcome == SpanOutcome::Crashed).collect();
         if killed.len() * 2 > grants.len() {
             let (grant, request) = killed[0];
-            let faults = explainer.killers(grant.node, (grant.end, request.end)).unwrap_or_default();
-            return Some(
-                NodeCause::HolderKilled { holder: explainer.node_name(grant.node), granted: grant.end, faults }
-                    .into(),
-            );
+            return Some(explainer.killed_holder(grant, request).into());
         }
 
         let grants: BTreeSet<_> = grants.into_iter().gather();
@@ -46,6 +42,11 @@ impl Diagnosis<'_, '_> {
     pub(crate) fn long_hold(&self, acquire: usize, (granted, regranted): (Time, Time)) -> Option<Chain> {
         let explainer = self.explainer;
         let span = &explainer.trees.all()[acquire];
+        let request = span.parent().map(|request| &explainer.trees.all()[request]);
+        if let Some(request) = request.filter(|it| it.outcome == SpanOutcome::Crashed && it.end <= regranted) {
+            return Some(explainer.killed_holder(span, request).into());
+        }
+
         let hindrance = explainer.hindrance(span.node, None, (granted, regranted));
         if let Some(stop) = hindrance.filter(|it| it.impairment != Impairment::Degraded) {
             return Some(stop.at(Moment::UnderLock).into());
@@ -57,6 +58,12 @@ impl Diagnosis<'_, '_> {
 }
 
 impl Explainer<'_> {
+    /// Returns the cause for a request that died after the call `grant` had got a lock for it.
+    fn killed_holder(&self, grant: &RequestSpan, request: &RequestSpan) -> NodeCause {
+        let faults = self.killers(grant.node, (grant.end, request.end)).unwrap_or_default();
+        NodeCause::HolderKilled { holder: self.node_name(grant.node), granted: grant.end, faults }
+    }
+
     /// Returns what a request did from the call that got a lock up to the call that released it.
     fn steps_under_lock(&self, grant: usize) -> impl Iterator<Item = usize> {
         let spans = self.trees.all();
