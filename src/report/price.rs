@@ -20,7 +20,7 @@ pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
         Guarantee::Copies(copies) => return format!("{copies} copies of each acknowledged write"),
         Guarantee::MaxAge(age) => return format!("the limit of {age} on the age of its answers"),
         Guarantee::ToleratedSilence(pause) => return format!("riding out pauses of up to {pause}"),
-        Guarantee::Takeover(after) => return format!("the takeover {after} after a crash"),
+        Guarantee::Takeover(after) => return format!("replacing a dead process within {after}"),
         Guarantee::SpareReplicas(spare) => return format!("writes with {spare} of its replicas down"),
         Guarantee::Promise(Promise::Linearizable) => "linearizability",
         Guarantee::Promise(Promise::Durable) => "the durability of acknowledged writes",

@@ -102,9 +102,12 @@ pub(super) fn harm_words(Remedy { harms, price, .. }: &Remedy) -> String {
 /// Says under which seeds and faults a change holds, and where its limits are.
 pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
     let Validation { seeds, failing_seeds, longer } = &remedy.validation;
-    let mut chosen = match remedy.only_seed {
-        Some(seed) => format!("holds with seed {seed}, but the search ended before it had run the others"),
-        None => format!("holds in {} of {}", remedy.holding, counted(found.seed_count(), "seed")),
+    let mut chosen = match (&remedy.unproven, remedy.only_seed) {
+        (Some(check), _) => {
+            format!("meets the limit, but {} has too few operations to hold: lengthen the run", check_words(check))
+        }
+        (None, Some(seed)) => format!("holds with seed {seed}, but the search ended before it had run the others"),
+        (None, None) => format!("holds in {} of {}", remedy.holding, counted(found.seed_count(), "seed")),
     };
     if !remedy.missed.is_empty() {
         let faults = Text::list(remedy.missed.iter().map(|id| format!("\"{id}\"")), usize::MAX);
@@ -147,7 +150,7 @@ pub(super) fn misses_words(near: &NearMiss) -> String {
         let was = before.as_ref().and_then(|before| Printer::short(before).quantity());
         match (after.is_refuted(), was, printer.quantity()) {
             (false, ..) => format!("{name} is inconclusive"),
-            (_, Some(was), Some(is)) => format!("{name} {was} -> {is}{limit}"),
+            (_, Some(was), Some(is)) if was != is => format!("{name} {was} -> {is}{limit}"),
             (_, _, Some(is)) if before.is_none() => format!("breaks {name}: {is}{limit}"),
             _ if before.is_none() => format!("breaks {name}"),
             _ => format!("{name} is still refuted"),
@@ -164,16 +167,17 @@ pub(super) fn seeds_words(found: &Remedies, are_named: bool) -> String {
     let faults = Text::list(control.faults.iter().map(|id| format!("\"{id}\"")), usize::MAX);
     let without = if control.failing == 0 { "none".to_owned() } else { control.failing.to_string() };
     let them = if control.faults.len() == 1 { "it" } else { "them" };
-    let undecided = match control.inconclusive {
-        0 => String::new(),
-        count => format!(" ({count} inconclusive)"),
-    };
+    let mut remarks = control.other_class.map(|class| format!(", but for {class}")).unwrap_or_default();
+    if control.inconclusive > 0 {
+        remarks = format!("{remarks} ({} inconclusive)", control.inconclusive);
+    }
+
     if are_named {
         return format!(
-            "It is refuted in {failing} of {seeds}, and in {without} without the needed faults{undecided}."
+            "It is refuted in {failing} of {seeds}, and in {without} without the needed faults{remarks}."
         );
     }
-    format!("It is refuted in {failing} of {seeds} with {faults}, and in {without} without {them}{undecided}.")
+    format!("It is refuted in {failing} of {seeds} with {faults}, and in {without} without {them}{remarks}.")
 }
 
 /// Returns the closing sentences: what was tried, what was left out, and why the search ended.

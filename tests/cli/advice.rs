@@ -58,6 +58,8 @@ fn each_cause_is_named_and_no_wrong_one() {
         ("fifo", "delivers only one message at a time", "fault"),
         ("silent-member", "until its `session_timeout`", "visibility_timeout"),
         ("hasty-rollout", "out of service while no other one was ready", "callers_learn_after"),
+        ("skipped", "skips a message whose work fails (`on_failure`)", "max_receives"),
+        ("rollout-unready", "a rollout took a replica out of service, and left 0 ready replicas", "probes"),
         ("other-class", "refuted for liveness instead without \"broker\"", "also refuted"),
         ("volatile-queue", "lost it when it was killed by the fault \"broker\"", "dead letter"),
     ];
@@ -106,7 +108,7 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_first_row_is_the_usual_remedy() {
-    let cases: [(&str, u32, &[&str]); 14] = [
+    let cases: [(&str, u32, &[&str]); 16] = [
         ("resend-doubles", 60, &["deploy: set drain"]),
         ("broker-lost", 130, &["orders: replicas 1 -> 3"]),
         ("breaker-long", 50, &["open_for 60s -> 3s"]),
@@ -121,6 +123,9 @@ fn the_first_row_is_the_usual_remedy() {
         ("restarts", 100, &["liveness.timeout 1s -> 4s"]),
         ("visibility", 150, &["heartbeat to 2s"]),
         ("pg-standby-lost", 100, &["replicas 2 -> 3"]),
+        ("skipped", 100, &["on_failure skip -> retry"]),
+        // A tiny `ttl` holds too, but only makes stale reads rare.
+        ("cache-replicas", 150, &["round_robin -> by_key"]),
     ];
     in_parallel(&cases, |&(name, runs, words)| {
         let rows = rows(name, runs);
@@ -172,6 +177,58 @@ fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
     let rows = rows("deep-liveness", 150);
     assert_eq!(row(&rows[..1], "remove the call to db")["harms"], json!([]));
     assert_eq!(row(&rows, "failure_threshold")["harms"], json!(["outlasts_fault"]));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_right_change_is_listed_even_if_the_run_cannot_confirm_it() {
+    // 600 requests cannot show 99.9%.
+    let rows = rows("short-grace", 100);
+    let first = row(&rows[..1], "drain.grace");
+    assert_eq!((&first["confirmed"], &first["holding"]), (&json!(false), &json!(0)));
+    assert!(first["evidence_words"].as_str().unwrap().contains("too few operations"));
+
+    // Requests still fail in the first election of the lock service, so the p99 stays infinite.
+    assert!(output("why", "lock-never", &["--runs", "100"]).contains("not enough api: remove locked.key"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_price_names_the_first_outage_that_stops_writes() {
+    let given_up = |before: &str, replicas: u32| {
+        let wait_for = format!(r#"/services/db/primary_replica/wait_for={{"replicas":{replicas}}}"#);
+        let options = ["--set", before, "--set-b", &wait_for, "--seeds", "1..3", "--price", "--format", "json"];
+        let compared: Json = serde_json::from_str(&output("compare", "replica-reads", &options)).unwrap();
+        compared["gives_up"].to_string()
+    };
+    let [plain, fenced] =
+        ["null", r#"{"fence":true}"#].map(|it| format!("/services/db/primary_replica/failover={it}"));
+
+    // Of three replicas, a write needs two or all. A fenced primary has needed two before.
+    assert!(given_up(&plain, 1).contains("with 2 of its replicas down"));
+    assert!(given_up(&plain, 2).contains("with 1 of its replicas down"));
+    assert!(!given_up(&fenced, 1).contains("replicas down"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_change_of_timing_that_loses_a_write_under_a_fresh_seed_is_no_remedy() {
+    let rows = rows("short-lease", 300);
+    row(&rows[..1], "fencing");
+    for remedy in rows.iter().filter(|row| row["harms"] == json!([])) {
+        assert_eq!(remedy["fresh_seeds"]["failing"], json!([]), "{remedy}");
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_load_up_to_the_peak_of_a_backlog_explains_that_backlog() {
+    let report = output("run", "stampede-backlog", &[]);
+    let number_after = |words: &str| -> f64 {
+        report.split_once(words).unwrap().1.split([' ', '.', ';']).next().unwrap().parse().unwrap()
+    };
+    // The store serves 10 requests a second, and the load lasts 15s.
+    assert!((number_after("The load was ") - 10.0) * 15.0 >= number_after("most_waiting is ") * 0.95, "{report}");
 }
 
 #[test]

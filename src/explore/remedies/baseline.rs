@@ -25,6 +25,10 @@ impl Baseline {
         self.runs[0].seed.wrapping_add(place as u64)
     }
 
+    pub(super) fn place_of(&self, seed: u64) -> usize {
+        seed.wrapping_sub(self.runs[0].seed) as usize
+    }
+
     pub(super) fn fails(&self, seed: usize) -> bool {
         self.runs[seed].fails_like(&self.runs[0])
     }
@@ -33,10 +37,11 @@ impl Baseline {
         (0..self.runs.len()).filter(|&seed| self.fails(seed)).count() as u64
     }
 
-    /// Whether a changed run holds where the unchanged one fails, is no worse elsewhere, and meets the same faults.
+    /// Whether a changed run meets the limits where the unchanged one fails, is no worse elsewhere, and meets the same faults.
     pub(super) fn passes(&self, seed: usize, outcome: &Outcome) -> bool {
         let unchanged = &self.runs[seed];
-        let is_good = if self.fails(seed) { outcome.holds() } else { outcome.is_no_worse_than(unchanged) };
+        let is_good =
+            if self.fails(seed) { outcome.meets_limits(unchanged) } else { outcome.is_no_worse_than(unchanged) };
         is_good && !outcome.escapes_fault_of(unchanged, &self.harmless)
     }
 

@@ -104,6 +104,11 @@ impl Change {
         self.raises_threshold || self.growth().is_some() && !self.is_capacity
     }
 
+    /// Whether the change adds capacity that no cause names. More replicas may also be more copies, so they do not count.
+    pub(super) fn only_adds_speed(&self) -> bool {
+        self.is_capacity && self.relevance == Relevance::Unnamed && !self.concerns("replicas")
+    }
+
     pub(super) const fn is_removal(&self) -> bool {
         matches!(self.action, Action::Remove(_) | Action::Set { to: None, .. })
     }

@@ -16,9 +16,9 @@ const SACRIFICE: u64 = 50_000_000;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Harm {
     DegradesAnswers,
-    /// A raised duration or threshold fails under other seeds.
+    /// A raised threshold or another timing fails under other seeds.
     PassesByChance,
-    /// A raised duration or threshold fails under longer faults.
+    /// A raised threshold or another timing fails under longer faults.
     OutlastsFault,
     GivesUpPromise,
     /// One client is served worse, so that others are served better.
@@ -66,7 +66,7 @@ impl Passed {
             _ => (!guarantee.is_matter_of_degree()).then_some(Harm::GivesUpPromise),
         }));
 
-        if self.candidate.changes.iter().any(Change::raises_patience) {
+        if self.relies_on_timing || self.candidate.changes.iter().any(Change::raises_patience) {
             harms.extend(self.validation.fails_longer_faults().then_some(Harm::OutlastsFault));
             harms.extend(self.validation.failing_seeds.first().map(|_| Harm::PassesByChance));
         }
@@ -122,8 +122,10 @@ impl Passed {
         let is_repaired = other.candidate.is_repair && !self.candidate.is_repair && self.merit() == Merit::TradeOff;
         let is_less_available =
             other.candidate.changes.len() > 1 && self.price.has("availability") && !other.price.has("availability");
+        let is_less_safe = other.candidate.changes.len() > 1 && self.relies_on_timing && !other.relies_on_timing;
         !is_repaired
             && !is_less_available
+            && !is_less_safe
             && self.merit() <= other.merit()
             && changes.all(|own| other.candidate.changes.iter().any(|it| own.is_like(it)))
     }
@@ -134,6 +136,7 @@ impl Passed {
         let class = (
             worst_harm.is_some(),
             !self.is_reliable(),
+            self.relies_on_timing && worst_harm.is_none(),
             self.relevance(),
             worst_harm.map(|harm| (harm, !self.candidate.is_repair)),
         );

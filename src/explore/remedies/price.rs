@@ -87,6 +87,16 @@ impl PriceSheet {
         sheet
     }
 
+    /// Returns the share of unanswered operations as a multiple of that in another run, up to 2.
+    pub(super) fn unanswered_relative_to(&self, other: &Self) -> f64 {
+        let unanswered = |sheet: &Self| match sheet.figures.get(&("availability", Subject::Run)) {
+            Some(&(_, Quantity::Share(share))) => Some(1e9 - share as f64),
+            _ => None,
+        };
+        let shares = unanswered(self).zip(unanswered(other)).filter(|&(_, before)| before > 0.0);
+        shares.map_or(1.0, |(now, before)| (now / before).min(2.0))
+    }
+
     fn count(&mut self, name: &'static str, subject: Subject, concern: Concern, count: u64) {
         self.figures.insert((name, subject), (concern, Quantity::Count(count)));
     }
@@ -154,7 +164,17 @@ pub(super) fn lost_guarantees(
     }
 
     lost.retain(|(owner, old)| !after.iter().any(|(other, new)| other == owner && new.improves_on(*old)));
-    lost.into_iter().collect()
+    lost.into_iter().map(|(owner, old)| (owner.clone(), least_loss(&owner, old, after))).collect()
+}
+
+/// Returns the weakest form of a guarantee that is lost. A store that could spare two replicas, and now none, fails with one down.
+fn least_loss(owner: &str, lost: Guarantee, after: &BTreeSet<(String, Guarantee)>) -> Guarantee {
+    let Guarantee::SpareReplicas(_) = lost else { return lost };
+    let spare = after.iter().find_map(|(other, guarantee)| match guarantee {
+        Guarantee::SpareReplicas(spare) if other == owner => Some(*spare),
+        _ => None,
+    });
+    Guarantee::SpareReplicas(spare.unwrap_or(0) + 1)
 }
 
 /// Returns the means of a figure, if it is worse by enough to matter and by more than chance.

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use partita_check::Class;
 use partita_check::finding::Finding;
 
 use super::change::{Change, Edit};
@@ -49,6 +50,8 @@ pub struct Control {
     pub edits: Vec<Edit>,
     /// The number of seeds under which a check fails that the first run fails by.
     pub failing: u64,
+    /// The class of those failures, if all have the same one and the first run has another.
+    pub other_class: Option<Class>,
     /// The number of seeds under which none of these checks is refuted, but one is inconclusive.
     pub inconclusive: u64,
 }
@@ -64,9 +67,11 @@ pub struct Remedy {
     pub holding: u64,
     /// The seed that it was screened with, if the search ended before it was run with all [`Remedies::seeds`].
     pub only_seed: Option<u64>,
-    /// Whether it was run with all seeds, and enough of them fail without it.
+    /// A check that meets its limit under a seed that failed, but has too few operations to hold.
+    pub unproven: Option<Finding>,
+    /// Whether it holds under all seeds that fail without it, and there are enough of those.
     pub is_confirmed: bool,
-    /// Whether it avoids a violation of safety by other durations alone, or by a duration that outlasts the load.
+    /// Whether it avoids a violation of safety by other durations or more speed alone, or by a duration that outlasts the load.
     pub relies_on_timing: bool,
     /// Whether it needs more resources or higher limits.
     pub adds_capacity: bool,

@@ -151,7 +151,7 @@ impl RemedySearch {
         }
         let edits = self.fault_edits(faults.iter().copied(), "muted");
         let faults = faults.into_iter().map(|place| run.faults[place].id.clone()).collect();
-        self.planned_control = Some(Control { faults, edits, failing: 0, inconclusive: 0 });
+        self.planned_control = Some(Control { faults, edits, failing: 0, other_class: None, inconclusive: 0 });
         self
     }
 
@@ -286,6 +286,8 @@ impl RemedySearch {
         let first = &self.baseline.runs[0];
         let mut refuted = first.failed.iter().filter(|(_, finding)| finding.is_refuted());
         if outcome.fails_like(first) {
+            let class = outcome.verdict.class().filter(|_| outcome.verdict != first.verdict);
+            control.other_class = class.filter(|_| control.failing == 0 || control.other_class == class);
             control.failing += 1;
         } else if refuted.any(|check| outcome.counterpart(check).is_some()) {
             control.inconclusive += 1;
@@ -378,9 +380,10 @@ impl RemedySearch {
         validation.seeds < FRESH_SEEDS as u64
     }
 
-    /// Whether a candidate avoids a violation of safety by durations alone, or postpones something beyond the end of the load.
+    /// Whether a candidate avoids a violation of safety only by winning a race, or postpones something beyond the end of the load.
     fn relies_on_timing(&self, Candidate { changes, .. }: &Candidate) -> bool {
-        self.baseline.runs[0].verdict.class() == Some(Class::Safety) && changes.iter().all(Change::is_timing)
+        let is_of_safety = self.baseline.verdict().class() == Some(Class::Safety);
+        is_of_safety && changes.iter().all(|change| change.is_timing() || change.only_adds_speed())
             || changes.iter().any(|change| change.outlasts(self.duration))
     }
 
@@ -495,6 +498,8 @@ impl RemedySearch {
             runs = vec![runs.first().copied().unwrap_or(&passed.screening)];
         }
         let missed: BTreeMap<_, _> = runs.iter().flat_map(|run| run.missed.clone()).collect();
+        let mut of_failing_seeds = runs.iter().filter(|run| self.baseline.fails(self.baseline.place_of(run.seed)));
+        let unproven = of_failing_seeds.find_map(|run| run.failed.first()).map(|(_, finding)| finding.clone());
 
         Remedy {
             changes: passed.candidate.changes.clone(),
@@ -502,7 +507,8 @@ impl RemedySearch {
             missed: missed.into_values().collect(),
             only_seed: (!has_all_seeds).then(|| runs[0].seed),
             holding: runs.iter().filter(|run| run.holds()).count() as u64,
-            is_confirmed: has_all_seeds && self.baseline.failing() >= ENOUGH_SEEDS,
+            is_confirmed: has_all_seeds && unproven.is_none() && self.baseline.failing() >= ENOUGH_SEEDS,
+            unproven,
             relies_on_timing: passed.relies_on_timing,
             adds_capacity: passed.adds_capacity(),
             price: passed.price.clone(),

@@ -87,9 +87,9 @@ impl Shortlist {
         let mut rows = self
             .confirmed
             .iter()
-            .filter(|it| it.is_reliable() && !it.price.has("availability"))
+            .filter(|it| it.is_reliable() && !it.relies_on_timing && !it.price.has("availability"))
             .map(|it| &it.candidate.changes[..]);
-        change.is_capacity && self.has(Merit::Capacity)
+        change.is_capacity && self.remedies().any(|it| it.merit() == Merit::Capacity && !it.relies_on_timing)
             || rows.any(|changes| matches!(changes, [only] if only.is_like(change)))
     }
 }

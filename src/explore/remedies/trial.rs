@@ -114,6 +114,16 @@ impl Outcome {
         self.failed.is_empty()
     }
 
+    /// Whether the hypothesis holds, or would hold if the run had more operations. The changed run has to keep the load of the
+    /// unchanged one, so that no change passes by sending less.
+    pub(super) fn meets_limits(&self, unchanged: &Self) -> bool {
+        self.failed.iter().all(|check| {
+            let judged_before = unchanged.counterpart(check).and_then(|finding| finding.judged);
+            let keeps_load = check.1.judged.zip(judged_before).is_some_and(|(now, before)| now * 10 >= before * 9);
+            keeps_load && lacks_only_operations(&check.1)
+        })
+    }
+
     /// Returns the finding of this run for a check of another run, unless it holds here.
     pub(super) fn counterpart(&self, (place, finding): &(usize, Finding)) -> Option<&Finding> {
         let is_same = |(other_place, other): &&(usize, Finding)| {
@@ -155,12 +165,21 @@ impl Outcome {
             None => 0.5,
             Some(was) => match (excess(was), excess(&check.1).filter(|_| check.1.is_refuted())) {
                 (Some(was), Some(is)) if was.is_infinite() && is.is_finite() => 0.5,
-                (Some(was), Some(is)) if was.is_finite() && was > 0.0 => (is / was).min(2.0),
+                // A latency is infinite as long as too many requests get no answer, so their share tells the progress.
+                (Some(was), Some(_)) if was.is_infinite() => self.sheet.unanswered_relative_to(&unchanged.sheet),
+                (Some(was), Some(is)) if was > 0.0 => (is / was).min(2.0),
                 _ => 1.0,
             },
         };
         self.failed.iter().map(part).sum::<f64>() / unchanged.failed.len().max(1) as f64
     }
+}
+
+/// Whether a share of operations meets its limit, but is too small a sample: 500 answers cannot show an availability of 99.9%.
+fn lacks_only_operations(finding: &Finding) -> bool {
+    let is_within_limit =
+        finding.limit.zip(finding.measured).is_some_and(|(limit, it)| !limit.is_exceeded_by(it.value));
+    matches!(&*finding.check, "availability" | "latency") && !finding.is_refuted() && is_within_limit
 }
 
 /// Whether a nemesis took effect in an unchanged run, and in none of the changed ones.

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use partita_check::{Consistency, Expectation, Guarantees, Phase};
-use partita_host::Request;
+use partita_host::{Key, NodeId, Request};
 use partita_kernel::Span;
 use partita_store::{Promise, QueueOrder, Tolerance};
 use serde_json::Value;
@@ -120,14 +120,12 @@ impl Scenario {
     pub fn guarantees(&self) -> BTreeSet<(String, Guarantee)> {
         let mut declared = Vec::new();
         for (place, service) in self.services.iter().enumerate() {
-            let own = guarantees_of_kind(&*service.what).into_iter().filter(|&it| !self.is_waived(place, it));
-            let own = own.chain(
-                self.resolved["services"][&service.name]
-                    .as_object()
-                    .into_iter()
-                    .flat_map(|it| it.values())
-                    .flat_map(fault_tolerance),
-            );
+            let settings =
+                self.resolved["services"][&service.name].as_object().into_iter().flat_map(|it| it.values());
+            let is_fenced = settings.clone().any(|it| it["failover"]["fence"] == true);
+
+            let own = guarantees_of_kind(&*service.what, is_fenced).into_iter();
+            let own = own.filter(|&it| !self.is_waived(place, it)).chain(settings.flat_map(fault_tolerance));
             declared.extend(own.map(|guarantee| (&service.name, guarantee)));
         }
 
@@ -165,19 +163,17 @@ impl Scenario {
     }
 }
 
-fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
+fn guarantees_of_kind(kind: &dyn Deployable, is_fenced: bool) -> Vec<Guarantee> {
     let declaration = kind.declaration();
     let (copies, synced) = declaration.write_copies();
     let tolerance = kind.tolerates();
     let is_durable =
         declaration.is_queue() && kind.recovers() || declaration.is_cache() && !declaration.writes_behind();
 
-    let holders =
-        (0..kind.replicas() / kind.shards().unwrap_or(1)).filter(|&it| !declaration.is_witness(it as usize));
-    let spare = (holders.count() as u32).saturating_sub(copies.max(1));
+    let spare = if declaration.serves_replica_reads() { spare_replicas(kind, is_fenced) } else { 0 };
 
     let conditional = [
-        (Guarantee::SpareReplicas(spare), spare > 0 && declaration.serves_replica_reads()),
+        (Guarantee::SpareReplicas(spare), spare > 0),
         (Guarantee::Promise(Promise::Durable), is_durable),
         (Guarantee::SyncedCopies(synced), synced > 1),
         (Guarantee::Copies(copies), copies > 1),
@@ -201,6 +197,23 @@ fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
         .chain(given)
         .chain(declaration.max_age().map(Guarantee::MaxAge))
         .collect()
+}
+
+/// Returns the number of replicas with data that can be down while the primary acknowledges writes.
+fn spare_replicas(kind: &dyn Deployable, is_fenced: bool) -> u32 {
+    let declaration = kind.declaration();
+    let replicas: Vec<_> = (0..kind.replicas()).map(NodeId).collect();
+    let group = &replicas[..replicas.len() / kind.shards().unwrap_or(1) as usize];
+    let holders: Vec<_> = group.iter().filter(|node| !declaration.is_witness(node.0 as usize)).collect();
+    let most = holders.len().saturating_sub(declaration.write_copies().0.max(1) as usize);
+
+    // A fenced primary also needs a majority of the voters.
+    let write = Request::Add { key: Key(0), delta: 1 };
+    let can_write = |&down: &usize| {
+        let running = group.iter().filter(|node| !holders[holders.len() - down..].contains(node)).copied().collect();
+        !is_fenced || kind.can_serve(&write, group[0], &running, &replicas)
+    };
+    (1..=most).rfind(can_write).unwrap_or(0) as u32
 }
 
 /// Returns the bounds that the settings of a service put on the detection of failures.

@@ -7,6 +7,7 @@ use partita_kernel::{Span, Time};
 
 use super::diagnosis::Diagnosis;
 use crate::explain::facts::chain::Chain;
+use crate::explain::facts::messages::MessageCause;
 use crate::explain::facts::requests::{Failed, FailureCause};
 use crate::judge::lead::Symptom;
 use crate::observe::endpoints::CallerFilter;
@@ -57,7 +58,9 @@ impl Diagnosis<'_, '_> {
             FigureSymptom::Lag => self.of_group_lag(self.explainer.service(*nodes.first()?)?),
             FigureSymptom::Elections => self.longest_election(&nodes),
             FigureSymptom::Kills => self.of_health_events(&nodes, true),
-            FigureSymptom::Unready => self.of_health_events(&nodes, false),
+            FigureSymptom::Unready => {
+                self.of_health_events(&nodes, false).or_else(|| self.of_rollout(*nodes.first()?))
+            }
             FigureSymptom::FailedCalls => match figure.counted_by {
                 Some(CountedBy::Guard(guard)) => self.of_refusals(&nodes, guard),
                 _ => self.of_calls_from(&nodes, Failed::Calls),
@@ -65,7 +68,12 @@ impl Diagnosis<'_, '_> {
             FigureSymptom::FailedWork => {
                 let workers = run.scenario.routes.workers(self.explainer.service(*nodes.first()?)?).iter();
                 let workers: Vec<_> = workers.flat_map(|&it| run.reach.replicas(it)).chain(&nodes).copied().collect();
-                self.of_calls_from(&workers, Failed::CallsOfWorkers)
+                let failures = self.of_calls_from(&workers, Failed::CallsOfWorkers)?;
+                Some(failures.then(match figure.name {
+                    "skipped_messages" => Some(MessageCause::Skipped(self.explainer.owner(nodes[0]))),
+                    "dead_letters" => Some(MessageCause::GivenUp(self.explainer.owner(nodes[0]))),
+                    _ => None,
+                }))
             }
             FigureSymptom::LostWrites | FigureSymptom::StaleReads => None,
         }

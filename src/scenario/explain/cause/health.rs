@@ -10,6 +10,7 @@ use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
 use super::faults::{active_at_any, fault_names};
 use crate::explain::facts::chain::{Account, Chain};
+use crate::explain::facts::names::Faults;
 use crate::explain::facts::requests::{Failed, FailureCause, FailureMode, Gap, ProbeFailures};
 use crate::format::faults::Harm;
 use crate::run::health_log::{FailedProbe, HealthEvent, HealthLog};
@@ -65,16 +66,24 @@ impl<'a> Diagnosis<'_, 'a> {
         let outside = group.iter().filter(|cause| !outages.iter().any(|&(from, to)| (from..=to).contains(&cause.to)));
         let is_late = !outages.is_empty() && outside.count() * 3 > group.len();
 
-        let behind = Chain::from(
-            self.hasty_rollout(group[0].node, &outages).or(is_late.then_some(FailureCause::LateDiscovery)),
-        )
-        .then(self.liveness_kills(&self.explainer.health_events(group)))
-        .then(self.failed_probes(group, population));
+        let rollout = self.rollouts_behind(group[0].node, &outages).map(FailureCause::HastyRollout);
+        let behind = Chain::from(rollout.or(is_late.then_some(FailureCause::LateDiscovery)))
+            .then(self.liveness_kills(&self.explainer.health_events(group)))
+            .then(self.failed_probes(group, population));
         (FailureMode::NoReadyReplica(Gap::longest(&outages)), behind)
     }
 
-    /// Finds the rollouts that began the outages of a service. An outage begins with a failed probe, a new process or a drain.
-    fn hasty_rollout(&self, replica: NodeId, outages: &[(Time, Time)]) -> Option<FailureCause> {
+    /// Finds the rollouts that brought a service down to its fewest ready replicas.
+    pub(crate) fn of_rollout(&self, replica: NodeId) -> Option<Chain> {
+        let counts = self.explainer.health_of(replica)?.ready_counts;
+        let &(at, ready) = counts.iter().min_by_key(|&&(at, ready)| (ready, at))?;
+        let faults = self.rollouts_behind(replica, &[(at, at)])?;
+        Some(FailureCause::RolloutLeft { faults, at, ready }.into())
+    }
+
+    /// Finds the rollouts that began these periods with fewer ready replicas. Such a period begins with a failed probe, a new
+    /// process or a drain.
+    fn rollouts_behind(&self, replica: NodeId, outages: &[(Time, Time)]) -> Option<Faults> {
         let explainer = self.explainer;
         let events = explainer.health_of(replica)?.events;
         let starts = outages.iter().map(|&(from, _)| from).filter(|&from| events.iter().all(|it| it.at != from));
@@ -84,7 +93,7 @@ impl<'a> Diagnosis<'_, 'a> {
         let replicas = explainer.run.reach.replicas(explainer.service(replica)?);
         let kills = active_at_any(&explainer.suspects, replicas, &onsets, |_, harm| harm == Harm::Kills);
         let is_rollout = kills.iter().all(|fault| matches!(fault.kind, "rolling_restart" | "rolling_upgrade"));
-        (is_rollout && !kills.is_empty()).then(|| FailureCause::HastyRollout(fault_names(&kills)))
+        (is_rollout && !kills.is_empty()).then(|| fault_names(&kills))
     }
 
     /// Explains the failed probes that led to a group of failed requests, unless the group is itself behind another failure.

@@ -40,6 +40,21 @@ pub(crate) struct Saturation<'a> {
     pub(crate) triggers: Vec<&'a FaultReport>,
 }
 
+/// Returns the first time at which the most of these waits, given by start and length, were open.
+fn time_of_longest_queue(waits: &[(Time, Span)]) -> Option<Time> {
+    let mut changes: Vec<_> = waits.iter().flat_map(|&(at, length)| [(at, 1), (at + length, -1)]).collect();
+    changes.sort_unstable();
+
+    let (mut open, mut most, mut peak) = (0, 0, None);
+    for (at, change) in changes {
+        open += change;
+        if open > most {
+            (most, peak) = (open, Some(at));
+        }
+    }
+    peak
+}
+
 impl<'a> Explainer<'a> {
     /// Returns the saturation of these nodes, if they could not keep up in a whole window or while requests waited at `places`.
     pub(crate) fn saturation(
@@ -143,7 +158,7 @@ impl<'a> Explainer<'a> {
     }
 
     /// Returns the part of an interval of saturation before the backlog began to shrink: up to the arrival of the last request
-    /// that waited nearly as long as any.
+    /// that waited nearly as long as any, or up to the longest queue if that came later.
     fn build_up(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<(Time, Time)> {
         let (is_meant, to) = (self.among(nodes), to.min(Time::ZERO + self.run.scenario.duration));
         let is_wait = |span: &&RequestSpan| {
@@ -155,6 +170,9 @@ impl<'a> Explainer<'a> {
             self.trees.all().iter().filter(is_wait).map(|it| (it.start, it.end.since(it.start))).collect();
         let longest = waits.iter().map(|&(_, length)| length).max().unwrap_or_default();
         let peak = waits.iter().filter(|(_, length)| length.times(10) >= longest.times(9)).map(|&(at, _)| at).max();
+
+        // The end of the run cuts the last waits short, although their queue was the longest.
+        let peak = peak.max(time_of_longest_queue(&waits));
         let peak = peak.filter(|&peak| waits.iter().filter(|&&(at, _)| at <= peak).count() >= FEWEST);
         (from < to).then_some((from, peak.unwrap_or(to)))
     }

@@ -7,6 +7,10 @@ use super::names::{Faults, NodeName, Owner};
 
 #[derive(Clone, Debug)]
 pub(crate) enum MessageCause {
+    /// This consumer does not try a failed message again.
+    Skipped(Owner),
+    /// This queue limits the deliveries of a message.
+    GivenUp(Owner),
     /// `took` is `None` if the message was never delivered.
     Slowest {
         arrived: Time,

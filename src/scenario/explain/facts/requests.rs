@@ -54,6 +54,12 @@ pub(crate) enum FailureCause {
     GraceExpired(Span),
     /// These rollouts took a replica out of service while no other was ready.
     HastyRollout(Faults),
+    /// These rollouts took a replica out of service at this time, which left this number of ready ones.
+    RolloutLeft {
+        faults: Faults,
+        at: Time,
+        ready: u32,
+    },
     /// `downtime` is the longest time until a restart, and `backoff` its part beyond `restart_after`.
     LivenessKills {
         kills: usize,

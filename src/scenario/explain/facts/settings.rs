@@ -97,7 +97,9 @@ impl Settings {
             FailureCause::ShortTimeout { caller, .. } => self.cause(Of(&caller.0), &["timeout"]),
             FailureCause::BreakerStayedOpen { caller, .. } => self.cause(Of(&caller.0), &["open_for"]),
             FailureCause::PoolsHeldConnections { node, .. } => self.cause(CallsTo(&node.group.owner.0), &["pool"]),
-            FailureCause::HastyRollout(_) => self.cause(Anywhere, &["wait_for_ready"]),
+            FailureCause::HastyRollout(_) | FailureCause::RolloutLeft { .. } => {
+                self.cause(Anywhere, &["wait_for_ready"])
+            }
             FailureCause::GraceExpired(_) => self.cause(Anywhere, &["grace"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
             FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
@@ -248,6 +250,8 @@ impl Settings {
             {
                 self.cause(Of(&service.0), &["max_poll", "batch"]);
             }
+            MessageCause::Skipped(consumer) => self.cause(Of(&consumer.0), &["on_failure"]),
+            MessageCause::GivenUp(queue) => self.cause(Of(&queue.0), &["max_receives"]),
             MessageCause::Reordered(queue) => self.cause(Of(&queue.0), &["order"]),
             MessageCause::Destroyed(queue, _) => self.cause(Of(&queue.group.owner.0), &["durable", "replicas"]),
             _ => {}

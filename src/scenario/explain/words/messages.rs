@@ -7,6 +7,8 @@ use crate::explain::facts::messages::{ConsumerEvent, MessageCause, SilenceLimit}
 
 pub(super) fn sentences(cause: &MessageCause) -> Text {
     match cause {
+        MessageCause::Skipped(consumer) => text!("{} skips a message whose work fails (`on_failure`).", consumer),
+        MessageCause::GivenUp(queue) => text!("{} gives a message up after `max_receives` deliveries.", queue),
         MessageCause::Slowest { arrived, took } => {
             let fate = took.map_or("was never delivered".into(), |took| text!("took {}", rounded(took)));
             text!("The slowest message arrived at {}, and {}.", rounded_instant(*arrived), fate)

@@ -48,6 +48,12 @@ pub(super) fn sentences(cause: &FailureCause) -> Text {
             "A rollout took a replica out of service while no other one was ready{}.",
             fault_clause(":", faults)
         ),
+        FailureCause::RolloutLeft { faults, at, ready } => text!(
+            "At {}, a rollout took a replica out of service, and left {}{}.",
+            rounded_instant(*at),
+            Text::count(*ready, "ready replica"),
+            fault_clause(":", faults)
+        ),
         FailureCause::GraceExpired(grace) => text!("Its `grace` of {} had run out.", grace),
         FailureCause::LateDiscovery => "Callers see each change only after `callers_learn_after`.".into(),
         FailureCause::LivenessKills { kills, downtime, backoff } => text!(
