@@ -18,6 +18,9 @@ use crate::scenario::Registry;
 /// Says where a teacher gets the course as screens.
 const PLAYGROUND: &str = "The playground shows the lessons in a browser, with nothing to install. In a checkout, src/playground/build writes it as one file, playground.html.";
 
+/// Says how a teacher turns a course file into screens.
+const OWN_PLAYGROUND: &str = "To show the lessons in a browser, choose \"Open a course file\" in the playground, and then \"Save with this course\".";
+
 /// Prints the lessons of our workshop, or of a course file.
 ///
 /// Each lesson has questions to predict, the commands that answer them, and a question to discuss. Each route takes
@@ -51,6 +54,17 @@ impl Taught<'_> {
         })
     }
 
+    /// Returns a question for the terminal, with its choices if the course is a file.
+    fn question(&self, experiment: &LessonExperiment) -> String {
+        let question = self.course.question(experiment);
+        if self.file.is_none() {
+            return question;
+        }
+
+        let choices: Vec<_> = experiment.choices.iter().map(|choice| choice.says.as_str()).collect();
+        format!("{question} ({})", choices.join(" / "))
+    }
+
     /// Returns the command that lists its lessons.
     fn learn_command(&self, program: &str) -> String {
         let words: Vec<_> = ["learn".to_owned()].into_iter().chain(self.file.map(files::operand)).collect();
@@ -80,7 +94,7 @@ pub(super) fn learn(
         None if arguments.markdown => output.say(&markdown(&taught)),
         None if arguments.words => output.say(&glossary(course, output.width)),
         None => {
-            output.say(&contents(course, output.width));
+            output.say(&contents(&taught, output.width));
             output.hint(&format!("\nbegin: {learn} {}", course.lessons[0].number));
         }
         Some(_) if arguments.markdown || arguments.words => {
@@ -132,7 +146,8 @@ fn literal(text: &str) -> String {
 }
 
 /// A line for each lesson, the routes through them, and where to get the playground.
-fn contents(course: &Course, width: usize) -> String {
+fn contents(taught: &Taught<'_>, width: usize) -> String {
+    let course = &taught.course;
     let widest = course.lessons.iter().map(|lesson| lesson.title.chars().count()).max().unwrap_or_default();
     let row = |lesson: &Lesson| {
         let Lesson { number, title, minutes, .. } = lesson;
@@ -142,7 +157,7 @@ fn contents(course: &Course, width: usize) -> String {
     text.push('\n');
     course.routes.iter().for_each(|route| wrap(&mut text, &route_sentence(route, course), "", width));
     text.push('\n');
-    wrap(&mut text, PLAYGROUND, "", width);
+    wrap(&mut text, if taught.file.is_some() { OWN_PLAYGROUND } else { PLAYGROUND }, "", width);
     text
 }
 
@@ -152,19 +167,24 @@ fn command(program: &str, words: &[String]) -> String {
     [program].into_iter().chain(words).map(shell_word).collect::<Vec<_>>().join(" ")
 }
 
-/// A lesson as text for a terminal, on one screen.
+/// A lesson as text for a terminal. That of a course file has its choices and its task, which ours leave out to fit one screen.
 fn screen(taught: &Taught<'_>, lesson: &Lesson, program: &str, width: usize) -> String {
     let mut text = format!("{}  {}  ({} minutes)\n\n", lesson.number, lesson.title, lesson.minutes);
     wrap(&mut text, &taught.course.about(lesson), "  ", width);
+
     text.push_str("\nPredict, then run:\n");
     let experiments =
-        lesson.experiments.iter().map(|experiment| (taught.course.question(experiment), taught.command(experiment)));
+        lesson.experiments.iter().map(|experiment| (taught.question(experiment), taught.command(experiment)));
     let last = lesson.terminal.iter().map(|step| (step.says.clone(), step.command.clone()));
     for (says, words) in experiments.chain(last) {
         wrap(&mut text, &format!("- {says}"), "  ", width);
         let _ = writeln!(text, "  {}", command(program, &words));
     }
+
     text.push('\n');
+    if let Some(task) = lesson.task.as_ref().filter(|_| taught.file.is_some()) {
+        wrap(&mut text, &format!("Task, in the playground: {}", task.says), "", width);
+    }
     if let Some(discuss) = taught.course.discussion(lesson) {
         wrap(&mut text, &format!("Discuss: {discuss}"), "", width);
     }

@@ -2,11 +2,11 @@
 
 use serde_json::{Map, Value};
 
-use crate::check::{Class, Verdict};
-use crate::scenario::{Control, Document, Problems, Run, RunOptions, Scenario};
+use crate::check::{Check, Class, Verdict};
+use crate::scenario::{Control, Document, Problem, Problems, Run, RunOptions, Scenario};
 
 use super::CourseFile;
-use super::lessons::{LessonExperiment, Task};
+use super::lessons::{Goal, LessonExperiment, Task};
 use super::measure::Measure;
 
 /// A task is judged under the seeds from 1 to this one, as in the playground.
@@ -70,6 +70,10 @@ impl CourseFile<'_> {
         let (_, scenario) = self.scenario(at, &experiment.last_side(), errors)?;
         let run = self.measured_run(at, &scenario, &experiment.measures, errors)?;
         let deciding = &experiment.measures[0];
+        if deciding.is_share_figure(&run) {
+            self.check_share_ranges(at, experiment, errors);
+        }
+
         let value = match experiment.seeds.filter(|_| deciding.of == "seeds") {
             None => deciding.in_run(&scenario, &run)?.value,
             Some(seeds) => {
@@ -126,15 +130,7 @@ impl CourseFile<'_> {
             let failing: Vec<_> = (1..=SEEDS).filter(|&seed| !meets_goals(&changed, task, seed)).take(2).collect();
             match failing[..] {
                 [seed, ..] if is_solution && !task.impossible => {
-                    let mut problem = self
-                        .problem(&format!("{at}/solution"), format!("the solution misses a goal under seed {seed}"));
-                    let unmet = changed
-                        .measure(seed)
-                        .ok()
-                        .and_then(|run| run.checks.into_iter().find(|it| it.verdict != Verdict::Holds));
-                    problem.help =
-                        unmet.map(|it| format!("{} is {}: {}", it.name, it.verdict.name(), it.explanation));
-                    errors.add(problem);
+                    errors.add(self.missed_goal(at, &changed, task, seed));
                 }
                 [] if setting == start => {
                     errors.add(self.problem(&format!("{at}/goals"), "the task is solved before any control is moved"))
@@ -154,6 +150,33 @@ impl CourseFile<'_> {
             }
         }
         Some(())
+    }
+
+    /// Describes the first goal that the solution misses under a seed, with the measured value and the limit.
+    fn missed_goal(&self, at: &str, solved: &Scenario, task: &Task, seed: u64) -> Problem {
+        let pointer = format!("{at}/solution");
+        let run = match solved.measure(seed) {
+            Ok(run) => run,
+            Err(error) => {
+                return self.problem(&pointer, format!("the solution cannot run under seed {seed}: {error}"));
+            }
+        };
+
+        // Goals of one kind share their checks, so the run shows only that one of them is missed.
+        let missed: Vec<_> = task.goals.iter().filter(|goal| !is_met(goal, &run)).collect();
+        let first = missed[0];
+        let checks = checks_of(first, &run);
+        let alike = missed
+            .iter()
+            .filter(|goal| checks_of(goal, &run).first().map(|it| &it.name) == checks.first().map(|it| &it.name));
+        let names: Vec<_> = alike.map(|goal| format!("\"{}\"", goal.says)).collect();
+
+        let says = format!("the solution misses the goal {} under seed {seed}", names.join(" or "));
+        let mut problem = self.problem(&pointer, says);
+        let unmet = checks.iter().find(|check| check.verdict != Verdict::Holds);
+        problem.help =
+            unmet.map(|it| format!("expected {}, but observed {}. {}", it.expected, it.observed, it.explanation));
+        problem
     }
 
     fn with_setting(&self, document: &Document, controls: &[&Control], setting: &[usize]) -> Option<Scenario> {
@@ -187,14 +210,20 @@ fn all_settings(controls: &[&Control]) -> Vec<Setting> {
     all
 }
 
-/// Other checks do not count, such as that of a fault which a setting has made harmless.
 fn meets_goals(scenario: &Scenario, task: &Task, seed: u64) -> bool {
-    let Ok(run) = scenario.measure(seed) else { return false };
-    task.goals.iter().all(|goal| {
-        let own = run.checks.iter().filter(|check| {
-            let kind = &run.details().finding(check).finding.check;
-            goal.expect == **kind || goal.expect.get(kind).is_some()
-        });
-        own.map(|check| check.verdict == Verdict::Holds).reduce(|one, other| one && other) == Some(true)
-    })
+    scenario.measure(seed).is_ok_and(|run| task.goals.iter().all(|goal| is_met(goal, &run)))
+}
+
+fn is_met(goal: &Goal, run: &Run) -> bool {
+    let checks = checks_of(goal, run);
+    !checks.is_empty() && checks.iter().all(|check| check.verdict == Verdict::Holds)
+}
+
+/// Returns the checks of a goal's kind. Others do not count, such as that of a fault which a setting has made harmless.
+fn checks_of<'a>(goal: &Goal, run: &'a Run) -> Vec<&'a Check> {
+    let own = run.checks.iter().filter(|check| {
+        let kind = &run.details().finding(check).finding.check;
+        goal.expect == **kind || goal.expect.get(kind).is_some()
+    });
+    own.collect()
 }

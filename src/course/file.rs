@@ -8,7 +8,7 @@ use crate::scenario::{Document, Place, Problem, Problems, Registry, Scenario, es
 
 use super::bundled::SCENARIOS;
 use super::format;
-use super::lessons::{Course, Lesson, Task, Variant, with_settings};
+use super::lessons::{Course, Lesson, LessonExperiment, Task, Variant, with_settings};
 use super::measure::Measure;
 
 /// A course with its text, in which problems have their positions.
@@ -171,10 +171,28 @@ impl<'a> CourseFile<'a> {
                     .for_each(|says| problems.add(self.problem(&pointer, says)));
             }
             self.check_measures(&here, &experiment.measures, &scenario, experiment.seeds.is_some(), problems);
+            if experiment.measures[0].is_share() {
+                self.check_share_ranges(&here, experiment, problems);
+            }
         }
 
         if let Some(task) = &lesson.task {
             self.check_task(&format!("{at}/task"), task, problems);
+        }
+    }
+
+    /// Reports each range with a bound above 1, in an experiment that a share decides.
+    pub(super) fn check_share_ranges(&self, at: &str, experiment: &LessonExperiment, problems: &mut Problems) {
+        for (place, choice) in experiment.choices.iter().enumerate() {
+            let (least, most) = choice.range;
+            let highest = most.unwrap_or(least);
+            if highest <= 1.0 {
+                continue;
+            }
+
+            let says = format!("the first measure is a share, which cannot be {highest}");
+            let problem = self.problem(&format!("{at}/choices/{place}/range"), says);
+            problems.add(problem.help("a share is a number from 0 to 1: write 0.5 for 50%"));
         }
     }
 

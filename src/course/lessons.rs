@@ -108,6 +108,7 @@ pub(crate) struct Task {
 
 #[derive(Deserialize)]
 pub(super) struct Goal {
+    pub(super) says: String,
     phase: String,
     within: Option<String>,
     pub(super) expect: Value,

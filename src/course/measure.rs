@@ -99,9 +99,24 @@ impl Measure {
             && (!self.during || faults.any(|fault| fault.start <= Some(due) && fault.end.is_none_or(|end| due < end)))
     }
 
-    fn figure(&self, run: &Run) -> Option<f64> {
+    /// Whether it measures a share in every run. The unit of a figure is known only from a run.
+    pub(super) fn is_share(&self) -> bool {
+        matches!(self.of.as_str(), "served" | "served_count" | "failed" | "seeds")
+    }
+
+    /// Whether it names a figure that is a share in this run.
+    pub(super) fn is_share_figure(&self, run: &Run) -> bool {
+        self.of == "figure" && matches!(self.quantity(run), Some(Quantity::Share(_)))
+    }
+
+    fn quantity<'a>(&self, run: &'a Run) -> Option<&'a Quantity> {
         let name = self.name.replace('_', " ");
-        match run.figures.iter().find(|figure| figure_label(figure).replace('_', " ") == name)?.quantity {
+        let figure = run.figures.iter().find(|figure| figure_label(figure).replace('_', " ") == name)?;
+        Some(&figure.quantity)
+    }
+
+    fn figure(&self, run: &Run) -> Option<f64> {
+        match *self.quantity(run)? {
             Quantity::Count(count) => Some(count as f64),
             Quantity::Share(parts) => Some(parts as f64 / 1e9),
             Quantity::Time(span) => Some(milliseconds(span)),

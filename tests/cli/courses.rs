@@ -18,6 +18,9 @@ fn a_course_is_validated_printed_and_run() {
     folder.check("validate c.json", 0, "c.json: ok", "");
     folder.check("learn c.json", 0, "The short tour takes 10 minutes", "learn c.json 1");
     folder.check("learn c.json 1", 0, "c.json#cart", "");
+    folder.check("learn c.json 1", 0, "Hardly any)", "");
+    folder.check("learn c.json 1", 0, "Task, in the playground: Keep the cart writable.", "");
+    folder.check("learn c.json", 0, "Open a course file", "learn c.json 1");
     folder.check("learn c.json --markdown", 0, "(Most / **Hardly any**)", "");
     folder.check("run c.json#cart", 0, "HOLDS", "");
     folder.check("run c.json#cat", 2, "", "has no scenario");
@@ -40,7 +43,10 @@ fn each_mistake_is_reported_at_its_place() {
             "nothing for this measure",
         ),
         ("/lessons/0/task/solution/W", json!("7"), "at /lessons/0/task/solution/W"),
-        ("/lessons/0/task/solution/W", json!("3"), "the solution misses a goal under seed 1"),
+        ("/lessons/0/task/solution/W", json!("3"), "misses the goal \"serve 95%\" under seed 1"),
+        ("/lessons/0/task/solution/W", json!("3"), "expected at least 95%"),
+        ("/lessons/0/experiments/0/choices/0/range", json!([50, 100]), "at /lessons/0/experiments/0/choices/0/range"),
+        ("/lessons/0/experiments/0/choices/1/range", json!([0, 30]), "write 0.5 for 50%"),
         ("/lessons/0/task/goals/0/expect/availability/at_least", json!("10%"), "solved before any control"),
     ];
     let folder = Folder::new("course-mistakes");
