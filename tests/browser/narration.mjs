@@ -57,7 +57,7 @@ export const narration = {
         assert.deepEqual(steps[0].labels, ['write k1 = 7']);
         assert.match(steps[1].says, /^store-0 sends messages with the value 7 to store-1 and store-2, but the network delays them/);
         assert.deepEqual(steps.at(-2).values, ['7', 'empty', 'empty']);
-        assert.equal(steps.at(-2).says, 'store-2 (empty) asks its peers, hears from store-1 (empty), but not from store-0, and answers request 3: empty.');
+        assert.equal(steps.at(-2).says, 'store-2 (empty) asks its peers, hears from store-1 (empty), and answers request 3: empty. Enough replicas have answered, so it does not wait for store-0.');
         assert.equal(steps.at(-1).says, 'Request 3 began after request 2 had returned 7, and yet it found nothing.');
         assert.deepEqual(await visibleTexts(page, '.narrated-requests strong'), ['waiting', '7', 'empty']);
         assert.ok(await page.locator('.narrated-tools').evaluate((tools) => tools.getBoundingClientRect().bottom <= innerHeight));
@@ -112,6 +112,19 @@ export const narration = {
         const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
         const captions = (await presented(page)).map(({ says }) => says);
         assert.ok(captions.includes('db-0 acknowledges request 1.'), captions.join('\n'));
+        await page.close();
+    },
+
+    async 'the narration does not say that a replica lacks a write which it is drawn with'({ browser, folder }) {
+        const clients = { writer: { calls: 'db', prefer: 'db-0', operations: { script: [{ number: 0, at: '500ms', write: { key: 0, value: 7 } }] } } };
+        const services = { db: { quorum: { replicas: 3, r: 1, w: 1 } } };
+        const path = join(folder, 'hasty.json');
+        writeFileSync(path, JSON.stringify({ version: 1, title: 'Hasty', duration: '2s', network: { latency: '5ms' }, services, clients, hypothesis: { always: ['linearizable'] } }));
+
+        const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
+        const { says, values } = (await presented(page)).find(({ says }) => says.includes('acknowledges'));
+        assert.deepEqual(values, ['7', '7', '7']);
+        assert.match(says, /does not wait for db-1 and db-2, which get the write only while the answer is on its way/);
         await page.close();
     },
 

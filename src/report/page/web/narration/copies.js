@@ -2,7 +2,7 @@
 // The beats of a narration about the copies of the object: its owners and stand-ins, the entries of logs, and replicas that catch up.
 
 import { holdingAt, plainValue } from '../holdings.js';
-import { nodeName } from '../model.js';
+import { nodeName, splitLabel } from '../model.js';
 import { conditionOf } from '../picture/conditions.js';
 import { joinedNames, joinedWords, peersOf, receivedFromPeers } from './requests.js';
 
@@ -37,10 +37,28 @@ export function standInBeats(run) {
     );
 }
 
-/** Returns the first message that brought a value to a replica, if there is one. @param {Run} run @param {number} to @param {number} at @param {string} label @returns {import('../picture/messages.js').ShownMessage[]} */
+/** Returns the first message that brought a value to a replica, if there is one. @param {Run} run @param {number} to @param {number} at @param {string} value */
+function carrierOf(run, to, at, value) {
+    return receivedFromPeers(run, to, 0, at).find(({ event }) => run.text(run.events.label[event]).includes(`Int(${value})`));
+}
+
+/** Returns the arrow of the message that brought a value to a replica. @param {Run} run @param {number} to @param {number} at @param {string} label @returns {import('../picture/messages.js').ShownMessage[]} */
 function arrivals(run, to, at, label) {
-    const carriers = receivedFromPeers(run, to, 0, at).filter(({ event }) => run.text(run.events.label[event]).includes(`Int(${label})`));
-    return carriers.slice(0, 1).map(({ from }) => ({ from, to, label, fate: 'arrived' }));
+    const carrier = carrierOf(run, to, at, label);
+    return carrier ? [{ from: carrier.from, to, label, fate: 'arrived' }] : [];
+}
+
+/** Says why a peer sent a value to a replica that had missed it, if the message tells. @param {Run} run @param {number} to @param {number} at @param {string} value */
+function deliveryReason(run, to, at, value) {
+    const carrier = carrierOf(run, to, at, value);
+    if (!carrier) return '';
+
+    const sender = nodeName(run, carrier.from);
+    const [kind, content] = splitLabel(run.text(run.events.label[carrier.event]));
+    if (kind === 'offer') return ' The two compare their data at intervals (anti-entropy).';
+    if (content.includes('errand: HandOff')) return ` ${sender} kept the write for it, and retries at intervals (hinted handoff).`;
+    if (content.includes('errand: Repair')) return ` A read showed ${sender} that this copy was behind (read repair).`;
+    return '';
 }
 
 /** Returns a beat for each owner that takes a value which a peer already had before a fault ended. @param {Run} run @returns {Beat[]} */
@@ -53,7 +71,7 @@ export function catchUpBeats(run) {
             if (!value || !old || value === old || !wasHeldUp) return [];
             const messages = arrivals(run, node, at, value);
             const source = messages.length > 0 ? ` from ${joinedNames(run, messages.map(({ from }) => from))}` : '';
-            return [{ at, says: `${nodeName(run, node)} catches up: it gets ${plainValue(value)}${source}${old === 'nil' ? '' : `, which replaces ${old}`}.`, messages }];
+            return [{ at, says: `${nodeName(run, node)} catches up: it gets ${plainValue(value)}${source}${old === 'nil' ? '' : `, which replaces ${old}`}.${deliveryReason(run, node, at, value)}`, messages }];
         }),
     );
 }

@@ -15,13 +15,29 @@ export function captionParts(says) {
     return withCode(says).flatMap((part) => (typeof part === 'string' ? unbroken(part) : [part]));
 }
 
-/** Returns the last two entries of a replica's log. @param {import('../model.js').Run} run @param {number} node @param {number} at */
-function logRow(run, node, at) {
-    const entries = logAt(run, node, at).slice(-2).map(({ index, term, says, isCommitted }) => {
-        const words = says === 'no-op' ? `term ${term} begins` : says;
-        return element('span', { class: isCommitted ? 'log-entry' : 'log-entry is-uncommitted' }, `#${index} ${words}`);
+/** The number of log entries that a row shows. */
+const LOG_COLUMNS = 2;
+
+/** @param {import('../model.js').LogEntry} entry */
+function logEntry({ index, term, says, isCommitted }) {
+    const words = says === 'no-op' ? `term ${term} begins` : says;
+    return element('span', { class: isCommitted ? 'log-entry' : 'log-entry is-uncommitted' }, `#${index} ${words}`);
+}
+
+/** Returns a row for the end of each replica's log. Entries with the same index share a column. @param {import('../model.js').Run} run @param {number[]} nodes @param {number} at */
+function logRows(run, nodes, at) {
+    const logs = nodes.map((node) => logAt(run, node, at));
+    const highest = Math.max(0, ...logs.map((log) => Number(log.at(-1)?.index ?? 0)));
+
+    return logs.map((log, place) => {
+        const name = element('b', {}, nodeName(run, nodes[place]));
+        const shown = log.filter(({ index }) => Number(index) > highest - LOG_COLUMNS);
+
+        // A log that ends before the columns still shows its last entry, which a leader may be about to replace.
+        const last = log.at(-1);
+        if (last && shown.length === 0) return element('p', {}, name, element('span', { class: 'log-behind' }, 'ends with ', logEntry(last)));
+        return element('p', {}, name, element('span', { class: 'log-earlier' }, Number(shown[0]?.index) > 1 ? '…' : ''), ...shown.map(logEntry));
     });
-    return element('p', {}, element('b', {}, nodeName(run, node)), ...entries);
 }
 
 export class Narrator {
@@ -54,7 +70,7 @@ export class Narrator {
             return element('li', { 'data-state': state }, element('b', {}, String(place + 1)), `${plainValue(run.text(request[operation]))}${id} → `, element('strong', {}, result));
         };
         this.requests.replaceChildren(...operations.map(item));
-        this.logs.replaceChildren(element('p', { class: 'quiet' }, 'Logs (dashed: not known to be committed)'), ...this.logged.map((node) => logRow(run, node, at)));
+        this.logs.replaceChildren(element('p', { class: 'quiet' }, 'Logs (dashed: not known to be committed)'), ...logRows(run, this.logged, at));
     }
 
     end() {

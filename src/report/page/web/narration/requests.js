@@ -116,7 +116,8 @@ function hinderedBeats(run, operation, legs) {
         const them = group.length > 1 ? 'them' : 'it';
         const [noun, value] = [group.length > 1 ? 'messages' : 'message', carriedValue(run, operation, first)];
         const what = value ? `${group.length > 1 ? '' : 'a '}${noun} with the value ${value}` : `its ${noun} “${said.replaceAll('_', ' ')}”`;
-        const sends = `${nodeName(run, node)} sends ${what} to ${joinedNames(run, group.map(({ peer }) => peer))}`;
+        const sender = confirmsLeadership(run, operation, first) ? `Before it answers a read, ${nodeName(run, node)} has to confirm that it still leads. It` : nodeName(run, node);
+        const sends = `${sender} sends ${what} to ${joinedNames(run, group.map(({ peer }) => peer))}`;
         const fate = !death ? `the network delays ${them}` : death === 'partition' ? `the partition stops ${them}` : `the network drops ${them} (${death})`;
         const beat = { at: start, says: `${sends}, but ${fate}.`, node };
         if (death) return { ...beat, messages: group.map(({ peer }) => ({ from: node, to: peer, label: '', fate: /** @type {const} */ ('lost') })) };
@@ -134,11 +135,73 @@ function carriedValue(run, operation, { node, peer, start, said }) {
     return isCarried ? plainValue(run.text(wrote)) : '';
 }
 
-/** Returns the peers that lack a server's value when it replies, unless it has heard from a peer since the request. @param {Run} run @param {Exchange} exchange @param {number} replied */
+/** Whether a message is one by which a Raft leader confirms its leadership for a read. @param {Run} run @param {number} operation @param {Leg} leg */
+function confirmsLeadership(run, operation, { node, said }) {
+    return said === 'append' && run.text(run.operations.kind[operation]) === 'read' && Boolean(settingsOf(run, node)?.raft);
+}
+
+/** Returns the description of a replica's service. @param {Run} run @param {number} node */
+const settingsOf = (run, node) => run.described.services[run.nodes[node].service ?? ''];
+
+/** Returns the owners that lack a server's value when it replies, unless it has heard from a peer since the request. @param {Run} run @param {Exchange} exchange @param {number} replied */
 function unawaitedPeers(run, { to: server, arrived }, replied) {
     const own = holdingAt(run, server, replied)?.value;
     if (!own || receivedFromPeers(run, server, arrived ?? replied, replied).length > 0) return [];
-    return peersOf(run, server).filter((peer) => (holdingAt(run, peer, replied)?.value ?? own) !== own);
+    return peersOf(run, server).filter((peer) => !run.values?.strangers.includes(peer) && (holdingAt(run, peer, replied)?.value ?? own) !== own);
+}
+
+/**
+ * Says which owners a server has not waited for. The picture shows the arrival of the answer, by when some of them may have the write.
+ * @param {Run} run @param {Exchange} exchange @param {number} replied @param {number} shown
+ */
+function unawaitedSentence(run, exchange, replied, shown) {
+    const unawaited = unawaitedPeers(run, exchange, replied);
+    if (unawaited.length === 0) return '';
+
+    const own = holdingAt(run, exchange.to, replied)?.value;
+    const reached = unawaited.filter((peer) => holdingAt(run, peer, shown)?.value === own);
+    const lacking = unawaited.filter((peer) => !reached.includes(peer));
+
+    const clauses = [];
+    if (reached.length > 0) clauses.push(`${joinedNames(run, reached)}, which ${reached.length > 1 ? 'get' : 'gets'} the write only while the answer is on its way`);
+    if (lacking.length > 0) clauses.push(`${joinedNames(run, lacking)}, which ${lacking.length > 1 ? 'lack' : 'lacks'} the write`);
+    return ` It does not wait for ${clauses.join(', nor for ')}.`;
+}
+
+/** Says whose confirmations a server had for a write, and how they make its quorum. @param {Run} run @param {number} server @param {number[]} confirmers */
+function confirmationSentence(run, server, confirmers) {
+    if (confirmers.length === 0) return '';
+
+    const confirmed = ` ${joinedNames(run, confirmers)} ${confirmers.length > 1 ? 'have' : 'has'} confirmed it`;
+    const quorum = settingsOf(run, server)?.quorum?.w;
+    if (confirmers.length + 1 !== quorum) return `${confirmed}.`;
+    return `${confirmed}, which with the copy of ${nodeName(run, server)} makes the write quorum of ${quorum}.`;
+}
+
+/**
+ * Returns the sentences and the arrows between replicas with which a write is acknowledged.
+ * @param {Run} run @param {number} operation @param {Leg[]} legs @param {Exchange} exchange @param {NonNullable<Exchange['reply']>} reply @param {number} number
+ */
+function acknowledgement(run, operation, legs, exchange, reply, number) {
+    const server = exchange.to;
+    const shown = run.operations.completed[operation];
+    const wrote = run.operations.wrote[operation];
+    const value = wrote === null ? '' : run.text(wrote);
+
+    // Only a quorum store or a register sends `store` and `stored`. The steps of a log are told by beats of their own.
+    const copies = legs.filter(({ kind, said, node, peer, death, end }) => kind === 'message' && said === 'store' && node === server && peer !== server && !death && end <= shown);
+    const holders = [...new Set(copies.map(({ peer }) => peer))].filter((peer) => holdingAt(run, peer, shown)?.value === value);
+    const confirmers = heardFrom(run, legs.filter(({ said }) => said === 'stored'), server, reply.cause).map(({ node }) => node);
+
+    const copied = holders.length > 0 && confirmers.length > 0 ? ` has sent ${value} to ${joinedNames(run, holders)}, and` : '';
+    const unsynced = holdingAt(run, server, reply.sent)?.isUnsynced ? ', before it has synced its disk' : '';
+    const reason = confirmationSentence(run, server, confirmers) || unawaitedSentence(run, exchange, reply.sent, shown);
+
+    /** @type {ShownMessage[]} */
+    const messages = [];
+    for (const peer of holders) messages.push({ from: server, to: peer, label: value, fate: 'arrived' });
+    for (const peer of confirmers) messages.push({ from: peer, to: server, label: '', fate: 'arrived' });
+    return { says: `${nodeName(run, server)}${copied} acknowledges request ${number}${unsynced}.${reason}`, messages };
 }
 
 /** @param {Run} run @param {number} operation @param {Leg[]} legs @param {Exchange | undefined} exchange the last attempt @param {number} number @returns {Beat} */
@@ -152,11 +215,10 @@ function answerBeat(run, operation, legs, exchange, number) {
     const server = nodeName(run, exchange.to);
     if (outcome[operation] === 1) return { at, answers: operation, says: `${server} refuses request ${number}, as it finds: ${said}.`, messages: back('no') };
     if (!isRead && said === 'empty') {
-        const isUnsynced = holdingAt(run, exchange.to, reply.sent)?.isUnsynced;
-        const lacking = unawaitedPeers(run, exchange, reply.sent);
-        const alone = lacking.length > 0 ? ` It does not wait for ${joinedNames(run, lacking)}, which ${lacking.length > 1 ? 'lack' : 'lacks'} the write.` : '';
-        return { at, answers: operation, says: `${server} acknowledges request ${number}${isUnsynced ? ', before it has synced its disk' : ''}.${alone}`, messages: back('ok') };
+        const { says, messages } = acknowledgement(run, operation, legs, exchange, reply, number);
+        return { at, answers: operation, says, messages: [...messages, ...back('ok')] };
     }
+
     const heard = heardFrom(run, legs, exchange.to, reply.cause);
     // A message reports the value of its sender only if it contains it.
     const reports = heard.map(({ node, start, content }) => {
@@ -164,15 +226,19 @@ function answerBeat(run, operation, legs, exchange, number) {
         return { node, value: value && content.includes(value === 'nil' ? 'Nil' : value.startsWith('[') ? value : `(${value})`) ? value : undefined };
     });
     const named = reports.map(({ node, value }) => `${nodeName(run, node)}${value ? ` (${plainValue(value)})` : ''}`);
-    const asked = legs.filter(({ kind, node, peer }) => kind === 'message' && node === exchange.to && peer !== node).map(({ peer }) => peer);
-    const others = asked.filter((peer) => !heard.some(({ node }) => node === peer));
+
+    const asked = legs.filter(({ kind, node, peer, start }) => kind === 'message' && node === exchange.to && peer !== node && start <= reply.sent);
+    const purpose = asked.some((leg) => confirmsLeadership(run, operation, leg)) ? ' whether it still leads' : '';
+    const others = asked.map(({ peer }) => peer).filter((peer) => !heard.some(({ node }) => node === peer));
     const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
-    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''}${isRead && asked.length > 0 ? ' asks its peers,' : ''} hears from ${joinedWords(named)}${others.length > 0 ? `, but not from ${joinedNames(run, others)},` : ''} and` : '';
+    const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''}${isRead && asked.length > 0 ? ` asks its peers${purpose},` : ''} hears from ${joinedWords(named)}, and` : '';
+    const enough = heard.length > 0 && others.length > 0 ? ` Enough replicas have answered, so it does not wait for ${joinedNames(run, others)}.` : '';
+
     const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? plainValue(value) : '', fate: /** @type {const} */ ('arrived') }));
     const kept = holdingAt(run, exchange.to, reply.sent)?.value;
     const isReported = reports.some(({ value }) => value && plainValue(value) === said);
     const unrepaired = isRead && isReported && kept && kept === own && plainValue(kept) !== said ? ` Its own copy stays ${plainValue(kept)}.` : '';
-    return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.${unrepaired}`, messages: [...arrows, ...back(said)] };
+    return { at, answers: operation, says: `${server}${basis} answers request ${number}: ${said}.${unrepaired}${enough}`, messages: [...arrows, ...back(said)] };
 }
 
 /** Returns the last message of a request from each other replica that reached the server up to an event. @param {Run} run @param {Leg[]} legs @param {number} server @param {number} event */

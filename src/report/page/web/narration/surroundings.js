@@ -2,7 +2,7 @@
 // The beats of a narration that belong to no request: faults, elections, leases, and changes of the object on the replicas.
 
 import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
-import { nodeName, timeWords } from '../model.js';
+import { nodeName, splitLabel, timeWords } from '../model.js';
 import { faultCaption } from '../picture/captions.js';
 import { conditionOf, isBlocked } from '../picture/conditions.js';
 import { roleName } from '../picture/signs.js';
@@ -47,6 +47,19 @@ export function faultBeats(run, since) {
     return [...ofLanes, ...ofFaults];
 }
 
+/** Says whose votes a replica has for a term at an instant, if its store holds elections. @param {Run} run @param {number} node @param {number} term @param {number} at */
+function votesClause(run, node, term, at) {
+    const votes = receivedFromPeers(run, node, 0, at).filter(({ event }) => {
+        const [kind, content] = splitLabel(run.text(run.events.label[event]));
+        return kind === 'vote' && content.includes(`term: ${term}, is_granted: true, is_trial: false`);
+    });
+    if (votes.length === 0) return '';
+
+    // A candidate votes for itself.
+    const voters = new Set([node, ...votes.map(({ from }) => from)]);
+    return `, with the votes of ${voters.size} of the ${peersOf(run, node).length + 1} replicas`;
+}
+
 /** Returns a beat for each replica that takes over from another leader after an instant, and for the end of that rivalry. @param {Run} run @param {number} since @returns {Beat[]} */
 export function electionBeats(run, since) {
     const terms = run.lanes.flatMap(({ roles }, node) => roles.filter(({ role }) => role === 'leader').map(({ from, epoch }) => ({ node, at: from, epoch }))).sort((a, b) => a.at - b.at);
@@ -60,7 +73,7 @@ export function electionBeats(run, since) {
         const [name, rival] = [nodeName(run, node), nodeName(run, former.node)];
         const isSilent = isBlocked(run, former.node, node, at) || conditionOf(run, former.node, at).life !== 'up';
         const silence = at - (receivedFromPeers(run, node, former.at, at).findLast(({ from }) => from === former.node)?.at ?? former.at);
-        const takesOver = `${isSilent ? `After ${timeWords(silence, silence / 10)} without a message from ${rival}, ` : ''}${name} becomes the ${role}.${copy}`;
+        const takesOver = `${isSilent ? `After ${timeWords(silence, silence / 10)} without a message from ${rival}, ` : ''}${name} becomes the ${role}${votesClause(run, node, epoch, at)}.${copy}`;
         if (!conditionOf(run, former.node, at).leads) return [{ at, says: takesOver }];
         const next = run.lanes[former.node].roles.find(({ from }) => from > at);
         const stepsDown = next && next.role !== 'leader' && conditionOf(run, former.node, next.from - 1).leads;

@@ -14,6 +14,19 @@ import { Tag } from './tags.js';
 /** A delayed message is drawn up to this share of its way. */
 const DELAYED_SHARE = 0.7;
 
+/** Counts the masks, because each needs an id of its own on the page. */
+let maskCount = 0;
+
+/** Returns a mask that hides arrows where they cross a replica, so that its value can be read. @param {import('./drawing.js').Drawing} drawing */
+function replicaMask(drawing) {
+    const { width, height } = drawing.plan;
+    const area = { x: -width, y: -height, width: 3 * width, height: 3 * height };
+
+    const replicas = [...drawing.homes].filter(([, home]) => home.box.part.role !== 'client');
+    const holes = replicas.map(([node]) => svg('circle', { r: drawing.radiusOf(node) + 1, transform: moved(drawing.spotOf(node)), fill: 'black' }));
+    return svg('mask', { id: `replica-mask-${++maskCount}`, maskUnits: 'userSpaceOnUse', ...area }, svg('rect', { ...area, fill: 'white' }), ...holes);
+}
+
 /** @param {import('./drawing.js').Drawing} drawing @param {ShownMessage[]} messages */
 export function messageArrows(drawing, messages) {
     const shapes = messages.flatMap(({ from, to, label, fate }) => {
@@ -35,5 +48,9 @@ export function messageArrows(drawing, messages) {
         const [x, y] = isInside && isSteep ? [middle.x + side * (label.length * 3.8 + 14), middle.y - 4] : [middle.x, middle.y - (fate === 'lost' ? 26 : isSteep ? 0 : 16)];
         return [{ arrow: svg('g', { class: `message is-${fate}` }, path, head), tag: new Tag(`message-label is-${fate}`).show(label, x, y).element }];
     });
-    return svg('g', { class: 'messages', 'aria-hidden': 'true' }, ...shapes.map(({ arrow }) => arrow), ...shapes.map(({ tag }) => tag));
+    if (shapes.length === 0) return svg('g', { class: 'messages' });
+
+    const mask = replicaMask(drawing);
+    for (const { arrow } of shapes) arrow.firstElementChild?.setAttribute('mask', `url(#${mask.id})`);
+    return svg('g', { class: 'messages', 'aria-hidden': 'true' }, mask, ...shapes.map(({ arrow }) => arrow), ...shapes.map(({ tag }) => tag));
 }

@@ -14,6 +14,7 @@ import { partAt, structureOfRun } from './parts.js';
 import { planned } from './plan.js';
 import { seatingOf } from './seats.js';
 import { BARE_CLIENT_SIZE, CLIENT_SIZE, ServiceShape, wordsOfPart } from './stations.js';
+import { hasOnlyShortValues } from './tags.js';
 import { Traffic } from './traffic.js';
 
 /**
@@ -32,6 +33,9 @@ const LARGEST_SCALE = 1.9;
 
 /** Below these scales a long chain may wrap into two rows, and ever more words are left out so that the others can be enlarged. */
 const SCALE = { wrapped: 0.8, reduced: 0.9, small: 0.78, tiny: 0.68, minute: 0.5 };
+
+/** Down to this scale a picture still shows values of one or two digits. */
+const LEAST_SCALE_OF_VALUES = 0.38;
 
 /** The least height of a word on the screen, in pixels. */
 const LEAST_TYPE = 11.1;
@@ -70,6 +74,8 @@ export class Picture {
         const key = run?.values?.replicas.size ? element('p', { class: 'value-key' }, `Values of ${run.values.name}`) : null;
         this.element = element('div', { class: `picture${isNarrated ? ' is-narrated' : ''}` }, this.svg, ...(editing ? [] : [key, this.faults, this.caption]));
         this.isVisible = false;
+        /** The width for which the layout was last chosen. */
+        this.fittedWidth = 0;
         this.ended = new AbortController();
         clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
         clock?.addEventListener('state', () => this.update(), { signal: this.ended.signal });
@@ -110,7 +116,10 @@ export class Picture {
         const straight = [this.plan(false, this.leastGap()), this.plan(true, Math.min(this.leastGap(), LAYER_GAP.laden * 0.75))];
         const scaled = (/** @type {import('./plan.js').Plan} */ plan) => ({ plan, scale: Math.min(width / plan.width, height / plan.height, LARGEST_SCALE) });
         const [right, down] = straight.map(scaled);
-        const usual = down.scale > right.scale * 1.1 ? down : right;
+
+        // The captions of a narration differ in height, and that must not turn its picture between two steps.
+        const kept = this.isNarrated && width === this.fittedWidth ? this.drawing?.plan.isDown : undefined;
+        const usual = (kept ?? down.scale > right.scale * 1.1) ? down : right;
         if (usual.scale >= SCALE.wrapped) return usual;
         const folded = straight.flatMap(({ isDown, gap, folds }) => folds.map((fold) => scaled(this.plan(isDown, gap, fold))));
         return folded.filter(({ scale }) => scale > usual.scale * 1.15).sort((a, b) => b.scale - a.scale)[0] ?? usual;
@@ -121,6 +130,7 @@ export class Picture {
         const { clientWidth: width, clientHeight: height } = this.svg;
         if (width === 0 || height === 0 || this.structure.parts.length === 0) return;
         const { plan: tight, scale } = this.largestPlan();
+        this.fittedWidth = width;
         const spare = (tight.isDown ? height / scale - tight.height : width / scale - tight.width) / tight.gaps;
         const gap = tight.gap + Math.floor(Math.max(0, Math.min(spare, LAYER_GAP.extra)) / 10) * 10;
         const known = this.drawing?.plan;
@@ -134,6 +144,8 @@ export class Picture {
     /** Tells the style sheet how large words have to be at a scale, and shortens the titles that no longer fit. @param {number} scale */
     keepLegible(scale) {
         for (const tier of /** @type {const} */ (['reduced', 'small', 'tiny', 'minute'])) this.element.classList.toggle(`is-${tier}`, scale < SCALE[tier]);
+        this.element.classList.toggle('keeps-values', scale >= LEAST_SCALE_OF_VALUES && hasOnlyShortValues(this.run));
+
         const least = LEAST_TYPE / scale;
         this.element.style.setProperty('--least', least.toFixed(2));
         for (const title of this.svg.querySelectorAll('.title')) {

@@ -152,13 +152,13 @@ class ReplicaShape {
         this.drawn = '';
     }
 
-    /** @param {import('./conditions.js').Condition} condition @param {boolean} isStruck @param {boolean} isFenced @param {{ hasValue: boolean, isAlarming: boolean, words: string }} held */
+    /** @param {import('./conditions.js').Condition} condition @param {boolean} isStruck @param {boolean} isFenced @param {{ hasValue: boolean, ownership: string, isAlarming: boolean, words: string }} held */
     update(condition, isStruck, isFenced, held) {
         const { life, fill, isSaturated, waiting, behind, role, leads } = condition;
-        const now = Object.values(condition).join() + isStruck + isFenced + held.hasValue + held.words + this.isBanded;
+        const now = Object.values(condition).join() + isStruck + isFenced + held.hasValue + held.ownership + held.words + this.isBanded;
         if (now === this.drawn) return;
         this.drawn = now;
-        const flags = { saturated: isSaturated, crowded: waiting > 9, behind: behind > 0, leads, struck: isStruck, fenced: isFenced, banded: this.isBanded, valued: held.hasValue, noted: held.isAlarming };
+        const flags = { saturated: isSaturated, crowded: waiting > 9, behind: behind > 0, leads, struck: isStruck, fenced: isFenced, banded: this.isBanded, valued: held.hasValue, stranger: held.ownership !== '', noted: held.isAlarming };
         put(this.element, 'data-state', [life, ...Object.entries(flags).flatMap(([name, is]) => (is ? [name] : []))].join(' '));
         const { radius } = this;
         const y = radius * (1 - 2 * Math.min(fill, 0.999));
@@ -171,7 +171,7 @@ class ReplicaShape {
         const usual = /^(leader|primary|candidate|fenced|witness)$/.test(role) ? role : '';
         const state = { up: isSaturated ? 'full' : '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
         const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 && !leads ? counted(behind, 'behind') : '');
-        const lines = words ? [life === 'paused' && held.words ? `${words}, ${held.words}` : words] : [held.words, usual, this.zone].filter(Boolean);
+        const lines = words ? [life === 'paused' && held.words ? `${words}, ${held.words}` : words] : [held.words, usual || held.ownership, this.zone].filter(Boolean);
         const [first = '', second = ''] = this.isBanded ? lines : [held.words && !words ? held.words : lines.join(' · ')];
         putText(this.words, first);
         putText(this.secondWords, second);
@@ -268,7 +268,7 @@ export class ServiceShape {
         const named = (/** @type {import('./conditions.js').Condition} */ condition) => ({ ...condition, role: roleName(this.box.part.kind, condition.role) });
         this.replicas.forEach((replica, place) => {
             const node = nodes[place];
-            const held = (run && node >= 0 && replica.holdings?.update(run, node, time)) || { hasValue: false, isAlarming: false, words: '' };
+            const held = (run && node >= 0 && replica.holdings?.update(run, node, time)) || { hasValue: false, ownership: '', isAlarming: false, words: '' };
             const membership = run ? membershipAt(run, node, time) : '';
             const condition = hasPeers ? named(conditions[place]) : { ...conditions[place], role: '', leads: false };
             replica.update(condition, struck.has(node), this.fenced.has(node), membership ? { ...held, isAlarming: true, words: membership } : held);

@@ -73,6 +73,12 @@ function shortValue(value) {
     return last ? `[…, ${last[1]}]` : `${words.slice(0, LONGEST_VALUE - 1)}…`;
 }
 
+/** Whether a run has values, and each of them fits on a replica even in a very small picture. @param {import('../model.js').Run | null} run */
+export function hasOnlyShortValues(run) {
+    const replicas = [...(run?.values?.replicas.values() ?? [])];
+    return replicas.length > 0 && replicas.every((changes) => changes.every(({ value }) => value === null || value === 'nil' || value.length <= 2));
+}
+
 /** The value of a replica, and the lock that it holds inside a ring that runs out with the lease. */
 export class HoldingsShape {
     /** @param {number} radius of the replica @param {boolean} hasNumber whether the replica shows its number */
@@ -88,12 +94,18 @@ export class HoldingsShape {
     /** Returns the words that explain what it now shows, and whether that includes a value. @param {import('../model.js').Run} run @param {number} node @param {number} time */
     update(run, node, time) {
         const [holding, lock] = [holdingAt(run, node, time), lockAt(run, node, time)];
-        this.value.show(holding ? shortValue(holding.value) : '', 0, this.y);
+
+        // A replica that does not own the key is not "empty": it has a value only while it stands in for an owner.
+        const isStranger = holding !== null && Boolean(run.values?.strangers.includes(node));
+        const hasValue = holding !== null && !(isStranger && holding.value === 'nil');
+        const ownership = !isStranger ? '' : hasValue ? 'stand-in' : 'non-owner';
+
+        this.value.show(hasValue ? shortValue(holding.value) : '', 0, this.y);
         put(this.value.element, 'data-state', holding?.isUnsynced ? 'unsynced' : holding?.value === 'nil' ? 'empty' : '');
         put(this.value.element, 'style', holding && holding.value !== 'nil' ? `--tag: ${colourOfValue(run, holding.value)}` : '');
         put(this.lock, 'display', lock ? 'inline' : 'none');
         put(this.lock, 'data-state', lock?.left === 0 ? 'expired' : '');
         put(this.lease, 'stroke-dasharray', `${Math.ceil((lock?.left ?? 0) * 100)} 100`);
-        return { hasValue: holding !== null, isAlarming: Boolean(holding?.isUnsynced) || lock?.left === 0, words: holding?.isUnsynced ? 'not synced' : !lock ? '' : lock.left > 0 ? 'has the lock' : 'lease over' };
+        return { hasValue, ownership, isAlarming: Boolean(holding?.isUnsynced) || lock?.left === 0, words: holding?.isUnsynced ? 'not synced' : !lock ? '' : lock.left > 0 ? 'has the lock' : 'lease over' };
     }
 }
