@@ -185,6 +185,8 @@ export const course = {
                 writeFileSync(join(folder, 'own.json'), JSON.stringify(content));
                 return page.locator('.picker input[type="file"]').setInputFiles(join(folder, 'own.json'));
             };
+            await page.locator('.welcome input[type="file"]').setInputFiles({ name: 'empty.json', mimeType: 'application/json', buffer: Buffer.from('') });
+            await page.locator('.welcome').getByText('empty.json was not opened.').waitFor();
             await choose({ ...own, titel: '' });
             await page.getByText(/Line 1: .*titel/).waitFor();
             await choose(own);
@@ -200,6 +202,12 @@ export const course = {
             assert.deepEqual(await textsOf(saved.page, '.feedback'), ['The run shows: Hardly any']);
             await turn(saved.page);
             assert.deepEqual([await judged(saved.page), await attempt(saved.page, { W: '2' })], [[0], [20]]);
+
+            // Its route has no challenge, so the last screen promises none.
+            await turn(saved.page);
+            assert.deepEqual(await textsOf(saved.page, '.lesson-sentence'), ['That was the last lesson.']);
+            await saved.page.getByRole('button', { name: 'First screen' }).click();
+            await saved.page.locator('.welcome h1').waitFor();
             assert.deepEqual(saved.complaints, []);
             await saved.page.close();
         }),
@@ -215,6 +223,67 @@ export const course = {
             };
             assert.match(await story('16.3'), /2 of 5 is no majority[^[]*\[2\].*request 3: 10.*heals.*is gone there.*request 4: 10/);
             assert.match(await story('16.5'), /stands in.*keeps 20.*acknowledges request 2.*older value 10.*heals.*gets 20 from store-1.*request 4: 20/);
+        }, { motion: 'reduce' }),
+
+    'the steps of the CAP lesson give their reasons': (context) =>
+        withCourse(context, '#lesson=16', async (page) => {
+            const reasons = [
+                ['16.3&part=9', /with the votes of 3 of the 5 replicas/],
+                ['16.3&part=13', /has to confirm that it still leads/],
+                ['16.3&part=18', /Enough replicas have answered, so it does not wait for store-2 and store-4/],
+                ['16.5&part=3', /has sent 10 to store-2 and store-3.* store-3 has confirmed it.* write quorum of 2/],
+                ['16.5&part=16', /store-0 kept the write for it.*hinted handoff/],
+                ['16.7', /ended in an error may still take effect/],
+            ];
+            for (const [screen, reason] of reasons) {
+                await visit(page, screen);
+                assert.match((await textsOf(page, '.lesson-sentence'))[0], reason);
+            }
+        }, { motion: 'reduce' }),
+
+    'the pictures of the CAP lesson align logs, name stand-ins, and can be read on a phone': (context) =>
+        withCourse(context, '#lesson=16.3&part=8', async (page) => {
+            const isDown = () => page.evaluate(() => window.course.stage.narrator.picture.drawing.plan.isDown);
+            await drawn(page);
+            const before = await isDown();
+            await turn(page);
+            await drawn(page);
+            assert.equal(await isDown(), before);
+
+            const places = await page.locator('.log-entry').evaluateAll((all) => all.map((entry) => `${entry.textContent.split(' ')[0]} ${Math.round(entry.getBoundingClientRect().left)}`));
+            assert.equal(new Set(places).size, 2, `${places}`);
+            assert.deepEqual(await textsOf(page, '.log-earlier'), Array(5).fill('…'));
+
+            await visit(page, '16.5&part=8');
+            await drawn(page);
+            assert.deepEqual(await textsOf(page, '.replica .words:not(.second)'), ['', 'stand-in', '', '', 'non-owner']);
+            assert.equal(await page.locator('.message .shaft:not([mask])').count(), 0);
+
+            await visit(page, '16.7');
+            await drawn(page);
+            assert.ok((await page.locator('.course .held-value:visible').count()) >= 6);
+        }, { motion: 'reduce', width: 390, height: 844 }),
+
+    'the menu keeps the route for a lesson that is on it': (context) =>
+        withCourse(context, '#lesson=1.1&route=cap', async (page) => {
+            for (const [number, hash] of [[16, '#lesson=16.1&route=cap'], [7, '#lesson=7.1']]) {
+                await page.locator('.lesson-title').click();
+                await turn(page, () => page.locator('.offer', { hasText: new RegExp(`^${number}\\. `) }).click());
+                assert.equal(await hashOf(page), hash);
+            }
+        }, { motion: 'reduce' }),
+
+    'the route to the partition challenge defines version vectors': (context) =>
+        withCourse(context, '#lesson=4.7&route=cap', async (page) => {
+            assert.ok((await textsOf(page, '.lesson-terms dfn')).includes('version vector'));
+        }, { motion: 'reduce' }),
+
+    'an arrow key turns the page after a click on a control': (context) =>
+        withCourse(context, '#lesson=1.8', async (page) => {
+            await page.locator('[data-control="Replicas:2"]').click();
+            await page.locator('[data-control="Replicas:2"][aria-pressed="true"]').waitFor();
+            await turn(page, () => page.keyboard.press('ArrowRight'));
+            assert.match(await hashOf(page), /part=1/);
         }, { motion: 'reduce' }),
 
     'an arrow key on a choice moves to the next value': (context) =>

@@ -34,7 +34,8 @@ async function start() {
     const lead = element('span', { class: 'lead-in' }, element('span', { class: 'wordmark' }, 'partita'));
     const desk = new Desk(engine, place, lead);
     const course = new Course(desk, () => picker.open());
-    const picker = new Picker(desk, (position) => void course.go(position), () => welcome);
+    const currentRoute = () => (course.position ?? (desk.isShown && desk.lesson ? positionIn(desk.lesson) : null))?.route ?? null;
+    const picker = new Picker(desk, (position) => void course.go(position), () => welcome, currentRoute);
     /** @type {Welcome} */
     const welcome = new Welcome(desk, course, picker, original);
     lead.append(picker.button, lessonButton(desk, course));

@@ -36,8 +36,10 @@ export class Picker {
      * @param {import('./desk.js').Desk} desk
      * @param {(position: import('./course/syllabus.js').Position) => void} learn shows a screen of the course
      * @param {() => import('./course/welcome.js').Welcome} welcome returns the first screen
+     * @param {() => import('./course/syllabus.js').Route | null} currentRoute returns the route that the learner is on
      */
-    constructor(desk, learn, welcome) {
+    constructor(desk, learn, welcome, currentRoute) {
+        this.currentRoute = currentRoute;
         this.welcome = welcome;
         this.desk = desk;
         this.learn = learn;
@@ -73,8 +75,14 @@ export class Picker {
             start.dataset.route = route.name;
             return start;
         });
-        const lessons = LESSONS.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${lesson.minutes} min`, () => this.learn(startOf(lesson))));
+        const lessons = LESSONS.map((lesson) => entry(`${lesson.number}. ${lesson.title}`, `${lesson.minutes} min`, () => this.begin(lesson)));
         return [group('Routes through the course', [...routes, entry('The first screen', '', () => void this.welcome().go())]), group('Lessons', lessons), group('After the course', [entry('Challenges', 'in Build', () => openChallenges(this.desk))])];
+    }
+
+    /** Shows the first screen of a lesson, and stays on the learner's route if the lesson is on it. @param {import('./course/syllabus.js').Lesson} lesson */
+    begin(lesson) {
+        const route = this.currentRoute();
+        this.learn(startOf(lesson, route?.lessons.includes(lesson) ? route : null));
     }
 
     /** @param {Catalogue} catalogue */
@@ -121,8 +129,8 @@ export class Picker {
         for (const group of /** @type {NodeListOf<HTMLElement>} */ (this.list.querySelectorAll('.group'))) group.hidden = !group.querySelector('.offer:not([hidden])');
     }
 
-    /** @param {File | undefined} file */
-    async read(file) {
+    /** @param {File | undefined} file @param {boolean} [isCourse] whether it was asked for as a course, whatever it contains */
+    async read(file, isCourse = false) {
         if (!file) return;
         this.dialog.close();
         // The same file may be chosen again when it has changed.
@@ -131,7 +139,7 @@ export class Picker {
 
         const text = decoded(new Uint8Array(await file.arrayBuffer()));
         // A course with a syntax error should get the messages of a course too, so the text is not parsed here.
-        if (/"lessons"\s*:\s*\[/.test(text)) await this.welcome().open(file.name, text);
+        if (isCourse || /"lessons"\s*:\s*\[/.test(text)) await this.welcome().open(file.name, text);
         else await this.desk.open({ name: file.name, seed: null, text });
     }
 }

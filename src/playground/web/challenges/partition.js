@@ -44,9 +44,9 @@ export const PARTITION = {
     name: 'challenges/partition',
     text,
     goals: [
-        { id: 'shopping', says: 'Islanders keep shopping', check: 'availability:islanders', phase: 'during' },
+        { id: 'shopping', says: '95% of island shopping served', check: 'availability:islanders', phase: 'during' },
         { id: 'kept', says: 'No change of a cart is lost', check: 'lost_writes', phase: 'always' },
-        { id: 'selling', says: 'The warehouse keeps working', check: 'availability:warehouse', phase: 'during' },
+        { id: 'selling', says: '95% of warehouse work served', check: 'availability:warehouse', phase: 'during' },
         { id: 'fresh', says: 'No stale stock count', check: 'stale_reads', phase: 'always' },
     ],
     budget: 240,
@@ -54,7 +54,7 @@ export const PARTITION = {
     open: { cart: QUORUMS, stock: QUORUMS },
     hint(_, unmet) {
         if (unmet.includes('shopping')) return 'The islanders reach one replica of the cart. Choose the cart: how many replicas may a read or a write wait for?';
-        if (unmet.includes('kept')) return 'Both sides change the same cart, and the clock that is ahead wins every conflict. Could the store keep both versions?';
+        if (unmet.includes('kept')) return 'Both sides change the same cart, and the clock that is ahead wins every conflict. Could the store keep both versions, as version vectors do?';
         if (unmet.includes('selling')) return 'The warehouse reaches two replicas of the stock, so neither a read nor a write may wait for three.';
         return 'The kiosk reads a count that the warehouse has changed. Every read has to meet every write: R + W > N.';
     },

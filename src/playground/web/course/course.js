@@ -12,7 +12,7 @@ import { Bench, undoButtons } from './bench.js';
 import { Runner, sideOf } from './runner.js';
 import { definitions, feedback, numbers, playedNumbers, predictions, progress, seedSquares } from './screens.js';
 import { Stage } from './stage.js';
-import { moved, queryOf, screensOf, variantsOf, withSettings } from './syllabus.js';
+import { endsWithChallenge, moved, queryOf, screensOf, variantsOf, withSettings } from './syllabus.js';
 import { TaskJudge, changesFor, variantOfTask } from './task.js';
 import { newTerms } from './terms.js';
 
@@ -25,9 +25,13 @@ import { newTerms } from './terms.js';
 const TURNS = { PageDown: 1, PageUp: -1, ArrowRight: 1, ArrowLeft: -1 };
 
 /** @type {Record<import('./syllabus.js').Screen['kind'], string>} */
-const HEADINGS = { intro: '', predict: 'Predict', result: '', task: 'Try it', discuss: 'Discuss', end: 'Your turn' };
+const HEADINGS = { intro: '', predict: 'Predict', result: '', task: 'Try it', discuss: 'Discuss', end: '' };
 
-const LAST_SENTENCE = 'That was the last lesson: now build a system that survives.';
+/** The words of the last screen, with a challenge after it and without one. */
+const ENDINGS = {
+    challenge: { heading: 'Your turn', says: 'That was the last lesson: now build a system that survives.' },
+    plain: { heading: 'The end', says: 'That was the last lesson.' },
+};
 
 const PREDICT_FIRST = 'Choose a prediction, or press again to see the result.';
 
@@ -39,6 +43,8 @@ const CHANGES_DAMAGED = 'The changes in this link cannot be run: perhaps its end
 const NOTICE_TIME = 6000;
 
 const screenAt = (/** @type {Position} */ position) => screensOf(position)[position.step];
+
+const endingAt = (/** @type {Position} */ position) => (endsWithChallenge(position) ? ENDINGS.challenge : ENDINGS.plain);
 
 export class Course {
     /** @param {import('../desk.js').Desk} desk @param {() => void} openContents */
@@ -81,6 +87,7 @@ export class Course {
         document.documentElement.dataset.theme = preferredTheme();
         this.menu = menu(this.bench);
         this.controls = controls(this.bench, () => this.position?.lesson.task?.controls ?? []);
+        this.controls.addEventListener('click', (event) => this.releaseControl(event));
         this.bench.on(['page'], () => this.showPlayed());
         this.bench.on(['busy'], () => this.element.classList.toggle('is-running', this.bench.busy));
         this.bench.on(['problems'], () => this.notify(this.bench.failure));
@@ -173,10 +180,11 @@ export class Course {
         this.figures.replaceChildren();
         this.input.replaceChildren();
         this.terms.replaceChildren(...(part > 0 ? [] : definitions(newTerms(position))));
-        this.sentence.dataset.heading = kind === 'intro' ? `Lesson ${lesson.number}` : HEADINGS[kind];
+        this.sentence.dataset.heading = kind === 'intro' ? `Lesson ${lesson.number}` : kind === 'end' ? endingAt(position).heading : HEADINGS[kind];
         this.back.toggleAttribute('disabled', !moved(position, -1));
         const opens = part === 0 && this.following(position)?.part ? (kind === 'task' ? 'Solution' : 'Show me how') : '';
-        this.next.textContent = kind === 'end' ? (route?.challenge ? 'Challenge' : 'Challenges') : opens || (moved(position, 1)?.step === 0 ? 'Next lesson' : 'Next');
+        const leaves = route?.challenge ? 'Challenge' : endsWithChallenge(position) ? 'Challenges' : 'First screen';
+        this.next.textContent = kind === 'end' ? leaves : opens || (moved(position, 1)?.step === 0 ? 'Next lesson' : 'Next');
         // Not `disabled`: the button would lose the focus.
         this.next.setAttribute('aria-disabled', String(this.awaitsPrediction()));
         if (hadFocus) this.next.focus();
@@ -190,7 +198,7 @@ export class Course {
         if (position.part > 0) return this.drawNarration(position);
         const experiment = lesson.experiments[index];
         const { run, file } = this.results[this.results.length - 1];
-        const sentences = { intro: lesson.about, predict: experiment.ask, result: experiment.explain, discuss: lesson.discuss ?? '', end: LAST_SENTENCE };
+        const sentences = { intro: lesson.about, predict: experiment.ask, result: experiment.explain, discuss: lesson.discuss ?? '', end: endingAt(position).says };
         this.sentence.textContent = withSettings(sentences[kind], file);
         if (kind === 'result') this.drawResult(experiment, picks[index] ?? null);
         else if (kind === 'intro' || kind === 'predict') this.stage.preview(run);
@@ -299,7 +307,8 @@ export class Course {
         const next = by > 0 ? this.following(position) : position.part > 0 ? { ...position, part: position.part - 1, tried: '' } : moved(position, -1);
         if (next) void this.go(next);
         else if (by > 0 && position.route?.challenge) void this.desk.open({ name: position.route.challenge, seed: null, text: null });
-        else if (by > 0) openChallenges(this.desk);
+        else if (by > 0 && endsWithChallenge(position)) openChallenges(this.desk);
+        else if (by > 0) location.hash = '';
     }
 
     /** Returns where Next leads: to the solution of an open task, to a step of a narration, or to the next screen. @private @param {Position} position */
@@ -309,6 +318,13 @@ export class Course {
         const hasStep = () => part === 0 || (this.results.length > 0 && part < (scriptOf(this.results[0].run)?.steps.length ?? 0));
         const hasPart = kind === 'task' ? part === 0 && !this.isSolved : kind === 'result' && position.lesson.experiments[index].narrated && hasStep();
         return hasPart ? { ...position, part: part + 1, tried: '' } : moved(position, 1);
+    }
+
+    /** Takes the focus from a control that a pointer has used, so that the arrow keys turn the page again. @private @param {MouseEvent} event */
+    releaseControl(event) {
+        // A click that a key causes has no count of clicks.
+        const focused = document.activeElement;
+        if (event.detail > 0 && focused instanceof HTMLElement && this.controls.contains(focused)) focused.blur();
     }
 
     /** @private @param {KeyboardEvent} event */

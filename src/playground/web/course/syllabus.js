@@ -68,7 +68,10 @@ export function useCourse(course) {
 /** Returns the first screen of a lesson. @param {Lesson} lesson @param {Route | null} [route] @returns {Position} */
 export const startOf = (lesson, route = null) => ({ lesson, step: 0, part: 0, route, picks: [] });
 
-/** Returns the screens of the current lesson. The last lesson ends with the challenges. @param {Position} position @returns {Screen[]} */
+/** Whether a challenge follows the last lesson: that of the route, or outside a route any, if the course uses challenges. @param {Position} position */
+export const endsWithChallenge = ({ route }) => (route ? [route] : ROUTES).some(({ challenge }) => challenge);
+
+/** Returns the screens of the current lesson. The last lesson has a closing screen. @param {Position} position @returns {Screen[]} */
 export function screensOf({ lesson, route }) {
     const screen = (/** @type {Screen['kind']} */ kind, /** @type {number} */ index) => ({ kind, index });
     const isLast = lesson === (route?.lessons ?? LESSONS).at(-1);

@@ -22,6 +22,7 @@ export class Welcome {
         this.picker = picker;
         this.original = original;
         this.element = element('div', { class: 'welcome', role: 'main', hidden: true });
+        this.file = /** @type {HTMLInputElement} */ (element('input', { type: 'file', accept: picker.file.accept, hidden: true, onchange: () => this.readChosen() }));
         desk.on(['opened'], () => this.hide());
         desk.on(['problems'], () => !this.element.hidden && desk.failure && this.show([desk.failure]));
         course.element.addEventListener('shown', () => this.hide());
@@ -57,7 +58,7 @@ export class Welcome {
             card('Challenges', 'Repair a design within a budget.', () => openChallenges(desk)),
             card('All lessons and scenarios', 'Choose any of them.', () => picker.open()),
         ];
-        const open = element('button', { class: 'tool', onclick: () => picker.file.click() }, 'Open a course file …');
+        const open = element('button', { class: 'tool', onclick: () => this.file.click() }, 'Open a course file …');
         const save = COURSE !== WORKSHOP && element('button', { class: 'tool', onclick: () => this.save() }, 'Save with this course');
 
         this.element.replaceChildren(
@@ -67,9 +68,18 @@ export class Welcome {
             element('p', { class: 'welcome-lead' }, WHAT_THIS_IS),
             element('div', { class: 'welcome-cards is-course' }, ...routes),
             element('div', { class: 'welcome-cards' }, ...others),
-            element('p', { class: 'welcome-teachers' }, 'For teachers:', open, save, save && 'Only “partita validate” checks its answers.'),
+            element('p', { class: 'welcome-teachers' }, 'For teachers:', open, this.file, save, save && 'Only “partita validate” checks its answers.'),
         );
         this.element.hidden = false;
+    }
+
+    /** Reads the chosen file as a course. @private */
+    readChosen() {
+        const file = this.file.files?.[0];
+
+        // The same file may be chosen again when it has changed.
+        this.file.value = '';
+        return this.picker.read(file, true);
     }
 
     /** Replaces the course by that of a file, or lists the file's problems. @param {string} name @param {string} text */
