@@ -22,6 +22,8 @@ impl OperationMention {
                 (text!("{}, acknowledged at {}", invoked, completed), None)
             }
             Outcome::Ok(_) | Outcome::No(_) => (text!("{} to {}", invoked, completed), None),
+            // A recorded failure without an error has the reason "failed", which adds nothing here.
+            Outcome::Fail(why) if why == "failed" => (text!("{}, failed at {}", invoked, completed), Some(why)),
             Outcome::Fail(why) => (text!("{}, failed at {}: {}", invoked, completed, Text::prose(why)), Some(why)),
             Outcome::Info(why) => (text!("{}, outcome unknown: {}", invoked, Text::prose(why)), Some(why)),
         };

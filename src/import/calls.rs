@@ -15,6 +15,7 @@ use super::event::{EventStage, ImportedEvent, Process};
 use super::flaw::Flaw;
 use super::meaning::{DEQUEUE, DRAIN};
 use super::times::EventTimes;
+use super::words::in_brief;
 use partita_kernel::Arrange;
 
 /// An invocation and its completion, if there is one. Positions are indices of events in the file.
@@ -140,19 +141,47 @@ impl ProcessState {
 pub(super) fn calls(events: impl Iterator<Item = Result<ImportedEvent, Flaw>>) -> Result<ImportedCalls, Flaw> {
     let mut pairing = Pairing::default();
     let mut clock = EventTimes::new();
+    let mut strangers = BTreeMap::new();
     for (place, event) in events.enumerate() {
         let event = event?;
         clock.tick(event.time, !matches!(event.process, Process::Other));
         match event.process {
-            Process::Other => {}
+            Process::Other => {
+                if let Some(name) = event.stranger {
+                    *strangers.entry(name).or_default() += 1;
+                }
+            }
             Process::Client(process) => pairing.of_process(process, place, event)?,
             Process::Unnamed => pairing.of_unnamed(place, event)?,
         }
     }
-    let notes = pairing.notes().into_iter().chain(clock.note()).collect();
+
+    let notes = note_on_strangers(&strangers).into_iter().chain(pairing.notes()).chain(clock.note()).collect();
     let mut calls = pairing.finish();
     calls.arrange_by_key(|call| (call.from, call.number));
     Ok(ImportedCalls { calls, clock, notes })
+}
+
+/// The number of ignored processes that a note names, and of the characters that it shows from each end of a long name.
+const NAMED_STRANGERS: usize = 3;
+const SHOWN_OF_NAME: usize = 20;
+
+/// Returns a note on the ignored processes, given the number of events of each. If they are clients, the verdict may be wrong.
+fn note_on_strangers(strangers: &BTreeMap<String, usize>) -> Option<String> {
+    let events = match strangers.values().sum::<usize>() {
+        0 => return None,
+        1 => "1 event is".to_owned(),
+        events => format!("{events} events are"),
+    };
+
+    let mut names: Vec<_> = strangers.keys().take(NAMED_STRANGERS).map(|it| in_brief(it, SHOWN_OF_NAME)).collect();
+    if strangers.len() > NAMED_STRANGERS {
+        names.push(format!("and {} more", strangers.len() - NAMED_STRANGERS));
+    }
+    Some(format!(
+        "{events} ignored, because the process is not a number: {}. The verdict may be wrong until each client has a number.",
+        names.join(", ")
+    ))
 }
 
 #[derive(Default)]

@@ -54,6 +54,8 @@ impl Process {
 pub(super) struct ImportedEvent {
     pub(super) at: usize,
     pub(super) process: Process,
+    /// The name of a process that is neither a number nor the nemesis, as the file spells it.
+    pub(super) stranger: Option<String>,
     pub(super) stage: EventStage,
     /// The name of the operation, such as `read`.
     pub(super) function: String,
@@ -121,7 +123,10 @@ impl ImportedEvent {
         if fields.take("partita-partial").is_some() {
             return Err(Flaw::new(at, PARTIAL));
         }
-        let process = match fields.take("process").map(EdnForm::into_untagged) {
+
+        let named = fields.take("process").map(EdnForm::into_untagged);
+        let stranger = named.as_ref().filter(|form| is_stranger(form)).map(ToString::to_string);
+        let process = match named {
             None | Some(EdnForm { value: Edn::Nil, .. }) => Process::Unnamed,
             Some(EdnForm { value: Edn::Integer(number), .. }) if number >= 0 => {
                 Process::Client(number.unsigned_abs())
@@ -161,7 +166,16 @@ impl ImportedEvent {
             Some(key) if key.value != Edn::Nil => EdnForm { at: value.at, value: Edn::Sequence(vec![key, value]) },
             _ => value,
         };
-        Ok(Self { at, process, stage, function, value, time, reason })
+        Ok(Self { at, process, stranger, stage, function, value, time, reason })
+    }
+}
+
+/// Whether a process has a name such as `"alice"`, which is neither a client's number nor the name of a nemesis.
+fn is_stranger(process: &EdnForm) -> bool {
+    match &process.value {
+        Edn::Text(name) if Process::numbered(name).is_some() => false,
+        Edn::Text(name) | Edn::Keyword(name) => !name.trim_start_matches(':').starts_with("nemesis"),
+        _ => false,
     }
 }
 

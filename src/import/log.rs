@@ -71,6 +71,6 @@ impl LogPlace {
         let value = rest.whole()?.unwrap_or(EdnForm { at: self.stage_at, value: Edn::Nil });
         let said = text[rest.at()..].trim();
         let reason = (!said.is_empty()).then(|| said.to_owned());
-        Ok(Some(ImportedEvent { at, process, stage, function, value, time: None, reason }))
+        Ok(Some(ImportedEvent { at, process, stranger: None, stage, function, value, time: None, reason }))
     }
 }

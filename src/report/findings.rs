@@ -7,7 +7,7 @@ use crate::load::History;
 use crate::scenario::ExplainedFinding;
 
 use super::fallback;
-use super::value_names::with_value_names;
+use super::value_names::ValueNames;
 
 /// The number of decimals in short reports.
 const SHORT_DECIMALS: u32 = 3;
@@ -25,17 +25,23 @@ pub(super) struct Printer<'a> {
     /// The operations whose times are left out.
     untimed: Vec<OperationMention>,
     omits_asides: bool,
+    names: ValueNames,
 }
 
 impl<'a> Printer<'a> {
     /// A printer with the digits of the JSON report.
     pub(super) const fn full(finding: &'a Finding) -> Self {
-        Self { finding, is_short: false, untimed: Vec::new(), omits_asides: false }
+        Self { finding, is_short: false, untimed: Vec::new(), omits_asides: false, names: ValueNames::Short }
     }
 
     /// A printer with [`SHORT_DECIMALS`].
     pub(super) fn short(finding: &'a Finding) -> Self {
         Self { is_short: true, ..Self::full(finding) }
+    }
+
+    /// Prints values as the other reports of this history do. Texts that mention operations need this.
+    pub(super) fn with_values_of(self, history: &History) -> Self {
+        Self { names: ValueNames::of(history), ..self }
     }
 
     /// Leaves out each [`Piece::Aside`].
@@ -81,7 +87,7 @@ impl<'a> Printer<'a> {
 
     /// Prints the expectation, which is never shortened.
     pub(super) fn expected(&self) -> String {
-        Self::full(self.finding).print(&self.finding.expected)
+        Self { names: self.names, ..Self::full(self.finding) }.print(&self.finding.expected)
     }
 
     /// Prints what the check left out, or only the parts that could have changed its verdict; `None` if there are none.
@@ -147,7 +153,7 @@ impl<'a> Printer<'a> {
             Piece::Number(number) => self.rounded(*number).to_string(),
             Piece::Instant(at) if self.is_short => brief(*at),
             Piece::Operation(mention) => self.operation(mention),
-            Piece::Data(data) => with_value_names(data),
+            Piece::Data(data) => self.names.print(data),
             Piece::Prose(string) => self.prose(string),
             other => other.to_string(),
         }
@@ -164,7 +170,7 @@ impl<'a> Printer<'a> {
 
     fn prose(&self, string: &str) -> String {
         let string = fallback::without_times(string, &self.untimed);
-        with_value_names(&if self.is_short { fallback::shortened(&string) } else { string })
+        self.names.print(&if self.is_short { fallback::shortened(&string) } else { string })
     }
 }
 
@@ -178,11 +184,11 @@ fn is_detail(first: &Piece) -> bool {
 }
 
 /// Prints the whole explanation of a finding, with all its causes, in one line.
-pub(super) fn full_explanation(explained: &ExplainedFinding) -> String {
-    let printer = Printer::full(&explained.finding);
+pub(super) fn full_explanation(explained: &ExplainedFinding, history: &History) -> String {
+    let printer = Printer::full(&explained.finding).with_values_of(history);
     let text = Text::from(explained.account()).then(explained.explanation());
     let piece = |piece: &Piece| match piece {
-        Piece::Prose(string) => with_value_names(&fallback::in_one_line(string)),
+        Piece::Prose(string) => printer.names.print(&fallback::in_one_line(string)),
         other => printer.piece(other),
     };
     printer.pieces(&text).into_iter().map(piece).collect()

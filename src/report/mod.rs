@@ -26,6 +26,7 @@ mod nondeterminism;
 mod page;
 mod paired;
 mod plot;
+pub(crate) mod prefix;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod price;
 mod prose;

@@ -18,7 +18,7 @@ use crate::scenario::{Run, duration};
 
 use super::history::is_custom_result;
 use super::protocol_steps::protocol_steps;
-use super::value_names::with_value_names;
+use super::value_names::ValueNames;
 
 /// The largest number of steps in a summary, and in the story of a run that was not shrunk.
 const FEW_STEPS: usize = 14;
@@ -113,7 +113,7 @@ fn happened(text: &mut String, run: &Run) {
     let last = outer.iter().map(|step| step.at).chain(completions).max();
     let (inner, left_out) = protocol_steps(run, climax(run).or(last).unwrap_or(Time::MAX));
     let all = steps(run, inner);
-    list(text, &all, (0..all.len()).collect());
+    list(text, run, &all, (0..all.len()).collect());
 
     let stopped: Vec<_> = run.details().outside_the_core.iter().map(|&node| run.name(node)).collect();
     if !stopped.is_empty() {
@@ -155,11 +155,12 @@ fn summarise(text: &mut String, run: &Run, steps: &[StoryLine]) {
     let mut named: Vec<usize> = (0..steps.len()).filter(|&place| steps[place].is_named).collect();
     if !named.is_empty() {
         text.push_str("The operations that the check names:\n");
-        list(text, steps, named.split_off(named.len().saturating_sub(FEW_STEPS)));
+        list(text, run, steps, named.split_off(named.len().saturating_sub(FEW_STEPS)));
     }
 }
 
-fn list(text: &mut String, steps: &[StoryLine], shown: Vec<usize>) {
+fn list(text: &mut String, run: &Run, steps: &[StoryLine], shown: Vec<usize>) {
+    let names = ValueNames::of(run.history());
     let width = shown.iter().map(|&place| steps[place].at.to_string().len()).max().unwrap_or(0);
     let mut next = 0;
     for place in shown {
@@ -167,7 +168,7 @@ fn list(text: &mut String, steps: &[StoryLine], shown: Vec<usize>) {
             let _ = writeln!(text, "     ... {} more", place - next);
         }
         let step = &steps[place];
-        let _ = writeln!(text, "{:>3}. {:<width$}  {}", place + 1, step.at.to_string(), with_value_names(&step.says));
+        let _ = writeln!(text, "{:>3}. {:<width$}  {}", place + 1, step.at.to_string(), names.print(&step.says));
         next = place + 1;
     }
 }
@@ -175,7 +176,8 @@ fn list(text: &mut String, steps: &[StoryLine], shown: Vec<usize>) {
 /// Adds the explanation of the check that decided the verdict.
 fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
-        let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.details().finding(check)));
+        let _ =
+            writeln!(text, "\n{}: {}", check.name, full_explanation(&run.details().finding(check), run.history()));
     }
     for note in run.details().mistakes.iter().chain(&run.details().spared_by_chaos) {
         let _ = writeln!(text, "\nnote: {note}");

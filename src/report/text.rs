@@ -16,7 +16,8 @@ use super::figures::{early, quantity, words};
 use super::findings::{Printer, full_explanation};
 use super::history::is_custom_result;
 use super::needed::needed_sentences;
-use super::value_names::with_value_names;
+use super::prefix::story_of_prefix;
+use super::value_names::ValueNames;
 use super::visible::Paint;
 
 /// How many operations of a refutation are shown.
@@ -271,11 +272,11 @@ fn judged(text: &mut String, run: &Run, needed: &[NeededFaults], audience: &Audi
             _ => paint.yellow("inconclusive"),
         };
         let explained = run.details().finding(check);
-        let printer = Printer::full(&explained.finding);
+        let printer = Printer::full(&explained.finding).with_values_of(run.history());
         let (observed, expected) = (printer.observed(), printer.expected());
         let _ = writeln!(text, "{mark}  {:<6}  {}: {observed}; expected {expected}", check.phase, check.name);
         if check.verdict != Verdict::Holds {
-            wrap(text, &full_explanation(&explained), "              ", audience.width);
+            wrap(text, &full_explanation(&explained, run.history()), "              ", audience.width);
             evidence(text, run, check);
             prefix(text, run, check, audience.width);
         }
@@ -297,6 +298,7 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
         return;
     }
     let history = run.history();
+    let names = ValueNames::of(history);
     let mut shown: Vec<_> = check.operations.iter().take(SHOWN).copied().collect();
     shown.arrange();
     shown.dedup();
@@ -307,17 +309,19 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
             operation.invoked.to_string(),
             operation.completed.to_string(),
             history.id(operation),
-            with_value_names(&operation.request.to_string()),
-            with_value_names(&ended(operation))
+            names.print(&operation.request.to_string()),
+            names.print(&ended(operation))
         );
     }
 }
 
 /// Writes the longest valid prefix of a non-linearizable object, and the operations that cannot follow it.
 fn prefix(text: &mut String, run: &Run, check: &Check, width: usize) {
-    let story = check.prefix.as_ref().map(|prefix| prefix.story(run.history())).unwrap_or_default();
+    let Some(prefix) = &check.prefix else { return };
+    let names = ValueNames::of(run.history());
+    let story = story_of_prefix(prefix, run.history(), |state| names.print(state));
     for (place, line) in story.iter().enumerate() {
-        wrap(text, &with_value_names(line), if place == 0 { "              " } else { "                " }, width);
+        wrap(text, &names.print(line), if place == 0 { "              " } else { "                " }, width);
     }
 }
 

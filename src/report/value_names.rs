@@ -3,6 +3,9 @@
 //! Each client writes values of its own: the first 1, 2 and so on, and the second 1000000000001, 1000000000002. Reports, stories and
 //! pages print those as `B1` and `B2`. Values also occur in the `Debug` text of users' messages, so they are found in printed data.
 
+use crate::host::Request;
+use crate::load::History;
+
 /// The distance between the values of two clients.
 const CLIENT_STRIDE: u64 = 1_000_000_000_000;
 
@@ -13,8 +16,41 @@ const REWRITE_STRIDE: u64 = 100_000_000_000;
 const MOST_CLIENTS: u64 = 1 << 20;
 const MOST_VALUES: u64 = 10_000_000;
 
+/// How the reports of one run print its values.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) enum ValueNames {
+    #[default]
+    Short,
+    Numbers,
+}
+
+impl ValueNames {
+    /// A sum is no client's value, and printed data does not tell them apart. So a run keeps its numbers if the sum of a counter
+    /// could be as large as a generated value.
+    pub(super) fn of(history: &History) -> Self {
+        let added = history.operations.iter().map(|operation| added_by(&operation.request));
+        if added.fold(0, u64::saturating_add) < REWRITE_STRIDE { Self::Short } else { Self::Numbers }
+    }
+
+    pub(super) fn print(self, data: &str) -> String {
+        match self {
+            Self::Short => with_value_names(data),
+            Self::Numbers => data.to_owned(),
+        }
+    }
+}
+
+/// Returns the amount by which a request changes counters, in either direction.
+fn added_by(request: &Request) -> u64 {
+    match request {
+        Request::Add { delta, .. } => delta.unsigned_abs(),
+        Request::Transaction(parts) => parts.iter().map(added_by).fold(0, u64::saturating_add),
+        _ => 0,
+    }
+}
+
 /// Returns printed data with a short name for each generated value.
-pub(super) fn with_value_names(data: &str) -> String {
+fn with_value_names(data: &str) -> String {
     let is_border = |character: char| !character.is_alphanumeric() && character != '_';
     let mut named = String::with_capacity(data.len());
     for part in data.split_inclusive(is_border) {

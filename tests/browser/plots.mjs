@@ -100,6 +100,14 @@ export const plots = {
         }
     },
 
+    async 'Vega-Lite keeps whole legends, and the numbers of a heat map'({ folder }) {
+        const rendered = (study, file) => new View(parse(compile(JSON.parse(filesOf(folder, study)[file])).spec), { renderer: 'none' }).toSVG();
+        assert.ok((await rendered('categories', 'latency-cdf.vl.json')).includes('>least request with a hedge after the p95<'));
+
+        // Three values of r and two of sloppy make six cells.
+        assert.equal((await rendered('quorums', 'availability-heat.vl.json')).match(/>\d+\.\d</g).length, 6);
+    },
+
     async 'the page of a sweep starts with its main plot, and has both themes'({ browser, folder }) {
         filesOf(folder, 'markup');
         const { page, complaints } = await browser.open(join(folder, 'study-markup.html'), { reveal: false, theme: 'dark', width: 1366, height: 768 });

@@ -557,3 +557,59 @@ fn a_delay_is_judged_by_real_times_or_not_at_all() {
     // A linearizable history satisfies every limit.
     judge("fine", "10ms", 0, "holds");
 }
+
+/// Returns the two events of an operation that ends as `end`.
+fn operation(process: &str, function: &str, value: &str, end: &str) -> String {
+    ["invoke", end]
+        .map(|kind| format!("{{:process {process} :type :{kind} :f :{function} :value {value}}}\n"))
+        .concat()
+}
+
+#[test]
+fn the_state_after_a_prefix_has_the_words_of_the_file() {
+    let folder = Folder::new("history-prefix-words");
+    let additions = [":a", ":b", ":c"].map(|element| operation("0", "add", element, "ok")).concat();
+    folder.write("set.edn", additions + &operation("1", "read", "#{:a :b}", "ok"));
+
+    folder.check("history set.edn --model set --report set.html", 1, "which leave [:a, :b, :c]. ", "");
+    assert!(folder.read("set.html").contains("which leave [:a, :b, :c]. "));
+}
+
+#[test]
+fn ignored_processes_are_named_except_for_the_nemesis() {
+    let folder = Folder::new("history-named-processes");
+    let nemesis = "{:process :nemesis :type :info :f :start}\n";
+    let events = operation("\"alice\"", "write", "2", "ok") + nemesis + &operation("1", "read", "2", "ok");
+    folder.write("named.edn", events);
+
+    let note = "2 events are ignored, because the process is not a number: \"alice\". ";
+    folder.check("history named.edn", 1, note, "");
+}
+
+#[test]
+fn further_objects_are_said_to_fail_and_the_page_defines_them() {
+    let folder = Folder::new("history-further-objects");
+    folder.write("keys.edn", operation("0", "read", "[:x 4]", "ok") + &operation("0", "read", "[:y 5]", "ok"));
+
+    folder.check("history keys.edn --report keys.html", 1, "The check also fails on k1.", "");
+    assert!(folder.read("keys.html").contains("k0 is :x, k1 is :y"));
+}
+
+#[test]
+fn an_aborted_read_is_shown_by_the_failed_write_too() {
+    let folder = Folder::new("history-aborted-read");
+    folder.write("aborted.edn", operation("0", "write", "2", "fail") + &operation("1", "read", "2", "ok"));
+
+    folder.check("history aborted.edn", 1, "p0-0 writes 2 (0s, failed at 1ns).", "");
+    assert_eq!(folder.document("history aborted.edn", 1)["files"][0]["shown_by"], json!(["p0-0", "p1-2"]));
+}
+
+#[test]
+fn no_line_leads_from_a_write_to_a_read_that_had_ended_before() {
+    let folder = Folder::new("history-sightings");
+    folder.write("future.edn", operation("0", "read", "2", "ok") + &operation("1", "write", "2", "ok"));
+
+    folder.check("history future.edn --report future.html", 1, "2 was first written later", "");
+    let page = folder.read("future.html");
+    assert!(page.contains(r#""sightings":[]"#) && !page.contains(r#""sightings":[["#));
+}

@@ -194,7 +194,9 @@ impl From<TypedLinearizability> for TypedConsistent {
         match answer {
             Linearizability::Linearizable => Self::Yes(None),
             Linearizability::Refuted { refutation, also } => {
-                let others = (!also.is_empty()).then(|| text!("The same holds for {}.", Text::list(&also, NAMED)));
+                // The other objects may have other anomalies, so the sentence says only that they fail.
+                let others =
+                    (!also.is_empty()).then(|| text!("The check also fails on {}.", Text::list(&also, NAMED)));
                 let explanation = text!("On {}: {}", refutation.key, sentence).then(others);
                 Self::No { anomaly: Some(refutation.anomaly.to_owned()), explanation, operations: refutation.core }
             }

@@ -36,6 +36,14 @@ pub(crate) fn linearization(
     Some(Grown::new(history, kind, operations)?.linearization())
 }
 
+/// Says that neither of two sorted sets contains the other. It names an element of each, which a shortened list may hide.
+fn incomparable_sets(first: &[i64], second: &[i64]) -> Text {
+    let only_in = |set: &[i64], other: &[i64]| set.iter().copied().find(|it| other.binary_search(it).is_err());
+    let proof = only_in(first, second).zip(only_in(second, first));
+    let proof = proof.map(|(one, other)| text!(", as only the first has {} and only the second has {}", one, other));
+    text!("neither is a subset of the other{}", proof)
+}
+
 /// The writes and reads of one log or set.
 struct Grown<'h> {
     history: &'h History,
@@ -122,20 +130,35 @@ impl<'h> Grown<'h> {
         sorted.sort_unstable();
         for (place, &element) in sorted.iter().enumerate() {
             let Some(&writer) = self.writers.get(&element) else {
-                let (anomaly, why) = match self.failed_writer(element) {
+                let failed = self.failed_writer(element);
+                let (anomaly, why) = match failed {
                     Some(failed) => {
                         (ABORTED_READ, text!("{} was certainly not {}: {}", element, put_in, self.clause(failed)))
                     }
                     None => (GARBAGE_READ, text!("{} was never {}", element, put_in)),
                 };
-                return Some(Contradiction::new(anomaly, [read], text!("{}, but {}.", says, why)));
+                let core = failed.into_iter().chain([read]);
+                return Some(Contradiction::new(anomaly, core, text!("{}, but {}.", says, why)));
             };
             if place > 0 && sorted[place - 1] == element {
+                // A shortened list may hide the copies, so the sentence counts them.
+                let copies = match sorted.iter().filter(|&&other| other == element).count() {
+                    2 => text!("twice"),
+                    copies => text!("{} times", copies),
+                };
                 let once = self.clause(writer);
                 return Some(Contradiction::new(
                     DUPLICATE_ELEMENT,
                     [writer, read],
-                    text!("{}, but {} was {} only once: {}.", says, element, put_in, once),
+                    text!(
+                        "{}, which has {} {}, but {} was {} only once: {}.",
+                        says,
+                        element,
+                        copies,
+                        element,
+                        put_in,
+                        once
+                    ),
                 ));
             }
             if self.precedes(read, writer) {
@@ -172,11 +195,14 @@ impl<'h> Grown<'h> {
         let pairs = self.reads.windows(2).map(|pair| (pair[0], pair[1]));
         for ((one, shorter), (other, longer)) in pairs {
             if is_fork(elements(shorter)?, elements(longer)?) {
+                let mut reads = [(one, shorter), (other, longer)];
+                reads.arrange_by_key(|&(read, _)| read);
+                let [(one, first), (other, second)] = reads;
+
                 let why = match self.kind {
-                    InferredKind::Set => "neither is a subset of the other",
-                    _ => "neither is a prefix of the other",
+                    InferredKind::Set => incomparable_sets(elements(first)?, elements(second)?),
+                    _ => text!("neither is a prefix of the other"),
                 };
-                let (one, other) = (one.min(other), one.max(other));
                 let sentence = text!("{} and {}: {}.", self.clause(one), self.clause(other), why);
                 return Some(Contradiction::new(NO_ORDER, [one, other], sentence));
             }

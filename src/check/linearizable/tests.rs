@@ -90,7 +90,7 @@ fn a_refutation_names_the_classical_anomaly() {
     check(
         "aborted read",
         "1 w1 fail 0 1\n2 r ok1 2 3",
-        &[1],
+        &[0, 1],
         "s-1 reads 1 (2s to 3s), but the write of 1 certainly did not happen: s-0 writes 1 (0s, failed at 1s: refused).",
     );
     check(

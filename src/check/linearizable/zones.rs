@@ -173,7 +173,8 @@ where
                 continue;
             }
             let value = Text::data(self.value(state));
-            let (anomaly, why) = match (written.first(), self.failed_writer(state)) {
+            let failed = if written.is_empty() { self.failed_writer(state) } else { None };
+            let (anomaly, why) = match (written.first(), failed) {
                 (Some(&writer), _) => {
                     (FUTURE_READ, text!("{} was first written later: {}", value, self.clause(writer)))
                 }
@@ -183,7 +184,8 @@ where
                 (None, None) => (GARBAGE_READ, text!("{} was never written", value)),
             };
             let sentence = text!("{}, but {}.", self.clause(observer), why);
-            return Some(Contradiction::new(anomaly, written.iter().copied().chain([observer]), sentence));
+            let core = written.iter().copied().chain(failed).chain([observer]);
+            return Some(Contradiction::new(anomaly, core, sentence));
         }
         None
     }

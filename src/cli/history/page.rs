@@ -12,6 +12,9 @@ use crate::report::RecordedPage;
 use super::judged::{Judged, Said};
 use super::told::hints;
 
+/// A page defines all objects of a file that has at most this many, and otherwise those of the witnesses.
+const FEW_OBJECTS: usize = 12;
+
 pub(super) fn page(path: &Path, judged: &Judged, property: &str, is_about_real_time: bool) -> String {
     let (summary, anomalies) = match &judged.said {
         Said::Transactions(judgement) => {
@@ -49,7 +52,9 @@ pub(super) fn page(path: &Path, judged: &Judged, property: &str, is_about_real_t
 
 /// Says which of the file's keys the objects of the witnesses stand for.
 fn names_of_objects(imported: &Imported, anomalies: &[(Witness, String)]) -> Option<String> {
-    let mut keys = BTreeSet::new();
+    // An explanation may name further objects that fail, so a few objects are all defined.
+    let defines_all = imported.names.len() <= FEW_OBJECTS && !anomalies.is_empty();
+    let mut keys: BTreeSet<_> = imported.names.keys().copied().filter(|_| defines_all).collect();
     for &operation in anomalies.iter().flat_map(|(witness, _)| &witness.operations) {
         match &imported.history.operations[operation].request {
             Request::Transaction(parts) => keys.extend(parts.iter().filter_map(Request::key)),

@@ -5,15 +5,18 @@ use std::path::Path;
 use serde_json::{Value as Json, json};
 
 use crate::check::{Consistent, Prefix};
-use crate::import::{Format, Words};
+use crate::import::{Format, Imported, Words};
 use crate::load::History;
+use crate::report::prefix::story_of_prefix;
 
 use super::judged::{Judged, Said};
 
 pub(super) fn line(path: &Path, judged: &Judged) -> String {
+    let Imported { history, words, .. } = &judged.imported;
     let (said, noun, more) = match &judged.said {
         Said::Operations { answer, prefix } => {
-            let story = prefix.as_ref().map(|prefix| prefix.story(&judged.imported.history)).unwrap_or_default();
+            let story = prefix.as_ref().map(|it| story_of_prefix(it, history, |state| words.tell_in_brief(state)));
+            let story = story.unwrap_or_default();
             let indent = |place: usize| if place == 0 { "  " } else { "    " };
             let more = story.iter().enumerate().map(|(place, line)| format!("{}{line}\n", indent(place))).collect();
             let said = match answer {
@@ -29,7 +32,6 @@ pub(super) fn line(path: &Path, judged: &Judged) -> String {
             (said, "transactions", judgement.anomalies())
         }
     };
-    let words = &judged.imported.words;
     let (said, more) = (words.tell_in_brief(&said), words.tell_in_brief(&more));
     let names = judged.imported.names.iter().map(|(key, name)| format!("{key} is {name}"));
     let names = if said.is_empty() { String::new() } else { names.collect::<Vec<_>>().join(", ") };

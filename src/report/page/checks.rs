@@ -31,7 +31,7 @@ fn witness(check: &Check) -> impl Iterator<Item = usize> {
 pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
     let explained = run.details().finding(check);
     let finding = &explained.finding;
-    let printer = Printer::short(finding);
+    let printer = Printer::short(finding).with_values_of(run.history());
     let place = |operation: usize| shown.binary_search(&operation).ok();
 
     let is_anomaly = check.verdict == Verdict::Refuted(Class::Safety);
@@ -67,9 +67,9 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "statesExpected": finding.states_expected || fallback::repeats_expected(finding),
         "observed": printer.observed(),
         "expected": printer.expected(),
-        "explanation": explanation(&explained),
-        "cause": sentences(Printer::short(finding)),
-        "mainCause": sentences(Printer::short(finding).without_asides()),
+        "explanation": explanation(run, &explained),
+        "cause": sentences(Printer::short(finding).with_values_of(run.history())),
+        "mainCause": sentences(Printer::short(finding).with_values_of(run.history()).without_asides()),
         "notJudged": printer.omissions(false),
         "decisiveNotJudged": printer.omissions(true),
         "operations": witness(check).filter_map(place).collect::<Vec<_>>(),
@@ -90,8 +90,8 @@ fn named_faults(text: &Text) -> Vec<&str> {
 }
 
 /// Prints the account of the requests, if there is one, and the explanation in the next line.
-pub(super) fn explanation(explained: &ExplainedFinding) -> String {
-    let printer = Printer::short(&explained.finding);
+pub(super) fn explanation(run: &Run, explained: &ExplainedFinding) -> String {
+    let printer = Printer::short(&explained.finding).with_values_of(run.history());
     let rest = printer.print(&explained.explanation());
     explained.account().map(|account| printer.print(&account) + "\n").unwrap_or_default() + &rest
 }

@@ -17,6 +17,9 @@ const MOST_DRAWINGS: usize = 3;
 /// The largest number of operations in a drawing without a cycle.
 const MOST_ROWS: usize = 16;
 
+/// The anomaly of `mutual_exclusion` whose witness is two acquisitions.
+const TWO_HOLDERS: &str = "two holders";
+
 /// The kinds of dependency between transactions, with their meanings.
 const DEPENDENCIES: [(&str, &str); 5] = [
     ("ww", "the second overwrites what the first wrote"),
@@ -81,6 +84,7 @@ impl DrawnHistory<'_> {
                     .map(|it| self.in_real_time(&[it.newer, it.read], Some(it)))
                     .collect()
             }
+            None if witness.anomaly.as_deref() == Some(TWO_HOLDERS) => vec![self.two_holders(&witness.operations)],
             None if is_about_real_time => {
                 vec![self.in_real_time(&witness.operations, witness.outdated_read(self.history))]
             }
@@ -103,6 +107,22 @@ impl DrawnHistory<'_> {
             final_state: link.to.is_none().then_some(proof),
             arrows: vec![self.arrow(link, "loss")],
             notes: Vec::new(),
+        }
+    }
+
+    /// The bars of two acquisitions look like correct locking, so the sketch says that the first still held the lock.
+    fn two_holders(&self, operations: &[usize]) -> Sketch {
+        let all = &self.history.operations;
+        let &[one, other] = operations else { return unrelated(operations) };
+        let Some((first, second)) = all.get(one).zip(all.get(other)) else { return unrelated(operations) };
+
+        // A hold begins with the answer to its acquisition.
+        let [first, second] = if first.completed <= second.completed { [one, other] } else { [other, one] };
+        let [holder, newcomer] = [first, second].map(|it| self.history.id(&all[it]));
+        Sketch {
+            operations: vec![(first, "not yet released".to_owned()), (second, "second holder".to_owned())],
+            notes: vec![format!("The lock of {holder} had not been released when {newcomer} got it too.")],
+            ..Sketch::default()
         }
     }
 
@@ -172,10 +192,10 @@ impl DrawnHistory<'_> {
 
         let mut sightings = Vec::new();
         for (from, &(write, _)) in operations.iter().enumerate() {
-            let readers = operations
-                .iter()
-                .enumerate()
-                .filter(|&(to, &(read, _))| to != from && has_found(&all[read], &all[write]));
+            // If values repeat, a read may have found the value of a write that began only after the read had ended.
+            let readers = operations.iter().enumerate().filter(|&(to, &(read, _))| {
+                to != from && all[write].invoked <= all[read].completed && has_found(&all[read], &all[write])
+            });
             sightings.extend(readers.map(|(to, _)| [from, to]));
         }
         Some(json!({ "rows": rows, "arrows": arrows.collect::<Vec<_>>(), "sightings": sightings, "notes": notes }))

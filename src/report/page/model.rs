@@ -18,6 +18,7 @@ use super::super::json::{digest, integer, ratio, with};
 use super::super::prose::answered;
 use super::super::side_by_side::Side;
 use super::super::trace::{Leg, TraceFile};
+use super::super::value_names::ValueNames;
 use super::checks::{check, evidence, verdict};
 use super::differences::differences;
 use super::events::{calls_of, events};
@@ -57,7 +58,7 @@ fn run(side: &Side<'_>, object: Option<Key>) -> Value {
     let drawn = scenario.drawn(run.seed);
     let scenario = drawn.as_ref().unwrap_or(scenario);
 
-    let mut texts = TextPool::default();
+    let mut texts = TextPool::new(ValueNames::of(run.history()));
     let evidence: BTreeSet<usize> = run.checks.iter().flat_map(evidence).gather();
     let shown = shown(run, &evidence);
     let hosts: Vec<u64> = run.faults.iter().map(|fault| stable_hash_str(&fault.id)).collect();

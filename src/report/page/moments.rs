@@ -147,7 +147,7 @@ fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
         let overwritten = missed.and_then(|it| Some((run.history().operations.get(it.overwritten_by)?, it.by)));
         // A link to the final state says more than the operation's outcome: which write has won, and where.
         let says = match (links.iter().find(|link| link.from == index && link.to.is_none()), overwritten) {
-            (Some(link), _) => Printer::short(&explained.finding).print(&link.words),
+            (Some(link), _) => Printer::short(&explained.finding).with_values_of(run.history()).print(&link.words),
             (None, Some((newer, by))) => {
                 let (read, writer) = (clause(run, operation), run.history().id(newer));
                 format!("{read}, which {writer} had overwritten {} earlier.", duration(by))
@@ -221,8 +221,8 @@ fn conclusion(run: &Run, refuted: Option<&Check>) -> String {
     match refuted {
         Some(check) => {
             let explained = run.details().finding(check);
-            let observed = Printer::short(&explained.finding).observed();
-            format!("So \"{}\" is refuted: {observed}. {}", check.name, explanation(&explained))
+            let observed = Printer::short(&explained.finding).with_values_of(run.history()).observed();
+            format!("So \"{}\" is refuted: {observed}. {}", check.name, explanation(run, &explained))
         }
         None if run.verdict == Verdict::Holds => format!("At {} all expectations have held.", brief(run.simulated)),
         None => "Nothing was refuted, but not everything was tested.".to_owned(),

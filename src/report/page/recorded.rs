@@ -7,6 +7,7 @@ use crate::check::finding::{Text, Witness};
 use crate::import::Imported;
 use crate::kernel::Time;
 
+use super::super::prefix::story_of_prefix;
 use super::super::visible;
 use super::drawings::{DrawnHistory, Sketch};
 use super::{in_html, static_page};
@@ -90,7 +91,8 @@ impl RecordedPage<'_> {
         let stuck =
             prefix.stuck.iter().take(AROUND_PREFIX).map(|&(operation, _)| (operation, "cannot follow".to_owned()));
 
-        let notes = prefix.story(drawn.history).iter().map(|line| self.print(line)).collect();
+        let story = story_of_prefix(prefix, drawn.history, |state| self.imported.words.tell_in_brief(state));
+        let notes = story.iter().map(|line| self.print(line)).collect();
         let drawing =
             drawn.drawing(Sketch { operations: steps.chain(stuck).collect(), notes, ..Sketch::default() })?;
         Some(figure("the longest valid prefix", &[drawing], ""))

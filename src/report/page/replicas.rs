@@ -9,7 +9,7 @@ use crate::kernel::{Arrange, Time};
 use crate::scenario::{Run, Scenario};
 
 use super::super::fallback::shortened;
-use super::super::value_names::with_value_names;
+use super::super::value_names::ValueNames;
 use super::levels::ReplicaLevels;
 
 /// The largest number of replicas that are shown: a longer table would hide the diagram.
@@ -50,10 +50,12 @@ pub(super) fn replicas(
             states.insert(at, states_now(scenario, simulation));
         }
     });
+
+    let names = ValueNames::of(run.history());
     let rows = |&(at, key): &(Time, Option<Key>)| {
         let states = states.get(&at).map_or(&[][..], Vec::as_slice);
         let rows: Vec<_> =
-            states.iter().filter(|state| shown.contains(&state.node.0)).map(|state| row(state, key)).collect();
+            states.iter().filter(|state| shown.contains(&state.node.0)).map(|state| row(state, key, names)).collect();
         (Value::from(rows), key.map_or_else(Vec::new, |key| newest(states, key)))
     };
     moments.iter().map(rows).collect()
@@ -100,10 +102,10 @@ fn shown(scenario: &Scenario) -> Vec<u32> {
     shown
 }
 
-fn row(state: &ReplicaState, key: Option<Key>) -> Value {
+fn row(state: &ReplicaState, key: Option<Key>, names: ValueNames) -> Value {
     let ReplicaState { node, is_up, role, view } = state;
     let mut cells = serde_json::Map::new();
-    let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), with_value_names(&says).into());
+    let mut tell = |name: &str, says: String| cells.insert(name.to_owned(), names.print(&says).into());
     if !is_up {
         tell("role", "down".to_owned());
         return json!([node.0, cells]);

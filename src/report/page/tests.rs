@@ -249,3 +249,33 @@ fn a_value_is_unsynced_until_the_disk_has_synced_it() {
     assert_eq!(synced, &json!([1_103_000_000, written[1], false]));
     assert_ne!(empty[1], written[1]);
 }
+
+#[test]
+fn a_sum_is_not_printed_as_the_value_of_a_client() {
+    let script = json!([
+        { "number": 0, "at": "100ms", "add": { "key": 0, "delta": 1_000_000_000_000_i64 } },
+        { "number": 1, "at": "200ms", "add": { "key": 0, "delta": 6 } },
+        { "number": 2, "at": "300ms", "read": { "key": 0 } },
+    ]);
+    let scenario = json!({
+        "version": 1, "title": "A large sum", "duration": "1s", "services": { "store": { "single": {} } },
+        "clients": { "ann": { "calls": "store", "operations": { "script": script } } },
+        "hypothesis": { "always": [{ "counter_bounds": { "at_most": 10 } }] },
+    });
+
+    let document = document_of(scenario.to_string().as_bytes()).0.to_string();
+    assert!(document.contains("reads 1000000000006") && !document.contains("B6"), "{document}");
+}
+
+#[test]
+fn the_drawing_of_two_holders_says_that_the_first_had_not_released() {
+    let acquires = |at: &str| json!({ "calls": "locks", "operations": { "script": [{ "number": 0, "at": at, "acquire": { "key": 0 } }] } });
+    let scenario = json!({
+        "version": 1, "title": "A lease runs out", "duration": "4s", "services": { "locks": { "lock": { "lease": "500ms" } } },
+        "clients": { "ann": acquires("1s"), "bob": acquires("2s") },
+        "hypothesis": { "always": ["mutual_exclusion"] },
+    });
+
+    let document = document_of(scenario.to_string().as_bytes()).0.to_string();
+    assert!(document.contains("The lock of ann-0 had not been released when bob-0 got it too."), "{document}");
+}

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use super::super::value_names::with_value_names;
+use super::super::value_names::ValueNames;
 use crate::kernel::Arrange;
 
 /// A text longer than this many characters is cut, and says so.
@@ -18,6 +18,7 @@ const LIST_SHOWN: usize = 16;
 /// share.
 #[derive(Default)]
 pub(super) struct TextPool {
+    names: ValueNames,
     ids: BTreeMap<String, usize>,
     forms: BTreeMap<Vec<String>, usize>,
     /// By text: the number of its form, and its runs of digits with a space between two.
@@ -25,12 +26,16 @@ pub(super) struct TextPool {
 }
 
 impl TextPool {
+    pub(super) fn new(names: ValueNames) -> Self {
+        Self { names, ..Self::default() }
+    }
+
     /// The number of a text, from 0 in order of first use.
     pub(super) fn id(&mut self, text: &str) -> usize {
         if let Some(&id) = self.ids.get(text) {
             return id;
         }
-        let short = shortened(text);
+        let short = shortened(text, self.names);
         let (pieces, digits) = split(&short);
         let unused = self.forms.len();
         let form = *self.forms.entry(pieces).or_insert(unused);
@@ -51,8 +56,8 @@ impl TextPool {
     }
 }
 
-fn shortened(text: &str) -> String {
-    let text = with_value_names(&without_long_lists(text));
+fn shortened(text: &str, names: ValueNames) -> String {
+    let text = names.print(&without_long_lists(text));
     match text.char_indices().nth(LONGEST) {
         None => text,
         Some((end, _)) => format!("{} ... ({} characters)", &text[..end], text.chars().count()),
@@ -142,7 +147,7 @@ mod tests {
     #[test]
     fn of_a_long_list_both_ends_are_kept() {
         let list = |numbers: std::ops::Range<i32>| numbers.map(|n| n.to_string()).collect::<Vec<_>>().join(", ");
-        let check = |text: String, expected: String| assert_eq!(shortened(&text), expected);
+        let check = |text: String, expected: String| assert_eq!(shortened(&text, ValueNames::Short), expected);
         check(format!("a [{}] b [7]", list(0..16)), format!("a [{}] b [7]", list(0..16)));
         check(
             format!("Ok([{}]) [{}]", list(0..100), list(-9..9)),

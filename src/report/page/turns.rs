@@ -9,7 +9,7 @@ use crate::service::CircuitState;
 
 use super::super::fallback::shortened;
 use super::super::prose::in_prose;
-use super::super::value_names::with_value_names;
+use super::super::value_names::ValueNames;
 
 /// Describes a turning point.
 pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
@@ -147,7 +147,7 @@ pub(super) fn clause(run: &Run, operation: &Operation) -> String {
         Outcome::Fail(why) => format!("and fails: {}", shortened(why)),
         Outcome::Info(why) => format!("and never learns the outcome: {}", shortened(why)),
     };
-    with_value_names(&format!("{asks} {ends}"))
+    ValueNames::of(run.history()).print(&format!("{asks} {ends}"))
 }
 
 /// Prints a duration for a sentence.

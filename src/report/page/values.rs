@@ -54,7 +54,7 @@ struct Track {
 /// - `until`: the instant from which the values are unknown, or null;
 /// - `strangers`: the replicas that do not own it;
 /// - `replicas`: `[replica, changes]` for each that could hold the object. A change is `[instant, value, unsynced, log]`, and its value is
-///   in the table of texts, or null while the replica is down or recovering.
+///   in the table of texts, or null while the replica is down or recovering. An empty log is left out.
 pub(super) fn values(scenario: &Scenario, run: &Run, shared: Option<Key>, texts: &mut TextPool) -> Json {
     let groups = groups(scenario);
     let shared = shared.filter(|&key| run.history().operations.iter().any(|it| it.request.key() == Some(key)));
@@ -200,7 +200,9 @@ impl Track {
 
     fn json(&self, texts: &mut TextPool) -> Json {
         let change = |(at, Holding { value, is_unsynced, log }): &(Time, Holding)| {
-            json!([integer(at.as_nanos()), value.as_ref().map(|value| texts.id(&value.in_brief())), is_unsynced, log])
+            let value = value.as_ref().map(|value| texts.id(&value.in_brief()));
+            let fields = [integer(at.as_nanos()), json!(value), json!(is_unsynced)];
+            fields.into_iter().chain((!log.is_empty()).then(|| json!(log))).collect::<Json>()
         };
         self.changes.iter().map(change).collect()
     }

@@ -93,10 +93,19 @@ impl Chart {
         if self.has_markers && points.clone().any(|point| point.y.is_finite() && point.interval.is_none()) {
             self.notes.push("Hollow points have no interval.".to_owned());
         }
-        if points.clone().any(|point| point.y.is_infinite()) {
-            self.notes.push("A cross at the top means never.".to_owned());
-        }
         self
+    }
+
+    /// Returns the series that have an infinite value. Each gets a row in the strip "never" above a panel.
+    pub(super) fn series_with_never(&self) -> Vec<usize> {
+        let has_never = |curve: &&Curve| curve.points.iter().any(|point| point.y.is_infinite());
+        let curves: Vec<_> = self.curves.iter().filter(has_never).collect();
+        (0..self.series.len()).filter(|&series| curves.iter().any(|curve| curve.series == series)).collect()
+    }
+
+    /// Returns the opacity of a band. The bands of all series may overlap, and must not hide the curves then.
+    pub(super) fn band_opacity(&self) -> f64 {
+        (30 / self.series.len().max(1)).min(20) as f64 / 100.0
     }
 }
 

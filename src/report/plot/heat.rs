@@ -51,10 +51,7 @@ impl HeatMap {
                 let (colour, class) = share.map_or(("#eee".to_owned(), "label"), colour);
                 drawing.rectangle((x, top), cell, "cell", &colour);
                 if cell.0 > text_width("100.0") {
-                    // Rounded down, so that only all of the runs read as 100.
-                    let says = share
-                        .map_or("-".to_owned(), |share| format!("{:.1}", libm::floor(share * 1e3 + 1e-9) / 10.0));
-                    drawing.text((x + cell.0 / 2.0, baseline), Anchor::Middle, class, &says);
+                    drawing.text((x + cell.0 / 2.0, baseline), Anchor::Middle, class, &cell_label(*share));
                 }
             }
         }
@@ -83,6 +80,11 @@ impl HeatMap {
         drawing.text((left + f64::from(SCALE_STEPS) * step + 4.0, top + 12.0), Anchor::Start, "label", "100");
         drawing.bottom += LINE + 8.0;
     }
+}
+
+/// Prints the share of a cell in percent. It is rounded down, so that only all of the runs read as 100.
+pub(super) fn cell_label(share: Option<f64>) -> String {
+    share.map_or("-".to_owned(), |share| format!("{:.1}", libm::floor(share * 1e3 + 1e-9) / 10.0))
 }
 
 /// Returns the colour of a share, and the CSS class of text that is legible on it.

@@ -17,15 +17,10 @@ impl Study<'_> {
             return Vec::new();
         }
 
-        let mut latencies = Vec::new();
-        for (name, share) in [("p50", 0.5), ("p99", 0.99)] {
-            let mut curves = self.curves_over_time(&|time, moment| match moment.latencies.quantile(share) {
-                Some(u64::MAX) => Point::exact(time, f64::INFINITY),
-                nanos => Point::exact(time, nanos.map_or(f64::NAN, |nanos| nanos as f64)),
-            });
-            curves.iter_mut().for_each(|(labels, _)| labels.push(name.to_owned()));
-            latencies.extend(curves);
-        }
+        // The two quantiles of a point follow each other, so that each gets one column if they make panels.
+        let medians = self.quantile_over_time("p50", 0.5);
+        let tails = self.quantile_over_time("p99", 0.99);
+        let latencies = medians.into_iter().zip(tails).flat_map(<[LabelledPoints; 2]>::from).collect();
 
         let availability = self.curves_over_time(&|time, moment| Point::estimated(time, moment.availability));
         vec![
@@ -35,6 +30,15 @@ impl Study<'_> {
             ),
             Plot::of_chart("latency-over-time", self.chart_over_time(("latency", Unit::Time), latencies)),
         ]
+    }
+
+    fn quantile_over_time(&self, name: &str, share: f64) -> Vec<LabelledPoints> {
+        let mut curves = self.curves_over_time(&|time, moment| match moment.latencies.quantile(share) {
+            Some(u64::MAX) => Point::exact(time, f64::INFINITY),
+            nanos => Point::exact(time, nanos.map_or(f64::NAN, |nanos| nanos as f64)),
+        });
+        curves.iter_mut().for_each(|(labels, _)| labels.push(name.to_owned()));
+        curves
     }
 
     /// Returns a curve for each point of the grid. The value of a bucket stands at its middle.

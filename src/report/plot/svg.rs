@@ -35,6 +35,10 @@ pub(super) const STYLES: [Style; 5] = [
     Style { colour: "#cc79a7", dashes: "13 4", marker: "m0 3.8l3.5-6.2h-7z" },
 ];
 
+/// The colours of the time of a fault. No curve is yellow, and in grey the dotted edge tells a fault from a band.
+pub(super) const FAULT_FILL: &str = "#f0e442";
+pub(super) const FAULT_EDGE: &str = "#8a7d00";
+
 /// The alignment of a text relative to its position.
 #[derive(Clone, Copy)]
 pub(super) enum Anchor {
@@ -109,9 +113,13 @@ impl Drawing {
     }
 
     /// Draws the outline of some intervals. A single interval has no area, and becomes a bar.
-    pub(super) fn band(&mut self, outline: &[(f64, f64)], Style { colour, .. }: &Style) {
+    pub(super) fn band(&mut self, outline: &[(f64, f64)], Style { colour, .. }: &Style, opacity: f64) {
         let paint = if outline.len() > 2 { "fill" } else { "stroke" };
-        let _ = writeln!(self.body, r#"<polygon class="band" {paint}="{colour}" points="{}"/>"#, pairs(outline));
+        let _ = writeln!(
+            self.body,
+            r#"<polygon class="band" {paint}="{colour}" fill-opacity="{opacity:.2}" points="{}"/>"#,
+            pairs(outline)
+        );
     }
 
     pub(super) fn marker(&mut self, (x, y): (f64, f64), Style { colour, marker, .. }: &Style, class: &str) {
@@ -119,10 +127,6 @@ impl Drawing {
             self.body,
             r#"<path class="{class}" fill="{colour}" stroke="{colour}" d="M{x:.2} {y:.2}{marker}"/>"#
         );
-    }
-
-    pub(super) fn cross(&mut self, at: (f64, f64), style: &Style) {
-        self.marker(at, &Style { marker: "m-2.5-2.5l5 5m0-5l-5 5", ..*style }, "never");
     }
 
     pub(super) fn rectangle(&mut self, (x, y): (f64, f64), (width, height): (f64, f64), class: &str, colour: &str) {
@@ -180,9 +184,8 @@ impl Drawing {
              .axis {{ stroke: #222 }}\n\
              .grid {{ stroke: #ddd }}\n\
              .curve {{ fill: none; stroke-width: 1.6; stroke-linejoin: round }}\n\
-             .band {{ fill-opacity: 0.2 }}\n\
              .light, .hollow {{ fill: #fff }}\n\
-             .shade {{ fill-opacity: 0.09 }}\n\
+             .shade {{ fill-opacity: 0.25; stroke: {FAULT_EDGE}; stroke-width: 0.8; stroke-dasharray: 2 2 }}\n\
              </style>\n\
              <rect width=\"{WIDTH}\" height=\"{height}\" fill=\"#fff\"/>\n{}</svg>\n",
             self.body

@@ -146,9 +146,10 @@ impl Study<'_> {
 
         let mut chart = Chart::new(self.plotted.scenario, x, ("", Unit::Share), self.labelled(curves));
         chart.y = Axis::new(&format!("{counted}, cumulative"), &Domain::Amounts(Unit::Share), &[0.0, 1.0], false);
-        chart
-            .notes
-            .extend(ends_early.then(|| format!("A curve ends below 100% by the {counted} whose value is never.")));
+        chart.notes.extend(
+            ends_early
+                .then(|| format!("A curve that ends below 100% leaves out the {counted} with the value \"never\".")),
+        );
         chart
     }
 

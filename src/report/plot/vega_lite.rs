@@ -10,8 +10,16 @@ use super::super::values::digest;
 use super::super::visible;
 use super::axis::Axis;
 use super::chart::{Chart, Point};
-use super::heat::HeatMap;
-use super::svg::{STYLES, WIDTH, wrapped};
+use super::heat::{HeatMap, cell_label};
+use super::svg::{FAULT_EDGE, FAULT_FILL, STYLES, WIDTH, text_width, wrapped};
+
+/// The height of the only panel, and of each of several.
+const LARGE_PANEL: f64 = 190.0;
+const SMALL_PANEL: f64 = 115.0;
+
+/// The distance of the lowest row of infinite values from its panel, and the height of each such row.
+const NEVER_GAP: usize = 16;
+const NEVER_ROW: usize = 8;
 
 /// Returns the line that opens a file. It has the digest of the rest, so that a specification which a user has edited is not replaced.
 pub(super) fn first_line(rest: &str) -> String {
@@ -44,7 +52,12 @@ fn channel(field: &str, axis: &Axis) -> Value {
     }
 
     let scale = json!({ "type": if axis.is_logarithmic { "log" } else { "linear" }, "domain": [axis.low, axis.high], "clamp": true });
-    json!({ "field": field, "type": "quantitative", "title": axis.title, "scale": scale })
+    let labels = json!({ "labelOverlap": "greedy", "labelSeparation": 4, "labelFlush": false });
+    json!({ "field": field, "type": "quantitative", "title": axis.title, "scale": scale, "axis": labels })
+}
+
+fn panel_height(chart: &Chart) -> f64 {
+    if chart.panels.len() > 1 { SMALL_PANEL } else { LARGE_PANEL }
 }
 
 pub(super) fn of_chart(chart: &Chart) -> String {
@@ -69,30 +82,30 @@ pub(super) fn of_chart(chart: &Chart) -> String {
 
     let layers = layers(chart);
     let view = if chart.panels.len() > 1 {
-        let facet =
-            json!({ "field": "panel", "type": "nominal", "title": null, "sort": { "field": "order", "op": "min" } });
-        json!({ "facet": facet, "columns": 2, "spec": { "width": 150, "height": 115, "layer": layers } })
+        let sort = json!({ "field": "order", "op": "min" });
+        let facet = json!({ "field": "panel", "type": "nominal", "title": null, "sort": sort, "header": { "labelLimit": 0 } });
+        json!({ "facet": facet, "columns": 2, "spec": { "width": 150, "height": SMALL_PANEL, "layer": layers } })
     } else {
-        json!({ "width": 300, "height": 190, "layer": layers })
+        json!({ "width": 300, "height": LARGE_PANEL, "layer": layers })
     };
     file(&chart.title, &chart.notes, &view, &rows)
 }
 
 fn layers(chart: &Chart) -> Vec<Value> {
     let is_numeric = chart.x.categories.is_empty();
-    let points = chart.curves.iter().flat_map(|curve| &curve.points);
+    let mut points = chart.curves.iter().flat_map(|curve| &curve.points);
     let mut layers = Vec::new();
 
     for &(start, end) in &chart.shaded {
         let [from, to] = [start, end].map(|time| json!({ "datum": chart.x.in_unit(time) }));
-        let mark = json!({ "type": "rect", "color": "black", "stroke": "black", "opacity": 0.09 });
-        // One row is left of the data, so that each panel gets one rectangle.
-        let once = json!([{ "aggregate": [{ "op": "count", "as": "rows" }] }]);
-        layers.push(json!({ "transform": once, "mark": mark, "encoding": { "x": from, "x2": to } }));
+        let mark = json!({
+            "type": "rect", "fill": FAULT_FILL, "fillOpacity": 0.25, "stroke": FAULT_EDGE, "strokeWidth": 0.8, "strokeDash": [2, 2],
+        });
+        layers.push(json!({ "transform": once(), "mark": mark, "encoding": { "x": from, "x2": to } }));
     }
 
-    if points.clone().any(|point| point.interval.is_some()) {
-        let band = is_numeric.then(|| json!({ "type": "area", "opacity": 0.2 }));
+    if points.any(|point| point.interval.is_some()) {
+        let band = is_numeric.then(|| json!({ "type": "area", "opacity": chart.band_opacity() }));
         for mark in band.into_iter().chain(chart.has_markers.then(|| json!({ "type": "rule" }))) {
             let mut intervals = layer(chart, mark, "low", None);
             intervals["encoding"]["y2"] = json!({ "field": "high" });
@@ -105,18 +118,44 @@ fn layers(chart: &Chart) -> Vec<Value> {
     }
     if chart.has_markers {
         for (is_filled, filter) in [(true, "isValid(datum.low)"), (false, "!isValid(datum.low)")] {
-            let mut markers =
-                layer(chart, json!({ "type": "point", "filled": is_filled, "opacity": 1 }), "y", Some("shape"));
+            let mut mark = json!({ "type": "point", "filled": is_filled, "size": 45, "opacity": 1 });
+            if !is_filled {
+                // The white inside covers the line, which would otherwise fill so small a marker.
+                mark["fill"] = json!("white");
+                mark["strokeWidth"] = json!(1.2);
+            }
+            let mut markers = layer(chart, mark, "y", Some("shape"));
             markers["transform"] = json!([{ "filter": filter }]);
             layers.push(markers);
         }
     }
 
-    if points.clone().any(|point| point.y.is_infinite()) {
-        let mut crosses = layer(chart, json!({ "type": "text", "text": "×" }), "y", None);
-        crosses["transform"] = json!([{ "filter": "datum.never" }]);
-        crosses["encoding"]["y"] = json!({ "value": 0 });
-        layers.push(crosses);
+    layers.extend(never_layers(chart));
+    layers
+}
+
+/// Returns a transform that leaves one row of the data, so that each panel gets a mark once.
+fn once() -> Value {
+    json!([{ "aggregate": [{ "op": "count", "as": "rows" }] }])
+}
+
+/// Returns the layers of the infinite values: a row above the panel for each series that has some, and their label.
+fn never_layers(chart: &Chart) -> Vec<Value> {
+    let above = |pixels: usize| json!({ "value": -(pixels as f64) });
+    let rows = chart.series_with_never();
+    let Some(last) = rows.len().checked_sub(1) else { return Vec::new() };
+
+    let mark = json!({ "type": "text", "text": "never", "align": "right", "fontSize": 10 });
+    let encoding = json!({ "x": { "value": -7 }, "y": above(NEVER_GAP + last * NEVER_ROW / 2) });
+    let mut layers = vec![json!({ "transform": once(), "mark": mark, "encoding": encoding })];
+
+    for (row, series) in rows.into_iter().enumerate() {
+        let mark = json!({ "type": "point", "filled": true, "size": 45, "opacity": 1 });
+        let mut markers = layer(chart, mark, "y", chart.has_markers.then_some("shape"));
+        let of_series = json!({ "field": "series", "equal": visible(&chart.series[series]) });
+        markers["transform"] = json!([{ "filter": "datum.never" }, { "filter": of_series }]);
+        markers["encoding"]["y"] = above(NEVER_GAP + row * NEVER_ROW);
+        layers.push(markers);
     }
     layers
 }
@@ -127,13 +166,14 @@ fn layer(chart: &Chart, mark: Value, y: &str, further_channel: Option<&str>) -> 
     let mut legend = names
         .iter()
         .any(|name| !name.is_empty())
-        .then(|| json!({ "title": null, "orient": "bottom", "columns": 1, "symbolOpacity": 1 }));
+        .then(|| json!({ "title": null, "orient": "bottom", "columns": 1, "symbolOpacity": 1, "labelLimit": 0 }));
     if let Some(legend) = legend.as_mut().filter(|_| !chart.has_markers) {
         legend["symbolType"] = json!("stroke");
     }
     let series = json!({ "field": "series", "type": "nominal", "legend": legend, "scale": { "domain": names } });
 
     let mut encoding = json!({ "x": channel("x", &chart.x), "y": channel(y, &chart.y), "color": series });
+    encoding["y"]["title"] = json!(wrapped(&chart.y.title, panel_height(chart)));
     encoding["color"]["scale"]["range"] = STYLES.iter().map(|style| style.colour).collect();
     if let Some(channel) = further_channel {
         encoding[channel] = series;
@@ -148,12 +188,19 @@ pub(super) fn of_heat_map(map: &HeatMap) -> String {
     let mut rows = Vec::new();
     for (y, cells) in map.y.categories.iter().zip(&map.cells).rev() {
         for (x, share) in map.x.categories.iter().zip(cells) {
-            rows.push(json!({ "x": visible(x), "y": visible(y), "value": share.map(|share| share * 100.0) }));
+            let value = share.map(|share| share * 100.0);
+            rows.push(json!({ "x": visible(x), "y": visible(y), "value": value, "label": cell_label(*share) }));
         }
     }
 
     let scale = json!({ "scheme": "viridis", "domain": [0, 100] });
     let colour = json!({ "field": "value", "type": "quantitative", "title": map.quantity, "scale": scale });
-    let encoding = json!({ "x": channel("x", &map.x), "y": channel("y", &map.y), "color": colour });
-    file(&map.title, &[], &json!({ "width": 240, "mark": "rect", "encoding": encoding }), &rows)
+    let cells = json!({ "mark": "rect", "encoding": { "color": colour } });
+
+    let ink = json!({ "condition": { "test": "isValid(datum.value) && datum.value < 55", "value": "white" }, "value": "black" });
+    let labels = json!({ "mark": "text", "encoding": { "text": { "field": "label" }, "color": ink } });
+
+    let width = (map.x.categories.len() as f64 * text_width("100.0")).max(240.0);
+    let encoding = json!({ "x": channel("x", &map.x), "y": channel("y", &map.y) });
+    file(&map.title, &[], &json!({ "width": width, "encoding": encoding, "layer": [cells, labels] }), &rows)
 }

@@ -24,12 +24,12 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
     check(
         "1 +1 ok 0 1\n2 r ok[1,1] 2 3",
         &[0, 1],
-        "s-1 reads [1, 1] (2s to 3s), but 1 was appended only once: s-0 appends 1 (0s, acknowledged at 1s).",
+        "s-1 reads [1, 1] (2s to 3s), which has 1 twice, but 1 was appended only once: s-0 appends 1 (0s, acknowledged at 1s).",
     );
     check("1 +1 ok 0 1\n2 r ok[1,7] 2 3", &[1], "s-1 reads [1, 7] (2s to 3s), but 7 was never appended.");
     check(
         "1 i1 fail 0 1\n2 i2 ok 0 1\n2 r ok[1,2] 2 3",
-        &[2],
+        &[0, 2],
         "s-2 reads [1, 2] (2s to 3s), but 1 was certainly not inserted: s-0 inserts 1 (0s, failed at 1s: refused).",
     );
     check(
@@ -56,7 +56,8 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
     check(
         "1 i1 ok 0 9\n2 i2 ok 0 9\n3 r ok[1] 2 3\n4 r ok[2] 2 3",
         &[2, 3],
-        "s-2 reads [1] (2s to 3s) and s-3 reads [2] (2s to 3s): neither is a subset of the other.",
+        "s-2 reads [1] (2s to 3s) and s-3 reads [2] (2s to 3s): neither is a subset of the other, as only the first has 1 \
+         and only the second has 2.",
     );
     check(
         "1 +1 ok 0 1\n1 +2 ok 2 3\n3 r ok[1] 4 5",

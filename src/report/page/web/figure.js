@@ -36,6 +36,7 @@ export function anomalyFigure({ name, observed, explanation, drawings }, surroun
         timelines.forEach(({ picture }, i) => places[i].replaceChildren(picture));
 
         const hints = ['A bar reaches from the invocation of an operation to its answer; a hollow one was never answered. Times are in order, but not to scale.'];
+        if (drawings.some(({ rows }) => new Set(rows.map(({ value }) => value)).size > 1)) hints.push('Within a drawing, bars with the same value have the same colour.');
         if (drawings.some(({ sightings }) => sightings.length > 0)) hints.push('A dotted line leads from a write to an operation that found the same value.');
         key.textContent = hints.join(' ');
     };

@@ -127,7 +127,7 @@ function readRun(data, tags) {
 /** @param {any} data @param {(id: number) => string} text @returns {Values} */
 function readValues({ name, until, strangers, replicas }, text) {
     const entry = (/** @type {any[]} */ [index, term, says, isCommitted]) => ({ index, term, says, isCommitted });
-    const change = (/** @type {any[]} */ [at, value, isUnsynced, log]) => ({ at: Number(at), value: value === null ? null : text(value), isUnsynced, log: log.map(entry) });
+    const change = (/** @type {any[]} */ [at, value, isUnsynced, log = []]) => ({ at: Number(at), value: value === null ? null : text(value), isUnsynced, log: log.map(entry) });
     return { name, strangers, until: until === null ? Infinity : Number(until), replicas: new Map(replicas.map((/** @type {any[]} */ [node, changes]) => [node, changes.map(change)])) };
 }
 

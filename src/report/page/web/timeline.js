@@ -185,6 +185,7 @@ export class Timeline {
      * @param {string} stage
      * @param {string} words
      * @param {number} place
+     * @returns {Element}
      */
     label(stage, words, place) {
         const lead = stage ? `${stage}: ` : '';
