@@ -201,13 +201,13 @@ fn a_price_names_the_first_outage_that_stops_writes() {
         let compared: Json = serde_json::from_str(&output("compare", "replica-reads", &options)).unwrap();
         compared["gives_up"].to_string()
     };
-    let [plain, fenced] =
-        ["null", r#"{"fence":true}"#].map(|it| format!("/services/db/primary_replica/failover={it}"));
+    let plain = "/seed=1";
+    let fenced = r#"/services/db/primary_replica/failover={"fence":true}"#;
 
     // Of three replicas, a write needs two or all. A fenced primary has needed two before.
-    assert!(given_up(&plain, 1).contains("with 2 of its replicas down"));
-    assert!(given_up(&plain, 2).contains("with 1 of its replicas down"));
-    assert!(!given_up(&fenced, 1).contains("replicas down"));
+    assert!(given_up(plain, 1).contains("with 2 of its replicas down"));
+    assert!(given_up(plain, 2).contains("with 1 of its replicas down"));
+    assert!(!given_up(fenced, 1).contains("replicas down"));
 }
 
 #[test]

@@ -75,7 +75,7 @@ fn nginx_keeps_a_server_whose_clients_leave_before_its_timeout() {
         ("/hypothesis/always/0/availability/at_least", "\"80%\""),
     ];
     assert!(!holds("nginx", &[hang]));
-    assert!(holds("nginx", &[hang, &[("/parameters/proxy_read_timeout", "\"300ms\"")]]));
+    assert!(holds("nginx", &[hang, &[("/parameters/proxy_read_timeout", "\"800ms\"")]]));
 }
 
 #[test]

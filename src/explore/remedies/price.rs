@@ -87,14 +87,13 @@ impl PriceSheet {
         sheet
     }
 
-    /// Returns the share of unanswered operations as a multiple of that in another run, up to 2.
-    pub(super) fn unanswered_relative_to(&self, other: &Self) -> f64 {
+    /// Whether the share of unanswered operations is less than half of that in another run.
+    pub(super) fn halves_unanswered_of(&self, other: &Self) -> bool {
         let unanswered = |sheet: &Self| match sheet.figures.get(&("availability", Subject::Run)) {
-            Some(&(_, Quantity::Share(share))) => Some(1e9 - share as f64),
+            Some(&(_, Quantity::Share(share))) => Some(1_000_000_000 - share),
             _ => None,
         };
-        let shares = unanswered(self).zip(unanswered(other)).filter(|&(_, before)| before > 0.0);
-        shares.map_or(1.0, |(now, before)| (now / before).min(2.0))
+        unanswered(self).zip(unanswered(other)).is_some_and(|(now, before)| now * 2 < before)
     }
 
     fn count(&mut self, name: &'static str, subject: Subject, concern: Concern, count: u64) {

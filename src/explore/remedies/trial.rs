@@ -166,8 +166,8 @@ impl Outcome {
             Some(was) => match (excess(was), excess(&check.1).filter(|_| check.1.is_refuted())) {
                 (Some(was), Some(is)) if was.is_infinite() && is.is_finite() => 0.5,
                 // A latency is infinite as long as too many requests get no answer, so their share tells the progress.
-                (Some(was), Some(_)) if was.is_infinite() => self.sheet.unanswered_relative_to(&unchanged.sheet),
-                (Some(was), Some(is)) if was > 0.0 => (is / was).min(2.0),
+                (Some(was), _) if was.is_infinite() && self.sheet.halves_unanswered_of(&unchanged.sheet) => 0.5,
+                (Some(was), Some(is)) if was.is_finite() && was > 0.0 => (is / was).min(2.0),
                 _ => 1.0,
             },
         };
