@@ -105,6 +105,7 @@ impl Measure {
     }
 
     /// Whether it names a figure that is a share in this run.
+    #[cfg(feature = "cli")]
     pub(super) fn is_share_figure(&self, run: &Run) -> bool {
         self.of == "figure" && matches!(self.quantity(run), Some(Quantity::Share(_)))
     }
