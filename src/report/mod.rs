@@ -31,6 +31,7 @@ pub(crate) mod prefix;
 mod price;
 mod prose;
 mod protocol_steps;
+#[cfg(any(feature = "cli", feature = "playground"))]
 mod remedies;
 mod screen;
 mod served;
