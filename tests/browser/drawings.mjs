@@ -52,7 +52,12 @@ function checkRow({ when, words, isOpen }, operation) {
         if (writtenBy(part) !== undefined) assert.ok(tokens.includes(named(writtenBy(part))), words);
     }
     const isScalar = operation.found === null || typeof operation.found === 'number';
-    if (operation.operation === 'read' && operation.outcome === 'ok' && isScalar) assert.ok(words.endsWith(`→ ${named(operation.found)}`), words);
+    if (operation.operation !== 'read' || operation.outcome !== 'ok' || !isScalar) return;
+
+    // A forged value is no client's, so it keeps its digits. JavaScript has rounded them in the history, and rounds these alike.
+    const shown = words.split('→ ').at(-1);
+    if (operation.found === null || Number.isSafeInteger(operation.found)) assert.equal(shown, named(operation.found), words);
+    else assert.equal(Number(shown), operation.found, words);
 }
 
 /** Asserts that a read came after an operation, and yet has neither its value nor, in a register, that of a write which began later. */
