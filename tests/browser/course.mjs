@@ -20,6 +20,9 @@ const hashOf = (page) => page.evaluate(() => location.hash);
 /** Returns the text of elements, with every kind of space as one blank. */
 const textsOf = async (page, selector) => (await page.locator(selector).allTextContents()).map((text) => text.replace(/\s+/g, ' ').trim());
 
+/** Returns the rectangles of the visible elements. */
+const boxesOf = (page, selector) => page.locator(selector).evaluateAll((all) => all.map((shape) => shape.getBoundingClientRect().toJSON()).filter(({ width }) => width > 0));
+
 /** Does something that leads to another screen, and waits for it. */
 async function turn(page, act = () => page.locator('.lesson-next').dispatchEvent('click')) {
     const before = await page.evaluate(() => window.course.turn);
@@ -228,11 +231,22 @@ export const course = {
     'the steps of the CAP lesson give their reasons': (context) =>
         withCourse(context, '#lesson=16', async (page) => {
             const reasons = [
-                ['16.3&part=9', /with the votes of 3 of the 5 replicas/],
-                ['16.3&part=13', /has to confirm that it still leads/],
-                ['16.3&part=18', /Enough replicas have answered, so it does not wait for store-2 and store-4/],
+                ['16.3&part=1', /leader of term 1; each election begins a new term/],
+                ['16.3&part=6', /has told store-1, store-2, store-3 and store-4 that the entry is committed/],
+                ['16.3&part=11', /leader of term 2, with 3 of 5 votes/],
+                ['16.3&part=12', /opens term 2 .* 3 of 5 logs have it/],
+                ['16.3&part=14', /not committed.* still in the logs of store-0 and store-1/],
+                ['16.3&part=16', /has to confirm that it still leads/],
+                ['16.3&part=21', /a majority \(3 of 5, with itself\), so it does not wait for store-2 and store-4/],
                 ['16.5&part=3', /has sent 10 to store-2 and store-3.* store-3 has confirmed it.* write quorum of 2/],
-                ['16.5&part=16', /store-0 kept the write for it.*hinted handoff/],
+                ['16.5&part=5', /asks store-0 to write k0 = 20.* now holds 20 instead of 10/],
+                ['16.5&part=7', /from the owner store-2, so store-1 stands in/],
+                ['16.5&part=8', /store-1 has confirmed it.* write quorum of 2.* a stand-in counts/],
+                ['16.5&part=9', /store-0 itself keeps a hint for store-3/],
+                ['16.5&part=12', /the read quorum \(2 copies, with its own\)/],
+                ['16.5&part=13', /Only store-0 and store-1 hold 20/],
+                ['16.5&part=16', /store-2 confirms.* no longer a stand-in/],
+                ['16.5&part=17', /store-0 kept a hint for it.*hinted handoff/],
                 ['16.7', /ended in an error may still take effect/],
             ];
             for (const [screen, reason] of reasons) {
@@ -241,8 +255,31 @@ export const course = {
             }
         }, { motion: 'reduce' }),
 
+    'each step of the CAP lesson names the replicas whose value changes, and covers no words': (context) =>
+        withCourse(context, '#lesson=16', async (page) => {
+            for (const screen of ['16.3', '16.5']) {
+                let before = null;
+                for (await visit(page, `${screen}&part=1`); (await hashOf(page)).includes('part='); await turn(page)) {
+                    await drawn(page);
+                    const [says] = await textsOf(page, '.lesson-sentence');
+                    const values = await textsOf(page, '.course .replica .held-value');
+                    const unnamed = values.filter((value, replica) => before && value !== before[replica] && !(says.includes(`store-${replica}`) && says.includes(value)));
+                    assert.deepEqual(unnamed, [], says);
+                    before = values;
+
+                    const words = await boxesOf(page, '.course .replica .words');
+                    const labels = await boxesOf(page, '.course .message-label rect');
+                    const areApart = (a, b) => a.right <= b.left || b.right <= a.left || a.bottom <= b.top || b.bottom <= a.top;
+                    assert.ok(labels.every((label) => words.every((word) => areApart(label, word))), says);
+                }
+            }
+
+            await visit(page, '16.3&part=11');
+            assert.deepEqual(await textsOf(page, '.message-label'), ['vote', 'vote']);
+        }, { motion: 'reduce', width: 1366, height: 768 }),
+
     'the pictures of the CAP lesson align logs, name stand-ins, and can be read on a phone': (context) =>
-        withCourse(context, '#lesson=16.3&part=8', async (page) => {
+        withCourse(context, '#lesson=16.3&part=10', async (page) => {
             const isDown = () => page.evaluate(() => window.course.stage.narrator.picture.drawing.plan.isDown);
             await drawn(page);
             const before = await isDown();

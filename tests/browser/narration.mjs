@@ -57,7 +57,7 @@ export const narration = {
         assert.deepEqual(steps[0].labels, ['write k1 = 7']);
         assert.match(steps[1].says, /^store-0 sends messages with the value 7 to store-1 and store-2, but the network delays them/);
         assert.deepEqual(steps.at(-2).values, ['7', 'empty', 'empty']);
-        assert.equal(steps.at(-2).says, 'store-2 (empty) asks its peers, hears from store-1 (empty), and answers request 3: empty. Enough replicas have answered, so it does not wait for store-0.');
+        assert.equal(steps.at(-2).says, 'store-2 (empty) asks its peers, hears from store-1 (empty), and answers request 3: empty. It has a majority (2 of 3, with itself), so it does not wait for store-0.');
         assert.equal(steps.at(-1).says, 'Request 3 began after request 2 had returned 7, and yet it found nothing.');
         assert.deepEqual(await visibleTexts(page, '.narrated-requests strong'), ['waiting', '7', 'empty']);
         assert.ok(await page.locator('.narrated-tools').evaluate((tools) => tools.getBoundingClientRect().bottom <= innerHeight));
@@ -111,7 +111,7 @@ export const narration = {
         writeFileSync(path, JSON.stringify({ ...scenario, hypothesis: { always: ['linearizable'] } }));
         const { page } = await browser.open(pageOf(folder, path).file, { motion: 'reduce' });
         const captions = (await presented(page)).map(({ says }) => says);
-        assert.ok(captions.includes('db-0 acknowledges request 1.'), captions.join('\n'));
+        assert.ok(captions.includes('db-0 acknowledges request 1. db-0 now holds 7.'), captions.join('\n'));
         await page.close();
     },
 

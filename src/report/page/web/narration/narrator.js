@@ -70,7 +70,10 @@ export class Narrator {
             return element('li', { 'data-state': state }, element('b', {}, String(place + 1)), `${plainValue(run.text(request[operation]))}${id} → `, element('strong', {}, result));
         };
         this.requests.replaceChildren(...operations.map(item));
-        this.logs.replaceChildren(element('p', { class: 'quiet' }, 'Logs (dashed: not known to be committed)'), ...logRows(run, this.logged, at));
+
+        const opensTerms = this.logged.some((node) => logAt(run, node, at).some(({ says }) => says === 'no-op'));
+        const note = opensTerms ? [element('p', { class: 'quiet' }, 'A new leader first logs that its term begins.')] : [];
+        this.logs.replaceChildren(element('p', { class: 'quiet' }, 'Logs (dashed: not known to be committed)'), ...logRows(run, this.logged, at), ...note);
     }
 
     end() {

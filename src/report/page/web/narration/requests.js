@@ -2,7 +2,7 @@
 // The beats of a narration that belong to one request: its calls, its delayed and lost messages, and its answer.
 
 import { exchangesOf } from '../exchanges.js';
-import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
+import { coordinationOf, holdingAt, logAt, plainValue } from '../holdings.js';
 import { nodeName, splitLabel, timeWords } from '../model.js';
 
 /**
@@ -12,9 +12,9 @@ import { nodeName, splitLabel, timeWords } from '../model.js';
  * @typedef {import('../picture/messages.js').ShownMessage} ShownMessage
  *
  * One thing that happens. A change of the value on `node` (`isChange`) that comes next joins the beat. `lasting` are messages that stay
- * in the picture of later beats until they arrive.
+ * in the picture of later beats until they arrive. `explained` are the replicas whose new value the sentence accounts for.
  * @typedef {{ at: number, says: string, node?: number, messages?: ShownMessage[], lasting?: (ShownMessage & { until: number })[], answers?: number,
- *   isChange?: boolean }} Beat
+ *   isChange?: boolean, isHindered?: boolean, explained?: number[] }} Beat
  */
 
 /** A message is delayed if it takes this many times the usual latency. */
@@ -37,6 +37,15 @@ export function receivedFromPeers(run, node, since, until) {
     const peers = peersOf(run, node);
     const all = Array.from({ length: count }, (_, i) => i).filter((i) => to[i] === node && fate[i] === 0 && since <= ended[i] && ended[i] <= until && peers.includes(from[i]));
     return all.map((i) => ({ from: from[i], at: ended[i], event: run.messages.event[i] })).sort((a, b) => a.at - b.at);
+}
+
+/** Returns the kind and the content of the message that an event delivers or loses. @param {Run} run @param {number} event */
+export const messageOfEvent = (run, event) => splitLabel(run.text(run.events.label[event]));
+
+/** Returns the entry of a write in a replica's log, unless the replica knows it to be committed. @param {Run} run @param {number} operation @param {number} node @param {number} at */
+function uncommittedEntry(run, operation, node, at) {
+    const says = run.text(run.operations.request[operation]);
+    return logAt(run, node, at).find((entry) => entry.says === says && !entry.isCommitted);
 }
 
 /** @param {Run} run @param {import('../model.js').Requested} request @param {number} number its place in the narration, from 1 @returns {Beat[]} */
@@ -112,17 +121,36 @@ function hinderedBeats(run, operation, legs) {
     const isAlike = (/** @type {Leg} */ a, /** @type {Leg} */ b) => a.node === b.node && a.said === b.said && a.death === b.death;
     return hindered.filter((leg) => hindered.find((other) => isAlike(leg, other)) === leg).map((first) => {
         const group = hindered.filter((leg) => isAlike(leg, first) && leg.start === first.start);
-        const { node, said, death, start } = first;
-        const them = group.length > 1 ? 'them' : 'it';
-        const [noun, value] = [group.length > 1 ? 'messages' : 'message', carriedValue(run, operation, first)];
-        const what = value ? `${group.length > 1 ? '' : 'a '}${noun} with the value ${value}` : `its ${noun} “${said.replaceAll('_', ' ')}”`;
-        const sender = confirmsLeadership(run, operation, first) ? `Before it answers a read, ${nodeName(run, node)} has to confirm that it still leads. It` : nodeName(run, node);
-        const sends = `${sender} sends ${what} to ${joinedNames(run, group.map(({ peer }) => peer))}`;
+        const { node, death, start } = first;
+        const [sends, them] = sendingWords(run, operation, group);
         const fate = !death ? `the network delays ${them}` : death === 'partition' ? `the partition stops ${them}` : `the network drops ${them} (${death})`;
-        const beat = { at: start, says: `${sends}, but ${fate}.`, node };
+        const beat = { at: start, says: `${sends}, but ${fate}.`, node, isHindered: true };
         if (death) return { ...beat, messages: group.map(({ peer }) => ({ from: node, to: peer, label: '', fate: /** @type {const} */ ('lost') })) };
         return { ...beat, lasting: group.map(({ peer, end }) => ({ from: node, to: peer, label: 'delayed', fate: /** @type {const} */ ('delayed'), until: end })) };
     });
+}
+
+/** Returns a clause that says why a replica sends some alike messages, and the words that refer back to them. @param {Run} run @param {number} operation @param {Leg[]} group */
+function sendingWords(run, operation, group) {
+    const [first] = group;
+    const { node, said, start } = first;
+    const sender = nodeName(run, node);
+    const receivers = joinedNames(run, group.map(({ peer }) => peer));
+    const isPlural = group.length > 1;
+    const noun = isPlural ? 'messages' : 'message';
+    const pronoun = isPlural ? 'them' : 'it';
+
+    if (confirmsLeadership(run, operation, first)) {
+        return [`Before it answers a read, ${sender} has to confirm that it still leads. It asks its peers, among them ${receivers}`, `${isPlural ? 'those' : 'that'} ${noun}`];
+    }
+    if (said === 'query') return [`${sender} asks ${receivers} for ${isPlural ? 'their copies' : 'its copy'}`, `the ${noun}`];
+
+    const value = carriedValue(run, operation, first);
+    if (!value) return [`${sender} sends its ${noun} “${said.replaceAll('_', ' ')}” to ${receivers}`, pronoun];
+
+    const isLogged = uncommittedEntry(run, operation, node, start) && !uncommittedEntry(run, operation, node, start - 1);
+    const subject = isLogged ? `${sender} adds the write to its log, which changes no value yet. It` : sender;
+    return [`${subject} sends ${isPlural ? '' : 'a '}${noun} with the value ${value} to ${receivers}`, pronoun];
 }
 
 /** Returns the value that an operation writes if one of its messages contains it, and else nothing. @param {Run} run @param {number} operation @param {Leg} leg */
@@ -141,7 +169,7 @@ function confirmsLeadership(run, operation, { node, said }) {
 }
 
 /** Returns the description of a replica's service. @param {Run} run @param {number} node */
-const settingsOf = (run, node) => run.described.services[run.nodes[node].service ?? ''];
+export const settingsOf = (run, node) => run.described.services[run.nodes[node].service ?? ''];
 
 /** Returns the owners that lack a server's value when it replies, unless it has heard from a peer since the request. @param {Run} run @param {Exchange} exchange @param {number} replied */
 function unawaitedPeers(run, { to: server, arrived }, replied) {
@@ -175,7 +203,58 @@ function confirmationSentence(run, server, confirmers) {
     const confirmed = ` ${joinedNames(run, confirmers)} ${confirmers.length > 1 ? 'have' : 'has'} confirmed it`;
     const quorum = settingsOf(run, server)?.quorum?.w;
     if (confirmers.length + 1 !== quorum) return `${confirmed}.`;
-    return `${confirmed}, which with the copy of ${nodeName(run, server)} makes the write quorum of ${quorum}.`;
+
+    const hasStandIn = confirmers.some((node) => run.values?.strangers.includes(node));
+    const sloppy = hasStandIn && settingsOf(run, server).quorum.sloppy ? ' The quorum is sloppy: a stand-in counts like an owner.' : '';
+    return `${confirmed}, which with the copy of ${nodeName(run, server)} makes the write quorum of ${quorum}.${sloppy}`;
+}
+
+/**
+ * Returns the peers that have confirmed a write to the coordinator of a quorum store before its reply. The legs of the request lack the
+ * confirmations of stand-ins, because a timer sends the copies to them.
+ * @param {Run} run @param {Exchange} exchange @param {NonNullable<Exchange['reply']>} reply @param {string} value
+ */
+function quorumConfirmers(run, { to: server, arrived }, reply, value) {
+    const since = arrived ?? reply.sent;
+    const delivered = peersOf(run, server).flatMap((peer) => receivedFromPeers(run, peer, since, reply.sent)).filter(({ from }) => from === server);
+    const copies = delivered.map(({ event }) => messageOfEvent(run, event)).filter(([kind, content]) => kind === 'store' && content.includes(`Int(${value})`));
+    const errands = copies.flatMap(([, content]) => content.match(/errand: Operation\(\d+\)/) ?? []);
+
+    const confirmations = receivedFromPeers(run, server, since, reply.sent).filter(({ event }) => {
+        const [kind, content] = messageOfEvent(run, event);
+        return event <= reply.cause && kind === 'stored' && errands.some((errand) => content.includes(errand));
+    });
+    return confirmations.map(({ from }) => from);
+}
+
+/** Says which peers do not know yet that the entry of an acknowledged write is committed. @param {Run} run @param {number} operation @param {number} server */
+function uninformedSentence(run, operation, server) {
+    const at = run.operations.completed[operation];
+    const uninformed = peersOf(run, server).filter((peer) => uncommittedEntry(run, operation, peer, at));
+    if (uninformed.length === 0 || uncommittedEntry(run, operation, server, at)) return '';
+    return ` The write is committed, but ${joinedNames(run, uninformed)} ${uninformed.length > 1 ? 'do' : 'does'} not know that yet, and ${uninformed.length > 1 ? 'have' : 'has'} not applied it.`;
+}
+
+/** Says which logs have the uncommitted entry of a write that has failed. @param {Run} run @param {number} operation */
+function strandedSentence(run, operation) {
+    const at = run.operations.completed[operation];
+    const says = run.text(run.operations.request[operation]);
+    const replicas = [...(run.values?.replicas.keys() ?? [])];
+    const holders = replicas.filter((node) => uncommittedEntry(run, operation, node, at));
+    const isCommitted = replicas.some((node) => logAt(run, node, at).some((entry) => entry.says === says && entry.isCommitted));
+    if (holders.length === 0 || isCommitted) return '';
+    return ` The write is not committed, so it is not acknowledged. It is still in the log${holders.length > 1 ? 's' : ''} of ${joinedNames(run, holders)}.`;
+}
+
+/** Says why the answers of some peers are enough for a server. @param {Run} run @param {number} server @param {number} answers */
+function enoughClause(run, server, answers) {
+    const { quorum, raft, majority_register: register } = settingsOf(run, server) ?? {};
+    const all = peersOf(run, server).length + 1;
+    const counted = answers + 1;
+
+    if (quorum?.r === counted && !run.values?.strangers.includes(server)) return `It has the read quorum (${counted} copies, with its own)`;
+    if ((raft || register) && counted === Math.floor(all / 2) + 1) return `It has a majority (${counted} of ${all}, with itself)`;
+    return 'Enough replicas have answered';
 }
 
 /**
@@ -191,17 +270,22 @@ function acknowledgement(run, operation, legs, exchange, reply, number) {
     // Only a quorum store or a register sends `store` and `stored`. The steps of a log are told by beats of their own.
     const copies = legs.filter(({ kind, said, node, peer, death, end }) => kind === 'message' && said === 'store' && node === server && peer !== server && !death && end <= shown);
     const holders = [...new Set(copies.map(({ peer }) => peer))].filter((peer) => holdingAt(run, peer, shown)?.value === value);
-    const confirmers = heardFrom(run, legs.filter(({ said }) => said === 'stored'), server, reply.cause).map(({ node }) => node);
+    const heard = heardFrom(run, legs.filter(({ said }) => said === 'stored'), server, reply.cause).map(({ node }) => node);
+    const confirmers = [...new Set([...heard, ...quorumConfirmers(run, exchange, reply, value)])];
 
     const copied = holders.length > 0 && confirmers.length > 0 ? ` has sent ${value} to ${joinedNames(run, holders)}, and` : '';
     const unsynced = holdingAt(run, server, reply.sent)?.isUnsynced ? ', before it has synced its disk' : '';
-    const reason = confirmationSentence(run, server, confirmers) || unawaitedSentence(run, exchange, reply.sent, shown);
+    const basis = confirmationSentence(run, server, confirmers) || uninformedSentence(run, operation, server);
+    const reason = basis || unawaitedSentence(run, exchange, reply.sent, shown);
+
+    const mentioned = copied ? holders : basis ? [] : unawaitedPeers(run, exchange, reply.sent);
+    const explained = mentioned.filter((peer) => holdingAt(run, peer, shown)?.value === value);
 
     /** @type {ShownMessage[]} */
     const messages = [];
     for (const peer of holders) messages.push({ from: server, to: peer, label: value, fate: 'arrived' });
     for (const peer of confirmers) messages.push({ from: peer, to: server, label: '', fate: 'arrived' });
-    return { says: `${nodeName(run, server)}${copied} acknowledges request ${number}${unsynced}.${reason}`, messages };
+    return { says: `${nodeName(run, server)}${copied} acknowledges request ${number}${unsynced}.${reason}`, messages, explained };
 }
 
 /** @param {Run} run @param {number} operation @param {Leg[]} legs @param {Exchange | undefined} exchange the last attempt @param {number} number @returns {Beat} */
@@ -211,12 +295,12 @@ function answerBeat(run, operation, legs, exchange, number) {
     const reply = exchange?.reply?.isRedirect ? null : exchange?.reply;
     /** @param {string} label @returns {ShownMessage[]} */
     const back = (label) => (exchange && reply ? [{ from: exchange.to, to: clients[operation], label, fate: outcome[operation] > 1 ? 'wrong' : 'arrived' }] : []);
-    if (outcome[operation] > 1 || !exchange || !reply) return { at, answers: operation, says: `Request ${number} ends${outcome[operation] > 1 ? ' with an error' : ''}: ${said}.`, messages: back('error') };
+    if (outcome[operation] > 1 || !exchange || !reply) return { at, answers: operation, says: `Request ${number} ends${outcome[operation] > 1 ? ' with an error' : ''}: ${said}.${strandedSentence(run, operation)}`, messages: back('error') };
     const server = nodeName(run, exchange.to);
     if (outcome[operation] === 1) return { at, answers: operation, says: `${server} refuses request ${number}, as it finds: ${said}.`, messages: back('no') };
     if (!isRead && said === 'empty') {
-        const { says, messages } = acknowledgement(run, operation, legs, exchange, reply, number);
-        return { at, answers: operation, says, messages: [...messages, ...back('ok')] };
+        const { says, messages, explained } = acknowledgement(run, operation, legs, exchange, reply, number);
+        return { at, answers: operation, says, explained, messages: [...messages, ...back('ok')] };
     }
 
     const heard = heardFrom(run, legs, exchange.to, reply.cause);
@@ -232,7 +316,7 @@ function answerBeat(run, operation, legs, exchange, number) {
     const others = asked.map(({ peer }) => peer).filter((peer) => !heard.some(({ node }) => node === peer));
     const own = holdingAt(run, exchange.to, exchange.arrived ?? reply.sent)?.value;
     const basis = heard.length > 0 ? `${own ? ` (${plainValue(own)})` : ''}${isRead && asked.length > 0 ? ` asks its peers${purpose},` : ''} hears from ${joinedWords(named)}, and` : '';
-    const enough = heard.length > 0 && others.length > 0 ? ` Enough replicas have answered, so it does not wait for ${joinedNames(run, others)}.` : '';
+    const enough = heard.length > 0 && others.length > 0 ? ` ${isRead ? enoughClause(run, exchange.to, heard.length) : 'Enough replicas have answered'}, so it does not wait for ${joinedNames(run, others)}.` : '';
 
     const arrows = reports.map(({ node, value }) => ({ from: node, to: exchange.to, label: value ? plainValue(value) : '', fate: /** @type {const} */ ('arrived') }));
     const kept = holdingAt(run, exchange.to, reply.sent)?.value;

@@ -1,13 +1,13 @@
 // @ts-check
 // The beats of a narration that belong to no request: faults, elections, leases, and changes of the object on the replicas.
 
-import { coordinationOf, holdingAt, plainValue } from '../holdings.js';
-import { nodeName, splitLabel, timeWords } from '../model.js';
+import { coordinationOf, holdingAt, logAt, plainValue } from '../holdings.js';
+import { nodeName, timeWords } from '../model.js';
 import { faultCaption } from '../picture/captions.js';
 import { conditionOf, isBlocked } from '../picture/conditions.js';
 import { roleName } from '../picture/signs.js';
 import { isServing } from './cast.js';
-import { joinedNames, peersOf, receivedFromPeers } from './requests.js';
+import { joinedNames, messageOfEvent, peersOf, receivedFromPeers, settingsOf } from './requests.js';
 
 /**
  * @typedef {import('../model.js').Run} Run
@@ -19,6 +19,16 @@ const leaderWord = (run, node) => roleName(run.services.find(({ name }) => name 
 
 /** Returns the peers whose messages a replica receives at an instant. @param {Run} run @param {number} node @param {number} time */
 const sendersAt = (run, node, time) => [...new Set(receivedFromPeers(run, node, time, time).map(({ from }) => from))];
+
+/** Says that the owners disagree at the instant at which a partition heals, if they do. @param {Run} run @param {number} at */
+function differenceSentence(run, at) {
+    const owners = [...(run.values?.replicas.keys() ?? [])].filter((node) => !run.values?.strangers.includes(node));
+    const differ = (/** @type {(string | undefined)[]} */ states) => new Set(states.filter(Boolean)).size > 1;
+
+    if (differ(owners.map((node) => holdingAt(run, node, at)?.value))) return ' That alone changes no copy: they still differ.';
+    if (differ(owners.map((node) => logAt(run, node, at).at(-1)?.term))) return ' That alone changes no log: they still differ.';
+    return '';
+}
 
 /** Returns the beats of the crashes, pauses and other faults that last beyond an instant. @param {Run} run @param {number} since @returns {Beat[]} */
 export function faultBeats(run, since) {
@@ -41,23 +51,19 @@ export function faultBeats(run, since) {
         const leaders = isCut ? [...side, ...apart].filter((node) => conditionOf(run, node, Math.max(fault.from, since - 1)).leads) : [];
         const roles = leaders.map((node) => ` ${nodeName(run, node)} is the ${leaderWord(run, node)}.`).join('');
         const begins = isCut ? `A partition cuts ${joinedNames(run, side)} off from ${joinedNames(run, apart)}.${roles}` : `A fault begins (${faultCaption(run, fault)}).`;
-        const ends = isCut ? 'The partition heals.' : `A fault ends (${faultCaption(run, fault)}).`;
+        const ends = isCut ? `The partition heals.${differenceSentence(run, fault.to)}` : `A fault ends (${faultCaption(run, fault)}).`;
         return [{ at: fault.from, says: begins }, ...(fault.isOpen ? [] : [{ at: fault.to, says: ends }])];
     });
     return [...ofLanes, ...ofFaults];
 }
 
-/** Says whose votes a replica has for a term at an instant, if its store holds elections. @param {Run} run @param {number} node @param {number} term @param {number} at */
-function votesClause(run, node, term, at) {
+/** Returns the peers whose votes a replica has for a term at an instant. @param {Run} run @param {number} node @param {number} term @param {number} at */
+function votersOf(run, node, term, at) {
     const votes = receivedFromPeers(run, node, 0, at).filter(({ event }) => {
-        const [kind, content] = splitLabel(run.text(run.events.label[event]));
+        const [kind, content] = messageOfEvent(run, event);
         return kind === 'vote' && content.includes(`term: ${term}, is_granted: true, is_trial: false`);
     });
-    if (votes.length === 0) return '';
-
-    // A candidate votes for itself.
-    const voters = new Set([node, ...votes.map(({ from }) => from)]);
-    return `, with the votes of ${voters.size} of the ${peersOf(run, node).length + 1} replicas`;
+    return [...new Set(votes.map(({ from }) => from))];
 }
 
 /** Returns a beat for each replica that takes over from another leader after an instant, and for the end of that rivalry. @param {Run} run @param {number} since @returns {Beat[]} */
@@ -73,11 +79,17 @@ export function electionBeats(run, since) {
         const [name, rival] = [nodeName(run, node), nodeName(run, former.node)];
         const isSilent = isBlocked(run, former.node, node, at) || conditionOf(run, former.node, at).life !== 'up';
         const silence = at - (receivedFromPeers(run, node, former.at, at).findLast(({ from }) => from === former.node)?.at ?? former.at);
-        const takesOver = `${isSilent ? `After ${timeWords(silence, silence / 10)} without a message from ${rival}, ` : ''}${name} becomes the ${role}${votesClause(run, node, epoch, at)}.${copy}`;
-        if (!conditionOf(run, former.node, at).leads) return [{ at, says: takesOver }];
+
+        const voters = votersOf(run, node, epoch, at);
+        const votes = voters.map((from) => ({ from, to: node, label: 'vote', fate: /** @type {const} */ ('arrived') }));
+        // A candidate votes for itself. The picture of the logs tells more than the value of an elected leader.
+        const basis = voters.length > 0 ? ` of term ${epoch}, with ${voters.length + 1} of ${peersOf(run, node).length + 1} votes, its own included.` : `.${copy}`;
+        const takesOver = `${isSilent ? `After ${timeWords(silence, silence / 10)} without a message from ${rival}, ` : ''}${name} becomes the ${role}${basis}`;
+        if (!conditionOf(run, former.node, at).leads) return [{ at, says: takesOver, messages: votes }];
+
         const next = run.lanes[former.node].roles.find(({ from }) => from > at);
         const stepsDown = next && next.role !== 'leader' && conditionOf(run, former.node, next.from - 1).leads;
-        const rivalry = { at, says: `${takesOver} ${rival} still acts as the ${role} too.` };
+        const rivalry = { at, says: `${takesOver} ${rival} ${isSilent ? 'has not heard of that, and ' : ''}still acts as the ${role} too.`, messages: votes };
         if (!stepsDown) return [rivalry];
         const isInEpoch = (/** @type {number} */ replica) => epoch > former.epoch && run.lanes[replica].roles.findLast(({ from }) => from <= next.from)?.epoch === epoch;
         const informants = isInEpoch(former.node) ? sendersAt(run, former.node, next.from).filter(isInEpoch) : [];
@@ -95,12 +107,37 @@ export function leaseBeats(run) {
     return overdue.map(({ hold: { node }, at }) => ({ at, says: `The lease of ${nodeName(run, node)} runs out${conditionOf(run, node, at).life === 'paused' ? ' while it is paused' : ''}.` }));
 }
 
+/** Whether an entry that a replica already had in its log becomes committed there at an instant. @param {Run} run @param {number} node @param {number} at */
+export function appliesEntry(run, node, at) {
+    const waiting = logAt(run, node, at - 1).filter(({ isCommitted, says }) => !isCommitted && says !== 'no-op');
+    return logAt(run, node, at).some(({ index, term, isCommitted }) => isCommitted && waiting.some((entry) => entry.index === index && entry.term === term));
+}
+
+/**
+ * Says why a replica is the first to take a value, if it commits an entry or coordinates the write of a quorum store.
+ * @param {Run} run @param {import('../model.js').Requested[]} followed @param {number} node @param {number} at @param {string} value
+ */
+function causeOfChange(run, followed, node, at, value) {
+    const name = nodeName(run, node);
+    const peers = peersOf(run, node);
+    if (peers.length === 0) return '';
+
+    const served = followed.filter((request) => isServing(request, node, at)).map(({ operation }) => run.operations.wrote[operation]);
+    const isCoordinator = served.some((wrote) => wrote !== null && run.text(wrote) === value);
+    if (isCoordinator && settingsOf(run, node)?.quorum) return `As an owner, ${name} stores the write without waiting for the others. `;
+    if (!conditionOf(run, node, at).leads || !appliesEntry(run, node, at)) return '';
+
+    // Without its safeguards, a leader may commit an entry that no majority has.
+    const applied = logAt(run, node, at).findLast(({ isCommitted }) => isCommitted);
+    const copies = 1 + peers.filter((peer) => logAt(run, peer, at).some(({ index, term }) => index === applied?.index && term === applied.term)).length;
+    return 2 * copies > peers.length + 1 ? `${name} has heard that a majority has the entry, so it commits and applies it. ` : '';
+}
+
 /**
  * Returns the changes of the object that are news: a replica is the first to take a value, or gives up one that no other ever had.
- * The picture alone shows replicas that catch up.
- * @param {Run} run @param {import('../model.js').Requested[]} followed @returns {Beat[]}
+ * @param {Run} run @param {import('../model.js').Requested[]} followed @param {boolean} tellsCauses @returns {Beat[]}
  */
-export function changeBeats(run, followed) {
+export function changeBeats(run, followed, tellsCauses) {
     const replicas = [...(run.values?.replicas ?? [])].filter(([node]) => !run.values?.strangers.includes(node));
     return replicas.flatMap(([node, all]) => {
         const peers = replicas.filter(([other]) => other !== node && run.nodes[other].service === run.nodes[node].service);
@@ -116,11 +153,12 @@ export function changeBeats(run, followed) {
             const ofLeader = leader === undefined ? '' : `the ${leaderWord(run, leader)} ${nodeName(run, leader)}`;
             if (wasOnlyCopy && leader !== undefined && sendersAt(run, node, at).includes(leader)) {
                 const says = `${name} now follows ${ofLeader}, whose copy of ${run.values?.name} is ${plainValue(value)}. ${name} discards ${plainValue(old)}, which no other replica holds.`;
-                return [{ at, says, messages: [{ from: leader, to: node, label: plainValue(value), fate: 'arrived' }] }];
+                return [{ at, says, explained: [node], messages: [{ from: leader, to: node, label: plainValue(value), fate: 'arrived' }] }];
             }
             const likeLeader = ofLeader && `, like that of ${ofLeader}`;
             const says = value === 'nil' ? `${name} no longer has ${plainValue(old)}: its copy of ${run.values?.name} is now empty${likeLeader}.` : `${name} now holds ${plainValue(value)}${old === 'nil' ? '' : ` instead of ${plainValue(old)}`}.`;
-            return [{ at, says, node, isChange: true }];
+            const cause = tellsCauses ? causeOfChange(run, followed, node, at, value) : '';
+            return [{ at, says: cause + says, node, isChange: true, explained: [node] }];
         });
     });
 }
