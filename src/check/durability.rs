@@ -35,8 +35,10 @@ pub struct WriteAnomaly {
     /// The read that shows the anomaly; `None` if the final state alone does.
     pub(super) read: Option<usize>,
     pub(super) evidence: Text,
-    /// The values that the replicas hold at the end, if those show that the write is lost.
-    final_state: Text,
+    /// The values that the replicas hold at the end, if those show the anomaly.
+    pub(super) final_state: Text,
+    /// Whether the write only stands for one of a [`Shortfall`].
+    is_representative: bool,
 }
 
 /// The lost or the resurrected writes of a history.
@@ -52,7 +54,7 @@ pub struct WriteAnomalies {
 
 impl WriteAnomaly {
     fn new(write: usize, read: Option<usize>, evidence: Text) -> Self {
-        Self { write, read, evidence, final_state: Text::default() }
+        Self { write, read, evidence, final_state: Text::default(), is_representative: false }
     }
 
     /// Links a lost write to the evidence that it is gone.
@@ -60,7 +62,15 @@ impl WriteAnomaly {
     pub fn link(&self, history: &History) -> Link {
         let key = history.operations[self.write].request.key();
         let (words, final_state) = (self.evidence.clone(), self.final_state.clone());
-        Link { from: self.write, to: self.read, kind: "lost", key, words, final_state }
+        Link {
+            from: self.write,
+            to: self.read,
+            kind: "lost",
+            key,
+            words,
+            final_state,
+            is_representative: self.is_representative,
+        }
     }
 }
 
@@ -162,7 +172,11 @@ pub(super) fn resurrected_typed(history: &History, end: &LiveReplicas) -> WriteA
         let (seen, held) = (object.first_seen(), HeldValues::new(&object, &values));
         for &write in &object.operations {
             let operation = &history.operations[write];
-            let told = |says: Text| text!("{}{}{}.", clause(history, write), says, holdings(end, key));
+            let anomaly = |read: Option<usize>, says: Text| {
+                let final_state = holdings(end, key);
+                let evidence = text!("{}{}{}.", clause(history, write), says, final_state);
+                WriteAnomaly { final_state, ..WriteAnomaly::new(write, read, evidence) }
+            };
             if let Outcome::Fail(_) = operation.outcome {
                 let attempted = Operation { outcome: Outcome::Info(String::new()), ..operation.clone() };
                 let is_there = |value: &Value| match written(&attempted) {
@@ -175,14 +189,14 @@ pub(super) fn resurrected_typed(history: &History, end: &LiveReplicas) -> WriteA
                 let there: Vec<bool> = values.iter().filter_map(|&value| is_there(value)).collect();
                 answer.examined.extend((!there.is_empty()).then_some(write));
                 if there.contains(&true) {
-                    answer.found.push(WriteAnomaly::new(write, None, told(text!(", but at the end "))));
+                    answer.found.push(anomaly(None, text!(", but at the end ")));
                 }
             } else if let Some(&read) = seen.get(&write) {
                 answer.examined.push(write);
                 if held.are_older(write) {
                     let read_told = clause(history, read);
                     let says = text!(", and {}, but at the end ", read_told);
-                    answer.found.push(WriteAnomaly::new(write, Some(read), told(says)));
+                    answer.found.push(anomaly(Some(read), says));
                 }
             }
         }

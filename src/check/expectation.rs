@@ -383,10 +383,10 @@ fn share_finding(reached: Reached, class: Class, observed: Text, explanation: Te
     match reached {
         Reached::Yes => Finding::holds(observed, explanation),
         Reached::No => Finding::refuted(class, observed, explanation),
-        Reached::TooFew(least) => Finding::inconclusive(
-            observed,
-            text!("Too few operations: at least {} are needed. {}", least, explanation),
-        ),
+        Reached::TooFew(least) => {
+            let explanation = text!("Too few operations: at least {} are needed. {}", least, explanation);
+            Finding { lacks_operations: true, ..Finding::inconclusive(observed, explanation) }
+        }
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod measure;
 mod order;
+mod parts;
 mod text;
 mod violations;
 
@@ -44,6 +45,8 @@ pub struct Finding {
     pub expected: Text,
     /// Whether `observed` already states the expectation, as "not linearizable" does, so that a report need not repeat it.
     pub states_expected: bool,
+    /// Whether it is inconclusive only because its sample is too small: 500 answers cannot show an availability of 99.9%.
+    pub lacks_operations: bool,
     /// The checker's observations, in sentences. They name no cause.
     pub explanation: Text,
     /// The explanations for the service's other stores that have the same kind of verdict.
@@ -94,6 +97,10 @@ pub struct Witness {
     /// The operations that show the violation, the clearest first.
     pub operations: Vec<usize>,
     pub links: Vec<Link>,
+    /// The operations that play a special part in the anomaly, each with a word for it, such as `doubled`.
+    pub parts: Vec<(usize, &'static str)>,
+    /// What the replicas hold at the end, if that is a part of the evidence and no link has it; otherwise empty.
+    pub final_state: Text,
     /// The stalest reads, each with the write that it missed.
     pub stale_reads: Vec<OutdatedRead>,
     /// The longest valid prefix of an object that is not linearizable.
@@ -124,6 +131,7 @@ impl Witness {
         Self {
             operations: operations(self.operations),
             links: self.links.into_iter().filter_map(link).collect(),
+            parts: self.parts.iter().filter_map(|&(operation, part)| Some((places[operation]?, part))).collect(),
             stale_reads: self
                 .stale_reads
                 .iter()
@@ -145,6 +153,8 @@ pub struct Link {
     pub words: Text,
     /// The values that the replicas hold at the end, if those show that a write is lost; otherwise empty.
     pub final_state: Text,
+    /// Whether `from` only stands for one of several writes that cannot be told apart, such as additions. It may itself have survived.
+    pub is_representative: bool,
 }
 
 impl Finding {
@@ -163,6 +173,7 @@ impl Finding {
             observed: observed.into(),
             expected: Text::default(),
             states_expected: false,
+            lacks_operations: false,
             explanation: explanation.into(),
             further_explanations: Vec::new(),
         }
@@ -207,6 +218,13 @@ impl Finding {
     #[must_use]
     pub fn with_operations(mut self, operations: impl IntoIterator<Item = usize>) -> Self {
         self.witness.operations.extend(operations);
+        self
+    }
+
+    /// Gives all operations of the witness the same part in the anomaly.
+    #[must_use]
+    pub(crate) fn all_playing(mut self, part: &'static str) -> Self {
+        self.witness.parts = self.witness.operations.iter().map(|&operation| (operation, part)).collect();
         self
     }
 
@@ -318,6 +336,14 @@ impl From<&Link> for Edge {
 
 impl From<&Edge> for Link {
     fn from(&Edge { from, to, kind, key, ref words }: &Edge) -> Self {
-        Self { from, to, kind, key, words: Text::prose(words), final_state: Text::default() }
+        Self {
+            from,
+            to,
+            kind,
+            key,
+            words: Text::prose(words),
+            final_state: Text::default(),
+            is_representative: false,
+        }
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use crate::check::finding::{Finding, Text};
-use crate::check::{Concern, Phase, counted};
+use crate::check::{Class, Concern, Phase, counted};
 use crate::explore::remedies::{
     Action, Change, ENOUGH_SEEDS, Edit, Harm, LongerRun, Miss, NearMiss, Remedies, Remedy, SearchEnd, Validation,
 };
@@ -101,7 +101,7 @@ pub(super) fn harm_words(Remedy { harms, price, .. }: &Remedy) -> String {
 
 /// Says under which seeds and faults a change holds, and where its limits are.
 pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
-    let Validation { seeds, failing_seeds, longer } = &remedy.validation;
+    let Validation { seeds, failing_seeds, longer, is_longer_inconclusive } = &remedy.validation;
     let mut chosen = match (&remedy.unproven, remedy.only_seed) {
         (Some(check), _) => {
             format!("meets the limit, but {} has too few operations to hold: lengthen the run", check_words(check))
@@ -123,8 +123,11 @@ pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
     }
 
     parts.extend(longer.as_ref().map(longer_words));
+    parts.extend(is_longer_inconclusive.then(|| "inconclusive with longer faults".to_owned()));
     if remedy.relies_on_timing && !remedy.validation.fails_longer_faults() {
         parts.push("works by timing alone".to_owned());
+    } else if remedy.is_unexplained && remedy.harms.is_empty() {
+        parts.push("the cause does not point to it, so test it with `hunt`".to_owned());
     }
     parts.extend(remedy.adds_capacity.then(|| "needs more capacity".to_owned()));
     parts.join("; ")
@@ -148,7 +151,15 @@ pub(super) fn misses_words(near: &NearMiss) -> String {
         let (name, printer) = (check_words(after), Printer::short(after));
         let limit = after.limit.map(|limit| format!(", the limit is {}", limit.bound)).unwrap_or_default();
         let was = before.as_ref().and_then(|before| Printer::short(before).quantity());
+
+        // The counts of lost and of late writes cannot be compared.
+        let classes = before.as_ref().and_then(|before| before.verdict.class()).zip(after.verdict.class());
+        if let Some((Class::Safety, class)) = classes.filter(|(old, new)| old != new) {
+            return format!("{name} is no longer refuted for safety, but for {class}: {}", printer.observed());
+        }
+
         match (after.is_refuted(), was, printer.quantity()) {
+            (false, ..) if after.lacks_operations => format!("{name} has too few operations for a verdict"),
             (false, ..) => format!("{name} is inconclusive"),
             (_, Some(was), Some(is)) if was != is => format!("{name} {was} -> {is}{limit}"),
             (_, _, Some(is)) if before.is_none() => format!("breaks {name}: {is}{limit}"),
@@ -218,7 +229,7 @@ fn edits_document(edits: &[Edit]) -> Vec<Value> {
 }
 
 fn remedy_document(found: &Remedies, remedy: &Remedy) -> Value {
-    let Validation { seeds, failing_seeds, longer } = &remedy.validation;
+    let Validation { seeds, failing_seeds, longer, .. } = &remedy.validation;
     let longer = longer.as_ref().map(|LongerRun { faults, seed, holds }| {
         json!({ "factor": faults.factor, "edits": edits_document(&faults.edits), "seed": integer(*seed), "holds": holds })
     });

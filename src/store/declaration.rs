@@ -38,6 +38,7 @@ pub struct Declaration {
     order: Option<QueueOrder>,
     never_computes: bool,
     discards_writes: bool,
+    fences_primary: bool,
     /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
     replica_reads: Option<(u32, u32)>,
     /// The read preferences of its calls, each with the callee.
@@ -167,6 +168,11 @@ impl Declaration {
     #[must_use]
     pub fn discarding_writes(self) -> Self {
         Self { discards_writes: true, ..self }
+    }
+
+    /// Declares whether a primary stops when it loses a majority of the voters.
+    pub(crate) fn fencing_primary(self, fences_primary: bool) -> Self {
+        Self { fences_primary, ..self }
     }
 
     /// Declares that it stores the highest [fencing token](partita_host::Headers::fencing_token) of each object, and refuses
@@ -556,6 +562,10 @@ impl Declaration {
 
     pub const fn discards_writes(&self) -> bool {
         self.discards_writes
+    }
+
+    pub const fn fences_primary(&self) -> bool {
+        self.fences_primary
     }
 
     pub const fn may_compute(&self) -> bool {

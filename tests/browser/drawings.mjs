@@ -172,6 +172,27 @@ export const drawings = {
         assert.throws(() => checkMiss(write, later, history), /newer/);
     },
 
+    async 'a drawing marks a doubled write, and blames no single addition'(context) {
+        const path = join(context.folder, 'parts.json');
+        const draw = async (scenario) => {
+            writeFileSync(path, JSON.stringify({ version: 1, title: 'Parts', duration: '2s', ...scenario }));
+            return (await checkScenario(context, path)).drawings.map(({ rows }) => rows.map(({ id, stage }) => stage || id));
+        };
+        const client = (calls, operations) => ({ app: { calls, arrivals: { constant: '10/s' }, operations } });
+        const crash = (node) => [{ crash: { where: [node], at: '1050ms', for: '100ms', disk_keeps: 'nothing' } }];
+
+        // The worker has stored the append of 1s, and dies before it acknowledges the message.
+        const worker = { handler: { from: { queue: 'inbox' }, steps: [{ call: 'db' }, { wait: '80ms' }] } };
+        const services = { db: { single: {} }, inbox: { queue: { visibility_timeout: '300ms' } }, worker };
+        const doubled = await draw({ services, clients: client('inbox', { append: 1 }), faults: crash('worker-0'), hypothesis: { always: [{ of: 'inbox', doubled: {} }] } });
+        assert.deepEqual(doubled, [['doubled: ', 'at the end']]);
+
+        // The additions before the crash are lost, but the sum does not tell which ones.
+        const counter = { services: { db: { single: { sync: 'never' } } }, clients: client('db', { add: 1 }), faults: crash('db-0') };
+        assert.deepEqual(await draw({ ...counter, hypothesis: { always: ['lost_writes'] } }), []);
+        assert.equal(JSON.parse(partita('run', path, '--format', 'json')).class, 'safety');
+    },
+
     async 'a recorded history is drawn with its own words, however long it is'({ browser, folder }) {
         const markup = '</script><img src=x>';
         const events = (process, f, value) => ['invoke', 'ok'].map((type) => JSON.stringify({ type, process, f, value }));

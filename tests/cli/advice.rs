@@ -58,6 +58,8 @@ fn each_cause_is_named_and_no_wrong_one() {
         ("fifo", "delivers only one message at a time", "fault"),
         ("silent-member", "until its `session_timeout`", "visibility_timeout"),
         ("hasty-rollout", "out of service while no other one was ready", "callers_learn_after"),
+        ("probe-at-entry", "db-0", "That is above the bound"),
+        ("write-behind", "cache-0 had acknowledged the write at 301ms, and was then killed", "worker"),
         ("skipped", "skips a message whose work fails (`on_failure`)", "max_receives"),
         ("rollout-unready", "a rollout took a replica out of service, and left 0 ready replicas", "probes"),
         ("other-class", "refuted for liveness instead without \"broker\"", "also refuted"),
@@ -108,7 +110,7 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_first_row_is_the_usual_remedy() {
-    let cases: [(&str, u32, &[&str]); 16] = [
+    let cases: [(&str, u32, &[&str]); 17] = [
         ("resend-doubles", 60, &["deploy: set drain"]),
         ("broker-lost", 130, &["orders: replicas 1 -> 3"]),
         ("breaker-long", 50, &["open_for 60s -> 3s"]),
@@ -121,6 +123,7 @@ fn the_first_row_is_the_usual_remedy() {
         ("no-failover", 50, &["failover", "fence"]),
         ("stampede", 50, &["coalesce false -> true"]),
         ("restarts", 100, &["liveness.timeout 1s -> 4s"]),
+        ("probe-at-entry", 100, &["remove health.liveness.through_entry"]),
         ("visibility", 150, &["heartbeat to 2s"]),
         ("pg-standby-lost", 100, &["replicas 2 -> 3"]),
         ("skipped", 100, &["on_failure skip -> retry"]),
@@ -190,6 +193,9 @@ fn the_right_change_is_listed_even_if_the_run_cannot_confirm_it() {
 
     // Requests still fail in the first election of the lock service, so the p99 stays infinite.
     assert!(output("why", "lock-never", &["--runs", "100"]).contains("not enough api: remove locked.key"));
+
+    // With a disk no write is lost, but the backlog outlasts the run.
+    assert!(output("why", "volatile-backlog", &["--runs", "300"]).contains("q: durable false -> true"));
 }
 
 #[test]

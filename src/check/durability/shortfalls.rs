@@ -139,6 +139,7 @@ impl WriteAnomalies {
             shortfall.writes.arrange_by_key(|&(write, size)| (is_suspect(write), size, operations[write].completed));
             let total = total_size(&shortfall.writes);
 
+            let earlier = self.found.len();
             let mut unexplained = shortfall.missing;
             for &(write, size) in shortfall.writes.iter().rev() {
                 self.add((write, last.read), selected, &|| {
@@ -157,6 +158,9 @@ impl WriteAnomalies {
                     break;
                 }
             }
+
+            // If nothing of the group is left, each of its writes is lost for certain.
+            self.found[earlier..].iter_mut().for_each(|lost| lost.is_representative = shortfall.missing < total);
             self.shortfalls.push(shortfall);
         }
     }

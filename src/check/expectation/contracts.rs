@@ -59,7 +59,8 @@ impl Evidence<'_> {
             omission("no_evidence", left, "may still be in the queue", false),
         ];
         let judged = self.succeeded(phase, is_on_queue).count() - excused - left;
-        let finding = Finding { measured: anomalies.map(|count| Measure::Count(count as u64).into()), ..finding };
+        let measured = anomalies.map(|count| Measure::Count(count as u64).into());
+        let finding = Finding { measured, witness: finding.witness.with_parts_of_elements(self.history), ..finding };
         finding.of_population((judged, "answered enqueue or dequeue"), phase, omitted)
     }
 
@@ -72,6 +73,7 @@ impl Evidence<'_> {
             Some(first) => {
                 Finding::refuted(Class::Safety, observed, text!("The first: {}", first.sentence(self.history)))
                     .with_operations(bad.iter().map(|sum| sum.operation).take(NAMED))
+                    .all_playing("out of bounds")
                     .with_anomaly(first.anomaly())
             }
             None if report.sums == 0 => Finding::inconclusive(

@@ -130,7 +130,18 @@ impl Evidence<'_> {
             could_change_verdict: (doubled.len() + unseen) as u64 > at_most,
         };
         let finding = finding.of_population((elements, "element"), Phase::Always, [omission]);
-        if finding.is_refuted() { finding.with_operations(operations) } else { finding }
+        if !finding.is_refuted() {
+            return finding;
+        }
+
+        let repeated = operations.iter().filter_map(|&append| match self.history.operations[append].request {
+            Request::Append { key, element } => Some(text!("{} has {} more than once", key, Value::Int(element))),
+            _ => None,
+        });
+        let final_state = Text::list(repeated, 2);
+        let mut finding = finding.with_operations(operations).all_playing("doubled");
+        finding.witness.final_state = final_state;
+        finding
     }
 }
 

@@ -186,7 +186,8 @@ impl Evidence<'_> {
             self.earlier_resurrections(phase, &answer.found, exceeds),
         ];
         let named = found.iter().flat_map(|found| [Some(found.write), found.read]).flatten();
-        let finding = finding.counting(found.len()).with_operations(named.take(NAMED));
+        let mut finding = finding.counting(found.len()).with_operations(named.take(NAMED));
+        finding.witness.final_state = found.first().map(|first| first.final_state.clone()).into();
         finding.of_population((examined, "failed or read write"), phase, omitted)
     }
 

@@ -137,7 +137,7 @@ static ROWS: &[FigureSpec] = &[
     row("dead_letters", Count, Service, EndIfZero)
         .by(Gauge(MESSAGES))
         .costing(Concern::Work)
-        .showing(Symptom::FailedWork),
+        .showing(Symptom::AbandonedWork),
     row("notified_p50", Time, Service, Middle).without_time_suffix().showing(Symptom::Notices),
     row("notified_p99", Time, Service, Middle).without_time_suffix().showing(Symptom::Notices),
     row("never_notified", Count, Service, Middle).costing(Concern::Work).showing(Symptom::Notices),
@@ -149,7 +149,7 @@ static ROWS: &[FigureSpec] = &[
     row("skipped_messages", Count, Service, Middle)
         .by(Declaration)
         .costing(Concern::Work)
-        .showing(Symptom::FailedWork),
+        .showing(Symptom::SkippedWork),
     row("slow_batches", Count, Service, Middle).by(Declaration).showing(Symptom::Lag),
     row("refused_commits", Count, Service, EndIfZero).by(Declaration),
     // Guards. A gate is a guard that a user has written.

@@ -84,6 +84,10 @@ pub enum FigureSymptom {
     FailedCalls,
     /// The failed calls of a consumer, or of the workers of a queue.
     FailedWork,
+    /// The failed work after which a consumer skipped a message.
+    SkippedWork,
+    /// The failed work after which a queue gave up on a message.
+    AbandonedWork,
     LostWrites,
     StaleReads,
 }

@@ -29,7 +29,7 @@ pub(super) fn page(path: &Path, judged: &Judged, property: &str, is_about_real_t
                 prefix: prefix.clone(),
                 ..Witness::default()
             };
-            (None, vec![(witness, explanation.clone())])
+            (None, vec![(witness.with_parts_of_elements(&judged.imported.history), explanation.clone())])
         }
     };
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use partita_check::Verdict;
+use partita_check::{Class, Verdict};
 
 use super::change::Action;
 use super::plan::{Candidate, Rejected, is_of_figure};
@@ -21,12 +21,12 @@ impl Baseline {
         self.runs[0].verdict
     }
 
-    pub(super) fn seed(&self, place: usize) -> u64 {
-        self.runs[0].seed.wrapping_add(place as u64)
+    pub(super) fn violates_safety(&self) -> bool {
+        self.verdict().class() == Some(Class::Safety)
     }
 
-    pub(super) fn place_of(&self, seed: u64) -> usize {
-        seed.wrapping_sub(self.runs[0].seed) as usize
+    pub(super) fn seed(&self, place: usize) -> u64 {
+        self.runs[0].seed.wrapping_add(place as u64)
     }
 
     pub(super) fn fails(&self, seed: usize) -> bool {

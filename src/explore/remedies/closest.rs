@@ -25,7 +25,7 @@ pub(super) fn closest<'a>(
     let mut helped: Vec<_> = rejected.iter().filter(has_helped).collect();
     helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
     let mut targets: Vec<_> = remedies.map(|remedy| &remedy.changes[0].target).collect();
-    // Beside a trade-off, only a near miss that follows the cause is worth a row.
+    // Beside a trade-off or a change that works by timing, only a near miss that follows the cause is worth a row.
     helped
         .retain(|it| targets.is_empty() || it.candidate.changes.iter().all(|it| it.relevance != Relevance::Unnamed));
     helped.retain(|it| {

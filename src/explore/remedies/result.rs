@@ -71,8 +71,10 @@ pub struct Remedy {
     pub unproven: Option<Finding>,
     /// Whether it holds under all seeds that fail without it, and there are enough of those.
     pub is_confirmed: bool,
-    /// Whether it avoids a violation of safety by other durations or more speed alone, or by a duration that outlasts the load.
+    /// Whether it avoids a violation of safety only by durations, thresholds or speed, or has a duration that outlasts the load.
     pub relies_on_timing: bool,
+    /// Whether it avoids a violation of safety although no cause names it. It may only change the schedule.
+    pub is_unexplained: bool,
     /// Whether it needs more resources or higher limits.
     pub adds_capacity: bool,
     pub price: Price,

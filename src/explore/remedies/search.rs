@@ -13,7 +13,6 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
-use partita_check::Class;
 use partita_kernel::{Arrange, Span};
 use partita_scenario::{Document, Registry, Run, Scenario};
 
@@ -370,6 +369,7 @@ impl RemedySearch {
 
         if let Some(faults) = longer.take() {
             let decided = outcome.filter(|outcome| is_refuted || outcome.holds());
+            validation.is_longer_inconclusive = outcome.is_some() && decided.is_none();
             validation.longer = decided.map(|outcome| LongerRun { faults, seed: outcome.seed, holds: !is_refuted });
             return true;
         }
@@ -382,8 +382,8 @@ impl RemedySearch {
 
     /// Whether a candidate avoids a violation of safety only by winning a race, or postpones something beyond the end of the load.
     fn relies_on_timing(&self, Candidate { changes, .. }: &Candidate) -> bool {
-        let is_of_safety = self.baseline.verdict().class() == Some(Class::Safety);
-        is_of_safety && changes.iter().all(|change| change.is_timing() || change.only_adds_speed())
+        self.baseline.violates_safety()
+            && changes.iter().all(|change| change.is_timing() || change.raises_threshold || change.only_adds_speed())
             || changes.iter().any(|change| change.outlasts(self.duration))
     }
 
@@ -464,7 +464,7 @@ impl RemedySearch {
     #[must_use]
     pub fn result(&self) -> Remedies {
         let mut rows = self.shortlist.rows();
-        let has_remedy = rows.iter().any(|row| row.merit() != Merit::TradeOff);
+        let has_remedy = rows.iter().any(|row| row.merit() != Merit::TradeOff && !row.relies_on_timing);
         let closest = match has_remedy {
             true => Vec::new(),
             false => closest(&self.rejected, &self.baseline.runs, rows.iter().map(|row| &row.candidate)),
@@ -493,23 +493,26 @@ impl RemedySearch {
     }
 
     fn remedy(&self, passed: &Passed, has_all_seeds: bool) -> Remedy {
-        let mut runs: Vec<_> = passed.runs.iter().map(|(_, run)| run).collect();
+        let mut runs: Vec<_> = passed.runs.iter().map(|(seed, run)| (*seed, run)).collect();
         if !has_all_seeds {
-            runs = vec![runs.first().copied().unwrap_or(&passed.screening)];
+            runs = vec![runs.first().copied().unwrap_or((passed.candidate.seed, &passed.screening))];
         }
-        let missed: BTreeMap<_, _> = runs.iter().flat_map(|run| run.missed.clone()).collect();
-        let mut of_failing_seeds = runs.iter().filter(|run| self.baseline.fails(self.baseline.place_of(run.seed)));
-        let unproven = of_failing_seeds.find_map(|run| run.failed.first()).map(|(_, finding)| finding.clone());
+
+        let missed: BTreeMap<_, _> = runs.iter().flat_map(|(_, run)| run.missed.clone()).collect();
+        let mut of_failing_seeds = runs.iter().filter(|(seed, _)| self.baseline.fails(*seed));
+        let unproven = of_failing_seeds.find_map(|(_, run)| run.failed.first()).map(|(_, finding)| finding.clone());
 
         Remedy {
             changes: passed.candidate.changes.clone(),
             edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")].concat(),
             missed: missed.into_values().collect(),
-            only_seed: (!has_all_seeds).then(|| runs[0].seed),
-            holding: runs.iter().filter(|run| run.holds()).count() as u64,
+            only_seed: (!has_all_seeds).then(|| runs[0].1.seed),
+            holding: runs.iter().filter(|(_, run)| run.holds()).count() as u64,
             is_confirmed: has_all_seeds && unproven.is_none() && self.baseline.failing() >= ENOUGH_SEEDS,
             unproven,
             relies_on_timing: passed.relies_on_timing,
+            is_unexplained: self.baseline.violates_safety()
+                && passed.candidate.changes.iter().all(|change| change.relevance == Relevance::Unnamed),
             adds_capacity: passed.adds_capacity(),
             price: passed.price.clone(),
             harms: passed.harms(),

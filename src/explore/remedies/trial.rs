@@ -5,8 +5,8 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
-use partita_check::Verdict;
 use partita_check::finding::{Finding, Witness};
+use partita_check::{Class, Verdict};
 use partita_host::Touch;
 use partita_scenario::{Document, Registry, Run, Scenario};
 
@@ -163,6 +163,8 @@ impl Outcome {
     pub(super) fn distance(&self, unchanged: &Self) -> f64 {
         let part = |check: &(usize, Finding)| match unchanged.counterpart(check) {
             None => 0.5,
+            // A write that is late instead of lost is progress, however many there are.
+            Some(was) if violates_safety(was) && check.1.is_refuted() && !violates_safety(&check.1) => 0.5,
             Some(was) => match (excess(was), excess(&check.1).filter(|_| check.1.is_refuted())) {
                 (Some(was), Some(is)) if was.is_infinite() && is.is_finite() => 0.5,
                 // A latency is infinite as long as too many requests get no answer, so their share tells the progress.
@@ -175,11 +177,15 @@ impl Outcome {
     }
 }
 
-/// Whether a share of operations meets its limit, but is too small a sample: 500 answers cannot show an availability of 99.9%.
+fn violates_safety(finding: &Finding) -> bool {
+    finding.verdict.class() == Some(Class::Safety)
+}
+
+/// Whether a share of operations meets its limit, but is too small a sample.
 fn lacks_only_operations(finding: &Finding) -> bool {
     let is_within_limit =
         finding.limit.zip(finding.measured).is_some_and(|(limit, it)| !limit.is_exceeded_by(it.value));
-    matches!(&*finding.check, "availability" | "latency") && !finding.is_refuted() && is_within_limit
+    finding.lacks_operations && is_within_limit
 }
 
 /// Whether a nemesis took effect in an unchanged run, and in none of the changed ones.

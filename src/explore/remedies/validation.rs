@@ -19,6 +19,7 @@ pub struct Validation {
     pub failing_seeds: Vec<u64>,
     /// `None` if no fault has a length, or if the longer run was not made or was inconclusive.
     pub longer: Option<LongerRun>,
+    pub is_longer_inconclusive: bool,
 }
 
 impl Validation {

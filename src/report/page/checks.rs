@@ -75,7 +75,7 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "operations": witness(check).filter_map(place).collect::<Vec<_>>(),
         "drawings": history.drawings(&drawn, finding.check == "linearizable"),
         "faults": named_faults(&cause),
-        "lostWrite": drawn.links.first().filter(|link| link.kind == "lost").and_then(|link| place(link.from)),
+        "lostWrite": drawn.links.first().filter(|link| link.kind == "lost" && !link.is_representative).and_then(|link| place(link.from)),
         "outdatedRead": outdated.map(|(read, newer)| json!({ "read": read, "newer": newer })),
     })
 }

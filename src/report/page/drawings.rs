@@ -5,11 +5,12 @@
 use serde_json::{Value as Json, json};
 
 use crate::check::finding::{Link, OutdatedRead, Text, Witness};
+use crate::host::Key;
 use crate::kernel::{Arrange, Time};
 use crate::load::{History, Outcome};
 
 use super::super::findings::brief;
-use super::operation_words::{caption, found, has_found, written};
+use super::operation_words::{caption, excerpt, found, has_found, written};
 
 /// The number of lost writes or stale reads that are drawn, each by itself.
 const MOST_DRAWINGS: usize = 3;
@@ -59,6 +60,8 @@ pub(super) struct Arrow {
     /// `None` stands for the final state.
     to: Option<usize>,
     kind: &'static str,
+    /// The object that it is about.
+    key: Option<Key>,
     label: String,
     sentence: String,
 }
@@ -72,6 +75,8 @@ impl DrawnHistory<'_> {
                 .iter()
                 .take(MOST_DRAWINGS)
                 .enumerate()
+                // A drawing would blame an operation that may have survived.
+                .filter(|(_, link)| !link.is_representative)
                 .map(|(place, link)| self.loss(link, place == 0))
                 .collect(),
             Some(_) => vec![self.dependencies(&witness.links)],
@@ -85,10 +90,11 @@ impl DrawnHistory<'_> {
                     .collect()
             }
             None if witness.anomaly.as_deref() == Some(TWO_HOLDERS) => vec![self.two_holders(&witness.operations)],
-            None if is_about_real_time => {
-                vec![self.in_real_time(&witness.operations, witness.outdated_read(self.history))]
-            }
-            None => vec![unrelated(&witness.operations)],
+            None if !witness.parts.is_empty() || !witness.final_state.is_empty() => vec![self.with_parts(witness)],
+            None => match witness.outdated_read(self.history) {
+                None if !is_about_real_time => vec![unrelated(&witness.operations)],
+                outdated => vec![self.in_real_time(&witness.operations, outdated)],
+            },
         };
         sketches.into_iter().filter_map(|sketch| self.drawing(sketch)).collect()
     }
@@ -108,6 +114,16 @@ impl DrawnHistory<'_> {
             arrows: vec![self.arrow(link, "loss")],
             notes: Vec::new(),
         }
+    }
+
+    fn with_parts(&self, witness: &Witness) -> Sketch {
+        let mut sketch = unrelated(&witness.operations);
+        for (operation, part) in &mut sketch.operations {
+            part.extend(witness.parts.iter().find(|(other, _)| other == operation).map(|&(_, name)| name));
+        }
+
+        let state = Some((self.print)(&witness.final_state)).filter(|words| !words.is_empty());
+        Sketch { final_state: state.map(|words| ("at the end", words, self.end)), ..sketch }
     }
 
     /// The bars of two acquisitions look like correct locking, so the sketch says that the first still held the lock.
@@ -139,7 +155,7 @@ impl DrawnHistory<'_> {
 
     fn arrow(&self, link: &Link, kind: &'static str) -> Arrow {
         let label = link.key.map_or_else(|| link.kind.to_owned(), |key| format!("{} {key}", link.kind));
-        Arrow { from: link.from, to: link.to, kind, label, sentence: (self.print)(&link.words) }
+        Arrow { from: link.from, to: link.to, kind, key: link.key, label, sentence: (self.print)(&link.words) }
     }
 
     fn in_real_time(&self, operations: &[usize], outdated: Option<OutdatedRead>) -> Sketch {
@@ -163,7 +179,14 @@ impl DrawnHistory<'_> {
         for (from, to) in order {
             let [first, second] = [from, to].map(|it| self.history.id(&self.history.operations[it]));
             let sentence = format!("{first} had ended when {second} began.");
-            sketch.arrows.push(Arrow { from, to: Some(to), kind: "order", label: String::new(), sentence });
+            sketch.arrows.push(Arrow {
+                from,
+                to: Some(to),
+                kind: "order",
+                key: None,
+                label: String::new(),
+                sentence,
+            });
         }
         sketch
     }
@@ -176,7 +199,8 @@ impl DrawnHistory<'_> {
         operations.dedup_by_key(|(operation, _)| *operation);
         let last = operations.iter().map(|&(operation, _)| all[operation].completed).max()?;
 
-        let mut rows: Vec<_> = operations.iter().map(|(operation, part)| self.row(*operation, part)).collect();
+        let mut rows: Vec<_> =
+            operations.iter().map(|(operation, part)| self.row(*operation, part, &arrows)).collect();
         rows.extend(final_state.iter().map(|(name, words, at)| {
             let end = last.max(*at).as_nanos();
             json!({ "id": name, "shape": "state", "part": "", "words": words, "from": end, "to": end, "times": [] })
@@ -186,7 +210,7 @@ impl DrawnHistory<'_> {
             Some(operation) => operations.iter().position(|&(it, _)| it == operation),
             None => final_state.as_ref().map(|_| operations.len()),
         };
-        let arrows = arrows.iter().filter_map(|Arrow { from, to, kind, label, sentence }| {
+        let arrows = arrows.iter().filter_map(|Arrow { from, to, kind, label, sentence, .. }| {
             Some(json!({ "from": row_of(Some(*from))?, "to": row_of(*to)?, "kind": kind, "label": label, "sentence": sentence }))
         });
 
@@ -201,8 +225,11 @@ impl DrawnHistory<'_> {
         Some(json!({ "rows": rows, "arrows": arrows.collect::<Vec<_>>(), "sightings": sightings, "notes": notes }))
     }
 
-    fn row(&self, index: usize, part: &str) -> Json {
+    fn row(&self, index: usize, part: &str, arrows: &[Arrow]) -> Json {
         let operation = &self.history.operations[index];
+        let own_arrows = arrows.iter().filter(|arrow| arrow.from == index || arrow.to == Some(index));
+        let keys: Vec<_> = own_arrows.filter_map(|arrow| arrow.key).collect();
+
         let is_open = matches!(operation.outcome, Outcome::Info(_));
         let times = [Some(operation.invoked), (!is_open).then_some(operation.completed)];
         let value = written(&operation.request).or_else(|| found(operation).cloned());
@@ -212,6 +239,7 @@ impl DrawnHistory<'_> {
             "shape": if is_open { "open" } else { "closed" },
             "part": if part.is_empty() && matches!(operation.outcome, Outcome::Fail(_)) { "no effect" } else { part },
             "words": (self.print)(&caption(operation)),
+            "excerpt": excerpt(operation, &keys).map(|words| (self.print)(&words)),
             "value": value.map(|value| (self.print)(&value.into())),
             "from": operation.invoked.as_nanos(),
             "to": operation.completed.as_nanos(),

@@ -46,8 +46,6 @@ struct Scene {
     /// The instant at which the state of the replicas is shown, and the key whose values are shown.
     at: Time,
     key: Option<Key>,
-    /// Whether the step shows a stale read, in which case it names the replicas with the newest value.
-    is_stale: bool,
 }
 
 impl Scene {
@@ -61,7 +59,6 @@ impl Scene {
             chosen,
             at: to,
             key: None,
-            is_stale: false,
         }
     }
 
@@ -120,14 +117,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
     moments.push(Scene { from: Time::ZERO, to: end, at: last, ..Scene::around((end, end), says, Value::Null) });
     let looked: Vec<_> = moments.iter().map(|moment| (moment.at, moment.key)).collect();
     let held = replicas(scenario, run, &looked, levels);
-    let tell = |(mut moment, (replicas, newest)): (Scene, (Value, Vec<NodeId>))| {
-        if moment.is_stale && !newest.is_empty() {
-            let holders: Vec<_> = newest.into_iter().map(|node| run.name(node)).collect();
-            moment.says = format!("{} The newest value is at {}.", moment.says, holders.join(", "));
-        }
-        moment.json(replicas)
-    };
-    moments.into_iter().zip(held).map(tell).collect()
+    moments.into_iter().zip(held).map(|(moment, replicas)| moment.json(replicas)).collect()
 }
 
 /// Returns a step for each of the first operations of a check's witness.
@@ -155,7 +145,7 @@ fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
             (None, None) => about(run, operation),
         };
         let moment = Scene::around((operation.invoked, operation.completed), says, place(index, shown)?);
-        Some(Scene { key: operation.request.key(), is_stale: missed.is_some(), ..moment })
+        Some(Scene { key: operation.request.key(), ..moment })
     };
     operations.filter_map(moment).collect()
 }
@@ -175,7 +165,7 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
             let says = format!("\"{}\" ends, after {}.", fault.id, duration(end.since(start)));
             moments.push(Scene::around((end, end), says, json!({ "kind": "fault", "index": index })));
         }
-        moments.extend(first_leader(run, start).filter(|_| !is_about_leaders));
+        moments.extend(first_leader(run, &fault.id, start).filter(|_| !is_about_leaders));
     }
     moments
 }
@@ -201,9 +191,9 @@ fn place(index: usize, shown: &[usize]) -> Option<Value> {
 }
 
 /// Returns the step for the first election after a fault has begun.
-fn first_leader(run: &Run, since: Time) -> Option<Scene> {
+fn first_leader(run: &Run, fault: &str, since: Time) -> Option<Scene> {
     let (at, node, _) = elections(run).find(|&(at, ..)| at > since)?;
-    let says = format!("{node} is elected leader, {} after that.", duration(at.since(since)));
+    let says = format!("{node} is elected leader, {} after \"{fault}\" began.", duration(at.since(since)));
     Some(Scene::around((at, at), says, Value::Null))
 }
 

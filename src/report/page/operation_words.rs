@@ -1,7 +1,7 @@
 //! The values that operations wrote and found, and their captions in a drawing.
 
 use crate::check::finding::{Text, text};
-use crate::host::{Request, Value};
+use crate::host::{Key, Request, Value};
 use crate::load::{Operation, Outcome};
 
 /// Returns the value or the element that a request writes.
@@ -41,7 +41,7 @@ fn contains(found: &Value, value: &Value) -> bool {
 /// Describes an operation by its request and its outcome.
 pub(super) fn caption(operation @ Operation { request, outcome, .. }: &Operation) -> Text {
     match (request, outcome) {
-        (Request::Transaction(parts), Outcome::Ok(found)) => Text::data(committed(parts, found)),
+        (Request::Transaction(parts), Outcome::Ok(found)) => Text::data(committed(parts, found).join("; ")),
         (_, Outcome::Ok(value)) if request.is_read() || *value != Value::Nil && written(request).is_none() => {
             text!("{} → {}", request, value)
         }
@@ -55,8 +55,22 @@ pub(super) fn caption(operation @ Operation { request, outcome, .. }: &Operation
     }
 }
 
+/// Describes only the parts of a committed transaction that use some objects; `None` if that leaves all parts or none.
+pub(super) fn excerpt(operation: &Operation, keys: &[Key]) -> Option<Text> {
+    let (Request::Transaction(parts), Outcome::Ok(found)) = (&operation.request, &operation.outcome) else {
+        return None;
+    };
+
+    let described = parts.iter().zip(committed(parts, found));
+    let kept: Vec<_> = described
+        .filter(|(part, _)| part.key().is_some_and(|key| keys.contains(&key)))
+        .map(|(_, words)| words)
+        .collect();
+    (1..parts.len()).contains(&kept.len()).then(|| Text::data(format!("{}; …", kept.join("; "))))
+}
+
 /// Prints the parts of a committed transaction, each read with the value that it found.
-fn committed(parts: &[Request], found: &Value) -> String {
+fn committed(parts: &[Request], found: &Value) -> Vec<String> {
     let mut found =
         if let Value::Answers(values) = found { values.iter() } else { std::slice::from_ref(found).iter() };
     let parts = parts.iter().map(|part| match part.is_read().then(|| found.next()).flatten() {
@@ -66,13 +80,12 @@ fn committed(parts: &[Request], found: &Value) -> String {
         Some(value) => format!("{part} → {}", value.in_brief()),
         None => part.to_string(),
     });
-    parts.collect::<Vec<_>>().join("; ")
+    parts.collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::Key;
 
     #[test]
     fn an_element_in_the_middle_of_a_long_list_is_found() {
@@ -86,6 +99,6 @@ mod tests {
         let parts =
             [Request::Read { key: first }, Request::Append { key: first, element: 4 }, Request::Read { key: second }];
         let found = Value::Answers(vec![Value::List(vec![1, 2, 3]), Value::Nil]);
-        assert_eq!(committed(&parts, &found), "read k1 → […, 2, 3]; append 4 to k1; read k2 → nil");
+        assert_eq!(committed(&parts, &found), ["read k1 → […, 2, 3]", "append 4 to k1", "read k2 → nil"]);
     }
 }

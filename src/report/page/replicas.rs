@@ -26,14 +26,14 @@ struct ReplicaState {
     view: View,
 }
 
-/// For each moment, given by its instant and its key, returns the rows `[replica, { column: text }]` and the replicas
-/// with the newest value (none if all have it). The same replay fills `levels`.
+/// For each moment, given by its instant and its key, returns the rows `[replica, { column: text }]`. The same replay
+/// fills `levels`.
 pub(super) fn replicas(
     scenario: &Scenario,
     run: &Run,
     moments: &[(Time, Option<Key>)],
     levels: &mut ReplicaLevels,
-) -> Vec<(Value, Vec<NodeId>)> {
+) -> Vec<Value> {
     let shown = shown(scenario);
     let instants = moments.iter().map(|&(at, _)| at).chain(ReplicaLevels::instants(run));
     let mut instants: Vec<_> = instants.filter(|&at| at < run.simulated).collect();
@@ -54,9 +54,7 @@ pub(super) fn replicas(
     let names = ValueNames::of(run.history());
     let rows = |&(at, key): &(Time, Option<Key>)| {
         let states = states.get(&at).map_or(&[][..], Vec::as_slice);
-        let rows: Vec<_> =
-            states.iter().filter(|state| shown.contains(&state.node.0)).map(|state| row(state, key, names)).collect();
-        (Value::from(rows), key.map_or_else(Vec::new, |key| newest(states, key)))
+        states.iter().filter(|state| shown.contains(&state.node.0)).map(|state| row(state, key, names)).collect()
     };
     moments.iter().map(rows).collect()
 }
@@ -70,17 +68,6 @@ fn states_now(scenario: &Scenario, simulation: &Simulation) -> Vec<ReplicaState>
         view: simulation.observe(node),
     };
     nodes.map(look).collect()
-}
-
-/// Returns the replicas that have the newest version of an object; none if all have it.
-fn newest(states: &[ReplicaState], key: Key) -> Vec<NodeId> {
-    let version = |state: &ReplicaState| {
-        state.view.entries.iter().find(|(held, ..)| *held == key).map(|(_, version, _)| *version)
-    };
-    let greatest = states.iter().filter_map(version).max();
-    let have: Vec<_> =
-        states.iter().filter(|it| greatest.is_some() && version(it) == greatest).map(|it| it.node).collect();
-    if have.len() == states.len() { Vec::new() } else { have }
 }
 
 /// Returns the numbers of the replicas to show: whole services or shards as far as they fit, and routers and caches last.

@@ -138,7 +138,7 @@ pub(super) fn clause(run: &Run, operation: &Operation) -> String {
     let asks = match &operation.request {
         Request::Read { key } => format!("{id} reads {key}"),
         Request::Write { key, value } => format!("{id} writes {key} = {value}"),
-        other => format!("{id}: {other}"),
+        other => format!("{id} asks for \"{other}\""),
     };
     let ends = match &operation.outcome {
         Outcome::Ok(value) if operation.request.is_read() => format!("and finds {}", value.in_brief()),

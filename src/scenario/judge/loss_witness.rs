@@ -200,6 +200,14 @@ impl ServiceEvidence<'_> {
             write.completed,
             proof
         );
-        Link { from, to: None, kind: "lost", key: write.request.key(), words, final_state: Text::default() }
+        Link {
+            from,
+            to: None,
+            kind: "lost",
+            key: write.request.key(),
+            words,
+            final_state: Text::default(),
+            is_representative: false,
+        }
     }
 }

@@ -122,9 +122,8 @@ impl Scenario {
         for (place, service) in self.services.iter().enumerate() {
             let settings =
                 self.resolved["services"][&service.name].as_object().into_iter().flat_map(|it| it.values());
-            let is_fenced = settings.clone().any(|it| it["failover"]["fence"] == true);
 
-            let own = guarantees_of_kind(&*service.what, is_fenced).into_iter();
+            let own = guarantees_of_kind(&*service.what).into_iter();
             let own = own.filter(|&it| !self.is_waived(place, it)).chain(settings.flat_map(fault_tolerance));
             declared.extend(own.map(|guarantee| (&service.name, guarantee)));
         }
@@ -163,14 +162,14 @@ impl Scenario {
     }
 }
 
-fn guarantees_of_kind(kind: &dyn Deployable, is_fenced: bool) -> Vec<Guarantee> {
+fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
     let declaration = kind.declaration();
     let (copies, synced) = declaration.write_copies();
     let tolerance = kind.tolerates();
     let is_durable =
         declaration.is_queue() && kind.recovers() || declaration.is_cache() && !declaration.writes_behind();
 
-    let spare = if declaration.serves_replica_reads() { spare_replicas(kind, is_fenced) } else { 0 };
+    let spare = if declaration.serves_replica_reads() { spare_replicas(kind) } else { 0 };
 
     let conditional = [
         (Guarantee::SpareReplicas(spare), spare > 0),
@@ -200,7 +199,7 @@ fn guarantees_of_kind(kind: &dyn Deployable, is_fenced: bool) -> Vec<Guarantee> 
 }
 
 /// Returns the number of replicas with data that can be down while the primary acknowledges writes.
-fn spare_replicas(kind: &dyn Deployable, is_fenced: bool) -> u32 {
+fn spare_replicas(kind: &dyn Deployable) -> u32 {
     let declaration = kind.declaration();
     let replicas: Vec<_> = (0..kind.replicas()).map(NodeId).collect();
     let group = &replicas[..replicas.len() / kind.shards().unwrap_or(1) as usize];
@@ -211,7 +210,7 @@ fn spare_replicas(kind: &dyn Deployable, is_fenced: bool) -> u32 {
     let write = Request::Add { key: Key(0), delta: 1 };
     let can_write = |&down: &usize| {
         let running = group.iter().filter(|node| !holders[holders.len() - down..].contains(node)).copied().collect();
-        !is_fenced || kind.can_serve(&write, group[0], &running, &replicas)
+        !declaration.fences_primary() || kind.can_serve(&write, group[0], &running, &replicas)
     };
     (1..=most).rfind(can_write).unwrap_or(0) as u32
 }

@@ -27,6 +27,7 @@ impl Protocol for PrimaryReplica {
         Declaration::of(self)
             .tracing_writes()
             .discarding_writes()
+            .fencing_primary(self.fence_drift_ppb().is_some())
             .with_fences()
             .with_write_copies(received, synced)
             .serving_groups(GroupSource::Changes)
@@ -64,7 +65,7 @@ impl Protocol for PrimaryReplica {
         match (self.failover, self.replicas, self.nodes()) {
             (Some(_), 1, _) => Some("a failover needs a second replica to promote".to_owned()),
             (Some(_), _, 2) => Some(
-                "one of two voters is not a majority, so a failover needs a third replica, or \"witnesses\": 1"
+                "one of two voters is not a majority, so a failover needs a third replica, or \"witnesses\": 1 in \"failover\""
                     .to_owned(),
             ),
             _ => None,

@@ -4,9 +4,6 @@
 import { anomalyFigure, showFigures } from './figure.js';
 import { faultLabel } from './verdict.js';
 
-/** The largest number of checks that are drawn. */
-const MOST_ANOMALIES = 4;
-
 /** @type {import('./bus.js').View} */
 export const ANOMALY = {
     id: 'anomaly',
@@ -15,7 +12,7 @@ export const ANOMALY = {
     isWanted: (run) => run.checks.some(({ drawings }) => drawings.length > 0),
     mount(place, run, bus) {
         const choose = (/** @type {number} */ index) => bus.set('selection', { kind: 'operation', index });
-        const checks = run.checks.filter(({ drawings }) => drawings.length > 0).slice(0, MOST_ANOMALIES);
+        const checks = run.checks.filter(({ drawings }) => drawings.length > 0);
         const figures = checks.map((check) => {
             const named = run.faults.filter(({ id, started }) => started && check.faults.includes(id));
             const faults = named.map((fault) => ({ name: faultLabel(run, fault), from: fault.from, to: fault.to }));

@@ -9,9 +9,9 @@ import { svg } from './plot.js';
  * @typedef {{ rows: Row[], arrows: Arrow[], sightings: [number, number][], notes: string[] }} Drawing
  *
  * An operation that was answered (`closed`) or not (`open`), or the final `state`. `part` is its part in the anomaly, `value` decides
- * its colour, and `operation` is its place in the run, if it can be selected.
+ * its colour, and `operation` is its place in the run, if it can be selected. `excerpt` replaces words that are too long.
  * @typedef {{ id: string, shape: 'closed' | 'open' | 'state', part: string, words: string, from: number, to: number, times: string[],
- *   value?: string | null, operation?: number | null }} Row
+ *   excerpt?: string | null, value?: string | null, operation?: number | null }} Row
  * @typedef {{ from: number, to: number, kind: 'order' | 'dependency' | 'loss', label: string, sentence: string }} Arrow
  *
  * @typedef {{ faults: { name: string, from: number, to: number }[], choose?: (operation: number) => void }} Surroundings
@@ -192,7 +192,9 @@ export class Timeline {
         const isBeside = this.drawing.arrows.some(({ kind }) => kind === 'dependency');
         const most = isBeside ? this.right : this.width;
         const room = Math.floor((most - this.left - 4) / LETTER_WIDE) - lead.length;
-        const shown = words.length > room ? `${words.slice(0, Math.max(room - 1, 8))}…` : words;
+        const { words: whole, excerpt } = this.drawing.rows[place];
+        const chosen = words === whole && words.length > room ? (excerpt ?? words) : words;
+        const shown = chosen.length > room ? `${chosen.slice(0, Math.max(room - 1, 8))}…` : chosen;
         const wide = (lead.length + shown.length) * LETTER_WIDE + 4;
         const y = this.y(place) - 13;
         const crossing = this.uprights.filter(({ top, bottom }) => top < y && y - 10 < bottom).map(({ x }) => x);

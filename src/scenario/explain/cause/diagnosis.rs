@@ -25,6 +25,7 @@ pub(crate) enum ServiceState {
     Overload,
     Stampede,
     HeldLock,
+    FailedProbes,
     /// The guard in front of this service was full.
     FullGuard(Option<usize>),
     /// The period without a leader that began at this time.

@@ -38,6 +38,13 @@ pub(crate) enum CauseKind {
     Slow(TimeUse),
 }
 
+impl CauseKind {
+    /// Whether the request was refused at the entry of a service, or timed out while it waited there.
+    pub(crate) const fn is_at_entry(self) -> bool {
+        matches!(self, Self::RefusedAtEntry | Self::Slow(TimeUse::Within(SpanKind::EntryWait)))
+    }
+}
+
 /// Why one request failed.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct RequestCause<'a> {

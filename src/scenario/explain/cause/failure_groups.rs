@@ -104,7 +104,7 @@ impl<'a> Diagnosis<'_, 'a> {
             CauseKind::NoFixedPrimary => (self.no_fixed_primary(group), Chain::default()),
             CauseKind::NoLeader => self.no_leader(group),
             CauseKind::NoReadyReplica => self.no_ready_replica(group, population),
-            CauseKind::Killed => (FailureMode::KilledByProbe, self.failed_probes(group, population).into()),
+            CauseKind::Killed => (FailureMode::KilledByProbe, self.unreported_probes(group, population)),
             CauseKind::RefusedAtEntry => match self.overload(&nodes, &places_of(group)) {
                 Some(Slowdown { condition, behind }) => (FailureMode::RejectedAtEntry { guard, condition }, behind),
                 None => {
@@ -120,9 +120,11 @@ impl<'a> Diagnosis<'_, 'a> {
         (Failure { count: group.len(), nodes: self.explainer.node_names(&nodes), mode }, behind)
     }
 
-    /// Explains the guard that refused or delayed a group, unless the group is itself behind another failure.
+    /// Explains the guard that refused or delayed a group, unless the group is itself behind another failure. Probes are the
+    /// exception, because a probe that waits at the entry says nothing about the requests that block it.
     pub(crate) fn guard_of(&self, group: &[RequestCause<'a>], population: Failed) -> Option<Account> {
-        if population.is_secondary() { None } else { self.behind_guard(group, Admitter::Preceding) }
+        let is_followed = !population.is_secondary() || population == Failed::Probes && group[0].kind.is_at_entry();
+        if is_followed { self.behind_guard(group, Admitter::Preceding) } else { None }
     }
 
     fn timeout(&self, used: TimeUse, group: &[RequestCause<'a>], population: Failed) -> (FailureMode, Chain) {

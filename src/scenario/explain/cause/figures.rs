@@ -65,15 +65,12 @@ impl Diagnosis<'_, '_> {
                 Some(CountedBy::Guard(guard)) => self.of_refusals(&nodes, guard),
                 _ => self.of_calls_from(&nodes, Failed::Calls),
             },
-            FigureSymptom::FailedWork => {
-                let workers = run.scenario.routes.workers(self.explainer.service(*nodes.first()?)?).iter();
-                let workers: Vec<_> = workers.flat_map(|&it| run.reach.replicas(it)).chain(&nodes).copied().collect();
-                let failures = self.of_calls_from(&workers, Failed::CallsOfWorkers)?;
-                Some(failures.then(match figure.name {
-                    "skipped_messages" => Some(MessageCause::Skipped(self.explainer.owner(nodes[0]))),
-                    "dead_letters" => Some(MessageCause::GivenUp(self.explainer.owner(nodes[0]))),
-                    _ => None,
-                }))
+            FigureSymptom::FailedWork => self.of_failed_work(&nodes),
+            FigureSymptom::SkippedWork => {
+                Some(self.of_failed_work(&nodes)?.then(MessageCause::Skipped(self.explainer.owner(nodes[0]))))
+            }
+            FigureSymptom::AbandonedWork => {
+                Some(self.of_failed_work(&nodes)?.then(MessageCause::GivenUp(self.explainer.owner(nodes[0]))))
             }
             FigureSymptom::LostWrites | FigureSymptom::StaleReads => None,
         }
@@ -84,6 +81,14 @@ impl Diagnosis<'_, '_> {
             Some(Named::Service(_)) => self.of_calls_to(callers.loaded(), symptom),
             _ => self.of_callers(callers, symptom).map(Chain::from),
         }
+    }
+
+    /// Explains the failed calls of a consumer, or of the workers of a queue.
+    fn of_failed_work(&self, replicas: &[NodeId]) -> Option<Chain> {
+        let run = self.explainer.run;
+        let workers = run.scenario.routes.workers(self.explainer.service(*replicas.first()?)?).iter();
+        let callers: Vec<_> = workers.flat_map(|&it| run.reach.replicas(it)).chain(replicas).copied().collect();
+        self.of_calls_from(&callers, Failed::CallsOfWorkers)
     }
 
     /// Explains the operations that were open during the longest outage.

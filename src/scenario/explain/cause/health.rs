@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use partita_host::{CallLoss, Key, NodeId, Request, SpanOutcome};
 use partita_kernel::{Gather, Span, Time};
 
-use super::diagnosis::Diagnosis;
+use super::diagnosis::{Diagnosis, ServiceState};
 use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
 use super::faults::{active_at_any, fault_names};
@@ -69,14 +69,19 @@ impl<'a> Diagnosis<'_, 'a> {
         let rollout = self.rollouts_behind(group[0].node, &outages).map(FailureCause::HastyRollout);
         let behind = Chain::from(rollout.or(is_late.then_some(FailureCause::LateDiscovery)))
             .then(self.liveness_kills(&self.explainer.health_events(group)))
-            .then(self.failed_probes(group, population));
+            .then(self.unreported_probes(group, population));
         (FailureMode::NoReadyReplica(Gap::longest(&outages)), behind)
     }
 
     /// Finds the rollouts that brought a service down to its fewest ready replicas.
     pub(crate) fn of_rollout(&self, replica: NodeId) -> Option<Chain> {
         let counts = self.explainer.health_of(replica)?.ready_counts;
-        let &(at, ready) = counts.iter().min_by_key(|&&(at, ready)| (ready, at))?;
+
+        // The figure leaves out the counts that ended within the warm-up.
+        let warm_up = Time::ZERO + self.explainer.run.scenario.warm_up;
+        let measured = &counts[counts.partition_point(|&(at, _)| at <= warm_up).saturating_sub(1)..];
+
+        let &(at, ready) = measured.iter().min_by_key(|&&(at, ready)| (ready, at))?;
         let faults = self.rollouts_behind(replica, &[(at, at)])?;
         Some(FailureCause::RolloutLeft { faults, at, ready }.into())
     }
@@ -101,6 +106,12 @@ impl<'a> Diagnosis<'_, 'a> {
         if population.is_secondary() { None } else { self.of_probes(&self.explainer.health_events(group)) }
     }
 
+    /// As [`Self::failed_probes`], but returns nothing if an earlier group has reported the probes of the service.
+    pub(crate) fn unreported_probes(&self, group: &[RequestCause<'a>], population: Failed) -> Chain {
+        let probes = self.failed_probes(group, population);
+        probes.filter(|_| self.report_once(ServiceState::FailedProbes, group[0].node)).into()
+    }
+
     /// Explains the failed probes that led to these events.
     pub(crate) fn of_probes(&self, events: &[&'a HealthEvent]) -> Option<Account> {
         let mut causes = Vec::new();
@@ -109,7 +120,9 @@ impl<'a> Diagnosis<'_, 'a> {
         }
         let Account { causes: mut chain, signature } = self.of_failures(&causes, Failed::Probes)?;
 
+        let at_entry = causes.iter().filter(|it| it.kind.is_at_entry()).count();
         let probes = ProbeFailures {
+            is_at_entry: at_entry * 2 > causes.len(),
             service: self.explainer.owner(events[0].node),
             timeout: self.expired_probe_timeout(events),
             is_of_dependency: causes

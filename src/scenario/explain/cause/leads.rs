@@ -62,7 +62,7 @@ pub(crate) fn follow_lead(
         }
         Lead::Assessment(Suspect::Figure(name), callers) => {
             let causes = diagnosis.and_then(|it| of_figure(services, it, &name, callers, finding));
-            let mut account = Account::without_signature(causes);
+            let mut account = Account::without_signature(causes.and_then(Chain::non_empty).map(Cause::Requests));
 
             // Less load would also keep a figure below its minimum, so shrinking must keep the operations.
             if !finding.limit?.is_upper {

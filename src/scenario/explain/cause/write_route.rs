@@ -196,6 +196,12 @@ impl Diagnosis<'_, '_> {
     pub(crate) fn late_write(&self, root: usize, store: Option<usize>, until: Time) -> Option<Chain> {
         match self.explainer.write_stop(root, store, until)? {
             WriteStop::Failed(cause) => Some(self.of_attempt(Attempt::Last, cause)),
+            // A write-behind cache has no messages and no workers.
+            WriteStop::Held(serve)
+                if self.explainer.declaration_of(self.explainer.trees.all()[serve].node)?.writes_behind() =>
+            {
+                self.lost_write(root, store, until)
+            }
             WriteStop::Held(serve) => self.message_at(serve, store),
         }
     }

@@ -22,7 +22,8 @@ pub(crate) enum Cause {
     Node(NodeCause),
     Read(ReadCause),
     Write(WriteCause),
-    /// Why the operations of clients were unanswered, late or degraded. Reports show this before the checker's explanation.
+    /// Why operations were unanswered, late or degraded, or why a figure is beyond its bound. Reports show this before the checker's
+    /// explanation, which only repeats the measured value.
     Requests(Chain),
     /// The causes of smaller groups of requests, which a short report leaves out.
     Lesser(Chain),

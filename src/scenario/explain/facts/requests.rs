@@ -222,4 +222,6 @@ pub(crate) struct ProbeFailures {
     pub(crate) timeout: Option<Span>,
     /// Whether they failed at another service, which their steps call.
     pub(crate) is_of_dependency: bool,
+    /// Whether most of them waited or were refused at the entry of the service.
+    pub(crate) is_at_entry: bool,
 }

@@ -103,6 +103,10 @@ impl Settings {
             FailureCause::GraceExpired(_) => self.cause(Anywhere, &["grace"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
             FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
+            FailureCause::Probes(probes) if probes.is_at_entry => {
+                self.cause(Of(&probes.service.0), &["through_entry"]);
+                self.defence(Of(&probes.service.0), &["timeout"]);
+            }
             FailureCause::Probes(probes) if probes.timeout.is_some() => {
                 self.cause(Of(&probes.service.0), &["timeout", "through_entry"])
             }
@@ -264,7 +268,7 @@ impl Settings {
                 self.defence(Of(&node.group.owner.0), &["wait_for", "r", "w", "replicas"])
             }
             NodeCause::FellBackToAsync(primary) => self.cause(Of(&primary.group.owner.0), &["else_after"]),
-            NodeCause::LeaseExpired(_) => self.cause(Anywhere, &["renew_every", "lease"]),
+            NodeCause::LeaseExpired(_) => self.cause(Anywhere, &["fencing", "renew_every", "lease"]),
             NodeCause::HolderKilled { .. } => self.cause(Anywhere, &["lease"]),
             NodeCause::SharedLock(service, _) => self.cause(Of(&service.0), &["key"]),
             NodeCause::RemovedSafeguards(service, _) => self.cause(Of(&service.0), &["without"]),

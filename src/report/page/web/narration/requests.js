@@ -297,7 +297,11 @@ function answerBeat(run, operation, legs, exchange, number) {
     const back = (label) => (exchange && reply ? [{ from: exchange.to, to: clients[operation], label, fate: outcome[operation] > 1 ? 'wrong' : 'arrived' }] : []);
     if (outcome[operation] > 1 || !exchange || !reply) return { at, answers: operation, says: `Request ${number} ends${outcome[operation] > 1 ? ' with an error' : ''}: ${said}.${strandedSentence(run, operation)}`, messages: back('error') };
     const server = nodeName(run, exchange.to);
-    if (outcome[operation] === 1) return { at, answers: operation, says: `${server} refuses request ${number}, as it finds: ${said}.`, messages: back('no') };
+    if (outcome[operation] === 1) {
+        // Only a compare-and-set answers with the value that made it fail.
+        const reason = run.text(kind[operation]) === 'compare_and_set' ? `, as it finds: ${said}` : '';
+        return { at, answers: operation, says: `${server} refuses request ${number}${reason}.`, messages: back('no') };
+    }
     if (!isRead && said === 'empty') {
         const { says, messages, explained } = acknowledgement(run, operation, legs, exchange, reply, number);
         return { at, answers: operation, says, explained, messages: [...messages, ...back('ok')] };

@@ -90,8 +90,14 @@ function joinedBeats(run, beats) {
             continue;
         }
 
-        // A coordinator sends its copies while its own disk is still writing. Its change then belongs to the request, and not to the lost copies.
+        // With two requests at one replica, the change may be the effect of the first.
         const earlier = joined.at(-2);
+        if (earlier?.node === beat.node && !earlier.isChange && !earlier.isHindered && !last.isHindered) {
+            joined.push({ ...beat, node: undefined });
+            continue;
+        }
+
+        // A coordinator sends its copies while its own disk is still writing. Its change then belongs to the request, and not to the lost copies.
         const isOfRequest = last.isHindered && earlier?.node === beat.node && !earlier.isHindered && receivedFromPeers(run, beat.node, earlier.at, beat.at).length === 0;
         const cause = isOfRequest ? earlier : last;
         const both = { ...cause, at: beat.at, says: `${cause.says} ${beat.says}`, explained: [...(cause.explained ?? []), beat.node], node: undefined };
