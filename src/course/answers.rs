@@ -162,16 +162,8 @@ impl CourseFile<'_> {
             }
         };
 
-        // Goals of one kind share their checks, so the run shows only that one of them is missed.
-        let missed: Vec<_> = task.goals.iter().filter(|goal| !is_met(goal, &run)).collect();
-        let first = missed[0];
-        let checks = checks_of(first, &run);
-        let alike = missed
-            .iter()
-            .filter(|goal| checks_of(goal, &run).first().map(|it| &it.name) == checks.first().map(|it| &it.name));
-        let names: Vec<_> = alike.map(|goal| format!("\"{}\"", goal.says)).collect();
-
-        let says = format!("the solution misses the goal {} under seed {seed}", names.join(" or "));
+        let (goal, checks) = first_missed_goal(task, &run).expect("the solution has missed a goal under this seed");
+        let says = format!("the solution misses the goal \"{}\" under seed {seed}", goal.says);
         let mut problem = self.problem(&pointer, says);
         let unmet = checks.iter().find(|check| check.verdict != Verdict::Holds);
         problem.help =
@@ -211,19 +203,12 @@ fn all_settings(controls: &[&Control]) -> Vec<Setting> {
 }
 
 fn meets_goals(scenario: &Scenario, task: &Task, seed: u64) -> bool {
-    scenario.measure(seed).is_ok_and(|run| task.goals.iter().all(|goal| is_met(goal, &run)))
+    scenario.measure(seed).is_ok_and(|run| first_missed_goal(task, &run).is_none())
 }
 
-fn is_met(goal: &Goal, run: &Run) -> bool {
-    let checks = checks_of(goal, run);
-    !checks.is_empty() && checks.iter().all(|check| check.verdict == Verdict::Holds)
-}
-
-/// Returns the checks of a goal's kind. Others do not count, such as that of a fault which a setting has made harmless.
-fn checks_of<'a>(goal: &Goal, run: &'a Run) -> Vec<&'a Check> {
-    let own = run.checks.iter().filter(|check| {
-        let kind = &run.details().finding(check).finding.check;
-        goal.expect == **kind || goal.expect.get(kind).is_some()
-    });
-    own.collect()
+/// Returns a goal that a run misses, with its checks. Other checks do not count, such as that of a fault which a setting has made harmless.
+fn first_missed_goal<'a>(task: &'a Task, run: &'a Run) -> Option<(&'a Goal, &'a [Check])> {
+    let checks = run.checks_by_expectation().into_iter().chain(std::iter::repeat(&[][..]));
+    let mut goals = task.goals_in_order_of_checks().zip(checks);
+    goals.find(|(_, checks)| checks.is_empty() || checks.iter().any(|check| check.verdict != Verdict::Holds))
 }

@@ -111,7 +111,7 @@ pub(super) struct Goal {
     pub(super) says: String,
     phase: String,
     within: Option<String>,
-    pub(super) expect: Value,
+    expect: Value,
 }
 
 /// A last step that only the command line offers.
@@ -201,6 +201,12 @@ impl Variant {
 }
 
 impl Task {
+    /// Returns the goals in the order in which a run checks them.
+    pub(super) fn goals_in_order_of_checks(&self) -> impl Iterator<Item = &Goal> {
+        let phases = ["before", "during", "after", "always"].into_iter();
+        phases.flat_map(|phase| self.goals.iter().filter(move |goal| goal.phase == phase))
+    }
+
     /// Returns its scenario, with the goals as the hypothesis.
     pub(super) fn variant(&self) -> Variant {
         let mut hypothesis = json!({});

@@ -89,7 +89,12 @@ pub(super) fn sweep(
         let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
         let digest = digest(run.digest().value());
         let checks: Vec<_> = run.checks.iter().map(|it| check(&run, it)).collect();
-        tell(json!({ "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks }));
+        let holds = |own: &[Check]| !own.is_empty() && own.iter().all(|it| it.verdict == Verdict::Holds);
+        let holding: Vec<_> = run.checks_by_expectation().into_iter().map(holds).collect();
+        tell(json!({
+            "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks, "expectationsHolding": holding,
+        }));
+
         rows.push(Row::new(index, 0, &run, Detail::default()));
         if to_failure && rows.last().is_some_and(|row| !row.holds()) {
             break;

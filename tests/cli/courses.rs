@@ -58,6 +58,26 @@ fn each_mistake_is_reported_at_its_place() {
 }
 
 #[test]
+fn goals_of_one_kind_are_judged_apart() {
+    // The solution serves all writes, but no write is answered without a round trip.
+    let latency = |says: &str, phase: &str, at_most: &str| json!({ "says": says, "phase": phase, "expect": { "latency": { "quantile": 0.5, "at_most": at_most } } });
+    let mut course = example();
+    course["lessons"][0]["task"]["goals"] = json!([
+        latency("fast", "always", "500ms"),
+        latency("instant", "always", "1us"),
+        latency("early", "before", "500ms")
+    ]);
+
+    let folder = Folder::new("course-goals");
+    folder.write("c.json", course.to_string()).check(
+        "validate c.json",
+        2,
+        "",
+        "misses the goal \"instant\" under seed 1",
+    );
+}
+
+#[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_answers_of_the_workshop_are_right_and_none_hangs_on_one_seed() {
     let folder = Folder::new("course-workshop");

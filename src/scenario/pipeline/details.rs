@@ -136,4 +136,13 @@ impl Run {
     pub fn details(&self) -> &RunDetails {
         self.recording.attachment().unwrap_or(&NO_DETAILS)
     }
+
+    /// Returns the checks of each expectation, by phase (`before`, `during`, `after`, `always`) and then in the order of the file. The
+    /// list is empty if the run was not judged.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn checks_by_expectation(&self) -> Vec<&[Check]> {
+        let mut rest = &self.checks[..];
+        self.details().expectations.iter().map_while(|&count| rest.split_off(..count)).collect()
+    }
 }

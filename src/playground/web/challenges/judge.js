@@ -6,9 +6,6 @@
  * @typedef {import('./list.js').Goal} Goal
  * @typedef {{ name: string, kind: string, phase: string, verdict: { name: string } }} Checked
  *
- * A challenge, or the task of a lesson.
- * @typedef {{ name: string, goals: Pick<Goal, 'id' | 'check' | 'phase'>[] }} Judged
- *
  * The run with one seed; `unmet` has the ids of the goals that it missed.
  * @typedef {{ seed: string, isPassed: boolean, unmet: string[] }} Trial
  */
@@ -26,20 +23,30 @@ export function checkOf({ check, phase }, checks) {
     return own.find(({ verdict }) => verdict.name === 'refuted') ?? own.find(({ verdict }) => verdict.name !== 'holds') ?? own.at(0);
 }
 
-/** Returns the ids of the goals that a run did not meet. @param {Judged} challenge @param {Checked[]} checks */
+/** Returns the ids of the goals that a run did not meet. @param {Challenge} challenge @param {Checked[]} checks */
 export const unmetGoals = ({ goals }, checks) => goals.filter((goal) => checkOf(goal, checks)?.verdict.name !== 'holds').map(({ id }) => id);
 
 /**
- * Runs a design with each seed, and reports each run as it ends.
+ * Runs a scenario with each seed, and reports each run as it ends.
  * @param {Pick<import('../engine.js').Engine, 'ask'>} engine
- * @param {Judged} challenge
+ * @param {string} name
+ * @param {string} text
+ * @param {(run: { seed: string, verdict: string, checks: Checked[], expectationsHolding: boolean[] }) => void} report
+ */
+export async function runSeeds(engine, name, text, report) {
+    const reply = await engine.ask({ sweep: { of: { name, text }, first: '1', count: SEEDS } }, report);
+    if (reply.problems) throw new Error(reply.problems[0].says);
+}
+
+/**
+ * Judges a design with each seed.
+ * @param {Pick<import('../engine.js').Engine, 'ask'>} engine
+ * @param {Challenge} challenge
  * @param {string} text
  * @param {(trial: Trial) => void} report
  */
-export async function judge(engine, challenge, text, report) {
-    const sweep = { of: { name: challenge.name, text }, first: '1', count: SEEDS };
-    const reply = await engine.ask({ sweep }, ({ seed, verdict, checks }) => report({ seed, isPassed: verdict === 'holds', unmet: unmetGoals(challenge, checks) }));
-    if (reply.problems) throw new Error(reply.problems[0].says);
+export function judge(engine, challenge, text, report) {
+    return runSeeds(engine, challenge.name, text, ({ seed, verdict, checks }) => report({ seed, isPassed: verdict === 'holds', unmet: unmetGoals(challenge, checks) }));
 }
 
 /** @param {Challenge} challenge @param {number} price @param {Trial[]} trials */

@@ -2,11 +2,17 @@
 // The task of a lesson: its scenario, its solution, and the judgement of a setting on the seeds that the challenges use.
 
 import { element } from '../../../report/page/web/bus.js';
-import { SEEDS, judge } from '../challenges/judge.js';
+import { SEEDS, runSeeds } from '../challenges/judge.js';
 import { Stopped } from '../engine.js';
 import { seedSquares } from './screens.js';
 
-/** @typedef {import('./syllabus.js').Task} Task */
+/**
+ * @typedef {import('./syllabus.js').Task} Task
+ * @typedef {import('./syllabus.js').Goal} Goal
+ */
+
+/** The order in which a run checks the phases of a hypothesis. */
+const CHECKED_PHASES = ['before', 'during', 'after', 'always'];
 
 /** @param {Task} task */
 function hypothesisOf({ goals }) {
@@ -37,23 +43,23 @@ export class TaskJudge {
      * @param {Task} task @param {string} text the scenario
      */
     async judge(task, text) {
-        const kindOf = (/** @type {any} */ expect) => (typeof expect === 'string' ? expect : (Object.keys(expect).find((key) => key !== 'of') ?? ''));
-        const goals = task.goals.map(({ says, phase, expect }) => ({ id: says, check: kindOf(expect), phase }));
-        /** @type {import('../challenges/judge.js').Trial[]} */
+        const checked = CHECKED_PHASES.flatMap((phase) => task.goals.filter((goal) => goal.phase === phase));
+        /** For each seed that has run, whether each of the checked goals holds. @type {boolean[][]} */
         const trials = [];
-        const draw = () => this.element.replaceChildren(...goals.map(({ id }) => goalLine(id, trials.map(({ unmet }) => !unmet.includes(id)))));
+        const outcomesOf = (/** @type {Goal} */ goal) => trials.map((holding) => holding[checked.indexOf(goal)] === true);
+        const draw = () => this.element.replaceChildren(...task.goals.map((goal) => goalLine(goal.says, outcomesOf(goal))));
         this.element.setAttribute('aria-busy', 'true');
         draw();
         // A link may hold a scenario with another hypothesis.
         const judged = JSON.stringify({ ...JSON.parse(text), hypothesis: hypothesisOf(task) });
         try {
-            await judge(this.engine, { name: task.scenario, goals }, judged, (trial) => (trials.push(trial), draw()));
+            await runSeeds(this.engine, task.scenario, judged, ({ expectationsHolding }) => (trials.push(expectationsHolding), draw()));
         } catch (error) {
             if (error instanceof Stopped) return null;
             this.element.replaceChildren(`The seeds cannot run. ${error}`);
         }
         this.element.setAttribute('aria-busy', 'false');
-        return trials.length === SEEDS && trials.every(({ unmet }) => unmet.length === 0);
+        return trials.length === SEEDS && task.goals.every((goal) => outcomesOf(goal).every(Boolean));
     }
 
     stop() {
@@ -65,5 +71,5 @@ export class TaskJudge {
 function goalLine(says, outcomes) {
     const met = outcomes.filter(Boolean).length;
     const squares = seedSquares(Array.from({ length: SEEDS }, (_, seed) => (seed >= outcomes.length ? 'open' : outcomes[seed] ? 'holds' : 'refuted')));
-    return element('div', { class: 'task-goal', 'data-met': met }, element('p', {}, element('b', {}, `${met} of ${SEEDS}`), ` seeds ${says}`), squares);
+    return element('div', { class: 'task-goal', 'data-met': met }, element('p', {}, element('b', {}, `${met} of ${outcomes.length || SEEDS}`), ` seeds ${says}`), squares);
 }
