@@ -81,6 +81,8 @@ fn demands(run: &Run) -> (Span, i64, usize) {
 fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
     for_all(|file| {
         let mut file = healthy(file);
+        // Healing only the core stops the other nodes, so that calls fail in the epilogue, where the premise does not see them.
+        remove(&mut file, &["heal"]);
         // A batch job has no script.
         remove(&mut file["clients"], &["job"]);
         // The list of calls does not show the wait for a pooled connection, which counts against a timeout.

@@ -144,7 +144,17 @@ fn busy_time_equals_the_work_that_was_done() {
                 facts.filter(|fact| fact.tag == Tag::WorkDone as u8 && fact.a == load.node.0).map(|fact| fact.time);
             let work: u64 =
                 ends.map(|end| measured(&run, Time::from_nanos(end.as_nanos() - WORK.as_nanos()), end)).sum();
-            assert_eq!(load.busy.as_nanos(), work, "{}", run.name(load.node));
+
+            // A computation that is still running at the end of the run has no record. Each replica has one core.
+            let unrecorded =
+                measured(&run, Time::from_nanos(run.simulated.as_nanos() - WORK.as_nanos()), run.simulated);
+            let expected = work..=work + unrecorded;
+            assert!(
+                expected.contains(&load.busy.as_nanos()),
+                "{}: {} against {expected:?}",
+                run.name(load.node),
+                load.busy
+            );
         }
         run.replica_loads().iter().any(|load| !load.busy.is_zero())
     });
