@@ -120,7 +120,7 @@ pub(super) fn both(
             let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
             let onlooker =
                 Onlooker { program: &output.program, width: output.width, colour: output.colour, options: &options };
-            let text = changed_beside(sides, changes_b, details, &onlooker);
+            let text = changed_beside(sides, [changes, changes_b], details, &onlooker);
             output.say_in_colour(&text);
             print_price(price.as_ref(), output);
         }

@@ -209,6 +209,7 @@ fn keep(
         if let Some(path) = arguments.out.as_ref().filter(|path| !writing::is_stream(path)) {
             output.written(writing::write(path, format!("{:#}\n", catch.file()).as_bytes()));
         }
+        output.hint(&format!("seed {} fails; shrinking it, which Ctrl-C ends", catch.original.seed));
         match shrink::with_progress(registry, scenario, catch.original.seed) {
             Ok(shrunk) => catch.shrunk = Some(shrunk),
             Err(error) => output.hint(&format!("seed {} cannot be shrunk: {error}", catch.original.seed)),

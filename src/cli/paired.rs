@@ -223,8 +223,10 @@ fn with(changes: &[String], values: &[(String, String)]) -> Vec<String> {
 fn document(pair: Pair<'_>, changes_b: &[String], points: &[PairedPoint]) -> Value {
     let of_point = |(values, paired): &PairedPoint| {
         let mut document = paired_document(pair, paired);
-        if !changes_b.is_empty() {
-            document["changes_b"] = changes_b.into();
+        for (name, changes) in [("changes", pair.changes), ("changes_b", changes_b)] {
+            if !changes.is_empty() {
+                document[name] = changes.into();
+            }
         }
         if !values.is_empty() {
             document["values"] =

@@ -379,7 +379,7 @@ pub(super) fn report(
         OutputFormat::Human => {
             let shrunk: String = shrunk.iter().map(|reduced| reduced.story(subject.program)).collect();
             let coverage = coverage_story(&coverage, lists_coverage);
-            output.say(&(sweep_text(subject, &points, header.only_measures) + &coverage + &shrunk));
+            output.say(&(sweep_text(subject, &points, header.only_measures, &header.plotted) + &coverage + &shrunk));
         }
     }
     many::warn_of_omissions(rows.values(), |point| (header.scenario.clone(), header.changes_at(point)), output);

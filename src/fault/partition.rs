@@ -74,8 +74,8 @@ pub(super) const FAMILIES: &[Family] = &[Family {
         parameter(
             "groups",
             "list of sides",
-            "Two or more sides that cannot reach each other; nodes on no side keep all their links. A node on \
-                 two sides counts for the first.",
+            "Two or more sides that cannot reach each other; nodes on no side keep all their links. A node may be \
+                 named on one side only. If selectors overlap, it counts for the first.",
         ),
         parameter("from", "side", "Instead of `groups`: the nodes whose messages are lost on the way to `to`."),
         parameter("to", "side", "The nodes that `from` does not reach; the other direction works."),

@@ -69,11 +69,17 @@ pub(super) fn unsteady(figures: &[FigureMean]) -> Option<String> {
     })
 }
 
-/// Writes the estimates of a point for people.
-pub(super) fn write_means(text: &mut String, subject: SummarySubject<'_>, figures: &[FigureMean]) {
-    let width = figures.iter().map(|figure| figure.column.chars().count()).max().unwrap_or(0);
+/// Writes the `listed` estimates among the `figures` of a point, if there are any.
+pub(super) fn write_means(
+    text: &mut String,
+    subject: SummarySubject<'_>,
+    listed: &[&FigureMean],
+    figures: &[FigureMean],
+) {
+    let Some(width) = listed.iter().map(|figure| figure.column.chars().count()).max() else { return };
+
     let _ = writeln!(text, "  mean per run, or quantile of all runs together, with its interval");
-    for figure @ FigureMean { column, runs, without, mean, .. } in figures {
+    for figure @ FigureMean { column, runs, without, mean, .. } in listed {
         let is_partial = *without > 0 && mean.value.is_finite() && !is_pooled(figure, figures);
         let without = if is_partial {
             format!(", of {runs} runs; {without} {} no value", by_number(*without, "has", "have"))

@@ -11,7 +11,7 @@ use crate::kernel::Span;
 use super::audience::shell_word;
 use super::figures::{rounded, share};
 use super::many::{estimate, percentages};
-use super::side_by_side::with;
+use super::side_by_side::{changes_in_effect, with};
 use super::values::integer;
 
 /// The names of two compared scenarios, and the options of the comparison.
@@ -41,8 +41,10 @@ pub fn paired_story(pair: Pair<'_>, paired: &Paired) -> String {
 pub(crate) fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Paired, has_verdicts: bool) -> String {
     let mut text = String::new();
     let [one, other] = pair.names;
-    let with = with(changes_b);
-    let _ = writeln!(text, "A  {one}\nB  {other}{with}\n{}, each run with both\n", counted(paired.seeds, "seed"));
+    let [with_a, with_b] = [&[], changes_b].map(|own| with(&changes_in_effect(pair.changes, own)));
+    let seeds = counted(paired.seeds, "seed");
+    let _ = writeln!(text, "A  {one}{with_a}\nB  {other}{with_b}\n{seeds}, each run with both\n");
+
     if has_verdicts || paired.holding.both < paired.seeds {
         holding(&mut text, pair, paired);
     }
@@ -128,7 +130,11 @@ fn cells(figure: &PairedFigure) -> [String; 5] {
         interval += " *";
     }
     if *without != [0, 0] {
-        let _ = write!(interval, " ({}; no value: A {}, B {})", counted(*pairs, "pair"), without[0], without[1]);
+        let [of_a, of_b] = without;
+        let _ = match means.iter().any(|mean| mean.is_infinite()) {
+            true => write!(interval, " (never, or no value: A {of_a}, B {of_b})"),
+            false => write!(interval, " ({}; no value: A {of_a}, B {of_b})", counted(*pairs, "pair")),
+        };
     }
     [column.clone(), in_words(means[0]), in_words(means[1]), in_words(value), interval]
 }

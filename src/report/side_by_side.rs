@@ -47,7 +47,7 @@ const WIDEST: usize = 60;
 /// Both stories, a table of the figures that differ, and the verdicts.
 #[must_use]
 pub fn side_by_side(sides: [Side<'_>; 2], onlooker: &Onlooker<'_>) -> String {
-    changed_beside(sides, &[], true, onlooker)
+    changed_beside(sides, [&[], &[]], true, onlooker)
 }
 
 /// Returns ` with a, b` for a scenario's changes, or nothing if there are none.
@@ -55,11 +55,19 @@ pub(super) fn with(changes: &[String]) -> String {
     if changes.is_empty() { String::new() } else { format!(" with {}", changes.join(", ")) }
 }
 
-/// Like [`side_by_side`], with changes (`/pointer=JSON`) that apply only to the second scenario. Without `details` only the main figures are
-/// in the table.
+/// Returns the common changes that a scenario does not override, followed by its own.
+pub(super) fn changes_in_effect(common: &[String], own: &[String]) -> Vec<String> {
+    let overridden: Vec<_> = own.iter().filter_map(|change| Some(change.split_once('=')?.0)).collect();
+    let kept =
+        common.iter().filter(|it| it.split_once('=').is_none_or(|(pointer, _)| !overridden.contains(&pointer)));
+    kept.chain(own).cloned().collect()
+}
+
+/// Like [`side_by_side`], with the changes (`/pointer=JSON`) of both scenarios and those of the second only. Without `details` only the
+/// main figures are in the table.
 pub(crate) fn changed_beside(
     sides: [Side<'_>; 2],
-    changes_b: &[String],
+    [changes, changes_b]: [&[String]; 2],
     details: bool,
     onlooker: &Onlooker<'_>,
 ) -> String {
@@ -72,7 +80,8 @@ pub(crate) fn changed_beside(
             let _ = writeln!(text, "{letter}  The same{}  (seed {})", with(own), side.run.seed);
         } else {
             let title = paint.bold(&side.scenario.title);
-            let _ = writeln!(text, "{letter}  {title}  ({}{}, seed {})", side.name, with(own), side.run.seed);
+            let all = with(&changes_in_effect(changes, own));
+            let _ = writeln!(text, "{letter}  {title}  ({}{all}, seed {})", side.name, side.run.seed);
             wrap(&mut text, &side.scenario.story, "   ", onlooker.width);
         }
         broke(&mut text, side.run);

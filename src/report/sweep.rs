@@ -18,11 +18,17 @@ use super::values::{integer, nanos_or_never};
 /// A sweep as text.
 #[must_use]
 pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
-    sweep_text(subject, points, false)
+    sweep_text(subject, points, false, &[])
 }
 
-/// As [`sweep_story`]. For a scenario that only measures, it omits the verdicts of points whose runs all completed.
-pub(crate) fn sweep_text(subject: SummarySubject<'_>, points: &[PointSummary], only_measures: bool) -> String {
+/// As [`sweep_story`]. For a scenario that only measures, it omits the verdicts of points whose runs all completed. It
+/// always lists the `plotted` figures, because a study is about them.
+pub(crate) fn sweep_text(
+    subject: SummarySubject<'_>,
+    points: &[PointSummary],
+    only_measures: bool,
+    plotted: &[String],
+) -> String {
     let mut text = String::new();
     for PointSummary { values, summary } in points {
         let at = if values.is_empty() { subject.scenario.to_owned() } else { point_name(values) };
@@ -46,9 +52,8 @@ pub(crate) fn sweep_text(subject: SummarySubject<'_>, points: &[PointSummary], o
             let heads = std::iter::once(head).chain(std::iter::repeat(""));
             heads.zip(lines).for_each(|(head, line)| _ = writeln!(text, "  {head:<13} {line}"));
         }
-        if subject.tells_figures {
-            means::write_means(&mut text, subject, &summary.figures);
-        }
+        let listed = summary.figures.iter().filter(|it| subject.tells_figures || plotted.contains(&it.column));
+        means::write_means(&mut text, subject, &listed.collect::<Vec<_>>(), &summary.figures);
         for group in &summary.failures {
             failure(&mut text, subject, values, group);
         }

@@ -106,7 +106,7 @@ fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
             let (early, warm_up) = (counted(early, "operation"), scenario.warm_up);
             let _ = writeln!(
                 text,
-                "          {early} in the warm-up of {warm_up}: excluded below, except from guards and calls"
+                "          {early} in the warm-up of {warm_up}: excluded below, except from data, guards and calls"
             );
         }
     }

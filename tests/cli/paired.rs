@@ -66,3 +66,14 @@ fn a_scenario_does_not_differ_from_itself() {
     folder.check("compare small.json small.json --seeds 3..6 --seed 4", 2, "", "cannot be used with");
     folder.check("compare small.json small.json --seeds 3", 2, "", "write A..B");
 }
+
+#[test]
+fn each_side_is_named_with_the_changes_that_apply_to_it() {
+    let folder = Folder::new("paired-changes");
+    folder.write("small.json", SMALL);
+    let command = "compare small.json --seeds 0..2 --set /seed=5 --set /network/loss=0.001 --set-b /network/loss=0";
+
+    let heading = "A  small.json with /seed=5, /network/loss=0.001\nB  small.json with /seed=5, /network/loss=0\n";
+    folder.check(command, 0, heading, "");
+    folder.check(&format!("{command} --format json"), 0, "\"/network/loss=0.001\"", "");
+}

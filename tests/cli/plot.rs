@@ -78,3 +78,16 @@ fn two_values_make_a_heat_map() {
     folder.write("empty/x", "");
     folder.check("plot empty", 2, "", "holds no sweep");
 }
+
+#[test]
+fn a_plotted_figure_is_printed_and_each_axis_title_is_written_once() {
+    let folder = Folder::new("plot-own-figure");
+    folder.write("small.json", SMALL);
+    let sweep = "sweep small.json --seeds 0..3 --vary /network/loss=[0,0.002] --out d --plot";
+    let printed = folder.run(&format!(r#"{sweep} --set /sweep={{"plot":["operations"]}}"#), 0).stdout;
+
+    // The figure stands at both points, and no other one does.
+    assert_eq!(printed.lines().filter(|line| line.trim_start().starts_with("operations ")).count(), 2, "{printed}");
+    assert!(!printed.contains("latency_p50_ns"), "{printed}");
+    assert_eq!(folder.read("d/plots/holding.vl.json").matches("runs that hold (%)").count(), 1);
+}

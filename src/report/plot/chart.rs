@@ -5,9 +5,11 @@ use std::cmp::Reverse;
 use crate::explore::{Estimate, Unit};
 use crate::kernel::Arrange;
 
-use super::axis::{Axis, Domain, calls_for_logarithm};
+use super::axis::{Axis, Domain, calls_for_logarithm, range};
 use super::grid::numbered;
 use super::svg::STYLES;
+
+const SMALLEST_RELATIVE_SPAN: f64 = 0.01;
 
 pub(super) struct Chart {
     pub(super) title: String,
@@ -64,6 +66,12 @@ impl Chart {
         let ends = points.filter_map(|point| point.interval).flat_map(<[f64; 2]>::from);
         values.extend(ends.map(|end| if is_signed { end } else { end.max(0.0) }));
 
+        // An axis that spans only a tiny part of its values would magnify noise. Shares are the exception, as in 99.9% against 100%.
+        let (low, high) = range(values.iter().copied());
+        if unit != Unit::Share && high - low < high * SMALLEST_RELATIVE_SPAN {
+            values.push(0.0);
+        }
+
         let in_legend = legend_labels(&curves);
         let (series, series_of) = numbered(joined_labels(&curves, &|label| in_legend.contains(&label)));
         let (panels, panel_of) = numbered(joined_labels(&curves, &|label| !in_legend.contains(&label)));
@@ -86,7 +94,12 @@ impl Chart {
     pub(super) fn explained(mut self, confidence: Option<f64>) -> Self {
         let points = self.curves.iter().flat_map(|curve| &curve.points);
         if points.clone().any(|point| point.interval.is_some()) {
-            let shapes = if self.x.categories.is_empty() { "Bands" } else { "Bars" };
+            let mut runs = self.curves.iter().flat_map(|curve| curve.points.split(|point| point.interval.is_none()));
+            let shapes = match self.x.categories.is_empty() {
+                true if runs.any(|run| run.len() == 1) => "Bands and vertical bars",
+                true => "Bands",
+                false => "Bars",
+            };
             let level = confidence.map(|share| format!("{}% ", (share * 1e6).round() / 1e4)).unwrap_or_default();
             self.notes.push(format!("{shapes} are {level}confidence intervals."));
         }

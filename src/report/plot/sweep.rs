@@ -1,5 +1,6 @@
 //! The plots of a sweep over its varied values, and its distributions.
 
+use crate::check::Verdict;
 use crate::explore::{Estimate, FigureMean, Summary, Unit};
 use crate::kernel::{Arrange, Span};
 
@@ -8,6 +9,9 @@ use super::chart::{Chart, LabelledPoints, Point};
 use super::grid::{Dimension, numbered};
 use super::heat::HeatMap;
 use super::{Content, Plot, Plotted};
+
+/// The name of the plot of the runs that hold.
+const HOLDING: &str = "holding";
 
 /// The results of a sweep, with the facts for which [`Plotted`] has no field.
 pub(crate) struct Study<'a> {
@@ -30,10 +34,29 @@ fn estimate_of(column: &str) -> impl Fn(&Summary) -> Option<Estimate> {
     move |summary| Some(figure(summary, column)?.mean)
 }
 
+/// Returns the corners of a cumulative distribution. A histogram has thousands of buckets, so steps that no plot could show are
+/// merged into the next one. The steps get finer towards the end, for a logarithmic plot of the tail.
+fn visible_steps(distribution: &[(u64, f64)]) -> Vec<Point> {
+    const LARGEST_MERGED_SHARE: f64 = 0.002;
+    const LARGEST_MERGED_PART_OF_TAIL: f64 = 0.05;
+
+    let end = distribution.last().map_or(0.0, |&(_, share)| share);
+    let mut corners = Vec::new();
+    let mut drawn = 0.0;
+    for &(nanos, share) in distribution {
+        let is_visible = share - drawn >= LARGEST_MERGED_SHARE.min((end - drawn) * LARGEST_MERGED_PART_OF_TAIL);
+        if is_visible || corners.is_empty() {
+            corners.extend([drawn, share].map(|share| Point::exact(nanos as f64, share)));
+            drawn = share;
+        }
+    }
+    corners
+}
+
 impl Study<'_> {
     pub(crate) fn standard_plots(&self) -> Vec<Plot> {
         let shares: [(&str, Series<'_>); 2] = [
-            ("holding", ("runs that hold", &|summary| summary.holding)),
+            (HOLDING, ("runs that hold", &|summary| summary.holding)),
             ("availability", ("availability", &|summary| summary.availability)),
         ];
         let mut plots = vec![Plot::of_chart("latency-cdf", self.latency_distribution())];
@@ -120,28 +143,33 @@ impl Study<'_> {
         curve_of.into_iter().zip(estimates).for_each(|(curve, point)| curves[curve].1.push(point));
         curves.iter_mut().for_each(|(_, points)| points.arrange_by(|one, other| one.x.total_cmp(&other.x)));
 
-        let chart = Chart { has_markers: true, ..Chart::new(scenario, axis, y, curves) };
-        Some(Plot::of_chart(name, chart.explained(self.confidence)))
+        let mut chart =
+            Chart { has_markers: true, ..Chart::new(scenario, axis, y, curves) }.explained(self.confidence);
+        if name == HOLDING
+            && points.iter().any(|point| point.summary.verdicts.contains_key(Verdict::Inconclusive.name()))
+        {
+            chart.notes.push("Inconclusive runs count as not holding.".to_owned());
+        }
+        Some(Plot::of_chart(name, chart))
     }
 
     fn latency_distribution(&self) -> Chart {
-        let distributions = self.plotted.latencies.iter().map(|latencies| latencies.distribution().into_iter());
-        let mut curves = Vec::new();
-        for distribution in distributions {
-            let mut steps = Vec::<Point>::new();
-            for (nanos, share) in distribution {
-                let before = steps.last().map_or(0.0, |point| point.y);
-                steps.extend([before, share].map(|share| Point::exact(nanos as f64, share)));
-            }
-            curves.push(steps);
-        }
-        self.distribution(("latency", Unit::Time), "operations", curves)
+        let curves = self.plotted.latencies.iter().map(|latencies| visible_steps(&latencies.distribution()));
+        self.distribution(("latency", Unit::Time), "operations", curves.collect())
     }
 
     fn distribution(&self, (name, unit): (&str, Unit), counted: &str, curves: Vec<Vec<Point>>) -> Chart {
         // The lowest values would stretch a logarithmic axis over decades in which no curve visibly rises.
         let values: Vec<_> = curves.iter().flatten().filter(|point| point.y >= 0.002).map(|point| point.x).collect();
-        let x = Axis::new(name, &Domain::Amounts(unit), &values, calls_for_logarithm(&values));
+
+        // Each curve has the same say in the choice of the scale, however many steps it has.
+        let mut deciles = Vec::new();
+        for curve in &curves {
+            let reached = (0..10).map(|tenth| (f64::from(tenth) / 10.0).max(0.002));
+            let points = reached.filter_map(|share| curve.iter().find(|point| point.y >= share)).chain(curve.last());
+            deciles.extend(points.map(|point| point.x));
+        }
+        let x = Axis::new(name, &Domain::Amounts(unit), &values, calls_for_logarithm(&deciles));
         let ends_early = curves.iter().any(|curve| curve.last().is_some_and(|point| point.y < 0.9999));
 
         let mut chart = Chart::new(self.plotted.scenario, x, ("", Unit::Share), self.labelled(curves));
@@ -174,5 +202,24 @@ impl Study<'_> {
             cells,
         };
         Some(Plot { name: format!("{name}-heat"), content: Content::HeatMap(map) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_distribution_keeps_its_shape_and_its_tail_with_few_steps() {
+        // Each of 100,000 operations has a latency of its own.
+        let distribution: Vec<_> = (1..=100_000).map(|nanos| (nanos, nanos as f64 / 1e5)).collect();
+        let corners = visible_steps(&distribution);
+        assert!(corners.len() < 1_500, "{}", corners.len());
+
+        for corner in &corners {
+            let error = corner.x / 1e5 - corner.y;
+            assert!((0.0..0.0021).contains(&error) && error <= (1.0 - corner.y) * 0.05 + 1.1e-5, "{}", corner.x);
+        }
+        assert_eq!(corners.last().map(|corner| (corner.x, corner.y)), Some((1e5, 1.0)));
     }
 }

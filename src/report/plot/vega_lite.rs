@@ -114,7 +114,9 @@ fn layers(chart: &Chart) -> Vec<Value> {
     }
 
     if is_numeric {
-        layers.push(layer(chart, json!({ "type": "line", "order": false }), "y", Some("strokeDash")));
+        // The legend would apply dashes to the outlines of markers, whose shapes already tell the curves apart.
+        let dashes = (!chart.has_markers).then_some("strokeDash");
+        layers.push(layer(chart, json!({ "type": "line", "order": false }), "y", dashes));
     }
     if chart.has_markers {
         for (is_filled, filter) in [(true, "isValid(datum.low)"), (false, "!isValid(datum.low)")] {
@@ -131,7 +133,18 @@ fn layers(chart: &Chart) -> Vec<Value> {
     }
 
     layers.extend(never_layers(chart));
+    keep_first_titles(&mut layers);
     layers
+}
+
+/// Leaves the title of each axis in one layer, so that a user edits it in one place. The layers share their axes.
+fn keep_first_titles(layers: &mut [Value]) {
+    for axis in ["x", "y"] {
+        let channels = layers.iter_mut().filter_map(|layer| layer["encoding"].get_mut(axis)?.as_object_mut());
+        for channel in channels.filter(|channel| channel.contains_key("title")).skip(1) {
+            channel.shift_remove("title");
+        }
+    }
 }
 
 /// Returns a transform that leaves one row of the data, so that each panel gets a mark once.

@@ -41,7 +41,7 @@ pub(crate) fn client() -> Shape<WrittenClient> {
         let zone = fields.maybe("zone", "Its zone; by default the first.", name().spanned());
         let prefer = fields.maybe(
             "prefer",
-            "The replica that every session asks first; by default sessions are assigned to the replicas in turn.",
+            "The replica that every session asks first; by default sessions are assigned to the replicas in turn. A light load uses only the first sessions, and so the first replicas.",
             name().spanned(),
         );
         let arrivals = fields.maybe(
