@@ -90,7 +90,7 @@ pub(super) fn sweep(
         let digest = digest(run.digest().value());
         let checks: Vec<_> = run.checks.iter().map(|it| check(&run, it)).collect();
         let holds = |own: &[Check]| !own.is_empty() && own.iter().all(|it| it.verdict == Verdict::Holds);
-        let holding: Vec<_> = run.checks_by_expectation().into_iter().map(holds).collect();
+        let holding: Vec<_> = run.details().by_expectation(&run.checks).into_iter().map(holds).collect();
         tell(json!({
             "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks, "expectationsHolding": holding,
         }));

@@ -16,8 +16,15 @@ const COSTS: usize = 4;
 /// Names a guarantee as the object of "gives up".
 pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
     match guarantee {
-        Guarantee::SyncedCopies(copies) => return format!("{copies} synced copies of each acknowledged write"),
-        Guarantee::Copies(copies) => return format!("{copies} copies of each acknowledged write"),
+        Guarantee::SyncedCopies(copies) => {
+            return format!("{} of each acknowledged write", more_than(copies, "synced "));
+        }
+        Guarantee::Copies(copies) => return format!("{} of each acknowledged write", more_than(copies, "")),
+        Guarantee::MaxDeliveries(limit) => {
+            return format!("the limit of {limit} on the deliveries of a message that always fails");
+        }
+        Guarantee::Guard(kind) => return format!("the protection of its `{kind}`"),
+        Guarantee::Attempts(attempts) => return format!("{attempts} attempts for a call that fails"),
         Guarantee::MaxAge(age) => return format!("the limit of {age} on the age of its answers"),
         Guarantee::ToleratedSilence(pause) => return format!("riding out pauses of up to {pause}"),
         Guarantee::Takeover(after) => return format!("replacing a dead process within {after}"),
@@ -35,13 +42,30 @@ pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
         Guarantee::Deduplication => "deduplication",
         Guarantee::Fencing => "fencing",
         Guarantee::NoDoubledWrites => "at-most-once writes",
+        Guarantee::SingleValue => "a single value for each read, so that readers have to merge siblings",
+        Guarantee::RetriedTimeouts => "retrying a call that has timed out",
+        Guarantee::CallsAcrossZones => {
+            "spreading its calls over the zones, so that a broken local replica gets more of them"
+        }
         Guarantee::AnyClock => "its independence of clocks",
     }
     .to_owned()
 }
 
+/// Names the first number of copies that is no longer guaranteed, by the number that remains.
+fn more_than(copies: u32, adjective: &str) -> String {
+    match copies - 1 {
+        1 => format!("having more than one {adjective}copy"),
+        kept => format!("having more than {kept} {adjective}copies"),
+    }
+}
+
 fn cost_words(Cost { before, after, .. }: &Cost) -> String {
-    let name = if before.name == "degraded" { "degraded_answers" } else { before.name };
+    let name = match before.name {
+        "degraded" => "degraded_answers",
+        "replicas" => "replicas_of_all_services",
+        name => name,
+    };
     let [from, to] = [before.quantity, *after].map(|quantity| match FigureSpec::unit_of(before.name) {
         Some(FigureUnit::Number) => words_of(before.name, quantity),
         _ => in_prose(quantity),

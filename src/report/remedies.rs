@@ -127,7 +127,7 @@ pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
     if remedy.relies_on_timing && !remedy.validation.fails_longer_faults() {
         parts.push("works by timing alone".to_owned());
     } else if remedy.is_unexplained && remedy.harms.is_empty() {
-        parts.push("the cause does not point to it, so test it with `hunt`".to_owned());
+        parts.push("the cause points elsewhere, so test it with `hunt`".to_owned());
     }
     parts.extend(remedy.adds_capacity.then(|| "needs more capacity".to_owned()));
     parts.join("; ")
@@ -164,7 +164,7 @@ pub(super) fn misses_words(near: &NearMiss) -> String {
             (_, Some(was), Some(is)) if was != is => format!("{name} {was} -> {is}{limit}"),
             (_, _, Some(is)) if before.is_none() => format!("breaks {name}: {is}{limit}"),
             _ if before.is_none() => format!("breaks {name}"),
-            _ => format!("{name} is still refuted"),
+            _ => format!("{name} is still refuted: {}", printer.observed()),
         }
     };
     format!("with seed {}: {}", near.seed, near.misses.iter().map(describe).collect::<Vec<_>>().join("; "))
@@ -178,7 +178,8 @@ pub(super) fn seeds_words(found: &Remedies, are_named: bool) -> String {
     let faults = Text::list(control.faults.iter().map(|id| format!("\"{id}\"")), usize::MAX);
     let without = if control.failing == 0 { "none".to_owned() } else { control.failing.to_string() };
     let them = if control.faults.len() == 1 { "it" } else { "them" };
-    let mut remarks = control.other_class.map(|class| format!(", but for {class}")).unwrap_or_default();
+    let mut remarks =
+        control.other_class.map(|class| format!(", where it violates {class} instead")).unwrap_or_default();
     if control.inconclusive > 0 {
         remarks = format!("{remarks} ({} inconclusive)", control.inconclusive);
     }

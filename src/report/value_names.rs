@@ -4,7 +4,7 @@
 //! pages print those as `B1` and `B2`. Values also occur in the `Debug` text of users' messages, so they are found in printed data.
 
 use crate::host::Request;
-use crate::load::History;
+use crate::load::{History, SURGE};
 
 /// The distance between the values of two clients.
 const CLIENT_STRIDE: u64 = 1_000_000_000_000;
@@ -21,6 +21,9 @@ const MOST_VALUES: u64 = 10_000_000;
 pub(super) enum ValueNames {
     #[default]
     Short,
+    /// Also names the values that surges write, up to this number within a surge: 1000000023 is `a23`. Other runs have no such names,
+    /// because a time in nanoseconds may look like one of these values.
+    WithSurges(u64),
     Numbers,
 }
 
@@ -29,12 +32,21 @@ impl ValueNames {
     /// could be as large as a generated value.
     pub(super) fn of(history: &History) -> Self {
         let added = history.operations.iter().map(|operation| added_by(&operation.request));
-        if added.fold(0, u64::saturating_add) < REWRITE_STRIDE { Self::Short } else { Self::Numbers }
+        let largest_sum = added.fold(0, u64::saturating_add);
+        if largest_sum >= REWRITE_STRIDE {
+            return Self::Numbers;
+        }
+
+        // An operation writes its own number plus one.
+        let of_surges = history.operations.iter().filter(|it| it.number >= SURGE && !it.request.is_read());
+        let largest_of_surge = of_surges.map(|operation| operation.number % SURGE + 1).max();
+        largest_of_surge.filter(|_| largest_sum < SURGE).map_or(Self::Short, Self::WithSurges)
     }
 
     pub(super) fn print(self, data: &str) -> String {
         match self {
-            Self::Short => with_value_names(data),
+            Self::Short => with_value_names(data, 0),
+            Self::WithSurges(largest) => with_value_names(data, largest),
             Self::Numbers => data.to_owned(),
         }
     }
@@ -50,28 +62,31 @@ fn added_by(request: &Request) -> u64 {
 }
 
 /// Returns printed data with a short name for each generated value.
-fn with_value_names(data: &str) -> String {
+fn with_value_names(data: &str, largest_of_surge: u64) -> String {
     let is_border = |character: char| !character.is_alphanumeric() && character != '_';
     let mut named = String::with_capacity(data.len());
     for part in data.split_inclusive(is_border) {
         let word = part.trim_end_matches(is_border);
-        let name = value_name(word).filter(|_| !named.ends_with(['-', '.']));
+        let name = value_name(word, largest_of_surge).filter(|_| !named.ends_with(['-', '.']));
         named.push_str(name.as_deref().unwrap_or(word));
         named.push_str(&part[word.len()..]);
     }
     named
 }
 
-fn value_name(word: &str) -> Option<String> {
+fn value_name(word: &str, largest_of_surge: u64) -> Option<String> {
     let value: u64 = word.parse().ok()?;
     let client = value / CLIENT_STRIDE;
     let rewrites = value % CLIENT_STRIDE / REWRITE_STRIDE;
-    let number = value % REWRITE_STRIDE;
-    if value == number || client >= MOST_CLIENTS || !(1..MOST_VALUES).contains(&number) {
+    let surge = value % REWRITE_STRIDE / SURGE;
+    let number = value % SURGE;
+    let largest = if surge > 0 { largest_of_surge } else { MOST_VALUES - 1 };
+    if value == number || client >= MOST_CLIENTS || !(1..=largest).contains(&number) {
         return None;
     }
 
-    let prefix = if client > 0 { letters(client) } else { String::new() };
+    let mut prefix = if client > 0 { letters(client) } else { String::new() };
+    prefix.extend((surge > 0).then(|| letters(surge - 1).to_lowercase()));
     Some(if rewrites > 0 { format!("{prefix}{number}_{}", rewrites + 1) } else { format!("{prefix}{number}") })
 }
 
@@ -87,16 +102,23 @@ mod tests {
 
     #[test]
     fn a_letter_stands_for_the_client() {
-        assert_eq!(with_value_names("100000000016 1200000000016"), "16_2 B16_3");
+        assert_eq!(with_value_names("100000000016 1200000000016", 0), "16_2 B16_3");
         assert_eq!(
-            with_value_names("[7, 1000000000591, 2000000000001] | Int(26000000000003)."),
+            with_value_names("[7, 1000000000591, 2000000000001] | Int(26000000000003).", 0),
             "[7, B591, C1] | Int(AA3)."
         );
     }
 
     #[test]
+    fn a_small_letter_stands_for_a_surge() {
+        let data = "app-1000000022 appends 1000000023, 1002000000007 at 1002000000";
+        assert_eq!(with_value_names(data, 50), "app-1000000022 appends a23, Bb7 at 1002000000");
+        assert_eq!(with_value_names(data, 0), data);
+    }
+
+    #[test]
     fn other_long_numbers_stay() {
         let others = "k1000000000001 1000000000000 1234567890123 -1000000000001 0.1000000000001";
-        assert_eq!(with_value_names(others), others);
+        assert_eq!(with_value_names(others, 0), others);
     }
 }

@@ -62,7 +62,7 @@ pub use {
         findings::ExplainedFinding,
         turning_points::{Turn, TurnEvent},
     },
-    model::audit::Guarantee,
+    model::guarantee::Guarantee,
 };
 
 /// The earlier name of [`TreeValue`].

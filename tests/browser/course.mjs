@@ -224,7 +224,7 @@ export const course = {
                 }
                 return steps.join(' ');
             };
-            assert.match(await story('16.3'), /2 of 5 is no majority[^[]*\[2\].*request 3: 10.*heals.*is gone there.*request 4: 10/);
+            assert.match(await story('16.3'), /2 of 5 logs there is no majority[^[]*\[2\].*request 3: 10.*heals.*is gone there.*request 4: 10/);
             assert.match(await story('16.5'), /stands in.*keeps 20.*acknowledges request 2.*older value 10.*heals.*gets 20 from store-1.*request 4: 20/);
         }, { motion: 'reduce' }),
 
@@ -233,6 +233,7 @@ export const course = {
             const reasons = [
                 ['16.3&part=1', /leader of term 1; each election begins a new term/],
                 ['16.3&part=6', /has told store-1, store-2, store-3 and store-4 that the entry is committed/],
+                ['16.3&part=9', /The one to store-1 is on its way/],
                 ['16.3&part=11', /leader of term 2, with 3 of 5 votes/],
                 ['16.3&part=12', /opens term 2 .* 3 of 5 logs have it/],
                 ['16.3&part=14', /not committed.* still in the logs of store-0 and store-1/],
@@ -247,6 +248,7 @@ export const course = {
                 ['16.5&part=13', /Only store-0 and store-1 hold 20/],
                 ['16.5&part=16', /store-2 confirms.* no longer a stand-in/],
                 ['16.5&part=17', /store-0 kept a hint for it.*hinted handoff/],
+                ['16.5&part=18', /store-0 drops its hint for store-3/],
                 ['16.7', /ended in an error may still take effect/],
             ];
             for (const [screen, reason] of reasons) {

@@ -10,8 +10,9 @@ const IS_FULL = process.env.PARTITA_TIER === 'full';
 
 /** Returns the name of a value by the rule of the manual. */
 function named(value) {
-    const [client, rewrites] = [Math.floor(value / 1e12), Math.floor(value / 1e11) % 10];
-    return value === null ? 'nil' : `${client > 0 ? String.fromCharCode(65 + client) : ''}${value % 1e11}${rewrites > 0 ? `_${rewrites + 1}` : ''}`;
+    const [client, rewrites, surge] = [Math.floor(value / 1e12), Math.floor(value / 1e11) % 10, Math.floor(value / 1e9) % 100];
+    const letters = `${client > 0 ? String.fromCharCode(65 + client) : ''}${surge > 0 ? String.fromCharCode(96 + surge) : ''}`;
+    return value === null ? 'nil' : `${letters}${value % 1e9}${rewrites > 0 ? `_${rewrites + 1}` : ''}`;
 }
 
 const writtenBy = (operation) => operation.value ?? operation.element;

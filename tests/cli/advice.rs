@@ -110,7 +110,7 @@ fn a_figure_that_is_too_bad_has_a_cause_and_one_that_is_too_good_has_none() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_first_row_is_the_usual_remedy() {
-    let cases: [(&str, u32, &[&str]); 17] = [
+    let cases: [(&str, u32, &[&str]); 18] = [
         ("resend-doubles", 60, &["deploy: set drain"]),
         ("broker-lost", 130, &["orders: replicas 1 -> 3"]),
         ("breaker-long", 50, &["open_for 60s -> 3s"]),
@@ -124,6 +124,7 @@ fn the_first_row_is_the_usual_remedy() {
         ("stampede", 50, &["coalesce false -> true"]),
         ("restarts", 100, &["liveness.timeout 1s -> 4s"]),
         ("probe-at-entry", 100, &["remove health.liveness.through_entry"]),
+        ("slow-election", 100, &[r#"-> {"min":"1s","max":"1500ms"}"#]),
         ("visibility", 150, &["heartbeat to 2s"]),
         ("pg-standby-lost", 100, &["replicas 2 -> 3"]),
         ("skipped", 100, &["on_failure skip -> retry"]),
@@ -167,13 +168,13 @@ fn a_change_that_does_harm_is_a_trade_off() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
-    // 24 deliveries, 2s apart, cover 46s.
     let report = output("why", "dead-letters", &[]);
     let (remedy, trade_off) = report.split_once("trade-off").unwrap();
     assert!(
-        remedy.contains("remedy orders: max_receives 3 -> 24") && remedy.contains("holds if \"db-down\" lasts 45s"),
+        remedy.contains("remedy orders: remove max_receives") && remedy.contains("holds if \"db-down\" lasts 45s"),
         "{report}"
     );
+    assert!(remedy.contains("gives up the limit of 3 on the deliveries of a message that always fails"), "{report}");
     assert!(trade_off.starts_with(" orders: replies captured -> done [no longer acknowledges"), "{report}");
     assert!(!report.contains("It holds without") && !report.contains("did not add replicas"), "{report}");
 
@@ -214,6 +215,45 @@ fn a_price_names_the_first_outage_that_stops_writes() {
     assert!(given_up(plain, 1).contains("with 2 of its replicas down"));
     assert!(given_up(plain, 2).contains("with 1 of its replicas down"));
     assert!(!given_up(fenced, 1).contains("replicas down"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_price_names_the_defences_that_this_scenario_does_not_need() {
+    let folder = Folder::new("defences");
+    let guards = json!([{ "circuit_breaker": {} }, { "retry": { "attempts": 3 } }, { "timeout": "100ms" }]);
+    let scenario = json!({
+        "version": 1, "title": "Healthy", "duration": "1s", "hosts": { "zones": { "a": {}, "b": {} } },
+        "services": {
+            "db": { "primary_replica": { "replicas": 3, "wait_for": { "replicas": 2 } } },
+            "api": { "handler": { "steps": [{ "call": "db", "guards": guards }] } },
+            "log": { "topic": {} },
+            "reader": { "handler": { "from": { "topic": "log", "group": "g", "on_failure": "skip" }, "steps": [{ "call": "db" }] } }
+        },
+        "clients": {
+            "app": { "calls": "api", "arrivals": { "constant": "20/s" }, "operations": { "read": 1 } },
+            "feed": { "calls": "log", "arrivals": { "constant": "20/s" }, "operations": { "append": 1 } }
+        },
+        "hypothesis": { "always": ["lost_writes"] }
+    });
+    folder.write("s.json", scenario.to_string());
+
+    let call = "/services/api/handler/steps/0";
+    let wait_for = "/services/db/primary_replica/wait_for";
+    let cases = [
+        (format!("{call}/guards/1/retry/attempts=1"), "3 attempts for a call that fails"),
+        (format!("{call}/guards={}", json!([guards[1], guards[2]])), "the protection of its `circuit_breaker`"),
+        (format!("{call}/guards={}", json!([guards[0], guards[2], guards[1]])), "retrying a call that has timed out"),
+        (format!(r#"{call}/balance={{"prefer_zone":true}}"#), "spreading its calls over the zones"),
+        (format!("{wait_for}/replicas=1"), "more than 2 synced copies"),
+        (format!(r#"{wait_for}/else_after="1s""#), "more than one synced copy"),
+        (r#"/services/reader/handler/from/on_failure="retry""#.to_owned(), "at-most-once writes"),
+    ];
+    for (change, lost) in cases {
+        let compared = folder.run(&format!("compare s.json --set-b {change} --price --format json"), 0).stdout;
+        let given_up = serde_json::from_str::<Json>(&compared).unwrap()["gives_up"].to_string();
+        assert!(given_up.contains(lost), "{change}: {given_up}");
+    }
 }
 
 #[test]

@@ -65,7 +65,7 @@ fn a_value_near_its_limit_gets_enough_digits() {
     let finer = waiting("1000700us", json!({ "latency": { "at_most": "1000500us" } }));
     check(finer, "99% within 1.0007s; expected 99% within 1.0005s");
     let figure = json!({ "figure": { "name": "latency_p50", "at_most": "1s" } });
-    check(waiting("1000500us", figure), "is 1.0005s. That is above the bound of 1s.");
+    check(waiting("1000500us", figure), "is 1.0005s; expected latency_p50 at most 1s");
     let batch = json!({ "batch": { "items": 1 } });
     let job = run_handler(json!([{ "wait": "1000500us" }]), batch, json!({ "completion_time": { "at_most": "1s" } }));
     check(job, "completion_time: 1.0005s; expected all items done within 1s");

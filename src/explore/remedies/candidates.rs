@@ -12,7 +12,7 @@ use partita_scenario::{duration, escaped};
 
 use super::change::{Action, Change, Relevance, Tier, Versions, is_within, kind_of, set};
 use super::validation::family;
-use super::values::{Step, is_scalar, steps, with_times};
+use super::values::{Step, is_scalar, shifted_ranges, steps, with_times};
 
 const TUNING: &str = "$tuning";
 
@@ -175,6 +175,9 @@ impl<'a> Walk<'a> {
         let place = Place { callee: callee.or_else(|| place.callee.clone()), ..place.clone() };
         let is_kind =
             |name: &str| schema["oneOf"].as_array().into_iter().flatten().any(|it| contains(&it["required"], name));
+        for step in shifted_ranges(object) {
+            self.step(schema, Some(object), step, &place);
+        }
         for (name, field) in schema["properties"].as_object().into_iter().flatten() {
             let value = object.get(name);
             let may_change = declared("only").is_none_or(|only| contains(only, name));

@@ -125,14 +125,13 @@ impl Change {
 
     /// Whether the change makes a duration so long that it cannot end within a run.
     pub(super) fn outlasts(&self, run: Span) -> bool {
-        let span = |value: &Option<Value>| duration(value.as_ref()?.as_str()?).ok();
+        let span = |value: &Option<Value>| longest(value.as_ref()?);
         matches!(&self.action, Action::Set { from, to } if self.is_timing() && span(from) < Some(run) && span(to) >= Some(run))
     }
 
     /// Whether the change only gives a setting another duration, and does not switch it on or off.
     pub(super) fn is_timing(&self) -> bool {
-        let is_duration =
-            |value: &Value| value.as_str().is_some_and(|text| duration(text).is_ok_and(|span| !span.is_zero()));
+        let is_duration = |value: &Value| longest(value).is_some_and(|span| !span.is_zero());
         self.depends_on_timing
             || matches!(&self.action, Action::Set { from: Some(from), to: Some(to) } if is_duration(from) && is_duration(to))
     }
@@ -140,7 +139,12 @@ impl Change {
 
 /// Returns a number, or the nanoseconds of a duration.
 fn magnitude(value: &Value) -> Option<f64> {
-    value.as_f64().or_else(|| Some(duration(value.as_str()?).ok()?.as_nanos() as f64))
+    value.as_f64().or_else(|| Some(longest(value)?.as_nanos() as f64))
+}
+
+/// Returns a duration, or the upper end of a range of durations.
+fn longest(value: &Value) -> Option<Span> {
+    duration(value.get("max").unwrap_or(value).as_str()?).ok()
 }
 
 /// Returns the name of a kind in either of its forms, `"retry"` and `{ "retry": … }`.

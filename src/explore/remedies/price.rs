@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::finding::{self, Finding};
 use partita_check::{Class, Concern, Figure, FigureSpec, Quantity, Subject, Verdict};
+use partita_host::Request;
 use partita_kernel::{Arrange, Gather, Span};
+use partita_load::{Operation, Outcome};
 use partita_scenario::{Guarantee, Run, Scenario};
 
 use crate::row::Measure;
@@ -81,6 +83,12 @@ impl PriceSheet {
         let replicas = run.homes.iter().filter(|home| home.service.is_some()).count() as u64;
         sheet.count("replicas", Subject::Run, Concern::Resources, replicas);
         sheet.count("messages", Subject::Run, Concern::Resources, run.census.sent);
+
+        let is_abort =
+            |it: &&Operation| matches!((&it.request, &it.outcome), (Request::Transaction(_), Outcome::No(_)));
+        let aborts = run.history().operations.iter().filter(is_abort).count() as u64;
+        sheet.count("aborted_transactions", Subject::Run, Concern::Clients, aborts);
+
         for finding in run.details().audit.iter().filter(|finding| finding.is_refuted()) {
             sheet.add_violations(finding);
         }
@@ -168,12 +176,19 @@ pub(super) fn lost_guarantees(
 
 /// Returns the weakest form of a guarantee that is lost. A store that could spare two replicas, and now none, fails with one down.
 fn least_loss(owner: &str, lost: Guarantee, after: &BTreeSet<(String, Guarantee)>) -> Guarantee {
-    let Guarantee::SpareReplicas(_) = lost else { return lost };
-    let spare = after.iter().find_map(|(other, guarantee)| match guarantee {
-        Guarantee::SpareReplicas(spare) if other == owner => Some(*spare),
-        _ => None,
+    // The count that needs no guarantee: every write has one copy, and no replica to spare.
+    let (guarantee_of, trivial): (fn(u32) -> Guarantee, u32) = match lost {
+        Guarantee::SpareReplicas(_) => (Guarantee::SpareReplicas, 0),
+        Guarantee::SyncedCopies(_) => (Guarantee::SyncedCopies, 1),
+        Guarantee::Copies(_) => (Guarantee::Copies, 1),
+        _ => return lost,
+    };
+
+    let mut weaker = (trivial..).map(|count| guarantee_of(count + 1)).take_while(|&it| it < lost);
+    let first_lost = weaker.find(|&weaker| {
+        !after.iter().any(|(other, kept)| other == owner && (*kept == weaker || kept.improves_on(weaker)))
     });
-    Guarantee::SpareReplicas(spare.unwrap_or(0) + 1)
+    first_lost.unwrap_or(lost)
 }
 
 /// Returns the means of a figure, if it is worse by enough to matter and by more than chance.

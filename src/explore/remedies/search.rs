@@ -512,7 +512,8 @@ impl RemedySearch {
             unproven,
             relies_on_timing: passed.relies_on_timing,
             is_unexplained: self.baseline.violates_safety()
-                && passed.candidate.changes.iter().all(|change| change.relevance == Relevance::Unnamed),
+                && !passed.follows_cause()
+                && self.shortlist.confirmed.iter().any(Passed::follows_cause),
             adds_capacity: passed.adds_capacity(),
             price: passed.price.clone(),
             harms: passed.harms(),

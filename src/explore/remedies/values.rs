@@ -124,6 +124,19 @@ fn durations(current: Option<&Value>, timeout: Span) -> Vec<Step> {
     vec![up(4, Tier::Number), down(4, Tier::Number), up(20, Tier::Further), down(20, Tier::Further)]
 }
 
+/// Returns the values to try for a range of durations, whose ends have to move together; none for another object.
+pub(super) fn shifted_ranges(range: &Value) -> Vec<Step> {
+    let is_range = range.as_object().is_some_and(|fields| fields.len() == 2);
+    let [lows, highs] = ["min", "max"].map(|end| match range.get(end).filter(|_| is_range) {
+        Some(value) => durations(Some(value), Span::ZERO),
+        None => Vec::new(),
+    });
+
+    // An end of zero has no multiples.
+    let ends = lows.into_iter().zip(highs).filter(|(low, _)| low.tier != Tier::Structure);
+    ends.map(|(low, high)| Step { value: json!({ "min": low.value, "max": high.value }), ..low }).collect()
+}
+
 fn span(nanos: u64) -> Value {
     json!(Span::from_nanos(nanos.max(1)).to_string())
 }

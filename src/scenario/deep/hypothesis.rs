@@ -4,8 +4,8 @@ use partita_host::ReadPreference;
 use partita_store::Promise;
 use serde_json::{Value, json};
 
-use crate::model::audit::resends_writes;
 use crate::model::deep::SystemProfile;
+use crate::model::defences::resends_writes;
 use crate::model::faults::Heal;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;

@@ -5,85 +5,13 @@ use std::collections::BTreeSet;
 
 use partita_check::{Consistency, Expectation, Guarantees, Phase};
 use partita_host::{Key, NodeId, Request};
-use partita_kernel::Span;
 use partita_store::{Promise, QueueOrder, Tolerance};
-use serde_json::Value;
 
+use crate::model::defences::{defences, detection_bounds, repeats_failed_work, resends_writes};
 use crate::model::deployable::Deployable;
 use crate::model::faults::Heal;
+use crate::model::guarantee::Guarantee;
 use crate::model::scenario::Scenario;
-use crate::reader::units::duration;
-
-/// A property that follows from the settings of a service or a client, without a run.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
-pub enum Guarantee {
-    /// A promise that the kind declares.
-    Promise(Promise),
-    /// An acknowledged write is on at least this many disks.
-    SyncedCopies(u32),
-    /// An acknowledged write has reached at least this many replicas.
-    Copies(u32),
-    /// A queue acknowledges a message when it has it, and so takes responsibility for it.
-    EarlyAcknowledgement,
-    /// A queue delivers the messages of a key in their order.
-    MessageOrder,
-    /// A queue delivers all messages in their order.
-    TotalOrder,
-    /// A service recognises a repeated write.
-    Deduplication,
-    /// Writes under a lock carry its token.
-    Fencing,
-    /// A caller does not repeat a write that its store would apply again.
-    NoDoubledWrites,
-    /// The promises hold however wrong the clocks are.
-    AnyClock,
-    /// A cache answers with a value for at most this long after it has fetched it.
-    MaxAge(Span),
-    /// A holder of a lock, a primary or a consumer keeps its role through a silence of this length.
-    ToleratedSilence(Span),
-    /// One that has died is replaced after this time.
-    Takeover(Span),
-    /// A primary acknowledges writes while this many of its replicas are down.
-    SpareReplicas(u32),
-}
-
-impl Guarantee {
-    /// Whether a design has to choose a bound for it, so that a weaker one is a price and no harm. A lease, for example, keeps
-    /// every promise as long as the clocks keep their bound, and a cache is allowed to be behind.
-    #[must_use]
-    pub const fn is_matter_of_degree(self) -> bool {
-        matches!(
-            self,
-            Self::AnyClock | Self::MaxAge(_) | Self::ToleratedSilence(_) | Self::Takeover(_) | Self::SpareReplicas(_)
-        )
-    }
-
-    /// Whether it is the same guarantee as another one, with a better bound.
-    #[must_use]
-    pub fn improves_on(self, other: Self) -> bool {
-        match (self, other) {
-            (Self::MaxAge(_), Self::MaxAge(_)) | (Self::Takeover(_), Self::Takeover(_)) => self < other,
-            (Self::ToleratedSilence(_), Self::ToleratedSilence(_))
-            | (Self::SpareReplicas(_), Self::SpareReplicas(_)) => self > other,
-            _ => false,
-        }
-    }
-
-    /// Returns the next weaker guarantee that this one includes.
-    #[must_use]
-    pub const fn implied(self) -> Option<Self> {
-        Some(match self {
-            Self::Promise(Promise::Linearizable) => Self::Promise(Promise::Fresh),
-            Self::Promise(Promise::StrictSerializable) => Self::Promise(Promise::SnapshotIsolation),
-            Self::Promise(Promise::SnapshotIsolation) => Self::Promise(Promise::ReadCommitted),
-            Self::Promise(Promise::ReadCommitted) => Self::Promise(Promise::ReadUncommitted),
-            Self::SyncedCopies(copies @ 3..) => Self::SyncedCopies(copies - 1),
-            Self::Copies(copies @ 3..) => Self::Copies(copies - 1),
-            _ => return None,
-        })
-    }
-}
 
 #[doc(hidden)]
 impl Scenario {
@@ -123,14 +51,22 @@ impl Scenario {
             let settings =
                 self.resolved["services"][&service.name].as_object().into_iter().flat_map(|it| it.values());
 
-            let own = guarantees_of_kind(&*service.what).into_iter();
-            let own = own.filter(|&it| !self.is_waived(place, it)).chain(settings.flat_map(fault_tolerance));
+            let has_siblings = settings.clone().any(|it| it["versions"] == "version_vectors");
+
+            let own = guarantees_of_kind(&*service.what)
+                .into_iter()
+                .chain((!has_siblings).then_some(Guarantee::SingleValue));
+            let own = own.filter(|&it| !self.is_waived(place, it)).chain(settings.flat_map(detection_bounds));
             declared.extend(own.map(|guarantee| (&service.name, guarantee)));
         }
 
         let services = self.services.iter().enumerate().map(|(place, it)| ("services", &it.name, place));
         for (part, name, service) in services.chain(self.clients.iter().map(|it| ("clients", &it.name, it.service))) {
-            if !(resends_writes(&self.resolved[part][name]) && self.can_double_writes(service)) {
+            let settings = &self.resolved[part][name];
+            declared.extend(defences(settings).into_iter().map(|guarantee| (name, guarantee)));
+
+            let repeats_writes = resends_writes(settings) || repeats_failed_work(settings);
+            if !(repeats_writes && self.can_double_writes(service)) {
                 declared.push((name, Guarantee::NoDoubledWrites));
             }
         }
@@ -195,6 +131,7 @@ fn guarantees_of_kind(kind: &dyn Deployable) -> Vec<Guarantee> {
         .map(Guarantee::Promise)
         .chain(given)
         .chain(declaration.max_age().map(Guarantee::MaxAge))
+        .chain(declaration.max_deliveries().map(Guarantee::MaxDeliveries))
         .collect()
 }
 
@@ -213,21 +150,4 @@ fn spare_replicas(kind: &dyn Deployable) -> u32 {
         !declaration.fences_primary() || kind.can_serve(&write, group[0], &running, &replicas)
     };
     (1..=most).rfind(can_write).unwrap_or(0) as u32
-}
-
-/// Returns the bounds that the settings of a service put on the detection of failures.
-fn fault_tolerance(settings: &Value) -> Vec<Guarantee> {
-    let detectors = [&settings["lease"], &settings["failover"]["after"], &settings["from"]["session_timeout"]];
-    let timeouts = detectors.into_iter().filter_map(|timeout| duration(timeout.as_str()?).ok());
-
-    timeouts.flat_map(|timeout| [Guarantee::ToleratedSilence(timeout), Guarantee::Takeover(timeout)]).collect()
-}
-
-/// Whether a client, a service or one of their guards may send a write again that has already taken effect.
-pub(crate) fn resends_writes(settings: &Value) -> bool {
-    match settings {
-        Value::Object(fields) => settings["resend_writes"] == true || fields.values().any(resends_writes),
-        Value::Array(items) => items.iter().any(resends_writes),
-        _ => false,
-    }
 }

@@ -93,6 +93,13 @@ static NO_DETAILS: RunDetails = RunDetails {
 };
 
 impl RunDetails {
+    /// Divides the checks of a run by their expectations, which are ordered by phase (`before`, `during`, `after`, `always`) and then
+    /// as in the file. The list is empty if the run was not judged.
+    #[must_use]
+    pub fn by_expectation<'c>(&self, mut checks: &'c [Check]) -> Vec<&'c [Check]> {
+        self.expectations.iter().map_while(|&count| checks.split_off(..count)).collect()
+    }
+
     /// Returns a scenario of this run's failure in the form in which it is kept. A deep run settles only as long as it has to, but a
     /// system that loses a message needs no time to deliver it again, and its repair does.
     #[must_use]
@@ -135,14 +142,5 @@ impl Run {
     #[must_use]
     pub fn details(&self) -> &RunDetails {
         self.recording.attachment().unwrap_or(&NO_DETAILS)
-    }
-
-    /// Returns the checks of each expectation, by phase (`before`, `during`, `after`, `always`) and then in the order of the file. The
-    /// list is empty if the run was not judged.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn checks_by_expectation(&self) -> Vec<&[Check]> {
-        let mut rest = &self.checks[..];
-        self.details().expectations.iter().map_while(|&count| rest.split_off(..count)).collect()
     }
 }

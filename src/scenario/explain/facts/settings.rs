@@ -8,7 +8,7 @@ use super::messages::{ConsumerEvent, MessageCause, SilenceLimit};
 use super::names::Owner;
 use super::nodes::NodeCause;
 use super::reads::{ReadCause, SourceRole};
-use super::requests::{Failure, FailureCause, FailureMode, ReplicaNeed};
+use super::requests::{Attempt, Failure, FailureCause, FailureMode, ReplicaNeed};
 use super::time::{Activity, Condition, TimeCause, TimeUse};
 use super::writes::{Obstacle, WriteCause, WriteFate, WriteLoss};
 
@@ -91,6 +91,10 @@ impl Settings {
 
     fn of_failure_cause(&mut self, cause: &FailureCause) {
         match cause {
+            FailureCause::Attempt(Attempt::RepeatedBy(_) | Attempt::RepeatedDelivery, failure) => {
+                self.cause(Anywhere, &["deduplicate"]);
+                self.of_failure(failure);
+            }
             FailureCause::Largest { failure, .. }
             | FailureCause::Further(failure)
             | FailureCause::Attempt(_, failure) => self.of_failure(failure),
@@ -126,6 +130,7 @@ impl Settings {
             FailureMode::Lost(..) | FailureMode::Died(_) => {
                 self.defence(CallsTo(service), &["outlier_detection", "retry", "attempts", "attempt_timeout"]);
                 self.defence(Of(service), &["readiness", "placement", "replicas"]);
+                self.defence(Anywhere, &["stale_if_error"]);
             }
             FailureMode::TooFewReplicas(shortage) => {
                 self.cause(Of(service), &["placement"]);

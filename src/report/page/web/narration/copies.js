@@ -15,13 +15,15 @@ import { appliesEntry } from './surroundings.js';
 /** @param {Run} run */
 const replicasOf = (run) => [...(run.values?.replicas ?? [])];
 
+const copiesWords = (/** @type {number} */ count) => `${count} ${count === 1 ? 'copy' : 'copies'}`;
+
 /** Returns a beat that names the owners of the object, if some replicas are none. @param {Run} run @param {number} at @returns {Beat[]} */
 export function ownerBeats(run, at) {
     const { name, strangers = [] } = run.values ?? {};
     if (strangers.length === 0) return [];
     const owners = peersOf(run, strangers[0]).filter((node) => !strangers.includes(node));
     const quorum = settingsOf(run, strangers[0])?.quorum;
-    const needs = quorum ? ` A write has to be stored by ${quorum.w} (the write quorum), and a read needs the ${quorum.r === 1 ? 'copy' : 'copies'} of ${quorum.r} (the read quorum).` : '';
+    const needs = quorum ? ` A write needs ${copiesWords(quorum.w)} (the write quorum), and a read needs ${copiesWords(quorum.r)} (the read quorum).` : '';
     return [{ at, says: `Of the ${owners.length + strangers.length} replicas, only ${joinedNames(run, owners)} own${owners.length > 1 ? '' : 's'} the key ${name}.${needs}` }];
 }
 
@@ -49,7 +51,7 @@ export function termBeats(run, since) {
         if (followers.length === 0 || !conditionOf(run, leader, at).leads) return [];
 
         const copies = 1 + peers.filter((peer) => logAt(run, peer, at).some(isOpening)).length;
-        const says = `${nodeName(run, leader)} opens term ${epoch} with an entry that writes nothing, and sends it to ${joinedNames(run, followers)}. ${copies} of ${peers.length + 1} logs have it, and it is committed.`;
+        const says = `${nodeName(run, leader)} opens term ${epoch} with an entry that writes nothing, and sends it to ${joinedNames(run, followers)}. Their replies show that ${copies} of ${peers.length + 1} logs have it, so it commits the entry and tells them.`;
         return [{ at, says, messages: followers.map((to) => ({ from: leader, to, label: '', fate: /** @type {const} */ ('arrived') })) }];
     });
 }
@@ -81,20 +83,23 @@ function takenHintBeat(run, node, at, value) {
     return { ...beat, says: `${cause}, so ${name} stands in for it. ${name} keeps ${value} as a hint: a copy that it has to hand to ${nodeName(run, owner)} later.` };
 }
 
+/** Whether an event delivers the confirmation of a hinted handoff. @param {Run} run @param {number} event */
+function confirmsHandoff(run, event) {
+    const [kind, content] = messageOfEvent(run, event);
+    return kind === 'stored' && content.includes('errand: HandOff');
+}
+
 /** @param {Run} run @param {number} node a stand-in @param {number} since when it took the copy @param {number} at @returns {Beat} */
 function droppedHintBeat(run, node, since, at) {
     const name = nodeName(run, node);
-    const receipt = receivedFromPeers(run, node, since, at).findLast(({ event }) => {
-        const [kind, content] = messageOfEvent(run, event);
-        return kind === 'stored' && content.includes('errand: HandOff');
-    });
+    const receipt = receivedFromPeers(run, node, since, at).findLast(({ event }) => confirmsHandoff(run, event));
     if (!receipt) return { at, explained: [node], says: `${name} drops its copy, and is no longer a stand-in.` };
 
     const says = `${nodeName(run, receipt.from)} confirms that it has the write, so ${name} drops its hint. It is no longer a stand-in, and as a non-owner it holds nothing.`;
     return { at, says, explained: [node], messages: [{ from: receipt.from, to: node, label: 'ok', fate: 'arrived' }] };
 }
 
-/** Returns a beat for each hint that an owner keeps for another owner, at its first attempt to hand it over if that is lost. @param {Run} run @param {number} operation @returns {Beat[]} */
+/** Returns a beat for each hint that an owner keeps for another owner, at its first attempt to hand it over if that is lost, and one for its end. @param {Run} run @param {number} operation @returns {Beat[]} */
 export function ownHintBeats(run, operation) {
     const { from, to, sent, fate, event, count } = run.messages;
     const wrote = run.operations.wrote[operation];
@@ -113,7 +118,13 @@ export function ownHintBeats(run, operation) {
         const keeper = nodeName(run, from[first]);
         const owner = nodeName(run, to[first]);
         const says = `The write has reached neither the owner ${owner} nor a stand-in for it, so ${keeper} itself keeps a hint for ${owner}. It tries to hand ${value} over, but the message does not arrive.`;
-        return [{ at: sent[first], says, messages: [{ from: from[first], to: to[first], label: '', fate: /** @type {const} */ ('lost') }] }];
+        /** @type {Beat[]} */
+        const beats = [{ at: sent[first], says, messages: [{ from: from[first], to: to[first], label: '', fate: 'lost' }] }];
+
+        const receipt = receivedFromPeers(run, from[first], sent[first], run.end).find((it) => it.from === to[first] && confirmsHandoff(run, it.event));
+        if (!receipt) return beats;
+        const drops = `${owner} confirms that it has the write, so ${keeper} drops its hint for ${owner}. As an owner, ${keeper} keeps its own copy.`;
+        return [...beats, { at: receipt.at, says: drops, messages: [{ from: to[first], to: from[first], label: 'ok', fate: 'arrived' }] }];
     });
 }
 
@@ -166,7 +177,7 @@ export function catchUpBeats(run) {
             if (!value || !old || value === old || !wasHeldUp) return [];
             const messages = arrivals(run, node, at, value);
             const source = messages.length > 0 ? ` from ${joinedNames(run, messages.map(({ from }) => from))}` : '';
-            return [{ at, says: `${nodeName(run, node)} catches up: it gets ${plainValue(value)}${source}${old === 'nil' ? '' : `, which replaces ${old}`}.${deliveryReason(run, node, at, value)}`, messages, explained: [node] }];
+            return [{ at, says: `${nodeName(run, node)} catches up: it gets ${plainValue(value)}${source}${old === 'nil' ? '' : `, in place of ${old}`}.${deliveryReason(run, node, at, value)}`, messages, explained: [node] }];
         }),
     );
 }
@@ -189,7 +200,7 @@ export function logBeats(run, operation) {
     const all = peersOf(run, origin.node).length + 1;
     const { at } = others.at(-1) ?? origin;
     const holders = copies.length === all ? `all ${all} logs` : `the log${others.length > 0 ? 's' : ''} of ${joinedNames(run, copies.map(({ node }) => node))}`;
-    const verdict = copies.length * 2 > all ? `That is a majority, so ${nodeName(run, origin.node)} can commit it once it has heard so. Until then it changes no value.` : `${copies.length} of ${all} is no majority, so it is not committed, and changes no value.`;
+    const verdict = copies.length * 2 > all ? `That is a majority, so ${nodeName(run, origin.node)} can commit it as soon as their replies arrive. Until then it changes no value.` : `With ${copies.length} of ${all} logs there is no majority, so it is not committed, and changes no value.`;
     const passedOn = others.length > 0 ? `${nodeName(run, origin.node)} has logged the write and sent it on: it is` : 'The write is';
     /** @type {Beat[]} */
     const beats = [{ at, says: `${passedOn} now in ${holders}. ${verdict}`, messages: others.map(({ node }) => ({ from: origin.node, to: node, label: '', fate: 'arrived' })) }];

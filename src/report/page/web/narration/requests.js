@@ -124,7 +124,10 @@ function hinderedBeats(run, operation, legs) {
         const { node, death, start } = first;
         const [sends, them] = sendingWords(run, operation, group);
         const fate = !death ? `the network delays ${them}` : death === 'partition' ? `the partition stops ${them}` : `the network drops ${them} (${death})`;
-        const beat = { at: start, says: `${sends}, but ${fate}.`, node, isHindered: true };
+
+        const others = legs.filter((leg) => leg.kind === 'message' && leg.node === node && leg.said === first.said && leg.start === start && leg.peer !== node && !hindered.includes(leg));
+        const underway = others.length === 0 ? '' : ` ${others.length > 1 ? 'Those' : 'The one'} to ${joinedNames(run, others.map(({ peer }) => peer))} ${others.length > 1 ? 'are on their' : 'is on its'} way.`;
+        const beat = { at: start, says: `${sends}, but ${fate}.${underway}`, node, isHindered: true };
         if (death) return { ...beat, messages: group.map(({ peer }) => ({ from: node, to: peer, label: '', fate: /** @type {const} */ ('lost') })) };
         return { ...beat, lasting: group.map(({ peer, end }) => ({ from: node, to: peer, label: 'delayed', fate: /** @type {const} */ ('delayed'), until: end })) };
     });
