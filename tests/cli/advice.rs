@@ -124,7 +124,7 @@ fn the_first_row_is_the_usual_remedy() {
         ("stampede", 50, &["coalesce false -> true"]),
         ("restarts", 100, &["liveness.timeout 1s -> 4s"]),
         ("probe-at-entry", 100, &["remove health.liveness.through_entry"]),
-        ("slow-election", 100, &[r#"-> {"min":"1s","max":"1500ms"}"#]),
+        ("slow-election", 100, &[r#"-> {"min":"1s","max":"1.5s"}"#]),
         ("visibility", 150, &["heartbeat to 2s"]),
         ("pg-standby-lost", 100, &["replicas 2 -> 3"]),
         ("skipped", 100, &["on_failure skip -> retry"]),
@@ -138,6 +138,7 @@ fn the_first_row_is_the_usual_remedy() {
         }
     });
 
+    row(&rows("wrong-metric", 150), r#"-> {"requests":2}"#);
     row(&rows("breaker", 150)[..1], "add circuit_breaker");
     assert_eq!(row(&rows("prefetch", 150), "visibility_timeout 5s -> 20s")["harms"], json!([]));
 }
@@ -177,6 +178,10 @@ fn a_threshold_is_a_remedy_only_if_it_survives_a_longer_fault() {
     assert!(remedy.contains("gives up the limit of 3 on the deliveries of a message that always fails"), "{report}");
     assert!(trade_off.starts_with(" orders: replies captured -> done [no longer acknowledges"), "{report}");
     assert!(!report.contains("It holds without") && !report.contains("did not add replicas"), "{report}");
+
+    // Eight times as many deliveries have to survive eight times the outage, which they do not.
+    let of_outage = rows("short-outage", 200);
+    assert_eq!(row(&of_outage[..1], "remove max_receives")["harms"], json!([]));
 
     let rows = rows("deep-liveness", 150);
     assert_eq!(row(&rows[..1], "remove the call to db")["harms"], json!([]));

@@ -111,6 +111,11 @@ impl<'a> Walk<'a> {
             return value.into_iter().for_each(|value| self.reset(schema, value, place));
         }
 
+        for other in tuning["other_kinds"].as_array().into_iter().flatten() {
+            if value.map(kind_of) != Some(kind_of(other)) {
+                self.step(schema, value, Step::choice(other.clone()), place);
+            }
+        }
         if tuning["stack"].is_object() {
             self.stack(tuning, value, place);
         }

@@ -92,11 +92,11 @@ impl Change {
         Some(merged)
     }
 
-    /// Returns the factor by which the change raises a duration, rounded up.
+    /// Returns the factor by which the change raises a duration or a threshold, rounded up.
     pub(super) fn growth(&self) -> Option<u64> {
         let Action::Set { from: Some(from), to: Some(to) } = &self.action else { return None };
         let factor = magnitude(to)? / magnitude(from)?;
-        (self.is_timing() && factor > 1.0).then(|| factor.ceil() as u64)
+        ((self.is_timing() || self.raises_threshold) && factor > 1.0).then(|| factor.ceil() as u64)
     }
 
     /// Whether the change raises a duration or a threshold, and so may only outlast a fault.

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use crate::check::{Check, Class, Verdict, stale_reads};
+use crate::fault::FaultReport;
 use crate::host::{Key, NodeId, Tag};
 use crate::kernel::{Arrange, Span, Time};
 use crate::scenario::{Run, Scenario, Turn, TurnEvent};
@@ -165,7 +166,7 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
             let says = format!("\"{}\" ends, after {}.", fault.id, duration(end.since(start)));
             moments.push(Scene::around((end, end), says, json!({ "kind": "fault", "index": index })));
         }
-        moments.extend(first_leader(run, &fault.id, start).filter(|_| !is_about_leaders));
+        moments.extend(first_leader(run, fault, start).filter(|_| !is_about_leaders));
     }
     moments
 }
@@ -190,10 +191,18 @@ fn place(index: usize, shown: &[usize]) -> Option<Value> {
     shown.binary_search(&index).ok().map(|place| json!({ "kind": "operation", "index": place }))
 }
 
-/// Returns the step for the first election after a fault has begun.
-fn first_leader(run: &Run, fault: &str, since: Time) -> Option<Scene> {
+/// Returns the step for the first election after a fault has begun, unless another fault began closer to it. Surges are only load.
+fn first_leader(run: &Run, fault: &FaultReport, since: Time) -> Option<Scene> {
     let (at, node, _) = elections(run).find(|&(at, ..)| at > since)?;
-    let says = format!("{node} is elected leader, {} after \"{fault}\" began.", duration(at.since(since)));
+    let earlier = run
+        .faults
+        .iter()
+        .filter(|it| it.started && it.kind != "surge" && !run.details().is_muted(it) && it.start < Some(at));
+    if earlier.max_by_key(|it| it.start)?.id != fault.id {
+        return None;
+    }
+
+    let says = format!("{node} is elected leader, {} after \"{}\" began.", duration(at.since(since)), fault.id);
     Some(Scene::around((at, at), says, Value::Null))
 }
 

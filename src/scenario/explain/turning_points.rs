@@ -140,11 +140,14 @@ impl Run {
         }
         let (first, start) =
             (slices(&operations).into_iter().find(|slice| slice.all >= ENOUGH)?, operations.first()?);
-        let answered = operations.iter().filter(|it| it.intended < first.to && it.outcome.is_answered());
+
+        // The slices before this one have too few requests to count by themselves, but they belong to the beginning.
+        let early = operations.iter().filter(|it| it.intended < first.to);
+        let answered = early.clone().filter(|it| it.outcome.is_answered());
         let mut took: Vec<Span> = answered.map(|it| it.completed.since(it.invoked)).collect();
         took.sort_unstable();
         let usually = took.get(took.len() / 2).copied().unwrap_or_default();
-        let change = TurnEvent::Beginning { answered: first.answered, of: first.all, usually };
+        let change = TurnEvent::Beginning { answered: took.len() as u64, of: early.count() as u64, usually };
         Some(Turn { from: start.invoked, to: (start.invoked + usually + usually + usually).min(first.to), change })
     }
 

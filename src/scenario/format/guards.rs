@@ -225,7 +225,8 @@ fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {
     let window = fields.optional(
         "window",
         "The sliding window: a number of recent requests, or a duration.",
-        either(count(1..=1_000_000).map(BreakerWindow::Calls), positive_duration().map(BreakerWindow::Time)),
+        either(count(1..=1_000_000).map(BreakerWindow::Calls), positive_duration().map(BreakerWindow::Time))
+            .tuned(Tuning::Patience),
         100,
     );
     let min_calls = fields.optional(

@@ -76,7 +76,8 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let target = fields.optional(
         "target",
         "The target load per replica. One decision at most doubles the replicas, or adds four if that is more.",
-        tagged("target", targets),
+        tagged("target", targets)
+            .tuned(Tuning::OtherKinds(r#"[{"requests": 2}, {"requests": 10}, {"messages": 10}]"#)),
         serde_json::json!({ "busy": 0.7 }),
     );
     let every =

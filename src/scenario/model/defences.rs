@@ -40,9 +40,16 @@ pub(super) fn detection_bounds(settings: &Value) -> Vec<Guarantee> {
         &settings["failover"]["after"],
         &settings["from"]["session_timeout"],
     ];
-    let timeouts = detectors.into_iter().filter_map(|timeout| duration(timeout.as_str()?).ok());
+    let ranges = detectors.into_iter().map(|timeout| [timeout, timeout]);
+    let election = [&settings["election_timeout"]["min"], &settings["election_timeout"]["max"]];
 
-    timeouts.flat_map(|timeout| [Guarantee::ToleratedSilence(timeout), Guarantee::Takeover(timeout)]).collect()
+    let mut guarantees = Vec::new();
+    for range in ranges.chain([election]) {
+        let [shortest, longest] = range.map(|timeout| duration(timeout.as_str()?).ok());
+        guarantees.extend(shortest.map(Guarantee::ToleratedSilence));
+        guarantees.extend(longest.map(Guarantee::Takeover));
+    }
+    guarantees
 }
 
 /// Whether a client, a service or one of their guards may send a write again that has already taken effect.

@@ -9,7 +9,7 @@ const MARK: &str = "#[doc(hidden)]";
 /// The limits on the attributes in `src/`, and on the names that they hide: one attribute can hide a list of exports or a whole `impl`.
 /// Raise them only for an item that another package cannot do without, and lower them when items go.
 const MOST_MARKS: usize = 352;
-const MOST_NAMES: usize = 451;
+const MOST_NAMES: usize = 452;
 
 /// The documented methods of `Context`. Each is promised for good, so a built-in service gets a method of `Internals` instead.
 const METHODS_OF_CONTEXT: usize = 74;

@@ -44,7 +44,7 @@ export class Storyline {
             has(ok, no) && sample('served', 'answered'),
             has(stale) && sample('old', 'answered with an old value'),
             has(fail, info) && sample('unserved', 'without an answer'),
-            this.queue && sample('queued', `${QUEUES[this.queue.name]} ${this.queue.of}, up to ${most}`),
+            this.queue && sample('queued', `${QUEUES[this.queue.name]} ${this.queue.of}, up to ${most} in these samples`),
         );
     }
 

@@ -9,9 +9,12 @@ pub(super) fn sentences(cause: &MessageCause) -> Text {
     match cause {
         MessageCause::Skipped(consumer) => text!("{} skips a message whose work fails (`on_failure`).", consumer),
         MessageCause::GivenUp(queue) => text!("{} gives a message up after `max_receives` deliveries.", queue),
-        MessageCause::Slowest { arrived, took } => {
-            let fate = took.map_or("was never delivered".into(), |took| text!("took {}", rounded(took)));
-            text!("The slowest message arrived at {}, and {}.", rounded_instant(*arrived), fate)
+        MessageCause::Slowest { arrived, took: Some(took) } => {
+            text!("The slowest message arrived at {}, and took {}.", rounded_instant(*arrived), rounded(*took))
+        }
+        // An earlier message that was never delivered either may look like one that the workers passed over.
+        MessageCause::Slowest { arrived, took: None } => {
+            text!("A message that arrived at {} was never delivered.", rounded_instant(*arrived))
         }
         MessageCause::FirstWithoutNotice(at) => {
             text!("The first request without a notice was made at {}.", rounded_instant(*at))

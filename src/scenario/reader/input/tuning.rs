@@ -49,6 +49,8 @@ pub(crate) enum Tuning {
     Keeps(&'static str),
     /// The values to try if the file leaves the setting out, as a JSON list.
     Values(&'static str),
+    /// The values to try in place of one of another kind, as a JSON list.
+    OtherKinds(&'static str),
     /// A list of kinds that wrap each other, in which elements are added, removed and swapped. `order` has the kinds from the
     /// outermost to the innermost, and each of `additions` is a JSON list of elements to add. In them, `"timeout/4"` stands for a
     /// quarter of the shortest `timeout` of a client.
@@ -78,6 +80,7 @@ impl Tuning {
             Self::Safeguards => ("safeguards", json!(true)),
             Self::Keeps(value) => ("keeps", json!(value)),
             Self::Values(values) => ("values", parsed(values)),
+            Self::OtherKinds(values) => ("other_kinds", parsed(values)),
             Self::Stack { order, additions } => {
                 let additions: Vec<_> = additions.iter().copied().map(parsed).collect();
                 ("stack", json!({ "order": order, "additions": additions }))
