@@ -176,7 +176,7 @@ pub(super) fn lost_guarantees(
 
 /// Returns the weakest form of a guarantee that is lost. A store that could spare two replicas, and now none, fails with one down.
 fn least_loss(owner: &str, lost: Guarantee, after: &BTreeSet<(String, Guarantee)>) -> Guarantee {
-    // The count that needs no guarantee: every write has one copy, and no replica to spare.
+    // Any design has the trivial count: one copy of a write, and no spare replica.
     let (guarantee_of, trivial): (fn(u32) -> Guarantee, u32) = match lost {
         Guarantee::SpareReplicas(_) => (Guarantee::SpareReplicas, 0),
         Guarantee::SyncedCopies(_) => (Guarantee::SyncedCopies, 1),

@@ -73,7 +73,8 @@ pub struct Remedy {
     pub is_confirmed: bool,
     /// Whether it avoids a violation of safety only by durations, thresholds or speed, or has a duration that outlasts the load.
     pub relies_on_timing: bool,
-    /// Whether it avoids a violation of safety although the causes name another change, and not this one. It may only change the schedule.
+    /// Whether it avoids a violation of safety although the causes name another change, and not this one. It may only change
+    /// the schedule.
     pub is_unexplained: bool,
     /// Whether it needs more resources or higher limits.
     pub adds_capacity: bool,

@@ -58,7 +58,8 @@ pub(super) fn family(fault: &Value) -> Option<&str> {
 impl LongerFaults {
     /// Lengthens the faults of the resolved scenario that some changes have produced. Surges stay, because they are load.
     ///
-    /// A duration or a threshold that was raised twentyfold would survive three times the fault, so the faults grow at least as much as it has.
+    /// A duration or a threshold that was raised twentyfold would survive three times the fault, so the faults grow at least
+    /// as much as it has.
     pub(super) fn of(resolved: &Value, changes: &[Change]) -> Option<Self> {
         let factor = changes.iter().filter_map(Change::growth).fold(FACTOR, u64::max).min(LARGEST_FACTOR);
         let mut longer = Self { factor, lengths: Vec::new(), edits: Vec::new() };
