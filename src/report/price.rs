@@ -27,7 +27,7 @@ pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
         Guarantee::Attempts(attempts) => return format!("{attempts} attempts for a call that fails"),
         Guarantee::MaxAge(age) => return format!("the limit of {age} on the age of its answers"),
         Guarantee::ToleratedSilence(pause) => return format!("riding out pauses of up to {pause}"),
-        Guarantee::Takeover(after) => return format!("replacing a dead process within {after}"),
+        Guarantee::Takeover(after) => return format!("noticing a dead process within {after}"),
         Guarantee::SpareReplicas(spare) => return format!("writes with {spare} of its replicas down"),
         Guarantee::Promise(Promise::Linearizable) => "linearizability",
         Guarantee::Promise(Promise::Durable) => "the durability of acknowledged writes",

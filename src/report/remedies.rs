@@ -167,7 +167,16 @@ pub(super) fn misses_words(near: &NearMiss) -> String {
             _ => format!("{name} is still refuted: {}", printer.observed()),
         }
     };
-    format!("with seed {}: {}", near.seed, near.misses.iter().map(describe).collect::<Vec<_>>().join("; "))
+    let misses = near.misses.iter().map(describe).collect::<Vec<_>>().join("; ");
+
+    // A hunt judges safety, but neither availability nor latency.
+    let was_unsafe = |miss: &Miss| miss.before.as_ref().is_some_and(|it| it.verdict.class() == Some(Class::Safety));
+    let advice = match (near.is_undecided(), near.misses.iter().any(was_unsafe)) {
+        (true, true) => "; nothing is refuted, so test the change with `hunt`",
+        (true, false) => "; nothing is refuted, so test the change in a longer run",
+        (false, _) => "",
+    };
+    format!("with seed {}: {misses}{advice}", near.seed)
 }
 
 /// Says how often the unchanged scenario fails, and how often it does with the needed faults muted. If `are_named`, an

@@ -87,7 +87,8 @@ pub(crate) fn why_remedies(run: &Run, needed: &[NeededFaults], found: &Remedies,
     }
     for near in &found.closest {
         let command = command(audience, found, &near.edits, Some(near.seed));
-        row(paint.yellow("not enough"), changes_words(&near.changes), &[misses_words(near)], command);
+        let mark = if near.is_undecided() { "not confirmed" } else { "not enough" };
+        row(paint.yellow(mark), changes_words(&near.changes), &[misses_words(near)], command);
     }
     text.push('\n');
     wrap(&mut text, &closing_words(found).join(" "), "", width);

@@ -197,11 +197,20 @@ fn the_right_change_is_listed_even_if_the_run_cannot_confirm_it() {
     assert_eq!((&first["confirmed"], &first["holding"]), (&json!(false), &json!(0)));
     assert!(first["evidence_words"].as_str().unwrap().contains("too few operations"));
 
-    // Requests still fail in the first election of the lock service, so the p99 stays infinite.
-    assert!(output("why", "lock-never", &["--runs", "100"]).contains("not enough api: remove locked.key"));
+    // Requests still fail in the first election of the lock service, and the run has too few to show the p99.
+    assert!(output("why", "lock-never", &["--runs", "100"]).contains("not confirmed api: remove locked.key"));
+
+    // A primary that waits for a replica refuses the only write, so no write can be lost.
+    assert!(output("why", "only-write", &[]).contains(r#"not confirmed db: set wait_for to {"replicas":1}"#));
 
     // With a disk no write is lost, but the backlog outlasts the run.
     assert!(output("why", "volatile-backlog", &["--runs", "300"]).contains("q: durable false -> true"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_memory_of_a_worker_prevents_duplicates_only_by_timing() {
+    assert_eq!(row(&rows("redelivered", 200), "remember_for")["relies_on_timing"], true);
 }
 
 #[test]

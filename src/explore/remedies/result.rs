@@ -94,6 +94,14 @@ pub struct NearMiss {
     pub misses: Vec<Miss>,
 }
 
+impl NearMiss {
+    /// Whether no check is refuted after the changes, so that they may be a remedy.
+    #[must_use]
+    pub fn is_undecided(&self) -> bool {
+        self.misses.iter().all(|miss| !miss.after.is_refuted())
+    }
+}
+
 /// A check that does not hold after a change.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Miss {

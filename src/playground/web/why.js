@@ -10,7 +10,8 @@ import { Stopped, Trapped } from './engine.js';
  * The result of a search, as `search` in the JSON of `partita why`.
  * @typedef {{ change: string, edits: { pointer: string, value: any }[], evidence_words: string }} Row
  * @typedef {Row & { confirmed: boolean, harm_words: string, price_words: string }} Remedy
- * @typedef {{ remedies: Remedy[], closest: Row[], runs: number, seeds_words: string, closing_words: string }} Search
+ * @typedef {Row & { checks: { verdict: string }[] }} NearMiss
+ * @typedef {{ remedies: Remedy[], closest: NearMiss[], runs: number, seeds_words: string, closing_words: string }} Search
  */
 
 /**
@@ -66,9 +67,15 @@ export function why(desk) {
         return remedy.confirmed ? rowOf('confirmed', 'Remedy', remedy, facts) : rowOf('unconfirmed', 'Not confirmed', remedy, facts);
     }
 
+    /** @param {NearMiss} near */
+    function ofNearMiss(near) {
+        const isUndecided = near.checks.every(({ verdict }) => verdict === 'inconclusive');
+        return rowOf('closest', isUndecided ? 'Not confirmed' : 'Not enough', near, near.evidence_words);
+    }
+
     /** @param {Search} search */
     function drawRows({ remedies, closest }) {
-        const next = element('ul', {}, ...remedies.map(ofRemedy), ...closest.map((it) => rowOf('closest', 'Not enough', it, it.evidence_words)));
+        const next = element('ul', {}, ...remedies.map(ofRemedy), ...closest.map(ofNearMiss));
         // Unchanged rows stay, so that their buttons keep the focus.
         if (next.textContent !== rows.textContent) rows.replaceChildren(...next.childNodes);
     }

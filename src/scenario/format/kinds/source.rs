@@ -51,7 +51,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
         "remember_for",
         "How long a replica remembers processed messages: a redelivered message is acknowledged at once. A crash \
          clears this memory.",
-        positive_duration(),
+        positive_duration().tuned(Tuning::Timing),
     );
     // A queue worker does not read the consumer group fields, so that their defaults stay out of its resolved scenario.
     let follows_changes = matches!(changes, Some(Some(_)));
