@@ -14,10 +14,10 @@ use super::tables::summaries;
 
 /// Plots the results of a sweep as SVG files.
 ///
-/// It always plots the latency distribution. For a grid it adds the share of runs that hold, availability, throughput and
-/// latency against a varied value, with confidence intervals and one curve for each combination of the other values. Two varied
-/// values also get heat maps, and a sweep with --series gets availability and latency over time. The files are reproducible byte
-/// for byte. Beside each one is a Vega-Lite specification with the same data, for other labels, sizes and scales.
+/// It always plots the latency distribution. For a grid it adds availability, throughput, latency and, with a hypothesis, the
+/// share of runs that hold against a varied value, with confidence intervals and one curve for each combination of the other values.
+/// Two varied values also get heat maps, and a sweep with --series gets availability and latency over time. The files are
+/// reproducible byte for byte. Beside each one is a Vega-Lite specification with the same data, for other labels, sizes and scales.
 #[derive(Args)]
 pub(super) struct PlotArguments {
     /// The folder that `sweep --out` or `collect` wrote.

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::by_number;
-use crate::explore::{Estimate, FigureMean, figure_name, pooled_quantile};
+use crate::check::{Verdict, by_number};
+use crate::explore::{Estimate, FigureMean, Summary, figure_name, pooled_quantile};
 
 use super::dimensions::VariedColumns;
 use super::many::{PointSummary, SummarySubject, estimate};
@@ -46,6 +46,21 @@ pub(super) fn caveat(figure: &FigureMean, all: &[FigureMean]) -> Option<&'static
         (_, false) => Some("no interval: too few runs differ from the rest"),
         _ => (is_quantile && !is_pooled).then_some("a mean of the runs' quantiles; it is too low if runs are short"),
     }
+}
+
+/// Returns the number of inconclusive runs at a point. Its estimates include them, although a fault may have missed in them.
+pub(super) fn inconclusive_runs(summary: &Summary) -> u64 {
+    summary.verdicts.get(Verdict::Inconclusive.name()).copied().unwrap_or(0)
+}
+
+/// Returns the note on a figure for a table, which has no verdicts beside it.
+pub(super) fn note(figure: &FigureMean, summary: &Summary) -> Option<String> {
+    let inconclusive = inconclusive_runs(summary);
+    let of_runs = (inconclusive > 0).then(|| {
+        format!("{inconclusive} of the {} runs {} inconclusive", summary.runs, by_number(inconclusive, "is", "are"))
+    });
+    let notes: Vec<_> = caveat(figure, &summary.figures).map(str::to_owned).into_iter().chain(of_runs).collect();
+    (!notes.is_empty()).then(|| notes.join("; "))
 }
 
 /// Returns a warning if latency rose or fell during runs without faults.
@@ -92,7 +107,7 @@ pub(super) fn write_means(
     let _ = writeln!(text, "    confidence of each interval: {}%", subject.confidence * 1e2);
 }
 
-pub(super) fn document(subject: SummarySubject<'_>, figures: &[FigureMean]) -> Value {
+pub(super) fn document(subject: SummarySubject<'_>, summary: &Summary) -> Value {
     let figure = |figure: &FigureMean| {
         let needed = figure.runs_for_width(subject.wanted_width, subject.confidence);
         json!({
@@ -101,10 +116,10 @@ pub(super) fn document(subject: SummarySubject<'_>, figures: &[FigureMean]) -> V
             "without": integer(figure.without),
             "mean": estimate(&figure.mean),
             "runs_for_width": needed.map(integer),
-            "note": caveat(figure, figures),
+            "note": note(figure, summary),
         })
     };
-    figures.iter().map(figure).collect()
+    summary.figures.iter().map(figure).collect()
 }
 
 pub(super) const COLUMNS: [&str; 8] =
@@ -130,7 +145,7 @@ pub fn figures_table(subject: SummarySubject<'_>, points: &[PointSummary]) -> St
                 end(*low),
                 end(*high),
                 needed.map_or_else(String::new, |runs| runs.to_string()),
-                caveat(figure, &point.summary.figures).unwrap_or_default().to_owned(),
+                note(figure, &point.summary).unwrap_or_default(),
             ];
             table += &line([subject.scenario.to_owned()].into_iter().chain(values).chain(cells));
         }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Verdict, counted};
+use crate::check::counted;
 use crate::explore::{Coverage, FailureGroup, FigureMean, Summary, trials_for_width};
 
 use super::audience::shell_word;
@@ -39,7 +39,7 @@ pub(crate) fn sweep_text(
             let _ = writeln!(text, "  verdicts      {}", verdicts.collect::<Vec<_>>().join(", "));
         }
         let _ = writeln!(text, "  rechecked     {}", rechecked(summary.rechecked));
-        if has_verdicts {
+        if !only_measures {
             holding(&mut text, subject, summary);
         }
         if let Some(availability) = &summary.availability {
@@ -95,9 +95,11 @@ pub(super) fn latency(summary: &Summary) -> Vec<String> {
 fn failure(text: &mut String, subject: SummarySubject<'_>, values: &[(String, String)], group: &FailureGroup) {
     let FailureGroup { failure, runs, lowest_seed, shortest_seed, shortest_events } = group;
     let runs = counted(*runs, "run");
+    let meaning =
+        if failure.check.split(':').next() == Some("touched") { " in which the fault had no effect" } else { "" };
     let _ = writeln!(
         text,
-        "  {failure}: {runs}; lowest seed {lowest_seed}, shortest run {shortest_seed} ({shortest_events} events)\n    {}",
+        "  {failure}: {runs}{meaning}; lowest seed {lowest_seed}, fewest events with seed {shortest_seed} ({shortest_events})\n    {}",
         again(subject, values, group)
     );
 }
@@ -123,7 +125,7 @@ fn rechecked(runs: u64) -> String {
 fn holding(text: &mut String, subject: SummarySubject<'_>, summary: &Summary) {
     let Some(holding) = &summary.holding else { return };
     let _ = writeln!(text, "  holding       {}", percentages(holding, subject.confidence));
-    if summary.verdicts.contains_key(Verdict::Inconclusive.name()) {
+    if means::inconclusive_runs(summary) > 0 {
         let conclusive = summary.holding_of_conclusive.as_ref();
         let conclusive = conclusive.map_or("none".to_owned(), |rate| percentages(rate, subject.confidence));
         let _ = writeln!(
@@ -151,7 +153,7 @@ pub fn sweep_document(subject: SummarySubject<'_>, points: &[PointSummary], cove
             "holding": summary.holding.as_ref().map(estimate),
             "holding_of_conclusive": summary.holding_of_conclusive.as_ref().map(estimate),
             "runs_for_width": summary.holding.map(|holding| integer(trials_for_width(holding.value, subject.wanted_width, subject.confidence))),
-            "figures": means::document(subject, &summary.figures),
+            "figures": means::document(subject, summary),
             "availability": summary.availability.as_ref().map(estimate),
             "latency_ns": summary.quantiles.iter().map(|&(share, nanos)| (name(share), nanos_or_never(nanos))).collect::<serde_json::Map<_, _>>(),
             "warning": means::unsteady(&summary.figures),

@@ -10,7 +10,7 @@ use crate::explore::{Estimate, FailureGroup, FigureMean};
 use super::dimensions::point_name;
 use super::figures::share;
 use super::many::{PointSummary, SummarySubject, percentages};
-use super::means::{caveat, estimated, unsteady};
+use super::means::{estimated, note, unsteady};
 use super::page::{in_html, static_page};
 use super::plot::Plot;
 use super::sweep::{again, latency, throughput};
@@ -122,9 +122,10 @@ fn figures(page: &mut String, points: &[PointSummary]) {
     page.push_str("<section class=\"section\" id=\"figures\">\n<h2>Figures</h2>\n");
     for point in points {
         let _ = writeln!(page, "<details><summary>{}</summary>", in_html(&set(point)));
-        let all = &point.summary.figures;
-        let row = |it: &FigureMean| [&*it.column, &*estimated(it), caveat(it, all).unwrap_or_default()].map(in_html);
-        table(page, ["figure", "estimate", "note"], all.iter().map(row));
+        let summary = &point.summary;
+        let row =
+            |it: &FigureMean| [&*it.column, &estimated(it), &note(it, summary).unwrap_or_default()].map(in_html);
+        table(page, ["figure", "estimate", "note"], summary.figures.iter().map(row));
         page.push_str("</details>\n");
     }
     page.push_str("</section>\n");

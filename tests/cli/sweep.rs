@@ -180,6 +180,26 @@ fn failures_are_grouped_and_can_be_repeated() {
 }
 
 #[test]
+fn tables_and_plots_say_that_a_mean_includes_runs_which_a_fault_has_missed() {
+    // No election is over after a millisecond, so that crash finds no leader.
+    let file = r#"{
+        "version": 1, "title": "Early and late", "duration": "2s", "only_measures": true, "parameters": { "at": "1s" },
+        "services": { "store": { "raft": {} } },
+        "clients": { "app": { "calls": "store", "arrivals": { "constant": "5/s" }, "operations": { "write": 1 } } },
+        "faults": [{ "crash": { "where": { "leader": { "of": "store" } }, "at": "$at", "for": "100ms" } }]
+    }"#;
+    let folder = Folder::new("sweep-missed");
+    let sweep = "sweep s.json --vary at=1ms,1s --seeds 0..3 --out study --plot";
+    folder.write("s.json", file).check(sweep, 3, "3 runs in which the fault had no effect", "plots are in");
+
+    let table = folder.read("study/figures.csv");
+    let availabilities = table.lines().filter(|line| line.contains(",availability,"));
+    let are_noted: Vec<_> = availabilities.map(|line| line.contains("3 of the 3 runs are inconclusive")).collect();
+    assert_eq!(are_noted, [true, false]);
+    assert!(folder.read("study/plots/availability.vl.json").contains("up to 3 inconclusive runs"));
+}
+
+#[test]
 fn a_sweep_stops_when_it_knows_enough() {
     let folder = Folder::new("sweep-enough");
     folder.write("small.json", SMALL);

@@ -1,9 +1,10 @@
 //! The plots of a sweep over its varied values, and its distributions.
 
-use crate::check::Verdict;
+use crate::check::counted;
 use crate::explore::{Estimate, FigureMean, Summary, Unit};
 use crate::kernel::{Arrange, Span};
 
+use super::super::means::inconclusive_runs;
 use super::axis::{Axis, Domain, calls_for_logarithm};
 use super::chart::{Chart, LabelledPoints, Point};
 use super::grid::{Dimension, numbered};
@@ -145,10 +146,12 @@ impl Study<'_> {
 
         let mut chart =
             Chart { has_markers: true, ..Chart::new(scenario, axis, y, curves) }.explained(self.confidence);
-        if name == HOLDING
-            && points.iter().any(|point| point.summary.verdicts.contains_key(Verdict::Inconclusive.name()))
-        {
-            chart.notes.push("Inconclusive runs count as not holding.".to_owned());
+        let inconclusive = points.iter().map(|point| inconclusive_runs(&point.summary)).max().unwrap_or(0);
+        if inconclusive > 0 {
+            chart.notes.push(match name {
+                HOLDING => "Inconclusive runs count as not holding.".to_owned(),
+                _ => format!("A point includes up to {}.", counted(inconclusive, "inconclusive run")),
+            });
         }
         Some(Plot::of_chart(name, chart))
     }
