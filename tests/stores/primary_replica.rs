@@ -138,6 +138,21 @@ fn else_after_falls_back_until_the_replicas_have_caught_up() {
 }
 
 #[test]
+fn each_promotion_after_the_warm_up_is_a_change_of_leader() {
+    let changes = |crashes: &[&str], warm_up: &str| {
+        let mut file = file(&json!({ "replicas": 3, "failover": { "after": "500ms" } }));
+        let crash = |at| json!({ "crash": { "where": { "leader": { "of": "db" } }, "at": at, "for": "1500ms" } });
+        file["faults"] = crashes.iter().map(crash).collect();
+        file["warm_up"] = warm_up.into();
+        figure(&run_file(&file, 1), "leader_changes")
+    };
+
+    assert_eq!(changes(&[], "0s"), Some(Quantity::Count(0)));
+    assert_eq!(changes(&["1s", "4s"], "0s"), Some(Quantity::Count(2)));
+    assert_eq!(changes(&["1s", "4s"], "3s"), Some(Quantity::Count(1)));
+}
+
+#[test]
 fn the_most_recent_replica_is_promoted() {
     // The witnesses alone would give `db-1` a majority.
     let mut file = file(&json!({ "failover": { "after": "1s", "witnesses": 2 } }));

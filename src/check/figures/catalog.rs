@@ -94,6 +94,7 @@ static ROWS: &[FigureSpec] = &[
     row("restarts", Count, Service, Middle).costing(Concern::Resources).showing(Symptom::Kills),
     // Stores.
     row("time_to_new_leader", Time, Service, End).showing(Symptom::Elections),
+    row("leader_changes", Count, Service, End).showing(Symptom::Elections),
     row("replication_lag", Time, Service, Middle),
     row("failovers", Count, Service, Middle).by(Declaration).costing(Concern::Resources).showing(Symptom::Elections),
     row("discarded_entries", Count, Service, Middle).by(Declaration).showing(Symptom::LostWrites),

@@ -35,8 +35,12 @@ impl FinishedRun<'_> {
         }
         figures.extend(batches::figures(&self.batches));
         figures.extend(performance_figures(metrics, history, windows));
-        figures.extend(elections::figures(scenario, simulation, &self.faults));
+
+        // Later figures come last, so that the earlier columns of tables keep their places.
+        let elections = elections::Elections::of(scenario, simulation);
+        figures.extend(elections.times_to_new_leader(&self.faults));
         figures.extend(outages::figures(self));
+        figures.extend(elections.leader_changes());
         figures
     }
 }
