@@ -97,7 +97,7 @@ impl CourseFile<'_> {
     }
 
     fn check_solution(&self, at: &str, task: &Task, errors: &mut Problems, warnings: &mut Problems) -> Option<()> {
-        let (document, scenario) = self.scenario(at, &task.variant(), errors)?;
+        let (document, scenario) = self.scenario_of_task(at, task, errors)?;
         let controls: Vec<_> = scenario.controls.iter().filter(|it| task.controls.contains(&it.title)).collect();
         let start = setting_of(&controls, &Map::new());
         let solution = setting_of(&controls, &task.solution);

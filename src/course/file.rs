@@ -116,6 +116,27 @@ impl<'a> CourseFile<'a> {
         variant: &Variant,
         problems: &mut Problems,
     ) -> Option<(Document, Scenario)> {
+        self.scenario_with_places(at, variant, &|_| None, problems)
+    }
+
+    /// Reads the scenario of the task at a pointer. A problem in its hypothesis stands at the goal.
+    pub(super) fn scenario_of_task(
+        &self,
+        at: &str,
+        task: &Task,
+        problems: &mut Problems,
+    ) -> Option<(Document, Scenario)> {
+        self.scenario_with_places(at, &task.variant(), &|inner| task.pointer_of_goal(inner), problems)
+    }
+
+    /// `written_at` returns the pointer below `at` for a part of the scenario that the course does not write in `set`.
+    fn scenario_with_places(
+        &self,
+        at: &str,
+        variant: &Variant,
+        written_at: &dyn Fn(&str) -> Option<String>,
+        problems: &mut Problems,
+    ) -> Option<(Document, Scenario)> {
         let known = self.course.scenarios.keys().map(String::as_str).chain(SCENARIOS.iter().map(|it| it.name));
         if known.clone().all(|name| name != variant.scenario) {
             problems.add(Problem::unknown_name(
@@ -135,10 +156,10 @@ impl<'a> CourseFile<'a> {
         let scenario = Scenario::read(&document, self.registry);
         for problem in scenario.as_ref().err().into_iter().flat_map(Problems::iter) {
             let inner = &problem.place.pointer;
-            let pointer = match variant.set.keys().find(|changed| inner.starts_with(*changed)) {
-                Some(changed) if changed == "/hypothesis" && at.ends_with("/task") => format!("{at}/goals"),
-                Some(changed) => format!("{at}/set/{}{}", escaped(changed), &inner[changed.len()..]),
-                None => format!("{at}/set"),
+            let pointer = match (written_at(inner), variant.set.keys().find(|changed| inner.starts_with(*changed))) {
+                (Some(written), _) => format!("{at}{written}"),
+                (None, Some(changed)) => format!("{at}/set/{}{}", escaped(changed), &inner[changed.len()..]),
+                (None, None) => format!("{at}/set"),
             };
             problems.add(Problem { place: self.place(&pointer), ..problem.clone() });
         }
@@ -222,7 +243,7 @@ impl<'a> CourseFile<'a> {
     }
 
     fn check_task(&self, at: &str, task: &Task, problems: &mut Problems) {
-        let Some((_, scenario)) = self.scenario(at, &task.variant(), problems) else { return };
+        let Some((_, scenario)) = self.scenario_of_task(at, task, problems) else { return };
         self.check_measures(at, &task.measures, &scenario, false, problems);
 
         let titles = scenario.controls.iter().map(|control| control.title.as_str());

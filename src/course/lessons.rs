@@ -207,6 +207,22 @@ impl Task {
         phases.flat_map(|phase| self.goals.iter().filter(move |goal| goal.phase == phase))
     }
 
+    /// Returns the pointer within the task for a pointer into the hypothesis of its [scenario](Self::variant); `None` for any other.
+    pub(super) fn pointer_of_goal(&self, pointer: &str) -> Option<String> {
+        let mut tokens = pointer.strip_prefix("/hypothesis")?.split('/').skip(1).peekable();
+        let phase = tokens.next();
+        let mut of_phase = (0..self.goals.len()).filter(|&place| Some(self.goals[place].phase.as_str()) == phase);
+        tokens.next_if_eq(&"hold");
+
+        let written = match tokens.next() {
+            Some("within") => of_phase.next().map(|goal| format!("/goals/{goal}/within")),
+            token => token.and_then(|index| of_phase.nth(index.parse().ok()?)).map(|goal| {
+                tokens.fold(format!("/goals/{goal}/expect"), |pointer, token| format!("{pointer}/{token}"))
+            }),
+        };
+        Some(written.unwrap_or_else(|| "/goals".to_owned()))
+    }
+
     /// Returns its scenario, with the goals as the hypothesis.
     pub(super) fn variant(&self) -> Variant {
         let mut hypothesis = json!({});

@@ -48,6 +48,11 @@ fn each_mistake_is_reported_at_its_place() {
         ("/lessons/0/experiments/0/choices/0/range", json!([50, 100]), "at /lessons/0/experiments/0/choices/0/range"),
         ("/lessons/0/experiments/0/choices/1/range", json!([0, 30]), "write 0.5 for 50%"),
         ("/lessons/0/task/goals/0/expect/availability/at_least", json!("10%"), "solved before any control"),
+        (
+            "/lessons/0/task/goals/0/expect/availability/at_least",
+            json!("most"),
+            "goals/0/expect/availability/at_least",
+        ),
     ];
     let folder = Folder::new("course-mistakes");
     for (pointer, value, says) in cases {
