@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { faultInWords } from '../../src/playground/web/faultwords.js';
 import { DROP_CAUSES } from '../../src/report/page/web/model.js';
+import { sampled } from './suite.mjs';
 import { after, open, runAlone, showPanel } from './workbench.mjs';
 
 const [MS, FROM, TO] = [1e6, 1e9, 1.5e9];
@@ -94,7 +95,7 @@ export const breaking = {
     async 'every action has its effect on every kind of replica'({ page }) {
         const kinds = await page.evaluate(async () => Object.keys((await window.playground.engine.ask({ catalogue: {} })).answers));
         assert.deepEqual(kinds.filter((kind) => !(kind in SYSTEMS)), [], 'kinds without a system here');
-        for (const [kind, services] of Object.entries(SYSTEMS)) {
+        for (const [kind, services] of sampled(Object.entries(SYSTEMS))) {
             await start(page, scenario(services));
             await page.getByLabel('What to break').selectOption('it-0');
             assert.deepEqual(await offered(page), [...Object.keys(EFFECTS), ...(services.it.handler ? ['Deploy', 'Deploy with drain'] : [])], kind);

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright-core';
+import { IS_FULL } from './suite.mjs';
 
 const FLAGS = [
     '--disable-gpu',
@@ -90,6 +91,9 @@ function findChromium() {
 }
 
 export class Browser {
+    /** Without a graphics card, a picture that plays takes most of the processor. Outside the full tier, a test has to ask for one. */
+    motion = IS_FULL ? 'no-preference' : 'reduce';
+
     static async start() {
         const browser = new Browser();
         browser.chromium = await chromium.launch({ executablePath: findChromium(), headless: true, args: FLAGS });
@@ -97,7 +101,7 @@ export class Browser {
     }
 
     /** Opens a page from its file, and reveals the verdict that a question keeps back; all that it complains of or asks a network for is kept. */
-    async open(file, { theme = 'light', width = 1440, height = 900, reveal = true, hash = '', motion = 'no-preference' } = {}) {
+    async open(file, { theme = 'light', width = 1440, height = 900, reveal = true, hash = '', motion = this.motion } = {}) {
         const page = await this.chromium.newPage({ viewport: { width, height }, colorScheme: theme, reducedMotion: motion });
         const complaints = [];
         // That pixels are read back is our own doing.

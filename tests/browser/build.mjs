@@ -14,7 +14,7 @@ import { layered } from '../../src/report/page/web/picture/layers.js';
 import { roleOf } from '../../src/report/page/web/picture/signs.js';
 import { Browser, ROOT, drawn, smallTexts } from './browser.mjs';
 import { PLAIN_SCHEMA } from './schema.mjs';
-import { runTests } from './suite.mjs';
+import { runTests, sampled } from './suite.mjs';
 import { after, open, settled, showPanel } from './workbench.mjs';
 
 const SCHEMA = new Schema(PLAIN_SCHEMA);
@@ -222,7 +222,7 @@ export const build = {
     },
 
     async 'the forms edit side calls, sagas, machines, probes, endpoints and the data systems'({ page }) {
-        for (const [chosen, controls, at, expected] of EDITS) {
+        for (const [chosen, controls, at, expected] of sampled(EDITS)) {
             await open(page, { name: 'mine', text: EVERY_KIND });
             await choose(page, chosen);
             for (const [key, input] of controls) {

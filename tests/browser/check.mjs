@@ -13,7 +13,7 @@ import { frames, images } from './pictures.mjs';
 import { plots } from './plots.mjs';
 import { reworded } from './reworded.mjs';
 import { room } from './room.mjs';
-import { runTests } from './suite.mjs';
+import { runTests, sampled } from './suite.mjs';
 import { system } from './system.mjs';
 import { views } from './views.mjs';
 
@@ -92,8 +92,8 @@ async function drive(page, name) {
 }
 
 const tests = {
-    async 'six bundled runs open and agree with the command line'({ browser, folder }) {
-        for (const name of BUNDLED) {
+    async 'bundled runs open and agree with the command line'({ browser, folder }) {
+        for (const name of sampled(BUNDLED)) {
             const { file, run } = pageOf(folder, name);
             const { page, complaints } = await browser.open(file);
             await drawn(page);
@@ -501,6 +501,7 @@ async function test(browser, folder, only = '') {
 
 const browser = await Browser.start();
 const act = process.argv.includes('--images') ? images : process.argv.includes('--frames') ? frames : test;
+if (act !== test) browser.motion = 'no-preference';
 const failed = await withFolder((folder) => act(browser, folder, process.argv[2]));
 await browser.stop();
 process.exitCode = failed ? 1 : 0;

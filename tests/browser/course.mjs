@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { GOLDEN, ROOT, drawn, elapsed, smallTexts, withFolder } from './browser.mjs';
+import { sampled } from './suite.mjs';
 
 const { lessons: LESSONS, routes: ROUTES } = JSON.parse(readFileSync(join(ROOT, 'src/course/workshop.json'), 'utf8'));
 
@@ -176,7 +177,7 @@ function walksOf(lessons) {
 }
 
 export const course = {
-    ...Object.fromEntries(walksOf(LESSONS)),
+    ...Object.fromEntries(sampled(walksOf(LESSONS))),
 
     'a course file is opened, saved as one page and played there, and its text stays text': ({ browser, file }) =>
         withFolder(async (folder) => {

@@ -5,8 +5,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, partita } from './browser.mjs';
-
-const IS_FULL = process.env.PARTITA_TIER === 'full';
+import { IS_FULL } from './suite.mjs';
 
 /** Returns the name of a value by the rule of the manual. */
 function named(value) {

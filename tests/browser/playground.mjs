@@ -386,6 +386,7 @@ async function times(browser, file) {
 const browser = await Browser.start();
 const task = { '--images': picture, '--times': times }[only];
 if (task) {
+    browser.motion = 'no-preference';
     await task(browser, file);
     await browser.stop();
     process.exit();

@@ -3,6 +3,14 @@
 import assert from 'node:assert/strict';
 import { setTimeout as wait } from 'node:timers/promises';
 
+export const IS_FULL = process.env.PARTITA_TIER === 'full';
+
+/**
+ * Returns all cases in the full tier, and otherwise every fourth one, counted from the last.
+ * @template T @param {T[]} cases
+ */
+export const sampled = (cases) => cases.filter((_, place) => IS_FULL || (cases.length - 1 - place) % 4 === 0);
+
 /** As long may a test take, in milliseconds. */
 const PATIENCE = 180_000;
 

@@ -17,9 +17,11 @@ const KEPT_CASES: &str = "tests/laws/cases";
 /// These cases have few events, so they are fast without optimisation.
 const QUICK_CASES: Range<u64> = 232..234;
 
-/// With at least this many cases, a law also fails if its premise holds too rarely.
-const CI_CASES: u64 = 60;
+const CI_CASES: u64 = 16;
 const FULL_CASES: u64 = 200;
+
+/// With at least this many cases, a law also fails if its premise holds too rarely.
+const MANY_CASES: u64 = 60;
 
 #[derive(Default)]
 struct Selection {
@@ -99,6 +101,6 @@ fn check_law(cases: impl Iterator<Item = (String, Json)>, law: impl Fn(&Json) ->
     }
 
     assert!(failed.is_empty(), "{} of {all} cases break the law: {}", failed.len(), failed.join(", "));
-    assert!(all < CI_CASES || tested * 5 >= all, "the premise held in only {tested} of {all} cases");
+    assert!(all < MANY_CASES || tested * 5 >= all, "the premise held in only {tested} of {all} cases");
     println!("the premise held in {tested} of {all} cases");
 }

@@ -160,7 +160,7 @@ fn scenario(number: u64, table: &[Harm]) -> Json {
 fn every_row_of_why_is_true_when_its_command_is_run() {
     let (mut all, mut remedies, table) = (0, 0, harms::table());
     let events = by_tier(100_000, 400_000, 400_000);
-    for case in cases_of_harms().step_by(ONE_IN) {
+    for case in cases_of_harms().step_by(ONE_IN * by_tier(1, 3, 1)) {
         let file = scenario(case / ONE_IN as u64, &table);
         let path = scratch(format!("why-{case}.json"));
         std::fs::write(&path, file.to_string()).expect("a file");

@@ -8,7 +8,7 @@ use partita::scenario::{Control, Document, Registry, Run, Scenario, scripted};
 use partita::store::{MajorityRegisterSafeguard, RaftSafeguard, SingleSafeguard, TransactionalSafeguard};
 
 use super::deciding;
-use crate::support::{self, bundled, bundled_document, bundled_names, in_parallel, run};
+use crate::support::{self, bundled, bundled_document, bundled_names, by_tier, in_parallel, run};
 
 #[test]
 fn every_scenario_is_inside_the_binary() {
@@ -69,6 +69,7 @@ fn every_control_changes_the_run() {
     }
 
     all.retain(|(scenario, _)| !scenario.controls.is_empty());
+    let all: Vec<_> = all.into_iter().step_by(by_tier(4, 4, 1)).collect();
     let idle = in_parallel(&all, |(scenario, name)| idle_controls(name, scenario)).concat();
     assert!(idle.is_empty(), "these controls change nothing: {idle:#?}");
 }
