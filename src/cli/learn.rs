@@ -23,8 +23,8 @@ const OWN_PLAYGROUND: &str = "To show the lessons in a browser, choose \"Open a 
 
 /// Prints the lessons of our workshop, or of a course file.
 ///
-/// Each lesson has questions to predict, the commands that answer them, and a question to discuss. Each route takes
-/// 90 minutes, and ends with a challenge.
+/// Each lesson has questions to predict, the commands that answer them, and a question to discuss. Each route of our
+/// workshop takes 90 minutes, and ends with a challenge.
 #[derive(Args)]
 pub(super) struct LearnArguments {
     /// The number of a lesson, or a course file.

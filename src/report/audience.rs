@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use crate::check::Verdict;
+use crate::scenario::{Run, Scenario};
 
 use super::visible::Paint;
 
@@ -31,6 +32,14 @@ pub(super) fn verdict(verdict: Verdict, paint: Paint) -> String {
         Verdict::Refuted(class) => format!("{} ({class})", paint.red(&word)),
         _ => paint.yellow(&word),
     }
+}
+
+/// The headline of a single run. A scenario without a hypothesis does not hold; it is measured.
+pub(super) fn verdict_of_run(scenario: &Scenario, run: &Run, paint: Paint) -> String {
+    if scenario.only_measures() && run.verdict == Verdict::Holds {
+        return "MEASURED".to_owned();
+    }
+    verdict(run.verdict, paint)
 }
 
 /// Returns a shell command for the run's scenario and options, with `--seed` if one is given.

@@ -87,7 +87,7 @@ pub(super) fn lines(text: &mut String, run: &Run) {
 pub(super) fn bottleneck(run: &Run) -> Option<String> {
     let load = run.bottleneck()?;
     let shard = super::shards::of_bottleneck(run, load.node).unwrap_or_default();
-    Some(format!("The bottleneck is {}: {}.{shard}", run.name(load.node), of_replica(load)))
+    Some(format!("The bottleneck of the whole run is {}: {}.{shard}", run.name(load.node), of_replica(load)))
 }
 
 fn of_replica(load: &ReplicaLoad) -> String {

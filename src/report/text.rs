@@ -9,7 +9,7 @@ use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line, wrap};
+use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line, wrap};
 use super::brief::{opening, outcome, was_not_started};
 use super::fault_words::all_targets;
 use super::figures::{early, quantity, words};
@@ -58,7 +58,7 @@ pub(crate) fn details_with_needed(
     }
     super::guards::lines(&mut text, run, audience.width);
     judged(&mut text, run, needed, audience, paint);
-    let _ = writeln!(text, "\n{}  digest {:016x}", verdict(run.verdict, paint), run.digest().value());
+    let _ = writeln!(text, "\n{}  digest {:016x}", verdict_of_run(scenario, run, paint), run.digest().value());
     next_commands(&mut text, run, audience);
     for control in &scenario.controls {
         let changes = control.changes(control.far_end()).map(|(pointer, json)| format!("{pointer}={json}"));

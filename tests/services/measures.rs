@@ -92,7 +92,11 @@ fn a_saturated_store_is_busy_and_is_the_bottleneck() {
         parts["hypothesis"] = json!({ "always": [always[0]] });
         parts
     };
-    assert!(reports(&services, &parts("400/s")).iter().all(|text| text.contains("The bottleneck is api-0: ")));
+    assert!(
+        reports(&services, &parts("400/s"))
+            .iter()
+            .all(|text| text.contains("The bottleneck of the whole run is api-0: "))
+    );
     assert!(reports(&services, &parts("100/s")).iter().all(|text| !text.contains("bottleneck")));
 }
 

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::check::{Quantity, Verdict, counted};
 use crate::fault::FaultReport;
-use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict, why_line};
+use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line};
 use crate::report::screen::{Part, line};
 use crate::report::visible::Paint;
 use crate::scenario::{Run, Scenario, escaped};
@@ -16,11 +16,12 @@ pub(super) fn verdict_lines(
     audience: &Audience<'_>,
     label: &str,
 ) -> Part {
-    let mut checks = run.checks.iter();
-    let mut written = Vec::new();
-    for &count in &run.details().expectations {
-        written.extend(checks.by_ref().take(count).map(|check| check.verdict).reduce(Verdict::and));
-    }
+    let expectations = run.details().by_expectation(&run.checks);
+    let mut written: Vec<_> = expectations
+        .iter()
+        .filter_map(|checks| checks.iter().map(|check| check.verdict).reduce(Verdict::and))
+        .collect();
+    let checks = run.checks.iter().skip(expectations.iter().map(|checks| checks.len()).sum());
 
     // The check of a fault without an effect is not among the expectations that the user wrote.
     let (idle, others): (Vec<_>, Vec<_>) =
@@ -48,10 +49,7 @@ pub(super) fn verdict_lines(
         (holding, all) => format!("{holding} of {all} expectations hold."),
     };
     let seed = (run.seed != scenario.seed).then_some(run.seed);
-    let verdict = match scenario.only_measures() && run.verdict == Verdict::Holds {
-        true => "MEASURED  ".to_owned(),
-        false => format!("{}  ", verdict(run.verdict, Paint(audience.colour))),
-    };
+    let verdict = format!("{}  ", verdict_of_run(scenario, run, Paint(audience.colour)));
     let text =
         line(&verdict, &format!("{holds}{idle}{} Use --details for more.", abandoned_work(run)), audience.width);
     if !has_started {

@@ -158,7 +158,11 @@ fn noun_phrase(schema: &Value, ending: &str) -> String {
         Some("object") if schema["additionalProperties"].is_object() => {
             let is_by_pointer = schema["propertyNames"]["pattern"] == "^/";
             let keys = if is_by_pointer { "JSON Pointer" } else { "name" };
-            format!("{} by {keys}", several(&schema["additionalProperties"]))
+            let values = &schema["additionalProperties"];
+            if values["additionalProperties"].is_object() {
+                return format!("objects by {keys}, each with {}", several(values));
+            }
+            format!("{} by {keys}", several(values))
         }
         Some("object") if schema["oneOf"].is_array() => format!("object{ending} with one kind"),
         Some(number @ ("integer" | "number")) => range(&format!("{number}{ending}"), schema),

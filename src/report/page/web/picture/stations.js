@@ -169,7 +169,7 @@ class ReplicaShape {
         put(this.body, 'style', behind > 0 ? `translate: ${(-radius * Math.min(1.15, 0.4 + 0.3 * Math.log10(behind))).toFixed(0)}px` : '');
         const counted = (/** @type {number} */ count, /** @type {string} */ what) => (this.isTight && count > 99 ? thousands(count) : `${thousands(count)} ${what}`);
         const usual = /^(leader|primary|candidate|fenced|witness)$/.test(role) ? role : '';
-        const state = { up: isSaturated ? 'full' : '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
+        const state = { up: isSaturated ? 'saturated' : '', absent: '', down: 'down', paused: 'paused', unready: 'not ready' }[life];
         const words = waiting > 2 ? counted(waiting, 'waiting') : state || (behind > 0 && !leads ? counted(behind, 'behind') : '');
         const lines = words ? [life === 'paused' && held.words ? `${words}, ${held.words}` : words] : [held.words, usual || held.ownership, this.zone].filter(Boolean);
         const [first = '', second = ''] = this.isBanded ? lines : [held.words && !words ? held.words : lines.join(' · ')];
