@@ -280,7 +280,8 @@ impl HuntOutcome<'_> {
             size.unwrap_or_default()
         );
 
-        let next = match &self.arguments.out {
+        let repeated = self.arguments.command(program, &(*seed..seed + 1));
+        let mut next = match &self.arguments.out {
             Some(path) => {
                 let run = format!(
                     "{} run {}",
@@ -289,8 +290,13 @@ impl HuntOutcome<'_> {
                 );
                 format!("again:    {run}")
             }
-            None => format!("keep:     {} --out bug.json", self.arguments.command(program, &(*seed..seed + 1))),
+            None => format!("keep:     {repeated} --out bug.json"),
         };
+
+        // `run --seed` does not repeat the original, because only a hunt draws its faults.
+        if catch.shrunk.as_ref().is_some_and(|shrunk| shrunk.run.seed != *seed) {
+            next += &format!("\noriginal: {repeated} --no-shrink --out original.json");
+        }
         format!("{head}\n\n{}\n{next}\n", catch.story().trim_start_matches('\n'))
     }
 

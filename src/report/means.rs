@@ -48,7 +48,12 @@ pub(super) fn caveat(figure: &FigureMean, all: &[FigureMean]) -> Option<&'static
     }
 }
 
-/// Returns the number of inconclusive runs at a point. Its estimates include them, although a fault may have missed in them.
+/// Returns the number of runs that a mean leaves out, because they have no value.
+pub(super) fn runs_left_out(figure: &FigureMean, all: &[FigureMean]) -> u64 {
+    if figure.mean.value.is_finite() && !is_pooled(figure, all) { figure.without } else { 0 }
+}
+
+/// Returns the number of inconclusive runs at a point. An estimate includes those that have a value, even if a fault has missed in them.
 pub(super) fn inconclusive_runs(summary: &Summary) -> u64 {
     summary.verdicts.get(Verdict::Inconclusive.name()).copied().unwrap_or(0)
 }
@@ -94,9 +99,8 @@ pub(super) fn write_means(
     let Some(width) = listed.iter().map(|figure| figure.column.chars().count()).max() else { return };
 
     let _ = writeln!(text, "  mean per run, or quantile of all runs together, with its interval");
-    for figure @ FigureMean { column, runs, without, mean, .. } in listed {
-        let is_partial = *without > 0 && mean.value.is_finite() && !is_pooled(figure, figures);
-        let without = if is_partial {
+    for figure @ FigureMean { column, runs, without, .. } in listed {
+        let without = if runs_left_out(figure, figures) > 0 {
             format!(", of {runs} runs; {without} {} no value", by_number(*without, "has", "have"))
         } else {
             String::new()

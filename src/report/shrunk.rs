@@ -67,9 +67,7 @@ pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> String {
     if shrunk.run.seed == original_seed {
         return String::new();
     }
-    format!(
-        "\nnote: The story is of another run that fails the same check. Test a repair on the original too (seed {original_seed}).\n"
-    )
+    "\nnote: The story is of another run that fails the same check. Test a repair on the original too.\n".to_owned()
 }
 
 /// Whether a run is refuted by a share or a limit, and not by a single violation.

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::Verdict;
+use crate::check::{Class, Verdict};
 use crate::explore::needed_faults::{NeededFaults, RepeatOutcome};
 use crate::explore::remedies::{Edit, Remedies, Remedy};
 use crate::scenario::Run;
@@ -91,7 +91,12 @@ pub(crate) fn why_remedies(run: &Run, needed: &[NeededFaults], found: &Remedies,
         row(paint.yellow(mark), changes_words(&near.changes), &[misses_words(near)], command);
     }
     text.push('\n');
-    wrap(&mut text, &closing_words(found).join(" "), "", width);
+
+    let mut closing = closing_words(found);
+    if run.verdict.class() == Some(Class::Safety) && !found.remedies.is_empty() {
+        closing.push("A change may only avoid these faults, so test it with `hunt` too.".to_owned());
+    }
+    wrap(&mut text, &closing.join(" "), "", width);
     paint.finish(&text)
 }
 

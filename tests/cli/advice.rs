@@ -197,7 +197,7 @@ fn the_right_change_is_listed_even_if_the_run_cannot_confirm_it() {
     assert_eq!((&first["confirmed"], &first["holding"]), (&json!(false), &json!(0)));
     assert!(first["evidence_words"].as_str().unwrap().contains("too few operations"));
 
-    // Requests still fail in the first election of the lock service, and the run has too few to show the p99.
+    // Requests still fail in the first election of the lock service, so the p99 has no verdict.
     assert!(output("why", "lock-never", &["--runs", "100"]).contains("not confirmed api: remove locked.key"));
 
     // A primary that waits for a replica refuses the only write, so no write can be lost.

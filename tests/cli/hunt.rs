@@ -12,6 +12,21 @@ const UNSYNCED: &str = r#"{
     "hypothesis": { "always": [{ "availability": { "at_least": "90%" } }] }
 }"#;
 
+/// A failover that loses writes. Shrinking its failure under seed 28 moves on to another seed.
+const TOLLS: &str = r#"{
+    "version": 1, "title": "Is every toll passage billed exactly once?", "duration": "15s",
+    "services": {
+      "ledger": { "primary_replica": { "replicas": 3, "deduplicate": true, "failover": { "after": "2s" } } },
+      "passages": { "queue": { "visibility_timeout": "2s", "max_receives": 5 } },
+      "billers": { "handler": { "replicas": 2, "from": { "queue": "passages", "at_once": 4 },
+        "steps": [{ "work": "3ms" }, { "call": "ledger", "guards": [{ "timeout": "500ms" }] }] } },
+      "gateway": { "handler": { "replicas": 2,
+        "steps": [{ "call": "passages", "guards": [{ "retry": { "attempts": 3 } }, { "timeout": "300ms" }] }] } }
+    },
+    "clients": { "gantries": { "calls": "gateway", "arrivals": { "poisson": "20/s" }, "operations": { "append": 1 } } },
+    "hypothesis": { "always": ["lost_writes", "doubled"] }
+}"#;
+
 const REPAIR: &str = "--set /services/db/single/without=[]";
 
 fn folder(test: &str) -> Folder {
@@ -33,6 +48,18 @@ fn the_kept_failure_repeats_and_its_repair_passes() {
     folder.run("run bug.json", 1);
     folder.run("corpus run kept.jsonl", 0);
     assert_ne!(folder.command(&format!("run bug.json {REPAIR}")).output().unwrap().status.code(), Some(1));
+}
+
+#[test]
+#[ignore = "slow: use .ci/run full"]
+fn the_original_of_a_story_under_another_seed_can_be_kept() {
+    let folder = Folder::new("hunt-original");
+    folder.write("tolls.json", TOLLS);
+    let story = folder.run("hunt tolls.json --seeds 28..29", 1).stdout;
+    let command = story.lines().find_map(|line| line.strip_prefix("original: partita ")).expect("another seed");
+
+    folder.run(command, 1);
+    assert_eq!(folder.document("run original.json --no-why", 1)["seed"], 28);
 }
 
 #[test]

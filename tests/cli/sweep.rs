@@ -200,6 +200,26 @@ fn tables_and_plots_say_that_a_mean_includes_runs_which_a_fault_has_missed() {
 }
 
 #[test]
+fn a_plot_says_how_many_runs_have_no_value() {
+    // Election timeouts are from 150 to 300 ms, so only some runs have a leader to crash at 200 ms.
+    let file = r#"{
+        "version": 1, "title": "Early and late", "duration": "2s", "only_measures": true, "parameters": { "at": "1s" },
+        "services": { "store": { "raft": {} } },
+        "faults": [{ "crash": { "where": { "leader": { "of": "store" } }, "at": "$at", "for": "100ms" } }],
+        "sweep": { "grid": { "at": ["200ms", "1s"] }, "repeat": 10, "plot": ["store.time_to_new_leader_ns"] }
+    }"#;
+    let folder = Folder::new("sweep-left-out");
+    folder.write("s.json", file).run("sweep s.json --out study --plot", 3);
+
+    let missed = folder.read("study/results.csv").lines().filter(|row| row.contains(",inconclusive,")).count();
+    let plot = folder.read("study/plots/figure-store.time_to_new_leader_ns.vl.json");
+    assert!(
+        (2..10).contains(&missed) && plot.contains(&format!("leaves out up to {missed} runs")),
+        "{missed}: {plot}"
+    );
+}
+
+#[test]
 fn a_sweep_stops_when_it_knows_enough() {
     let folder = Folder::new("sweep-enough");
     folder.write("small.json", SMALL);

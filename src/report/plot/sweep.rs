@@ -4,7 +4,8 @@ use crate::check::counted;
 use crate::explore::{Estimate, FigureMean, Summary, Unit};
 use crate::kernel::{Arrange, Span};
 
-use super::super::means::inconclusive_runs;
+use super::super::many::PointSummary;
+use super::super::means::{inconclusive_runs, runs_left_out};
 use super::axis::{Axis, Domain, calls_for_logarithm};
 use super::chart::{Chart, LabelledPoints, Point};
 use super::grid::{Dimension, numbered};
@@ -116,7 +117,15 @@ impl Study<'_> {
     }
 
     fn figure_over_value(&self, name: &str, title: &str, column: &str) -> Option<Plot> {
-        self.over_value(name, (title, self.unit_of(column)?), &[(title, &estimate_of(column))])
+        let mut plot = self.over_value(name, (title, self.unit_of(column)?), &[(title, &estimate_of(column))])?;
+
+        let left_out =
+            |point: &PointSummary| Some(runs_left_out(figure(&point.summary, column)?, &point.summary.figures));
+        let most = self.plotted.points.iter().filter_map(left_out).max().unwrap_or(0);
+        if let (Content::Chart(chart), 1..) = (&mut plot.content, most) {
+            chart.notes.push(format!("A point leaves out up to {} without a value.", counted(most, "run")));
+        }
+        Some(plot)
     }
 
     /// Plots estimates over the numeric dimension with the most values, or else the last one; `None` without a grid.
@@ -150,7 +159,7 @@ impl Study<'_> {
         if inconclusive > 0 {
             chart.notes.push(match name {
                 HOLDING => "Inconclusive runs count as not holding.".to_owned(),
-                _ => format!("A point includes up to {}.", counted(inconclusive, "inconclusive run")),
+                _ => format!("A point has up to {}.", counted(inconclusive, "inconclusive run")),
             });
         }
         Some(Plot::of_chart(name, chart))
