@@ -437,7 +437,7 @@ export const course = {
             assert.deepEqual(await textsOf(page, '.lesson-figures'), ['10 of 10 requests served']);
             await turn(page, () => page.goBack());
             assert.equal(await page.locator('.prediction[aria-pressed="true"]').innerText(), 'None after the crash');
-        }),
+        }, { motion: 'no-preference' }),
 
     'the CAP comparison has four numbers in one colour, and they are those of the engine': (context) =>
         withCourse(context, '#lesson=4.5', async (page) => {

@@ -124,7 +124,7 @@ export const views = {
 
     async 'two runs play on one clock'({ browser, folder }) {
         const { file } = pageOf(folder, 'cap/partition-raft cap/partition-quorum', '--set', '/duration="12s"');
-        const { page, complaints } = await browser.open(file);
+        const { page, complaints } = await browser.open(file, { motion: 'no-preference' });
         const totals = await page.evaluate(() => window.partita.runs.map(({ operations, figures }) => {
             const figure = (name) => figures.find(({ label }) => label === name)?.amount.number ?? 0;
             return { stale: operations.stale.length, missing: figure('fail') + figure('info'), answered: figure('ok') + figure('no') };
