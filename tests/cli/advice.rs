@@ -140,7 +140,7 @@ fn the_first_row_is_the_usual_remedy() {
 
     row(&rows("wrong-metric", 150), r#"-> {"requests":2}"#);
     row(&rows("breaker", 150)[..1], "add circuit_breaker");
-    assert_eq!(row(&rows("prefetch", 150), "visibility_timeout 5s -> 20s")["harms"], json!([]));
+    assert_eq!(row(&rows("prefetch", 400), "visibility_timeout 5s -> 20s")["harms"], json!([]));
 }
 
 #[test]
