@@ -20,7 +20,7 @@ const QUICK_CASES: Range<u64> = 232..234;
 const CI_CASES: u64 = 16;
 const FULL_CASES: u64 = 200;
 
-/// With at least this many cases, a law also fails if its premise holds too rarely.
+/// With at least this many cases, the share in which a premise holds is no longer a matter of chance.
 const MANY_CASES: u64 = 60;
 
 #[derive(Default)]
@@ -66,7 +66,7 @@ pub fn cases_of_rows(rows: usize) -> Range<u64> {
     start..if end - start > 1 { start + (end - start).next_multiple_of(rows as u64) } else { end }
 }
 
-/// Checks a law for the kept and the generated cases. The law returns whether its premise held, which it must for a fifth of many cases.
+/// Checks a law for the kept and the generated cases. The law returns whether its premise held.
 pub fn for_all(law: impl Fn(&Json) -> bool) {
     let kept = selection(CI_CASES).names.into_iter().map(|name| {
         let file = serde_json::from_str(&text_of(format!("{KEPT_CASES}/{name}.json"))).expect("JSON");
@@ -101,6 +101,17 @@ fn check_law(cases: impl Iterator<Item = (String, Json)>, law: impl Fn(&Json) ->
     }
 
     assert!(failed.is_empty(), "{} of {all} cases break the law: {}", failed.len(), failed.join(", "));
-    assert!(all < MANY_CASES || tested * 5 >= all, "the premise held in only {tested} of {all} cases");
+    assert!(tested >= fewest_tested(all), "the premise held in only {tested} of {all} cases");
     println!("the premise held in {tested} of {all} cases");
+}
+
+/// Returns in how many cases a premise must hold, so that a law cannot pass without testing anything.
+const fn fewest_tested(cases: u64) -> u64 {
+    if cases >= MANY_CASES {
+        cases.div_ceil(5)
+    } else if cases >= CI_CASES {
+        1
+    } else {
+        0
+    }
 }
