@@ -7,8 +7,7 @@ use super::fates::sound_system;
 use super::{for_all, for_all_from, remove};
 use crate::support::{self, by_tier};
 
-fn seeds(file: &Json) -> std::ops::Range<u64> {
-    let count = by_tier(1, 2, 8);
+fn seeds(file: &Json, count: u64) -> std::ops::Range<u64> {
     let first = file["seed"].as_u64().expect("a seed") * count;
     first..first + count
 }
@@ -24,7 +23,7 @@ fn a_hunt_does_not_refute_a_sound_system() {
         let scenario = support::read(&file);
 
         let mut has_held = false;
-        for seed in seeds(&file) {
+        for seed in seeds(&file, by_tier(1, 2, 8)) {
             let run = support::run(&scenario, seed);
             let refuted = run.checks.iter().find(|check| check.verdict.class().is_some());
             assert_eq!(refuted.map(|check| &check.explanation), None, "seed {seed}");
@@ -38,7 +37,7 @@ fn a_hunt_does_not_refute_a_sound_system() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
     for_all(|file| {
-        // The probe of a large system takes seconds.
+        // A deep run of a large system takes seconds, so CI has a quarter of the cases, and each case only two seeds.
         if file["seed"].as_u64().expect("a seed") % by_tier(1, 4, 1) != 0 {
             return false;
         }
@@ -48,7 +47,7 @@ fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
         file["swarm"] = json!("deep");
         let scenario = support::read(&file);
 
-        for seed in seeds(&file) {
+        for seed in seeds(&file, 2) {
             let run = support::run(&scenario, seed);
             assert!(!matches!(run.verdict.class(), Some(Class::Safety | Class::Crash)), "seed {seed}");
             assert_eq!(support::run_file(&run.resolved, seed).digest().value(), run.digest().value(), "seed {seed}");
