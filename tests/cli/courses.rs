@@ -28,6 +28,7 @@ fn a_course_is_validated_printed_and_run() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_mistake_is_reported_at_its_place() {
     let cases = [
         ("/version", json!(2), "/version"),

@@ -51,7 +51,7 @@ fn the_kept_failure_repeats_and_its_repair_passes() {
 }
 
 #[test]
-#[ignore = "slow: use .ci/run full"]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_original_of_a_story_under_another_seed_can_be_kept() {
     let folder = Folder::new("hunt-original");
     folder.write("tolls.json", TOLLS);

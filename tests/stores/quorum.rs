@@ -22,6 +22,7 @@ fn matters(name: &str, pointer: &str, intact: &str, broken: &str, check: &str, c
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn version_vectors_matter() {
     let pointer = "/services/store/quorum/versions";
     let (intact, broken) = ("\"version_vectors\"", "\"last_writer_wins\"");
@@ -30,6 +31,7 @@ fn version_vectors_matter() {
 
 /// The explanation of a lost write names the two clock readings that decided; without wrong clocks there is nothing to explain.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_readings_that_decided_are_named() {
     let explained = |changes: &[(&str, &str)]| {
         let scenario = bundled("clocks/skewed-writers", changes);
