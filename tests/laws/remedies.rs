@@ -157,16 +157,16 @@ fn scenario(number: u64, table: &[Harm]) -> Json {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_row_of_why_is_true_when_its_command_is_run() {
     let (mut all, mut remedies, table) = (0, 0, harms::table());
+    let events = by_tier(100_000, 400_000, 400_000);
     for case in cases_of_harms().step_by(ONE_IN * by_tier(1, 3, 1)) {
         let file = scenario(case / ONE_IN as u64, &table);
         let path = scratch(format!("why-{case}.json"));
         std::fs::write(&path, file.to_string()).expect("a file");
         println!("case {case}: {}", path.display());
         let search =
-            output_of(&format!("partita why '{}' --runs 130 --events 400000 --jobs 1", path.display()))["search"]
+            output_of(&format!("partita why '{}' --runs 130 --events {events} --jobs 1", path.display()))["search"]
                 .take();
         rows(&search["remedies"]).iter().for_each(|remedy| check_remedy(&file, &search, remedy));
         for near in rows(&search["closest"]) {
