@@ -158,7 +158,7 @@ fn scenario(number: u64, table: &[Harm]) -> Json {
 
 #[test]
 fn every_row_of_why_is_true_when_its_command_is_run() {
-    let (mut all, mut remedies, table) = (0, 0, harms::table());
+    let (mut all, mut remedies, table) = (0_usize, 0, harms::table());
     let events = by_tier(100_000, 400_000, 400_000);
     for case in cases_of_harms().step_by(ONE_IN * by_tier(1, 3, 1)) {
         let file = scenario(case / ONE_IN as u64, &table);
@@ -187,5 +187,8 @@ fn every_row_of_why_is_true_when_its_command_is_run() {
         (all, remedies) = (all + 1, remedies + rows(&search["remedies"]).len());
     }
     println!("{remedies} remedies in {all} cases");
-    assert!(remedies >= all / 5, "only {remedies} remedies in {all} cases");
+
+    // For few cases the share is rounded down, so that a single case needs no remedy.
+    let fewest = if all < 20 { all / 5 } else { all.div_ceil(5) };
+    assert!(remedies >= fewest, "only {remedies} remedies in {all} cases");
 }
