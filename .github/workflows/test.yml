@@ -46,6 +46,8 @@ jobs:
       - run: rustup component add clippy rustfmt
       - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}
         env:
+          # Each weekly run tries other cases of the laws.
+          PARTITA_LAW_FIRST: ${{ github.event_name == 'schedule' && format('{0}000', github.run_number) || '' }}
           CI_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
 
   # The golden digests of all bundled scenarios show that runs are the same on other platforms.

@@ -1,8 +1,11 @@
 //! The cases on which the laws are checked.
 //!
-//! A generated case is a seed. `PARTITA_LAW_CASES=5000` sets their number or, as `200..500`, their range. A case that has failed is
-//! kept as a file in `cases/`, because its seed gives another scenario when the generator changes. `PARTITA_LAW_CASE` selects a single
-//! case by its seed or by the name of its file. A failure prints its scenario, which `partita run` accepts.
+//! A generated case is a seed. `PARTITA_LAW_FIRST=7000` chooses the first one, and `PARTITA_LAW_CASES=5000` their number. A law whose
+//! premise has held too rarely goes on with further seeds.
+//!
+//! A case that has failed is kept as a file in `cases/`, because its seed gives another scenario when the generator changes.
+//! `PARTITA_LAW_CASE` selects a single case by its seed or by the name of its file. A failure prints its scenario, which `partita run`
+//! accepts.
 
 use std::ops::Range;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -17,11 +20,14 @@ const KEPT_CASES: &str = "tests/laws/cases";
 /// These cases have few events, so they are fast without optimisation.
 const QUICK_CASES: Range<u64> = 232..234;
 
-const CI_CASES: u64 = 16;
+const CI_CASES: u64 = 64;
 const FULL_CASES: u64 = 200;
 
-/// With at least this many cases, the share in which a premise holds is no longer a matter of chance.
-const MANY_CASES: u64 = 60;
+/// The premise of a law has to hold this often, and in a fifth of the planned cases if that is more.
+const FEWEST_PREMISES: u64 = 10;
+
+/// A law fails as vacuous if this many times the planned cases do not suffice for that.
+const MOST_ROUNDS: u64 = 5;
 
 #[derive(Default)]
 struct Selection {
@@ -38,21 +44,26 @@ fn selection(cases_in_ci: u64) -> Selection {
         };
     }
 
-    if let Ok(cases) = std::env::var("PARTITA_LAW_CASES") {
-        let (first, end) = cases.split_once("..").unwrap_or(("0", &cases));
-        return match (first.parse(), end.parse()) {
-            (Ok(first), Ok(end)) if first < end => Selection { seeds: first..end, ..Selection::default() },
-            _ => panic!("PARTITA_LAW_CASES={cases}: expected a number of cases, or a range such as 200..500"),
-        };
+    let first = number_from("PARTITA_LAW_FIRST");
+    if let Some(count) = number_from("PARTITA_LAW_CASES") {
+        let first = first.unwrap_or(0);
+        return Selection { seeds: first..first + count, ..Selection::default() };
     }
 
     let kept = files_with_extension(KEPT_CASES, "json");
     let names: Vec<_> = kept.iter().map(|file| relative_name(&file.with_extension(""), KEPT_CASES)).collect();
-    by_tier(
-        Selection { seeds: QUICK_CASES, names: Vec::new() },
-        Selection { seeds: 0..cases_in_ci, names: names.clone() },
-        Selection { seeds: 0..FULL_CASES, names },
-    )
+    let usual = by_tier(QUICK_CASES, 0..cases_in_ci, 0..FULL_CASES);
+
+    // The quick tier keeps its cases, because others may be slow without optimisation.
+    let first = by_tier(None, first, first).unwrap_or(usual.start);
+    Selection { seeds: first..first + (usual.end - usual.start), names: by_tier(Vec::new(), names.clone(), names) }
+}
+
+#[expect(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
+fn number_from(variable: &str) -> Option<u64> {
+    let text = std::env::var(variable).ok().filter(|text| !text.is_empty())?;
+    let number: u32 = text.parse().unwrap_or_else(|_| panic!("{variable}={text}: expected a number below 2^32"));
+    Some(number.into())
 }
 
 /// Returns the seeds for a law over planted harms. It needs many to cover their table, so CI has as many as the full tier.
@@ -72,46 +83,70 @@ pub fn for_all(law: impl Fn(&Json) -> bool) {
         let file = serde_json::from_str(&text_of(format!("{KEPT_CASES}/{name}.json"))).expect("JSON");
         (name, file)
     });
-    check_law(kept.chain(generated(generator::scenario)), law);
+    check_law(kept.collect(), selection(CI_CASES).seeds, generator::scenario, law);
 }
 
 /// As [`for_all`], for the cases of another generator only.
 pub fn for_all_from(generate: fn(u64) -> Json, law: impl Fn(&Json) -> bool) {
-    check_law(generated(generate), law);
+    check_law(Vec::new(), selection(CI_CASES).seeds, generate, law);
 }
 
-fn generated(generate: fn(u64) -> Json) -> impl Iterator<Item = (String, Json)> {
-    selection(CI_CASES).seeds.map(move |seed| (seed.to_string(), generate(seed)))
-}
-
-fn check_law(cases: impl Iterator<Item = (String, Json)>, law: impl Fn(&Json) -> bool) {
-    let mut all = 0;
-    let mut tested = 0;
-    let mut failed = Vec::new();
-
-    for (name, file) in cases {
-        all += 1;
-        match catch_unwind(AssertUnwindSafe(|| law(&file))) {
-            Ok(is_tested) => tested += u64::from(is_tested),
-            Err(_) => {
-                println!("PARTITA_LAW_CASE={name}: {file}");
-                failed.push(name);
-            }
-        }
+fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> Json, law: impl Fn(&Json) -> bool) {
+    let mut results = Results::default();
+    for (name, file) in kept {
+        results.check(name, &file, &law);
     }
 
+    let planned = seeds.end - seeds.start;
+    let wanted = if planned >= CI_CASES { FEWEST_PREMISES.max(planned / 5) } else { 0 };
+    for seed in seeds.start..seeds.start + MOST_ROUNDS * planned {
+        if seed >= seeds.end && (results.tested >= wanted || !results.failed.is_empty()) {
+            break;
+        }
+        results.check(seed.to_string(), &generate(seed), &law);
+    }
+
+    let Results { all, tested, failed } = results;
     assert!(failed.is_empty(), "{} of {all} cases break the law: {}", failed.len(), failed.join(", "));
-    assert!(tested >= fewest_tested(all), "the premise held in only {tested} of {all} cases");
+    assert!(tested >= wanted, "the premise held in only {tested} of {all} cases");
     println!("the premise held in {tested} of {all} cases");
 }
 
-/// Returns in how many cases a premise must hold, so that a law cannot pass without testing anything.
-const fn fewest_tested(cases: u64) -> u64 {
-    if cases >= MANY_CASES {
-        cases.div_ceil(5)
-    } else if cases >= CI_CASES {
-        1
-    } else {
-        0
+#[derive(Default)]
+struct Results {
+    all: u64,
+    /// The number of cases in which the premise held.
+    tested: u64,
+    failed: Vec<String>,
+}
+
+impl Results {
+    fn check(&mut self, name: String, file: &Json, law: impl Fn(&Json) -> bool) {
+        self.all += 1;
+        match catch_unwind(AssertUnwindSafe(|| law(file))) {
+            Ok(is_tested) => self.tested += u64::from(is_tested),
+            Err(_) => {
+                println!("PARTITA_LAW_CASE={name}: {file}");
+                self.failed.push(name);
+            }
+        }
     }
+}
+
+#[test]
+fn a_rare_premise_gets_further_cases() {
+    let last = std::cell::Cell::new(0);
+    check_law(Vec::new(), 1_000..1_064, Json::from, |case| {
+        last.set(case.as_u64().expect("a seed"));
+        last.get().is_multiple_of(20)
+    });
+
+    // A fifth of 64 cases is 12, and the twelfth multiple of 20 is 1,220.
+    assert_eq!(last.get(), 1_220);
+}
+
+#[test]
+#[should_panic(expected = "the premise held in only 0 of 320 cases")]
+fn a_vacuous_law_fails() {
+    check_law(Vec::new(), 0..64, Json::from, |_| false);
 }
