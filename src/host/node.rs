@@ -8,7 +8,7 @@ use partita_kernel::Time;
 
 use crate::{
     CallError, CallId, ComputationId, Context, DiskId, DiskResult, GuardAccount, Key, Reply, Request, RequestId,
-    Value,
+    Terms, Value,
 };
 
 /// A node of the simulated network: a replica of a service, or a client. Its name is in the topology.
@@ -126,6 +126,12 @@ pub trait Node: Clone + 'static {
     #[doc(hidden)]
     fn waiting_tasks(&self) -> Option<String> {
         None
+    }
+
+    /// Lists the unanswered requests that the node may still pass on, even if their callers have given up. The checks of the final
+    /// state wait for them, because a late retry can double a write. The default lists none.
+    fn requests_in_progress(&self) -> Vec<(&Request, &Terms)> {
+        Vec::new()
     }
 
     /// Reports the node's state to the checks of convergence, lost writes and liveness, and to reports. The result must depend only

@@ -75,6 +75,11 @@ impl<T> Pool<T> {
         value
     }
 
+    /// Returns all stored values.
+    pub(crate) fn values(&self) -> impl Iterator<Item = &T> {
+        self.slots.iter().filter_map(|slot| if let PoolSlot::Used(value) = slot { Some(value) } else { None })
+    }
+
     /// Drops everything and keeps the memory.
     pub(crate) fn clear(&mut self) {
         self.slots.clear();

@@ -76,6 +76,7 @@ pub(crate) trait ErasedService {
     fn reschedule(&mut self, core: &mut Core, node: NodeId) -> u64;
     fn observe(&self, node: NodeId, view: &mut View);
     fn waiting_tasks(&self, node: NodeId) -> Option<String>;
+    fn requests_in_progress(&self, node: NodeId) -> Vec<(&Request, &crate::Terms)>;
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount>;
     /// Returns the applied requests in order, as far as a watch knows them.
     fn applied(&self) -> Cow<'_, [Request]>;
@@ -319,6 +320,10 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
 
     fn waiting_tasks(&self, node: NodeId) -> Option<String> {
         self.nodes[self.local(node)].as_ref()?.waiting_tasks()
+    }
+
+    fn requests_in_progress(&self, node: NodeId) -> Vec<(&Request, &crate::Terms)> {
+        self.nodes[self.local(node)].as_ref().map_or_else(Vec::new, Node::requests_in_progress)
     }
 
     fn guards(&self, node: NodeId, now: Time) -> Vec<GuardAccount> {

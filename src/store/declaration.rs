@@ -39,6 +39,7 @@ pub struct Declaration {
     never_computes: bool,
     discards_writes: bool,
     fences_primary: bool,
+    follows_leader: bool,
     /// For a service that follows read preferences: the number of nodes with data in each group, and the size of a group.
     replica_reads: Option<(u32, u32)>,
     /// The read preferences of its calls, each with the callee.
@@ -562,6 +563,16 @@ impl Declaration {
 
     pub const fn discards_writes(&self) -> bool {
         self.discards_writes
+    }
+
+    /// Declares that replicas give up whatever the log of the newest leader lacks.
+    #[must_use]
+    pub(crate) fn following_leader(self) -> Self {
+        Self { follows_leader: true, ..self }
+    }
+
+    pub const fn follows_leader(&self) -> bool {
+        self.follows_leader
     }
 
     pub const fn fences_primary(&self) -> bool {

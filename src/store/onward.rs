@@ -44,6 +44,7 @@ pub struct OnwardCall {
     pub asked: RoutedRequest,
     /// Whether the caller generates this request instead of passing on the one that it received.
     pub is_generated: bool,
+    pub is_optional: bool,
     pub written_at: Provenance,
 }
 
@@ -60,7 +61,13 @@ pub struct OnwardCalls {
 impl OnwardCalls {
     /// Returns the calls that pass a request unchanged to these services.
     pub fn unchanged(asked: &RoutedRequest, services: impl IntoIterator<Item = String>) -> Self {
-        let call = |service| OnwardCall { service, asked: asked.clone(), is_generated: false, written_at: None };
+        let call = |service| OnwardCall {
+            service,
+            asked: asked.clone(),
+            is_generated: false,
+            is_optional: false,
+            written_at: None,
+        };
         Self { calls: services.into_iter().map(call).collect(), missing_branches: Vec::new() }
     }
 }

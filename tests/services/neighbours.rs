@@ -71,8 +71,8 @@ fn the_waits_of_a_queue_list_those_at_its_worker() {
 }
 
 #[test]
-fn lost_and_doubled_writes_of_side_calls_are_listed() {
-    let steps = json!([{ "call": "mail", "as": "append" }, { "call": "db" }]);
+fn lost_and_doubled_writes_of_optional_calls_are_listed() {
+    let steps = json!([{ "call": "mail", "as": "append", "optional": true }, { "call": "db" }]);
     let services =
         json!({ "db": { "single": {} }, "mail": { "single": {} }, "api": { "handler": { "steps": steps } } });
     let mut users = client("api", json!({ "append": 1 }));

@@ -195,6 +195,7 @@ pub(crate) struct OpenCalls {
     pub(crate) completions: Vec<(NodeId, Option<IdempotencyKey>, Request)>,
     /// The idempotency key of each write that a service has passed on, and the key under which the service received it.
     pub(crate) lineage: Vec<(IdempotencyKey, IdempotencyKey)>,
+    pub(crate) side_links: Vec<super::lineage::SideLink>,
     notices: Vec<Notice>,
 }
 
@@ -388,6 +389,7 @@ impl OpenCalls {
         self.withheld.clear();
         self.completions.clear();
         self.lineage.clear();
+        self.side_links.clear();
         self.notices.clear();
     }
 }

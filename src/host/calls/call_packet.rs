@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use partita_kernel::Span;
 
-use crate::{CallError, CallId, CausalContext, Headers, IdempotencyKey, Reply, Request, Terms, Value};
+use crate::{CallError, CallId, CausalContext, Headers, IdempotencyKey, NodeId, Reply, Request, Terms, Value};
 
 /// A part of a call between services.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum CallPacket {
     Request {
         call: CallId,
+        callee: Callee,
         request: Arc<(Request, Terms)>,
         expires: Expiry,
         headers: Headers,
@@ -38,6 +39,15 @@ pub(crate) enum Expiry {
 }
 
 impl Hash for Expiry {
+    fn hash<H: Hasher>(&self, _: &mut H) {}
+}
+
+/// The node that a request is meant for. The host forgets a call when its caller gives up, but the request may still be on its way.
+/// It is not part of the digest, which has the receiver of each packet already.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Callee(pub(crate) NodeId);
+
+impl Hash for Callee {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
@@ -152,6 +162,7 @@ mod tests {
     fn request(request: Request) -> CallPacket {
         CallPacket::Request {
             call: CallId(1),
+            callee: Callee(NodeId(0)),
             request: Arc::new((request, Terms::NONE)),
             expires: Expiry::At(0),
             headers: Headers::default(),

@@ -11,7 +11,31 @@ use crate::{IdempotencyKey, NodeId, Request, Simulation};
 /// A change feed publishes the n-th repeat of a write under the key for the call with the place `REPEAT + n`.
 pub(crate) const REPEAT: u64 = 1 << 48;
 
+/// A call that generates a write, is optional, or carries a read for which a later service may generate a write.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct SideLink {
+    /// The key of the request for which the call was made.
+    pub received: IdempotencyKey,
+    /// The key of the call.
+    pub sent: IdempotencyKey,
+    /// Whether the request can succeed without the call.
+    pub is_optional: bool,
+}
+
 impl Internals<'_> {
+    /// Notes a [`SideLink`], if the run keeps its calls.
+    pub fn note_side_link(
+        &mut self,
+        received: Option<IdempotencyKey>,
+        sent: Option<IdempotencyKey>,
+        is_optional: bool,
+    ) {
+        if let Some((received, sent)) = received.zip(sent).filter(|_| self.core.calls.are_kept()) {
+            self.core.calls.side_links.push(SideLink { received, sent, is_optional });
+        }
+    }
+
     /// Notes that a write that came with the key `received` goes on under the key `sent`.
     pub fn note_passed_on(&mut self, received: Option<IdempotencyKey>, sent: Option<IdempotencyKey>) {
         self.core.calls.lineage.extend(sent.zip(received).filter(|(sent, received)| sent != received));
@@ -33,8 +57,14 @@ impl Simulation {
         &self.core.calls.completions
     }
 
+    /// Returns a link for each attempt of a call that generates a write, may lead to one, or is optional.
+    #[must_use]
+    pub fn side_links(&self) -> &[SideLink] {
+        &self.core.calls.side_links
+    }
+
     /// Returns each derived key of a write, with the key from which it was derived. `feeds` names the stores with a change feed.
-    pub fn derived_keys(&self, feeds: &[&str]) -> impl Iterator<Item = (IdempotencyKey, IdempotencyKey)> {
+    pub fn derived_keys(&self, feeds: &[&str]) -> impl Iterator<Item = (IdempotencyKey, IdempotencyKey)> + use<'_> {
         self.core.calls.lineage.iter().copied().chain(self.keys_of_repeats(feeds))
     }
 

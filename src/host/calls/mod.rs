@@ -7,6 +7,7 @@ pub(crate) mod directory;
 pub(crate) mod errors;
 pub(crate) mod groups;
 pub(crate) mod headers;
+mod in_progress;
 pub(crate) mod key_table;
 pub(crate) mod lineage;
 pub(crate) mod merges;

@@ -6,7 +6,7 @@ use partita_kernel::{EventId, Span, Time};
 
 use super::{Bodies, Core};
 use crate::calls::call::OpenCall;
-use crate::calls::call_packet::{CallPacket, Expiry};
+use crate::calls::call_packet::{CallPacket, Callee, Expiry};
 use crate::clocks::clock_faults::ClockInfluence;
 use crate::event::{Body, Event, class};
 use crate::telemetry::tally::Touch;
@@ -35,8 +35,13 @@ impl Core {
         self.span_call(call, (caller, callee), &request);
         self.measure_call(call, (caller, callee), &request);
         self.calls.note_asked((caller, callee), &request, now);
-        let packet =
-            CallPacket::Request { call, request, expires: Expiry::In(timeout), headers: crate::Headers::default() };
+        let packet = CallPacket::Request {
+            call,
+            callee: Callee(callee),
+            request,
+            expires: Expiry::In(timeout),
+            headers: crate::Headers::default(),
+        };
         (call, Body::Call(self.posts.put(packet)))
     }
 

@@ -39,7 +39,9 @@ impl Simulation {
             Body::Message(slot) => return service.receive(core, packet, slot),
             Body::Call(slot) => slot,
         };
-        let CallPacket::Request { call, request: asked, expires, headers } = core.posts.take(slot) else { return };
+        let CallPacket::Request { call, request: asked, expires, headers, .. } = core.posts.take(slot) else {
+            return;
+        };
         let about = (node, packet.from, call.0, stable_hash(&(&*asked, headers)));
         core.record(Tag::Request, about, packet.cause, || format!("{}\t{}", asked.0.kind(), asked.0));
         core.span_request(call, node, &asked);

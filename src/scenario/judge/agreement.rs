@@ -1,6 +1,6 @@
 //! The judges of `agree` and `same_values`. The epilogue tells stores that are late from stores that differ for good.
 
-mod stores;
+mod operations;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,10 +18,11 @@ use crate::model::hypothesis::Clause;
 use crate::model::indices::StoreIndex;
 use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, RouteState, Wait};
+use crate::observe::store_contents::{StoreContents, written_keys};
 use crate::observe::write_ids::WriteIds;
 use crate::run::epilogue::Moment;
 use crate::run::system_state::SystemState;
-use stores::{ComparedOperation, StoreContents, written_keys};
+use operations::ComparedOperation;
 
 /// An expectation that compares stores.
 pub(crate) struct Comparison<'a> {
@@ -272,7 +273,7 @@ impl<'a> Comparison<'a> {
         let first_store = looks[Moment::Last as usize].contents.iter().flatten().next();
         let agreed = due.iter().filter(|&&item| self.course(item, looks).is_none());
         let complete = agreed
-            .filter(|item| matches!((item, first_store), (Item::Operation(place), Some(store)) if store.has(&self.operations[*place])))
+            .filter(|item| matches!((item, first_store), (Item::Operation(place), Some(store)) if self.operations[*place].is_in(store)))
             .count() as u64;
         if complete == 0 {
             return tally.finding(
@@ -379,7 +380,7 @@ impl<'a> Comparison<'a> {
         Disagreement {
             index: operation.index,
             requests: operation.writes.iter().map(|&(request, _)| request.clone()).collect(),
-            stores: self.places().zip(stores.iter().map(|store| store.has(operation))).collect(),
+            stores: self.places().zip(stores.iter().map(|store| operation.is_in(store))).collect(),
             is_unfinished,
         }
     }

@@ -4,6 +4,7 @@ use partita_check::finding::{Text, text};
 use partita_host::End;
 use partita_kernel::Span;
 
+use crate::model::indices::ServiceIndex;
 use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, Wait};
 use crate::run::epilogue::Moment;
@@ -15,6 +16,7 @@ const LISTED: usize = 3;
 /// The reasons for which a check of the final state leaves an item undecided.
 pub(super) const STRANDED: &str = "stranded";
 pub(super) const STILL_WAITING: &str = "still_waiting";
+pub(super) const REPEAT_PENDING: &str = "redelivery_pending";
 pub(super) const CUT_SHORT: &str = "cut_short";
 
 /// What the second part of the epilogue has changed for some stores.
@@ -64,6 +66,9 @@ pub(super) fn waiting(run: &FinishedRun<'_>, wait: Wait, moment: Moment) -> Text
             let reasons = replica.waits_for.iter().take(LISTED).map(Text::prose);
             text!("{} still waited for {}", name, Text::join(reasons, ", and for "))
         }
+        (None, _) if !replica.in_progress.is_empty() => {
+            text!("{} had yet to get or finish {}", name, Text::count(replica.in_progress.len(), "request"))
+        }
         (None, ProcessState::NotReady) => text!("{} was not ready yet", name),
         (None, _) if !replica.held.is_empty() => text!("{} still held writes for other nodes", name),
         (None, _) => text!("{} still had no leader", name),
@@ -77,14 +82,53 @@ pub(super) fn waited_in_vain(run: &FinishedRun<'_>, wait: Wait) -> Text {
     text!("When the epilogue of the run ended, {}.", waiting(run, wait, Moment::Last)).then(loss)
 }
 
+/// Says that a write can still reach its store again.
+pub(super) fn repeat_pending(run: &FinishedRun<'_>, wait: Wait) -> Text {
+    let advice =
+        redelivery_delay(run, wait.service).unwrap_or_else(|| text!("A longer `settle` may decide the check."));
+    text!("A write can still arrive again.").then(waited_in_vain(run, wait)).then(advice)
+}
+
+/// Names the setting for which the first queue or topic with messages still waited when the epilogue ended.
+fn awaited_redelivery(run: &FinishedRun<'_>) -> Option<Text> {
+    let state = run.ending.state(Moment::Last);
+    let mut holders =
+        state.unsettled.iter().filter(|&&it| state.replicas(it).iter().any(|replica| !replica.held.is_empty()));
+    holders.find_map(|&service| redelivery_delay(run, service))
+}
+
+/// Names the setting that delays the redeliveries of a queue or topic, if the epilogue was too short for it.
+fn redelivery_delay(run: &FinishedRun<'_>, source: ServiceIndex) -> Option<Text> {
+    let scenario = run.scenario;
+    let consumers = scenario.routes.workers(source.0).iter().chain(scenario.routes.followers(source.0));
+    let session =
+        consumers.map(|&consumer| scenario.services[consumer].what.declaration().session_timeout()).max()?;
+    let (setting, delay) = match scenario.service(source).what.declaration().visibility_timeout() {
+        Some(timeout) => ("its `visibility_timeout`", timeout),
+        None => ("the `session_timeout`", session),
+    };
+
+    let length = run.ending.state(Moment::Last).at.since(run.ending.settled.at);
+    (delay > length).then(|| {
+        text!(
+            "{} delivers an unfinished message again only after {} of {}. Shorten that, or set a `settle` that is longer.",
+            Text::service(&scenario.service(source).name),
+            setting,
+            delay
+        )
+    })
+}
+
 /// Says why the last state is not final.
 pub(super) fn cut_short(run: &FinishedRun<'_>) -> Text {
     match run.ending.epilogue.as_ref().and_then(|epilogue| epilogue.ended_early.as_ref()) {
         Some(End::BudgetSpent) => {
             text!("The system had not come to rest when the epilogue of the run reached its limit of events.")
+                .then(awaited_redelivery(run))
         }
         Some(End::MemorySpent) => {
             text!("The system had not come to rest when the epilogue of the run reached the memory limit.")
+                .then(awaited_redelivery(run))
         }
         _ => text!("The run was stopped before the system had come to rest, so its last state is not final."),
     }
@@ -100,6 +144,6 @@ pub(super) fn sufficient_settle(run: &FinishedRun<'_>) -> Text {
 }
 
 /// Says that a violation is not in the trace of the run.
-pub(crate) fn shown_in_epilogue() -> Text {
+pub(super) fn shown_in_epilogue() -> Text {
     text!("This showed only in the epilogue, after the run had ended.")
 }

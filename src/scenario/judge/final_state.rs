@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use partita_check::finding::{Finding, Text, text};
 use partita_check::{Class, Evidence, Expectation, LiveReplicas, Phase, QueueAnomaly, Verdict};
-use partita_host::{Key, Request};
+use partita_host::Key;
 
-use crate::judge::endings::{self, CUT_SHORT, STILL_WAITING, STRANDED};
+use crate::judge::endings::{self, CUT_SHORT, REPEAT_PENDING, STILL_WAITING, STRANDED};
 use crate::judge::tally::{Tally, Weight, measured_count};
 use crate::model::faults::Heal;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::route_state::Wait;
-use crate::observe::survey::{Presence, StoreEvidence, Survey};
+use crate::observe::survey::{StoreEvidence, Survey};
 use crate::run::epilogue::Moment;
 
 /// One expectation about one store.
@@ -29,14 +29,14 @@ impl StateCheck<'_, '_> {
             Expectation::Queue(_) => self.judge_absences(),
             _ if hides_objects => self.without_objects(),
             Expectation::Convergence => self.judge_convergence(),
-            Expectation::Doubled { .. } => self.judge_duplicates(),
+            &Expectation::Doubled { at_most } => self.judge_duplicates(at_most),
             _ => self.judge_absences(),
         }
     }
 
     /// Whether a survey refutes the expectation because of something that the replicas lack, and may yet get.
     pub(super) fn lacks_something(&self, survey: &Survey) -> bool {
-        survey.replicas.is_some() && self.is_about_absence(&self.check(survey.replicas.as_ref()))
+        survey.replicas.is_some() && self.is_about_absence(&self.check_absences(survey))
     }
 
     fn is_about_absence(&self, seen: &Finding) -> bool {
@@ -57,6 +57,12 @@ impl StateCheck<'_, '_> {
         self.check(self.survey(moment).replicas.as_ref())
     }
 
+    /// A value that should be gone counts on any replica, but only a readable replica makes up for one that is missing.
+    fn check_absences(&self, survey: &Survey) -> Finding {
+        let of_leaders = survey.of_leaders.as_ref().map(|replicas| self.check(Some(replicas)));
+        of_leaders.filter(Finding::is_refuted).unwrap_or_else(|| self.check(survey.replicas.as_ref()))
+    }
+
     fn without_objects(&self) -> Finding {
         let explanation = self.service.scenario.without_store(self.service.place()).unwrap_or_else(|| {
             text!("The replicas do not show their objects, and nothing shows their final state. Implement `Node::observe`.")
@@ -65,7 +71,7 @@ impl StateCheck<'_, '_> {
     }
 
     /// A duplicate counts whenever a replica has shown it.
-    fn judge_duplicates(&self) -> Finding {
+    fn judge_duplicates(&self, limit: u64) -> Finding {
         let ending = &self.service.run.ending;
         let seen = if ending.epilogue.is_some() {
             let states = Moment::ALL.into_iter().filter_map(|moment| self.survey(moment).replicas.clone());
@@ -74,13 +80,43 @@ impl StateCheck<'_, '_> {
             self.check_at(Moment::Settled)
         };
 
-        if ending.is_cut_short && !seen.is_refuted() { self.cut_short(&seen) } else { seen }
+        if seen.is_refuted() {
+            let is_later = ending.epilogue.is_some()
+                && self.check_at(Moment::Settled).witness.operations.first() != seen.witness.operations.first();
+            return Finding { explanation: seen.explanation.then(is_later.then(endings::shown_in_epilogue)), ..seen };
+        }
+        if ending.is_cut_short { self.cut_short(&seen) } else { self.with_pending_repeats(seen, limit) }
+    }
+
+    /// Accounts for the repeats that can still arrive after the epilogue. A store that recognises keys doubles them only if it has
+    /// forgotten those by then.
+    fn with_pending_repeats(&self, seen: Finding, limit: u64) -> Finding {
+        let pending = self.service.pending_appends(self.store);
+        let Some(&(_, wait)) = pending.first() else { return seen };
+
+        let count =
+            pending.iter().map(|&(write, _)| self.service.write_id(write)).collect::<BTreeSet<_>>().len() as u64;
+        let words = text!("{} that may still be delivered again", Text::count(count, "append"));
+        let weight = if self.service.applies_repeats(self.store) { Weight::Undecided } else { Weight::Doubt };
+        let mut tally = Tally::of_population(&seen);
+        tally.violations = measured_count(&seen);
+        tally.omit(REPEAT_PENDING, count, words, weight);
+
+        if tally.verdict(limit) == Verdict::Inconclusive {
+            return tally.finding(
+                Verdict::Inconclusive,
+                limit,
+                "unknown",
+                endings::repeat_pending(self.service.run, wait),
+            );
+        }
+        Finding { not_judged: tally.finding(seen.verdict, limit, "", "").not_judged, ..seen }
     }
 
     /// Judges `resurrected` or `queue`.
     fn judge_absences(&self) -> Finding {
         let run = self.service.run;
-        let last = self.check_at(Moment::Last);
+        let last = self.check_absences(self.survey(Moment::Last));
         let lacks_something = self.is_about_absence(&last);
         if run.ending.is_cut_short && (lacks_something || !last.is_refuted()) {
             return self.cut_short(&last);
@@ -157,33 +193,6 @@ impl StateCheck<'_, '_> {
         let explanation = text!("{} only when {}, after the run. {}.", resolution, healing.event, healing.advice);
         undecided(&self.check_at(Moment::Continued), STRANDED, explanation)
     }
-}
-
-/// Lists the writes that a store has, and that a queue or topic would still deliver to it after the epilogue.
-pub(super) fn omit_pending_redeliveries(service: &ServiceEvidence<'_>, tally: &mut Tally) {
-    if service.run.ending.epilogue.is_none() {
-        return;
-    }
-
-    let mut pending = BTreeSet::new();
-    for (part, evidence) in service.parts_or_whole().iter().enumerate() {
-        for store in evidence.stores() {
-            let survey = evidence.survey(store, Moment::Last);
-            for &(write, presence) in evidence.writes_in(store, survey) {
-                let request = &evidence.history().operations[write].request;
-                if matches!(request, Request::Append { .. })
-                    && presence == Presence::Present
-                    && evidence.queue_of(write, survey).is_some_and(|wait| !wait.is_hopeless)
-                {
-                    pending.insert((part, write));
-                }
-            }
-        }
-    }
-
-    let count = pending.len() as u64;
-    let words = text!("{} that may still be delivered again", Text::count(count, "applied write"));
-    tally.omit("redelivery_pending", count, words, Weight::Doubt);
 }
 
 /// Returns the finding on replicas that differ because they need more time.

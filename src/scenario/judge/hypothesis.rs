@@ -76,7 +76,7 @@ fn judge_services<'a>(
         None => concerned(expectation, services),
     };
     let judge = |service: &ServiceEvidence<'a>| {
-        let ServiceFinding { finding, trail } = service.judge(phase, expectation, services);
+        let ServiceFinding { finding, trail } = service.judge(phase, expectation);
         let lead = || Lead::Service { service: service.place(), expectation: expectation.clone(), trail };
         Judged { lead: finding.is_refuted().then(lead), finding }
     };

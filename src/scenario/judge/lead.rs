@@ -73,7 +73,7 @@ impl From<Finding> for ServiceFinding {
 /// history also includes the calls from other services.
 #[derive(Default)]
 pub(crate) struct ServiceTrail {
-    /// The group of endpoints that the finding is about; 0 if the service has only one.
+    /// The place of the part of the evidence that the finding is about, such as a group of endpoints.
     pub(crate) part: usize,
     /// The operations of the witness.
     pub(crate) operations: Vec<usize>,
@@ -83,7 +83,7 @@ pub(crate) struct ServiceTrail {
 }
 
 pub(crate) struct LostWrite {
-    /// The group of endpoints in whose history the write is.
+    /// The part in whose history the write is.
     pub(crate) part: usize,
     pub(crate) write: usize,
     /// The store that lost the write, or `None` if no particular store had to receive it.

@@ -39,7 +39,7 @@ impl LossStory {
     /// Tells the story of a phase that has acknowledged writes. A refutation leaves out the stores that have lost none.
     pub(super) fn of(service: &ServiceEvidence<'_>, phase: Phase, verdict: Verdict) -> Self {
         let mut stores = Vec::new();
-        for (part, evidence) in service.parts_or_whole().iter().enumerate() {
+        for (part, evidence) in service.parts_of_writes().enumerate() {
             stores.extend(evidence.writes_by_store(phase).into_iter().map(|(store, writes)| (part, store, writes)));
         }
         stores.retain(|(.., writes)| verdict == Verdict::Holds || !writes.lost.is_empty());
@@ -47,17 +47,12 @@ impl LossStory {
 
         let mut story = Self::default();
         for (part, store, writes) in stores.into_iter().take(EXPLAINED_PARTS) {
-            let evidence = &service.parts_or_whole()[part];
+            let evidence = service.part_at(part);
             let explanation = match writes.lost.is_empty() {
                 true => writes.without_losses(),
                 false => story.add_losses(evidence, part, store, &writes),
             };
-            story.explanations.push(text!(
-                "{}{}{}",
-                service.label_of_part(evidence),
-                evidence.label_of_store(store),
-                explanation
-            ));
+            story.explanations.push(text!("{}{}", service.label_of_store(evidence, store), explanation));
         }
         story
     }
@@ -88,7 +83,7 @@ impl LossStory {
             _ => text!("The first lost write: {}", links[0].words),
         };
 
-        let replicas = surveyed.and_then(|store| evidence.survey(store, Moment::Last).replicas.clone());
+        let replicas = surveyed.and_then(|store| evidence.survey(store, Moment::Last).readable().cloned());
         let lost_by = links[0].to.map_or(Time::MAX, |read| evidence.history().operations[read].completed);
         self.trail.lost.push(LostWrite { part, write, store, replicas, lost_by });
 
@@ -127,8 +122,7 @@ pub(super) fn late_witness(evidence: &ServiceEvidence<'_>, store: Option<StoreIn
 impl ServiceEvidence<'_> {
     /// Returns the entries of the ledger whose writes were due in a phase.
     pub(super) fn entries_in(&self, phase: Phase) -> Vec<LedgerEntry> {
-        let operations = &self.history().operations;
-        self.entries_among(&|write| is_judged_in(phase, &self.run.windows, operations[write].intended))
+        self.entries_due(None, &|due| is_judged_in(phase, &self.run.windows, due))
     }
 
     fn writes_by_store(&self, phase: Phase) -> BTreeMap<Option<StoreIndex>, StoreWrites> {
@@ -169,7 +163,7 @@ impl ServiceEvidence<'_> {
             keys.filter(|&key| survey.replicas.as_ref().is_none_or(|replicas| replicas.shows(key))).collect();
         let described = lost_writes_at(
             history,
-            survey.replicas.as_ref().unwrap_or(&LiveReplicas::default()),
+            survey.readable().unwrap_or(&LiveReplicas::default()),
             &|key| keys.contains(&key),
             &self.suspects(store, survey),
             &|write| writes.contains(&write),
@@ -189,6 +183,7 @@ impl ServiceEvidence<'_> {
             Loss::Discarded => text!("is not in the latest log"),
             Loss::GivenUp => text!("{} never applied it", store),
             Loss::NeverSent => text!("no store received it"),
+            Loss::NeverGenerated => text!("{} never got the write that a worker had to make for it", store),
             Loss::HoldersGone => text!("all replicas of its object are lost for good"),
         };
 

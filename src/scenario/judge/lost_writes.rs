@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use partita_check::finding::{Finding, Measure, Text, Witness, text};
 use partita_check::{Class, Expectation, Phase, Verdict, by_number};
 
-use crate::judge::endings::{self, CUT_SHORT, STILL_WAITING, STRANDED};
+use crate::judge::endings::{self, CUT_SHORT, REPEAT_PENDING, STILL_WAITING, STRANDED};
 use crate::judge::is_judged_in;
 use crate::judge::lead::{LateWrites, ServiceFinding, ServiceTrail};
 use crate::judge::loss_witness::{LossStory, late_witness};
@@ -13,7 +13,7 @@ use crate::judge::tally::{Tally, Weight};
 use crate::model::indices::StoreIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::stores::is_acknowledged_write;
-use crate::observe::ledger::{Doubt, Fate, LedgerEntry, Uncertainty, gravest_by_write};
+use crate::observe::ledger::{Doubt, Fate, LedgerEntry, Uncertainty};
 use crate::observe::route_state::Destination;
 
 /// The writes of a phase that share a fate. Replicas that wait are not told apart.
@@ -56,22 +56,21 @@ impl<'e, 'a> LossCheck<'e, 'a> {
     fn new(service: &'e ServiceEvidence<'a>, phase: Phase, limit: u64) -> Self {
         let windows = &service.run.windows;
         let end_of_phase = windows.of(phase).last().map(|interval| interval.end);
-        let mut check = Self { service, phase, limit, counts: BTreeMap::new(), earlier_losses: 0 };
+        let earlier_losses =
+            service.count_losses(&|due| !is_judged_in(phase, windows, due) && Some(due) < end_of_phase);
 
+        let mut counts = BTreeMap::new();
         let mut first_wait = None;
-        for (part, evidence) in service.parts_or_whole().iter().enumerate() {
-            for lost in evidence.ledger().by_write().filter(|entry| matches!(entry.fate, Fate::Lost(_))) {
-                let due = evidence.history().operations[lost.write].intended;
-                check.earlier_losses += u64::from(!is_judged_in(phase, windows, due) && Some(due) < end_of_phase);
-            }
-
-            for &entry in gravest_by_write(&evidence.entries_in(phase)) {
-                let is_wait = matches!(entry.fate, Fate::Unknown(Uncertainty::Waiting(_)));
-                let fate = if is_wait { *first_wait.get_or_insert(entry.fate) } else { entry.fate };
-                check.counts.entry(fate).or_insert(FateCount { count: 0, part, first: entry }).count += 1;
-            }
-        }
-        check
+        let mut first_repeat = None;
+        service.for_each_write(&|due| is_judged_in(phase, windows, due), &mut |part, entry| {
+            let fate = match entry.fate {
+                Fate::Unknown(Uncertainty::Waiting(_)) => *first_wait.get_or_insert(entry.fate),
+                Fate::Unknown(Uncertainty::RepeatPending(_)) => *first_repeat.get_or_insert(entry.fate),
+                fate => fate,
+            };
+            counts.entry(fate).or_insert(FateCount { count: 0, part, first: entry }).count += 1;
+        });
+        Self { service, phase, limit, counts, earlier_losses }
     }
 
     fn add_to(&self, tally: &mut Tally) {
@@ -122,7 +121,8 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         );
 
         let outside = self.writes_without_store();
-        let words = text!("{} whose answer no store provides", Text::count(outside, "acknowledged write"));
+        let words =
+            text!("{} that no required call passes on to a store", Text::count(outside, "acknowledged write"));
         tally.omit("no_store", outside, words, Weight::Harmless);
     }
 
@@ -136,8 +136,9 @@ impl<'e, 'a> LossCheck<'e, 'a> {
             clients.flat_map(|(client, _)| recording.operations_of(client)).map(|(_, operation)| operation);
         let writes =
             operations.filter(|it| is_acknowledged_write(it) && is_judged_in(self.phase, &run.windows, it.intended));
-        writes.filter(|write| !scope.contains(recording.endpoint(write.client, write.number), &write.request)).count()
-            as u64
+        writes
+            .filter(|write| !scope.is_stored(recording.endpoint(write.client, write.number), &write.request))
+            .count() as u64
     }
 
     fn has_evidence(&self) -> bool {
@@ -145,10 +146,9 @@ impl<'e, 'a> LossCheck<'e, 'a> {
     }
 
     fn healing(&self) -> endings::Healing {
-        endings::healing(
-            self.service.run,
-            &Destination { is_anywhere: false, ..Destination::of(None, self.service.scope) },
-        )
+        let stores = self.service.parts_of_writes().flat_map(|part| &part.scope.stores);
+        let destination = Destination { stores: stores.copied().map(StoreIndex).collect(), is_anywhere: false };
+        endings::healing(self.service.run, &destination)
     }
 
     /// Returns the finding if the lost writes alone exceed the limit, or if nothing does.
@@ -175,7 +175,7 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         let mut late_counts =
             self.counts.values().filter(|it| matches!(it.first.fate, Fate::Late | Fate::Unserved(_)));
         let &FateCount { part, first, .. } = late_counts.next_back().expect("a write is late");
-        let evidence = &self.service.parts_or_whole()[part];
+        let evidence = self.service.part_at(part);
         let alike = evidence
             .entries_in(self.phase)
             .into_iter()
@@ -183,7 +183,9 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         let writes: Vec<_> = alike.map(|entry| entry.write).collect();
 
         let there = match first.store {
-            _ if self.service.scope.stores.len() <= 1 => "the store".into(),
+            _ if self.service.scope.stores.len() <= 1 && !self.service.scope.has_further_writes() => {
+                "the store".into()
+            }
             Some(store) if writes.len() as u64 == tally.late => evidence.quoted(store.0),
             _ => "their stores".into(),
         };
@@ -219,9 +221,17 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         let explanation = match first.fate {
             Fate::Unknown(Uncertainty::CutShort) => endings::cut_short(run),
             Fate::Unknown(Uncertainty::Waiting(wait)) => endings::waited_in_vain(run, wait),
-            Fate::Unknown(Uncertainty::Unread) => {
-                self.unread(count, &self.service.parts_or_whole()[part], first.store)
+            Fate::Unknown(Uncertainty::RepeatPending(wait)) => endings::repeat_pending(run, wait),
+            Fate::Unknown(Uncertainty::Unreadable) => {
+                let history = self.service.part_at(part).history();
+                let write = &history.operations[first.write];
+                text!(
+                    "A replica still shows {} ({}), but no final read returned it.",
+                    history.id(write),
+                    write.request
+                )
             }
+            Fate::Unknown(Uncertainty::Unread) => self.unread(count, self.service.part_at(part), first.store),
             Fate::Unknown(Uncertainty::Interchangeable) => text!(
                 "Some additions or equal appends are lost, but the final state does not show which: between {} and {} of the \
                  writes that this check covers. Use `insert` to tell the writes apart.",
@@ -237,6 +247,10 @@ impl<'e, 'a> LossCheck<'e, 'a> {
                     "Equal requests went different ways through a kind of your own, so it is unknown which of them took effect."
                 )
             }
+            Fate::Unknown(Uncertainty::UnknownEffect) => text!(
+                "A message was given up after a call with an unknown outcome, and the final state does not show whether the store \
+                 applied that write. Use `insert` to tell the writes apart."
+            ),
             _ => {
                 let healing = self.healing();
                 let writes = by_number(count, "The write", "The writes");
@@ -282,7 +296,8 @@ impl<'e, 'a> LossCheck<'e, 'a> {
     }
 
     fn without_store(&self) -> Option<Text> {
-        self.service.scenario.without_store(self.service.place())
+        let has_required_writes = self.service.further_parts().iter().any(|part| !part.is_optional());
+        self.service.scenario.without_store(self.service.place()).filter(|_| !has_required_writes)
     }
 }
 
@@ -331,6 +346,13 @@ fn uncertainty_in_words(uncertainty: Uncertainty, writes: Text) -> (&'static str
         Uncertainty::EqualRequests => ("no_evidence", text!("{} that cannot be told from equal requests", writes)),
         Uncertainty::Interchangeable => ("interchangeable", text!("{} that could be among the lost ones", writes)),
         Uncertainty::Masked => ("interchangeable", text!("{} whose loss other writes could hide", writes)),
+        Uncertainty::UnknownEffect => {
+            ("unknown_effect", text!("{} given up after an attempt with an unknown outcome", writes))
+        }
+        Uncertainty::Unreadable => ("unreadable", text!("{} that no final read returned", writes)),
+        Uncertainty::RepeatPending(_) => {
+            (REPEAT_PENDING, text!("{} whose repeat may still replace a newer value", writes))
+        }
         Uncertainty::Waiting(_) => (STILL_WAITING, text!("{} that no replica showed yet", writes)),
         Uncertainty::CutShort => (CUT_SHORT, text!("{} without a final state", writes)),
     }

@@ -6,7 +6,7 @@ pub(crate) mod agreement;
 pub(crate) mod between_faults;
 pub(crate) mod compensated_reads;
 pub(crate) mod completeness;
-pub(crate) mod endings;
+mod endings;
 pub(crate) mod exports;
 pub(crate) mod final_state;
 pub(crate) mod hypothesis;

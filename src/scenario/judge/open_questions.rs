@@ -16,7 +16,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, RouteState};
 use crate::observe::survey::{StoreEvidence, Survey};
-use crate::observe::write_ids::is_opaque;
+use crate::observe::write_ids::{WriteIds, is_opaque};
 use crate::run::epilogue::Moment;
 use crate::run::system_state::SystemState;
 
@@ -25,8 +25,11 @@ const LOST_WRITES: Expectation = Expectation::LostWrites { at_most: 0 };
 /// The stores and the expectations that the epilogue of a run watches.
 pub(crate) struct OpenQuestions<'e, 'a> {
     run: &'a FinishedRun<'a>,
+    ids: WriteIds<'a>,
     watched: Vec<WatchedScope<'e, 'a>>,
     comparisons: Vec<Comparison<'a>>,
+    /// The stores behind services with side writes. A write that is still to be generated is in no history yet.
+    side_routes: Vec<Destination>,
 }
 
 /// A service or a group of its endpoints, with the expectations about its final state.
@@ -37,7 +40,13 @@ struct WatchedScope<'e, 'a> {
 
 impl<'e, 'a> OpenQuestions<'e, 'a> {
     pub(crate) fn new(run: &'a FinishedRun<'a>, services: &'e [ServiceEvidence<'a>]) -> Self {
-        let mut questions = Self { run, watched: Vec::new(), comparisons: Vec::new() };
+        let mut questions = Self {
+            run,
+            ids: WriteIds::new(run.scenario, &run.simulation),
+            watched: Vec::new(),
+            comparisons: Vec::new(),
+            side_routes: Vec::new(),
+        };
 
         let mut of_services = Vec::new();
         for clause in run.scenario.hypothesis.clauses() {
@@ -48,25 +57,13 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
             }
         }
 
-        let mut side_stores = BTreeSet::new();
         for service in services {
             let own = of_services.iter().filter(|(subject, expectation)| match subject {
                 Some(subject) => subject.value == service.name,
                 None => service.is_called || expectation.is_of_replicas() && service.scope.holder == service.place(),
             });
             let expectations: Vec<_> = own.map(|(_, expectation)| expectation.clone()).collect();
-            if expectations
-                .iter()
-                .any(|it| matches!(it, Expectation::LostWrites { .. } | Expectation::Doubled { .. }))
-            {
-                side_stores.extend(service.side_stores());
-            }
             questions.watch(service, expectations);
-        }
-
-        // Those checks mention the violations in the stores that get only side calls.
-        for store in services.iter().filter(|service| side_stores.contains(&StoreIndex(service.place()))) {
-            questions.watch(store, vec![LOST_WRITES]);
         }
         questions
     }
@@ -76,9 +73,15 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
             return;
         }
 
+        if service.scope.has_side_writes {
+            let stores = self.run.scenario.routes.stores(service.place()).into_iter().map(StoreIndex).collect();
+            self.side_routes.push(Destination { stores, is_anywhere: false });
+        }
+
         // The lost writes of a consumer are those of its whole group.
         let group = Some(service.for_expectation(&LOST_WRITES)).filter(|&group| !std::ptr::eq(group, service));
-        for evidence in service.parts_or_whole().iter().chain(group) {
+        for evidence in service.parts_of_writes().chain(group.into_iter().flat_map(ServiceEvidence::parts_of_writes))
+        {
             let has_writes = !evidence.scope.stores.is_empty() && evidence.acknowledged_writes().next().is_some();
             if has_writes || !expectations.is_empty() {
                 self.watched.push(WatchedScope { evidence, expectations: expectations.clone() });
@@ -102,6 +105,13 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
                 if scope.is_open(store, survey) {
                     awaited.extend(self.holders(&store.destination, &survey.route, state));
                 }
+            }
+        }
+
+        for destination in &self.side_routes {
+            let route = RouteState::new(self.run.scenario, &self.ids, state, destination);
+            if !route.unfinished.is_empty() {
+                awaited.extend(self.holders(destination, &route, state));
             }
         }
 

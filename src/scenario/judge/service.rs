@@ -7,15 +7,18 @@ use partita_check::{Evidence, Expectation, Linearizability, Phase, Verdict, line
 use partita_host::Key;
 use partita_kernel::Time;
 
-use crate::judge::final_state::{StateCheck, omit_pending_redeliveries};
+use crate::judge::final_state::StateCheck;
 use crate::judge::is_judged_in;
 use crate::judge::lead::{ServiceFinding, ServiceTrail};
 use crate::judge::lost_writes::judge_lost_writes;
 use crate::judge::tally::{Part, Tally, Weight, measured_count, merge, with_remaining_limit};
 use crate::model::descriptor::is_of_final_state;
 use crate::model::indices::StoreIndex;
+use crate::observe::evidence::further_parts::{Exemption, PartRole};
 use crate::observe::evidence::repeats::RemovedRepeats;
 use crate::observe::evidence::{ServiceEvidence, roles};
+use crate::observe::ledger::{Fate, gravest_by_write};
+use crate::run::epilogue::Moment;
 use crate::run::replicas::live_entries;
 
 impl ServiceEvidence<'_> {
@@ -32,16 +35,14 @@ impl ServiceEvidence<'_> {
         }
     }
 
-    /// Judges an expectation for this service alone. If clients also call other services, the finding names this service. It
-    /// mentions the violations in those of the `other` services that this one reaches only by side calls.
-    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation, others: &[Self]) -> ServiceFinding {
+    /// Judges an expectation for this service alone. If clients also call other services, the finding names this service.
+    pub(crate) fn judge(&self, phase: Phase, expectation: &Expectation) -> ServiceFinding {
         let evidence = self.for_expectation(expectation);
 
         let mut tally = Tally::default();
-        evidence.omit_side_stores(phase, expectation, others, &mut tally);
+        evidence.omit_optional_writes(phase, expectation, &mut tally);
         if let Expectation::Doubled { .. } = expectation {
             evidence.omit_repeats(phase, &mut tally);
-            omit_pending_redeliveries(evidence, &mut tally);
         }
 
         let ServiceFinding { finding, trail } = if let Expectation::LostWrites { at_most } = *expectation {
@@ -57,13 +58,14 @@ impl ServiceEvidence<'_> {
     }
 
     fn all_parts(&self, phase: Phase, expectation: &Expectation) -> Vec<Part<ServiceTrail>> {
-        if self.parts.is_empty() || expectation.is_of_replicas() && *expectation != Expectation::Convergence {
-            return self.parts_of_scope(phase, expectation, &mut BTreeSet::new());
+        if is_of_final_state(expectation) && !matches!(expectation, Expectation::Queue(_)) {
+            return self.parts_of_stores(phase, expectation);
+        }
+        if self.parts.is_empty() || expectation.is_of_replicas() {
+            return self.parts_of_scope(phase, expectation);
         }
 
-        let mut compared = BTreeSet::new();
-        let groups: Vec<_> =
-            self.parts.iter().map(|scope| scope.parts_of_scope(phase, expectation, &mut compared)).collect();
+        let groups: Vec<_> = self.parts.iter().map(|scope| scope.parts_of_scope(phase, expectation)).collect();
         let total: u64 = groups.iter().flatten().map(|part| measured_count(&part.finding)).sum();
 
         let mut all = Vec::new();
@@ -71,13 +73,12 @@ impl ServiceEvidence<'_> {
             // With 6 stale reads elsewhere and a limit of 10, the checker has to explain why 7 are too many.
             let own: u64 = parts.iter().map(|part| measured_count(&part.finding)).sum();
             if let Some(remaining) = with_remaining_limit(expectation, total - own) {
-                parts = scope.parts_of_scope(phase, &remaining, &mut compared);
+                parts = scope.parts_of_scope(phase, &remaining);
             }
 
-            let reads = scope.history().operations.iter().filter(|operation| operation.request.is_read()).count();
             all.extend(parts.into_iter().map(|part| Part {
                 label: text!("{}{}", self.label_of_part(scope), part.label),
-                may_be_untested: reads == 0 || reads == scope.operations(),
+                may_be_untested: scope.lacks_reads_or_writes(),
                 lead: ServiceTrail { part: place, ..part.lead },
                 finding: part.finding,
             }));
@@ -85,13 +86,46 @@ impl ServiceEvidence<'_> {
         all
     }
 
-    /// Judges the requests in the scope of this evidence. `compared` has the stores whose replicas another scope has compared.
-    fn parts_of_scope(
-        &self,
-        phase: Phase,
-        expectation: &Expectation,
-        compared: &mut BTreeSet<Option<StoreIndex>>,
-    ) -> Vec<Part<ServiceTrail>> {
+    fn lacks_reads_or_writes(&self) -> bool {
+        let reads = self.history().operations.iter().filter(|operation| operation.request.is_read()).count();
+        reads == 0 || reads == self.operations()
+    }
+
+    /// Judges the final state of each store to which the service's requests have to write.
+    fn parts_of_stores(&self, phase: Phase, expectation: &Expectation) -> Vec<Part<ServiceTrail>> {
+        let mut compared = BTreeSet::new();
+        let mut all = Vec::new();
+
+        for (place, scope) in self.parts_of_writes().enumerate().filter(|(_, scope)| !scope.is_optional()) {
+            let stores = scope.stores().iter().filter(|store| store.store.is_some() || scope.stores().len() == 1);
+            for store in
+                stores.filter(|store| *expectation != Expectation::Convergence || compared.insert(store.store))
+            {
+                let part = match scope.nothing_to_judge(expectation) {
+                    Some(explanation) => scope.part(Text::default(), Finding::inconclusive("nothing", explanation)),
+                    None => {
+                        let check = StateCheck { service: scope, store, expectation, phase };
+                        scope.part(self.label_of_store(scope, store.store), check.judge())
+                    }
+                };
+
+                // A store of registers has nothing that could be doubled, which must not cast doubt on a log beside it.
+                let is_shown = scope.survey(store, Moment::Last).replicas.is_some();
+                let may_be_untested = self.scope.has_further_writes() && is_shown && !self.run.ending.is_cut_short
+                    || !self.parts.is_empty() && scope.lacks_reads_or_writes();
+                all.push(Part { may_be_untested, lead: ServiceTrail { part: place, ..part.lead }, ..part });
+            }
+        }
+
+        // If no store answers for the service, only the further parts have something to say.
+        if self.scope.stores.is_empty() && all.len() > 1 {
+            all.remove(0);
+        }
+        all
+    }
+
+    /// Judges the requests in the scope of this evidence.
+    fn parts_of_scope(&self, phase: Phase, expectation: &Expectation) -> Vec<Part<ServiceTrail>> {
         if expectation.role().is_some() && self.scenario.services[self.service].what.shards().is_some() {
             return self.parts_of_shards(phase, expectation);
         }
@@ -101,14 +135,6 @@ impl ServiceEvidence<'_> {
         if let Expectation::Queue(_) = expectation {
             let finding = StateCheck { service: self, store: &self.holder(), expectation, phase }.judge();
             return vec![self.part(Text::default(), finding)];
-        }
-
-        if is_of_final_state(expectation) {
-            let stores = self.stores().iter().filter(|store| store.store.is_some() || self.stores().len() == 1);
-            let stores =
-                stores.filter(|store| *expectation != Expectation::Convergence || compared.insert(store.store));
-            let checks = stores.map(|store| StateCheck { service: self, store, expectation, phase });
-            return checks.map(|check| self.part(self.label_of_store(check.store.store), check.judge())).collect();
         }
 
         let of_history = Finding::of(expectation, phase, &self.for_checkers());
@@ -169,27 +195,33 @@ impl ServiceEvidence<'_> {
             .any(|node| !simulation.time_responsive(node, Time::ZERO, simulation.now()).is_zero())
     }
 
-    /// Lists the writes that were lost or doubled in the stores that get only side calls, which make requests of their own.
-    fn omit_side_stores(&self, phase: Phase, expectation: &Expectation, others: &[Self], tally: &mut Tally) {
+    /// Lists the optional writes that were lost or doubled.
+    fn omit_optional_writes(&self, phase: Phase, expectation: &Expectation, tally: &mut Tally) {
         let noun = match expectation {
             Expectation::LostWrites { .. } => "lost write",
             Expectation::Doubled { .. } => "doubled element",
             _ => return,
         };
 
-        let side_stores = self.side_stores();
-        for store in others.iter().filter(|other| side_stores.contains(&StoreIndex(other.place()))) {
-            let finding = store.judge(phase, expectation, &[]).finding;
-            let count = if finding.is_refuted() { measured_count(&finding) } else { 0 };
-            let name = Text::service(store.name());
-            let words = text!(
-                "{} of side calls to {} (`\"of\": {}` judges that store)",
-                Text::count(count, noun),
-                name,
-                name
-            );
-            tally.omit("side_store", count, words, Weight::Decisive);
+        for part in self.further_parts().iter().filter(|part| part.role == PartRole::SideCalls) {
+            let count = part.optional_violations(phase, expectation);
+            let name = Text::service(part.name());
+            let words =
+                text!("{} of optional calls to {} (`\"of\": {}` judges them)", Text::count(count, noun), name, name);
+            tally.omit("side_store", count, words, Weight::Doubt);
         }
+    }
+
+    fn optional_violations(&self, phase: Phase, expectation: &Expectation) -> u64 {
+        if let Expectation::LostWrites { .. } = expectation {
+            let entries =
+                self.entries_due(Some(Exemption::Optional), &|due| is_judged_in(phase, &self.run.windows, due));
+            return gravest_by_write(&entries).filter(|entry| matches!(entry.fate, Fate::Lost(_))).count() as u64;
+        }
+
+        // A store that also gets required writes is judged as a whole.
+        let stores = self.stores().iter().filter(|store| store.store.is_some() && self.is_optional());
+        stores.map(|store| measured_count(&StateCheck { service: self, store, expectation, phase }.judge())).sum()
     }
 
     /// Lists the repeats that `doubled` does not count: those that a topic removed, and those of additions.

@@ -1,6 +1,6 @@
 //! The stores behind the services of a scenario, and the properties that checks and exports derive from them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use partita_check::Expectation;
 use partita_check::finding::{Text, text};
@@ -8,45 +8,11 @@ use partita_host::Request;
 use partita_kernel::Gather;
 use partita_store::SideCalls;
 
-use crate::model::deployable::Deployable;
 use crate::model::descriptor::JudgedBy;
-use crate::model::routes::{any_write, keeps_messages};
+use crate::model::routes::keeps_messages;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
 impl Scenario {
-    /// For each service, the stores that a write has to reach once that service has acknowledged it. It leaves out the stores that
-    /// depend on a switch, or on which of several competing workers takes the write.
-    pub(crate) fn required_stores(&self) -> Vec<BTreeSet<usize>> {
-        let routes = &self.routes;
-        let needed = |kind: &dyn Deployable| -> BTreeSet<usize> {
-            let names = kind.needs(&any_write()).into_iter().map(|call| call.service).chain(kind.passes_on_to());
-            names.filter_map(|name| routes.place(&name)).gather()
-        };
-        let in_all_versions =
-            |service: &ServiceSpec| service.versions().map(needed).reduce(|one, other| &one & &other);
-        let needed: Vec<_> = self.services.iter().map(|it| in_all_versions(it).unwrap_or_default()).collect();
-        let own = |service| routes.is_store(service).then_some(service).into_iter().gather();
-        let mut required: Vec<BTreeSet<usize>> = (0..self.services.len()).map(own).collect();
-        loop {
-            let mut has_grown = false;
-            for service in (0..required.len()).filter(|&service| !routes.is_store(service)) {
-                // Every consumer group gets the write, and one worker in each.
-                let mut by_group = BTreeMap::<_, BTreeSet<usize>>::new();
-                for &worker in routes.workers(service) {
-                    let group = by_group.entry(self.services[worker].what.declaration().group());
-                    group.and_modify(|it| *it = &*it & &required[worker]).or_insert_with(|| required[worker].clone());
-                }
-                let mut stores: BTreeSet<usize> = by_group.into_values().flatten().gather();
-                stores.extend(needed[service].iter().flat_map(|&next| &required[next]));
-                has_grown |= stores.len() > required[service].len();
-                required[service] = stores;
-            }
-            if !has_grown {
-                return required;
-            }
-        }
-    }
-
     /// Returns the service that a service reads as a member of a consumer group, and the name of that group.
     pub(crate) fn subscription(&self, service: usize) -> Option<(usize, &str)> {
         let declaration = self.services[service].what.declaration();
@@ -121,7 +87,10 @@ impl Scenario {
     #[doc(hidden)]
     pub fn needs_inner_histories(&self) -> bool {
         let is_entangled = |service: usize| {
-            self.routes.is_inner(service) || self.routes.stores(service).len() > 1 || self.shares_stores(service)
+            self.routes.is_inner(service)
+                || self.routes.stores(service).len() > 1
+                || self.shares_stores(service)
+                || self.object_scopes[service].whole.has_further_writes()
         };
         let clauses = self.hypothesis.clauses().into_iter();
         // Load expectations use the host's measurements, so they need no history.

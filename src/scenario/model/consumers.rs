@@ -40,6 +40,16 @@ impl Scenario {
         if is_needed { stores } else { BTreeSet::new() }
     }
 
+    /// Returns the stores that the messages of some consumers may reach.
+    pub(crate) fn stores_of(&self, consumers: &Consumers) -> BTreeSet<usize> {
+        consumers.members.iter().flat_map(|&member| self.routes.stores(member)).gather()
+    }
+
+    /// Whether the consumers record the messages that they complete. Users' own workers do not.
+    pub(crate) fn reports_completions(&self, consumers: &Consumers) -> bool {
+        consumers.members.iter().all(|&member| self.services[member].what.declaration().traces_writes())
+    }
+
     /// Returns the consumers of the queues and topics among these services.
     pub(crate) fn consumers_of(&self, services: &BTreeSet<usize>) -> BTreeSet<Consumers> {
         let sources = services.iter().filter(|&&service| keeps_messages(&*self.services[service].what));

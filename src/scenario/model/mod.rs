@@ -26,6 +26,7 @@ pub(crate) mod points;
 pub(crate) mod probes;
 pub(crate) mod read_preferences;
 pub(crate) mod registry;
+pub(crate) mod required_stores;
 pub(crate) mod routes;
 pub(crate) mod scenario;
 pub(crate) mod scope_search;

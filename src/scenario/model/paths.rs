@@ -6,7 +6,7 @@ use partita_host::{EndpointId, Request};
 use partita_load::{Inserts, OperationKind, Workload};
 use partita_store::{CallSelection, Provenance, RoutedRequest, SideCalls};
 
-use crate::model::object_scopes::as_change;
+use crate::model::object_scopes::{as_change, is_write};
 use crate::model::scenario::{ClientSpec, Scenario};
 
 /// The arrival of a request at a service.
@@ -16,6 +16,8 @@ pub(crate) struct Visit {
     pub(crate) asked: RoutedRequest,
     /// The last call on the path that generated a request, if any: the calling service and the call's location in the file.
     pub(crate) generated_by: Option<(usize, Provenance)>,
+    /// Whether a call on the path is optional.
+    pub(crate) is_optional: bool,
 }
 
 /// The settings of services that a search follows.
@@ -71,11 +73,11 @@ impl Scenario {
         selection: CallSelection,
         versions: FollowedSettings,
     ) -> Vec<Visit> {
-        let mut visits = vec![Visit { service, asked: asked.clone(), generated_by: None }];
+        let mut visits = vec![Visit { service, asked: asked.clone(), generated_by: None, is_optional: false }];
         let id = |visit: &Visit| {
             let (RoutedRequest { request, endpoint }, origin) =
                 (&visit.asked, visit.generated_by.as_ref().map(|it| it.0));
-            (visit.service, request.to_string(), *endpoint, origin)
+            (visit.service, request.to_string(), *endpoint, origin, visit.is_optional)
         };
         let (mut seen, mut done) = (BTreeSet::from([id(&visits[0])]), 0);
         while let Some(visit) = visits.get(done).cloned() {
@@ -93,6 +95,7 @@ impl Scenario {
                         service,
                         asked: call.asked,
                         generated_by,
+                        is_optional: visit.is_optional || call.is_optional,
                     }));
                 }
             }
@@ -122,11 +125,25 @@ impl Scenario {
                     service,
                     asked: asked.clone(),
                     generated_by: None,
+                    is_optional: false,
                 };
                 next.extend(self.needed_by_probes(visit.service).map(probed));
             }
             visits.extend(next.into_iter().filter(|visit| seen.insert(id(visit))));
         }
+        visits
+    }
+
+    /// Returns the [visits](Self::visits) that bring a write to a store behind the service.
+    pub(crate) fn writes_at_stores(
+        &self,
+        service: usize,
+        asked: &RoutedRequest,
+        selection: CallSelection,
+    ) -> Vec<Visit> {
+        let stores = self.routes.stores(service);
+        let mut visits = self.visits(service, asked, selection, FollowedSettings::All);
+        visits.retain(|visit| stores.contains(&visit.service) && is_write(&visit.asked.request));
         visits
     }
 
@@ -163,6 +180,11 @@ impl Scenario {
     /// Returns the highest level of side calls that a service makes with any of its settings.
     pub(crate) fn side_calls_of(&self, service: usize) -> SideCalls {
         self.services[service].versions().map(|kind| kind.declaration().side_calls()).max().unwrap_or_default()
+    }
+
+    /// Whether a service may write in response to any request, either directly or through other services.
+    pub(crate) fn writes_for_reads(&self, service: usize) -> bool {
+        self.routes.behind(service).into_iter().any(|behind| self.side_calls_of(behind) == SideCalls::Writes)
     }
 
     /// Returns the highest level of side calls that any service makes.

@@ -1,18 +1,24 @@
 //! The evidence by which each service is judged. An object is a store and a key, so each service has its own history, and the
 //! final state of the stores behind it.
 
+mod ancestry;
 pub(crate) mod deliveries;
 mod discards;
 mod doubts;
 mod dropped;
 mod fates;
 mod figures;
+mod final_reads;
+pub(crate) mod further_parts;
+mod pending_repeats;
 pub(crate) mod repeats;
 mod shortfalls;
+mod side_writes;
 pub(crate) mod stores;
 mod surpluses;
 mod traffic;
 pub(crate) mod undos;
+mod unfinished_messages;
 
 use std::borrow::Cow;
 use std::cell::OnceCell;
@@ -21,7 +27,7 @@ use std::rc::Rc;
 
 use partita_check::finding::{Text, Witness, text};
 use partita_check::{AnyModel, Declared, Evidence, Expectation, JudgedIsolation, LiveReplicas, Recovery, Windows};
-use partita_host::{NodeSet, Request, RoleTaken, Simulation, Violation};
+use partita_host::{Exchange, IdempotencyKey, NodeSet, Request, RoleTaken, Simulation, Violation};
 use partita_kernel::Gather;
 use partita_load::{History, Operation, Recording};
 
@@ -29,13 +35,15 @@ use crate::model::consumers::Consumers;
 use crate::model::descriptor::{JudgedBy, reads_epilogue};
 use crate::model::indices::StoreIndex;
 use crate::model::object_scopes::{ObjectScope, ObjectScopes};
-use crate::model::scenario::Scenario;
+use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
 use crate::observe::ledger::{Ledger, LedgerEntry};
 use crate::observe::survey::StoreEvidence;
 use crate::observe::write_ids::{WriteId, WriteIds};
+use ancestry::{Ancestry, OwnRequests};
 use deliveries::Deliveries;
+use further_parts::{Exemption, PartRole};
 use traffic::ServiceTraffic;
 use undos::UndoneWrites;
 pub(crate) use undos::element_of;
@@ -58,6 +66,11 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) scope: &'a ObjectScope,
     /// The evidence for each group of endpoints with the same stores, if there are several groups.
     pub(crate) parts: Vec<Self>,
+    /// The evidence for the writes that the answers of the service do not show.
+    further_parts: OnceCell<Vec<Self>>,
+    pub(crate) role: PartRole,
+    /// The writes of the history for which this part does not answer, by their indices.
+    exemptions: OnceCell<BTreeMap<usize, Exemption>>,
     /// The consumers whose messages count as operations. It is set when a consumer group or the workers of a queue are judged.
     pub(crate) consumers: Option<Consumers>,
     /// The evidence for the lost writes of a service that shares its messages with other handlers, or also has callers.
@@ -78,13 +91,25 @@ pub(crate) struct ServiceEvidence<'a> {
     pub(crate) model: Option<&'a AnyModel>,
     /// The cached isolation analysis of the service's transactions, computed by the first expectation that needs it.
     pub(crate) isolation: JudgedIsolation,
-    /// The deliveries of all writes. They are collected lazily, because only explanations and services with several stores need
-    /// them.
-    pub(crate) deliveries: OnceCell<Deliveries<'a>>,
+    shared: Rc<SharedEvidence<'a>>,
     stores: OnceCell<Vec<StoreEvidence>>,
     dropped: OnceCell<BTreeMap<usize, LedgerEntry>>,
     ledger: OnceCell<Ledger>,
     traffic: Rc<ServiceTraffic<'a>>,
+}
+
+/// The evidence that all services share. Each lazily computed field takes a pass over the calls of the run.
+struct SharedEvidence<'a> {
+    run: &'a FinishedRun<'a>,
+    simulation: &'a Simulation,
+    ids: Rc<WriteIds<'a>>,
+    called: Vec<usize>,
+    has_check_of_losses: bool,
+    traffic: Vec<Rc<ServiceTraffic<'a>>>,
+    deliveries: OnceCell<Deliveries<'a>>,
+    ancestry: OnceCell<Ancestry>,
+    /// The requests of each service.
+    requests: Vec<OnceCell<OwnRequests>>,
 }
 
 /// The operations of all callers on the objects of one service.
@@ -106,7 +131,7 @@ impl<'a> ServiceEvidence<'a> {
             let undone = UndoneWrites::at(scenario, simulation, &self.ids, scope.stores.iter().copied());
             let mut calls = self.traffic.undone(&self.ids).withdraw(calls, &self.ids);
             let mut places = self.places();
-            let mut others = match scenario.shares_stores(service) {
+            let mut others = match scope.is_silent || scenario.shares_stores(service) {
                 true => hops::bypassing_writes(
                     scenario,
                     (scope, &received),
@@ -169,6 +194,20 @@ impl<'a> ServiceEvidence<'a> {
         self.own().places.as_ref().map_or(Some(operation), |places| places[operation])
     }
 
+    /// Returns the first call of an operation that stands for calls between services.
+    fn call_of(&self, operation: usize) -> Option<&'a Exchange> {
+        let number = self.history().operations[operation].number as usize;
+        self.simulation.exchanges().get(number).filter(|_| self.place_in_run(operation).is_none())
+    }
+
+    /// Returns the idempotency key of an operation of the service's history.
+    fn key_of(&self, operation: usize) -> Option<IdempotencyKey> {
+        match self.place_in_run(operation) {
+            Some(place) => self.recording.idempotency_key(place),
+            None => self.call_of(operation)?.asked.1.idempotency,
+        }
+    }
+
     /// Returns the id of a write of the service's history.
     pub(crate) fn write_id(&self, write: usize) -> WriteId {
         match self.place_in_run(write) {
@@ -182,7 +221,7 @@ impl<'a> ServiceEvidence<'a> {
     }
 
     pub(crate) fn deliveries(&self) -> &Deliveries<'a> {
-        self.deliveries.get_or_init(|| Deliveries::new(self.scenario, self.simulation, &self.ids))
+        self.shared.deliveries.get_or_init(|| Deliveries::new(self.scenario, self.simulation, &self.ids))
     }
 
     /// Returns the queue, topic or store whose messages belong to the history.
@@ -223,71 +262,82 @@ impl<'a> ServiceEvidence<'a> {
 
     fn in_simulation(run: &'a FinishedRun<'a>, simulation: &'a Simulation) -> Vec<Self> {
         let FinishedRun { scenario, recording, .. } = run;
-        let ids = Rc::new(WriteIds::new(scenario, simulation));
+        let all = 0..scenario.services.len();
         let mut judges = scenario.hypothesis.clauses().into_iter().map(|clause| clause.what.judged_by);
-        let has_check_of_losses =
-            judges.any(|judge| matches!(judge, JudgedBy::EachService(Expectation::LostWrites { .. })));
 
-        let called = scenario.called();
-        let others = (0..scenario.services.len()).filter(|service| !called.contains(service));
-        let of_scope = |service: usize, scope: &'a ObjectScope, traffic: &Rc<ServiceTraffic<'a>>| {
-            let name = scenario.services[service].name.as_str();
-            let what = &scenario.services[service].what;
-            let has_invariants = what.has_invariants();
-            let violations = has_invariants.then(|| violations(simulation, name));
-            let is_called = called.contains(&service);
-            let is_named = if is_called { called.len() > 1 } else { scenario.services.len() > 1 };
-            let holder = &scenario.services[scope.holder];
-            let (roles, declares) = (roles(simulation, name), what.roles());
-            let (applied, model) = (simulation.applied(&holder.name), holder.what.model());
-            let of_stores = || scope.answering.iter().copied();
-            let model = model.or_else(|| of_stores().find_map(|store| scenario.services[store].what.model()));
-            let isolation = JudgedIsolation::new();
-            Self {
-                run,
-                scenario,
-                simulation,
-                ids: Rc::clone(&ids),
-                with_epilogue: None,
-                has_check_of_losses,
-                name,
-                is_called,
-                is_named,
-                service,
-                scope,
-                parts: Vec::new(),
-                consumers: scenario.only_source(service).and_then(|_| scenario.consumers_with(service)),
-                of_consumers: None,
-                recording,
-                own: OnceCell::new(),
-                replicas: OnceCell::new(),
-                violations,
-                roles,
-                declares,
-                applied,
-                model,
-                isolation,
-                deliveries: OnceCell::new(),
-                dropped: OnceCell::new(),
-                stores: OnceCell::new(),
-                ledger: OnceCell::new(),
-                traffic: Rc::clone(traffic),
-            }
-        };
+        let shared = Rc::new(SharedEvidence {
+            run,
+            simulation,
+            ids: Rc::new(WriteIds::new(scenario, simulation)),
+            called: scenario.called(),
+            has_check_of_losses: judges
+                .any(|judge| matches!(judge, JudgedBy::EachService(Expectation::LostWrites { .. }))),
+            traffic: all
+                .clone()
+                .map(|service| Rc::new(ServiceTraffic::new(scenario, simulation, recording, service)))
+                .collect(),
+            deliveries: OnceCell::new(),
+            ancestry: OnceCell::new(),
+            requests: all.clone().map(|_| OnceCell::new()).collect(),
+        });
 
-        let evidence = |service: usize| {
-            let ObjectScopes { whole, parts, of_consumers } = &scenario.object_scopes[service];
-            let is_needed = || called.contains(&service) || has_check_of_losses;
-            let traffic = Rc::new(ServiceTraffic::new(scenario, simulation, recording, service));
-            let of_scope = |scope| of_scope(service, scope, &traffic);
-            let shared = |scope| Box::new(Self { consumers: scenario.consumers_with(service), ..of_scope(scope) });
-            Self {
-                parts: parts.iter().map(of_scope).collect(),
-                of_consumers: of_consumers.as_ref().filter(|_| is_needed()).map(shared),
-                ..of_scope(whole)
-            }
-        };
-        called.iter().copied().chain(others).map(evidence).collect()
+        let others = all.filter(|service| !shared.called.contains(service));
+        shared.called.iter().copied().chain(others).map(|service| Self::of_service(&shared, service)).collect()
+    }
+
+    fn of_service(shared: &Rc<SharedEvidence<'a>>, service: usize) -> Self {
+        let scenario = shared.run.scenario;
+        let ObjectScopes { whole, parts, of_consumers } = &scenario.object_scopes[service];
+
+        let mut evidence = Self::of_scope(shared, service, whole);
+        evidence.parts = parts.iter().map(|scope| Self::of_scope(shared, service, scope)).collect();
+        if let Some(scope) = of_consumers.as_ref().filter(|_| evidence.is_called || shared.has_check_of_losses) {
+            let consumers = scenario.consumers_with(service);
+            evidence.of_consumers = Some(Box::new(Self { consumers, ..Self::of_scope(shared, service, scope) }));
+        }
+        evidence
+    }
+
+    fn of_scope(shared: &Rc<SharedEvidence<'a>>, service: usize, scope: &'a ObjectScope) -> Self {
+        let SharedEvidence { run, simulation, has_check_of_losses, .. } = **shared;
+        let scenario = run.scenario;
+        let ServiceSpec { name, what, .. } = &scenario.services[service];
+        let is_called = shared.called.contains(&service);
+        let mut stores = std::iter::once(&scope.holder).chain(&scope.answering);
+
+        Self {
+            run,
+            scenario,
+            simulation,
+            ids: Rc::clone(&shared.ids),
+            with_epilogue: None,
+            has_check_of_losses,
+            name,
+            is_called,
+            is_named: if is_called { shared.called.len() > 1 } else { scenario.services.len() > 1 },
+            service,
+            scope,
+            parts: Vec::new(),
+            further_parts: OnceCell::new(),
+            role: PartRole::Requests,
+            exemptions: OnceCell::new(),
+            consumers: scenario.only_source(service).and_then(|_| scenario.consumers_with(service)),
+            of_consumers: None,
+            recording: &run.recording,
+            own: OnceCell::new(),
+            replicas: OnceCell::new(),
+            violations: what.has_invariants().then(|| violations(simulation, name)),
+            roles: roles(simulation, name),
+            declares: what.roles(),
+            applied: simulation.applied(&scenario.services[scope.holder].name),
+            model: stores.find_map(|&store| scenario.services[store].what.model()),
+            isolation: JudgedIsolation::new(),
+            shared: Rc::clone(shared),
+            dropped: OnceCell::new(),
+            stores: OnceCell::new(),
+            ledger: OnceCell::new(),
+            traffic: Rc::clone(&shared.traffic[service]),
+        }
     }
 
     /// Returns the name of the service.
@@ -312,12 +362,23 @@ impl<'a> ServiceEvidence<'a> {
         text!("Objects of {}: ", Text::join(part.scope.answering.iter().map(|&store| self.quoted(store)), " and "))
     }
 
-    /// Returns the words before the explanation for one store, if there are several.
-    pub(crate) fn label_of_store(&self, store: Option<StoreIndex>) -> Text {
+    /// Returns the words before the explanation for one store of a part, if the service writes to several.
+    pub(crate) fn label_of_store(&self, part: &Self, store: Option<StoreIndex>) -> Text {
+        let is_among_several = part.scope.stores.len() > 1;
+        let (prefix, names_store) = match part.role {
+            PartRole::Requests if part.scope.is_silent => (Text::default(), true),
+            PartRole::Requests if self.parts.is_empty() => {
+                (Text::default(), is_among_several || self.scope.has_further_writes())
+            }
+            PartRole::Requests => (self.label_of_part(part), is_among_several),
+            PartRole::SideCalls => (text!("Side calls to {}: ", self.quoted(part.service)), is_among_several),
+            PartRole::Messages => (Text::default(), true),
+        };
+
         match store {
-            _ if self.scope.stores.len() <= 1 => Text::default(),
-            Some(store) => text!("Store {}: ", self.quoted(store.0)),
-            None => text!("Writes that reached no store: "),
+            _ if !names_store => prefix,
+            Some(store) => text!("{}Store {}: ", prefix, self.quoted(store.0)),
+            None => text!("{}Writes that reached no store: ", prefix),
         }
     }
 

@@ -41,6 +41,13 @@ impl FinishedRun<'_> {
         figures.extend(elections.times_to_new_leader(&self.faults));
         figures.extend(outages::figures(self));
         figures.extend(elections.leader_changes());
+
+        // A service for which no store answers has none of the other figures of data.
+        for service in services.iter().filter(|it| it.is_called() && it.scope.has_further_writes() && !it.has_data())
+        {
+            figures
+                .extend(service.figures(|_, _| Quantity::Nothing).into_iter().filter(|it| it.name == "lost_writes"));
+        }
         figures
     }
 }

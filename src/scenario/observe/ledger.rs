@@ -72,6 +72,12 @@ pub(crate) enum Uncertainty {
     Interchangeable,
     /// The write is at risk, and a repeated or unacknowledged one may have taken its place in the sum.
     Masked,
+    /// The message that had to generate the write was given up after a call with an unknown outcome.
+    UnknownEffect,
+    /// A replica shows the write, but no final read returned it.
+    Unreadable,
+    /// The write can still arrive again, and would then replace a newer value.
+    RepeatPending(Wait),
     /// The write is missing, but its holders or its route still wait.
     Waiting(Wait),
     /// The run or its epilogue stopped early.
@@ -89,6 +95,8 @@ pub(crate) enum Loss {
     GivenUp,
     /// The write was sent to no store.
     NeverSent,
+    /// No consumer completed the message for which the write had to be generated.
+    NeverGenerated,
     /// All its holders are lost for good.
     HoldersGone,
 }
@@ -108,13 +116,9 @@ pub(crate) struct Ledger {
 }
 
 impl Ledger {
-    /// Creates the ledger of a history with this many acknowledged writes.
-    pub(crate) fn new(mut entries: Vec<LedgerEntry>, acknowledged: usize) -> Self {
+    pub(crate) fn new(mut entries: Vec<LedgerEntry>) -> Self {
         entries.sort_by_key(|entry| entry.write);
-
-        let ledger = Self { entries };
-        assert_eq!(ledger.by_write().count(), acknowledged, "the fates add up to the acknowledged writes");
-        ledger
+        Self { entries }
     }
 
     pub(crate) fn entries(&self) -> &[LedgerEntry] {
@@ -123,10 +127,6 @@ impl Ledger {
 
     pub(crate) fn by_write(&self) -> impl Iterator<Item = &LedgerEntry> {
         gravest_by_write(&self.entries)
-    }
-
-    pub(crate) fn lost_writes(&self) -> usize {
-        self.by_write().filter(|entry| matches!(entry.fate, Fate::Lost(_))).count()
     }
 }
 

@@ -20,5 +20,6 @@ pub(crate) mod outages;
 pub(crate) mod outcome;
 pub(crate) mod resolve;
 pub(crate) mod route_state;
+pub(crate) mod store_contents;
 pub(crate) mod survey;
 pub(crate) mod write_ids;

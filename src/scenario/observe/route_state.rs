@@ -12,7 +12,7 @@ use crate::model::routes::keeps_messages;
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::write_ids::{WriteId, WriteIds, is_opaque};
 use crate::run::replicas::data_replicas;
-use crate::run::system_state::{ProcessState, ReplicaState, SystemState};
+use crate::run::system_state::{HeldRequest, ProcessState, ReplicaState, SystemState};
 
 /// The stores that a write has to reach.
 #[derive(Clone)]
@@ -73,12 +73,14 @@ struct GroupState {
 
 #[derive(Default)]
 pub(crate) struct RouteState {
-    /// The writes that live queues, caches and workers upstream still hold.
+    /// The writes that live queues, caches and workers upstream still hold, and those that are in progress.
     queued: BTreeMap<WriteId, Wait>,
     /// The objects of those writes.
     queued_keys: BTreeMap<Key, Wait>,
     /// The objects for which a write-behind cache or a stand-in holds a value, which may stand for several writes.
     merged_keys: BTreeMap<Key, Wait>,
+    /// The writes of which one service has several attempts in progress.
+    repeated: BTreeSet<WriteId>,
     /// The shards of each store.
     shards: Vec<(StoreIndex, Vec<GroupState>)>,
     /// A queue upstream that cannot show its messages.
@@ -104,6 +106,13 @@ impl RouteState {
             route.add_held_writes(scenario, ids, state, service, &destination.groups_at(scenario, service));
             route.add_upstream_service(scenario, state, service);
         }
+
+        // These come last, so that a message is attributed to its queue and not to a call of its worker.
+        for &service in &state.unsettled {
+            if destination.stores.contains(&StoreIndex(service.0)) || destination.is_fed_by(scenario, service) {
+                route.add_requests_in_progress(ids, state, service);
+            }
+        }
         route
     }
 
@@ -116,7 +125,36 @@ impl RouteState {
             }
             self.merged_keys.extend(hints.filter_map(|hint| Some((hint.request.key()?, wait))));
         }
-        self.shards.push((store, GroupState::of_all(scenario.service(store), state.replicas(store))));
+
+        // A store that waits for its disk or its replicas may have accepted a write that it does not show yet.
+        let groups = GroupState::of_all(scenario.service(store), state.replicas(store));
+        if scenario.routes.is_store(store.0) && groups.iter().any(|group| group.blocked.is_some()) {
+            self.unfinished.insert(store.into());
+        }
+        self.shards.push((store, groups));
+    }
+
+    fn add_requests_in_progress(&mut self, ids: &WriteIds<'_>, state: &SystemState, service: ServiceIndex) {
+        let mut seen = BTreeSet::new();
+        for replica in state.replicas(service) {
+            let wait = Wait { service, node: replica.node, is_hopeless: false };
+            for held in &replica.in_progress {
+                let id = self.add_write(ids, held, wait);
+                if !seen.insert(id) {
+                    self.repeated.insert(id);
+                }
+            }
+        }
+    }
+
+    fn add_write(&mut self, ids: &WriteIds<'_>, held: &HeldRequest, wait: Wait) -> WriteId {
+        let id = ids.of(&held.request, held.key);
+        self.unfinished.insert(wait.service);
+        self.queued.entry(id).or_insert(wait);
+        if let Some(key) = held.request.key() {
+            self.queued_keys.entry(key).or_insert(wait);
+        }
+        id
     }
 
     fn add_held_writes(
@@ -133,12 +171,8 @@ impl RouteState {
             for held in
                 replica.held.iter().filter(|held| held.group.as_deref().is_none_or(|group| groups.contains(group)))
             {
-                self.unfinished.insert(service);
-                self.queued.entry(ids.of(&held.request, held.key)).or_insert(wait);
-
-                let Some(key) = held.request.key() else { continue };
-                self.queued_keys.entry(key).or_insert(wait);
-                self.merged_keys.extend(merges_writes.then_some((key, wait)));
+                self.add_write(ids, held, wait);
+                self.merged_keys.extend(held.request.key().filter(|_| merges_writes).map(|key| (key, wait)));
             }
         }
     }
@@ -165,6 +199,11 @@ impl RouteState {
     /// Returns the replica upstream that still holds a write.
     pub(crate) fn holder_of(&self, write: WriteId) -> Option<Wait> {
         self.queued.get(&write).map(|&wait| self.behind_losses(wait))
+    }
+
+    /// Whether several attempts of a write are in progress.
+    pub(crate) fn is_repeated(&self, write: WriteId) -> bool {
+        self.repeated.contains(&write)
     }
 
     /// Returns a replica upstream that still holds any write to an object.

@@ -27,15 +27,24 @@ pub(crate) struct Survey {
     pub(crate) at: Time,
     /// `None` if the replicas hide their objects.
     pub(crate) replicas: Option<LiveReplicas>,
+    /// The replicas without those that an undisputed leader overrules; `None` if there are no such replicas.
+    pub(crate) of_leaders: Option<LiveReplicas>,
     pub(crate) route: RouteState,
     /// Each acknowledged write that had to reach the store, by its index in the service's history.
     pub(crate) writes: OnceCell<Vec<(usize, Presence)>>,
 }
 
+impl Survey {
+    /// Returns the replicas on which a write has to be, so that clients can read it.
+    pub(crate) fn readable(&self) -> Option<&LiveReplicas> {
+        self.of_leaders.as_ref().or(self.replicas.as_ref())
+    }
+}
+
 /// What a survey shows of a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Presence {
-    /// A live replica has the write or a rightful successor.
+    /// A readable replica has the write or a rightful successor.
     Present,
     /// The live replicas of its object have an older state.
     Missing,

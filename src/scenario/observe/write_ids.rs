@@ -41,7 +41,11 @@ impl<'a> WriteIds<'a> {
         let Some(key) = key.filter(|_| !self.compares_content) else {
             return WriteId(stable_hash(as_change(request).as_ref().unwrap_or(request)));
         };
+        self.of_key(key)
+    }
 
+    /// Returns the id of the write with a key. It matches no other id if writes are identified by their content.
+    pub(crate) fn of_key(&self, key: IdempotencyKey) -> WriteId {
         let parents = self.parents.get_or_init(|| self.find_parents());
         let mut origin = stable_hash(&key);
         while let Some(&parent) = parents.get(origin) {
@@ -61,14 +65,18 @@ impl<'a> WriteIds<'a> {
     }
 
     fn find_parents(&self) -> Table<u64, u64> {
-        let scenario = self.scenario;
-        let feeds = scenario.service_indices().filter(|service| !scenario.routes.followers(service.0).is_empty());
-        let feeds: Vec<_> = feeds.map(|store| scenario.service(store).name.as_str()).collect();
-
         let mut parents = Table::new();
-        for (derived, parent) in self.simulation.derived_keys(&feeds) {
+        for (derived, parent) in self.derived_keys() {
             parents.insert(stable_hash(&derived), stable_hash(&parent));
         }
         parents
+    }
+
+    /// Returns the key of each write that a service has passed on, with the key under which the service received it.
+    pub(crate) fn derived_keys(&self) -> impl Iterator<Item = (IdempotencyKey, IdempotencyKey)> {
+        let scenario = self.scenario;
+        let feeds = scenario.service_indices().filter(|service| !scenario.routes.followers(service.0).is_empty());
+        let feeds: Vec<_> = feeds.map(|store| scenario.service(store).name.as_str()).collect();
+        self.simulation.derived_keys(&feeds)
     }
 }

@@ -99,10 +99,11 @@ impl Scenario {
 
     /// Tells callers which services may write in response to any request, either directly or through other services.
     fn declare_side_writes(&self, simulation: &mut Simulation) {
-        let writes = |service: &usize| self.side_calls_of(*service) == partita_store::SideCalls::Writes;
-        let writers: Vec<usize> = (0..self.services.len()).filter(writes).collect();
-        for (place, service) in self.services.iter().enumerate().filter(|_| !writers.is_empty()) {
-            if self.routes.behind(place).iter().any(|behind| writers.contains(behind)) {
+        if self.side_calls() != partita_store::SideCalls::Writes {
+            return;
+        }
+        for (place, service) in self.services.iter().enumerate() {
+            if self.writes_for_reads(place) {
                 simulation.declare_side_writes(&service.name);
             }
         }

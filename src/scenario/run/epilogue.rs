@@ -127,9 +127,9 @@ struct Waits {
 
 impl Waits {
     /// Returns the greatest length of a part. A session counts twice, because a new coordinator starts it anew.
-    fn bound(self) -> Span {
+    fn bound(self, extension: Span) -> Span {
         let for_timers = self.at_stores.max(self.upstream).times(TIMERS_PER_PART).max(SHORTEST_BOUND);
-        (for_timers + self.session.times(2)).min(LONGEST_BOUND)
+        (extension + for_timers + self.session.times(2)).min(LONGEST_BOUND)
     }
 
     /// Returns the time from which a backlog counts as stuck: the stores have had their full time, and every wait upstream has ended.
@@ -177,13 +177,15 @@ impl ActiveEpilogue<'_> {
     fn run_part(&mut self, awaited: BTreeSet<ServiceIndex>, last_event: Option<u64>) -> PartEnd {
         let start = self.simulation.now();
         let costly_from = self.simulation.events() + CHEAP_EVENTS;
+        let extended_until = self.simulation.events() + event_budget(self.simulation.events()) / 8;
         let mut part = PartEnd { state: self.state(), awaited, stable_after: Span::ZERO, ended_early: None };
         let mut waits = self.longest_waits(&part.awaited, Waits::default());
         let mut smallest_backlog = part.state.backlog();
         let mut last_progress = Span::ZERO;
+        let mut extension = Span::ZERO;
 
         for look in times_of_looks() {
-            let elapsed = look.min(waits.bound());
+            let elapsed = look.min(waits.bound(extension));
             part.ended_early = self.advance_to(start + elapsed);
 
             let state = self.state();
@@ -205,7 +207,12 @@ impl ActiveEpilogue<'_> {
             // Workers that retry a poison message would go on until the bound, at a hundred times the cost of the run.
             let events = self.simulation.events();
             let is_stuck = smallest_backlog > 0 && events >= costly_from && elapsed >= waits.patience(last_progress);
-            let is_over = elapsed >= waits.bound() || last_event.is_some_and(|last| events >= last);
+
+            // No timer shows how long a handler needs for its backlog. So the bound moves on while that shrinks, unless it gets costly.
+            if events < extended_until {
+                extension = last_progress;
+            }
+            let is_over = elapsed >= waits.bound(extension) || last_event.is_some_and(|last| events >= last);
             if part.awaited.is_empty() || part.ended_early.is_some() || is_over || is_stuck {
                 break;
             }

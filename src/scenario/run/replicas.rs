@@ -7,22 +7,24 @@ use partita_host::{Key, NodeId, NodeSet, Request, Simulation};
 
 use crate::model::indices::StoreIndex;
 use crate::model::scenario::{Scenario, ServiceSpec};
-use crate::run::system_state::{Entries, ReplicaState, SystemState};
+use crate::run::system_state::{Entries, ProcessState, ReplicaState, SystemState};
 
 type Reports = Vec<(NodeId, Entries)>;
 
-/// Returns the objects on the live replicas of a service; `None` if the replicas do not show their objects. The result also tells
+/// Returns the objects on the live replicas of a service that are not `left_out`; `None` if the replicas do not show their objects. The result also tells
 /// which replicas are assigned the keys of `requests`, since an object that no live replica reports may be on one that is down.
 pub(crate) fn live_replicas<'r>(
     scenario: &Scenario,
     store: StoreIndex,
     simulation: &Simulation,
     state: &SystemState,
+    left_out: &NodeSet,
     requests: impl Iterator<Item = &'r Request>,
 ) -> Option<LiveReplicas> {
     let holder = StoreIndex(scenario.holder(store.0));
     let service = scenario.service(holder);
-    let live = data_replicas(service, state.replicas(holder)).filter(|replica| replica.is_up());
+    let live = data_replicas(service, state.replicas(holder))
+        .filter(|replica| replica.is_up() && !left_out.contains(replica.node));
     let reports: Reports =
         live.map(|replica| Some((replica.node, replica.entries.clone()?))).collect::<Option<_>>()?;
 
@@ -42,6 +44,35 @@ pub(crate) fn data_replicas<'r>(
 ) -> impl Iterator<Item = &'r ReplicaState> {
     let numbered = replicas.iter().enumerate();
     numbered.filter(|(number, _)| !service.what.declaration().is_witness(*number)).map(|(_, replica)| replica)
+}
+
+/// Returns the live replicas of a store that differ from the undisputed leader of their shard. They will adopt its log, so a write that
+/// only they have is of no use to clients.
+pub(crate) fn overruled_replicas(scenario: &Scenario, store: StoreIndex, state: &SystemState) -> Vec<NodeId> {
+    let holder = StoreIndex(scenario.holder(store.0));
+    let service = scenario.service(holder);
+    if !service.what.declaration().follows_leader() {
+        return Vec::new();
+    }
+
+    let mut overruled = Vec::new();
+    for shard in state.replicas(holder).chunks(service.group_size().max(1) as usize) {
+        let Some(leader) = undisputed_leader(shard) else { continue };
+        overruled.extend(
+            data_replicas(service, shard).filter(|replica| replica.is_up() && replica.entries != leader.entries),
+        );
+    }
+    overruled.into_iter().map(|replica| replica.node).collect()
+}
+
+/// Returns the only ready leader of a shard, if it has applied its log and no replica, up or down, knows a higher epoch.
+fn undisputed_leader(shard: &[ReplicaState]) -> Option<&ReplicaState> {
+    let mut leaders =
+        shard.iter().filter(|replica| replica.leads_in.is_some() && replica.process == ProcessState::Ready);
+    let leader = leaders.next().filter(|_| leaders.next().is_none())?;
+
+    let is_newest = shard.iter().all(|replica| Some(replica.last_epoch) <= leader.leads_in);
+    (is_newest && leader.waits_for.is_empty()).then_some(leader)
 }
 
 /// The result of the last comparison of a service's live replicas, and the reports that it was made from.

@@ -1,5 +1,7 @@
 //! The state of all replicas at one instant, as they report it to the checks.
 
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use partita_check::LEADER;
@@ -7,6 +9,7 @@ use partita_host::{IdempotencyKey, Key, NodeId, NodeSet, Request, Simulation, Va
 use partita_kernel::Time;
 
 use crate::model::indices::ServiceIndex;
+use crate::model::object_scopes::is_write;
 use crate::model::scenario::Scenario;
 
 /// The key, version and value of each object on a replica.
@@ -27,10 +30,15 @@ pub(crate) struct ReplicaState {
     pub(crate) process: ProcessState,
     /// The epoch in which the replica leads, if it does.
     pub(crate) leads_in: Option<u64>,
+    /// The epoch of its last role, even if it is down.
+    pub(crate) last_epoch: u64,
     /// `None` if the replica hides its objects.
     pub(crate) entries: Option<Entries>,
     pub(crate) waits_for: Vec<String>,
+    /// The acknowledged requests: messages, writes behind a cache, and hints.
     pub(crate) held: Vec<HeldRequest>,
+    /// The unacknowledged requests that may still cause a write, and that the replica has or is about to get.
+    pub(crate) in_progress: Vec<HeldRequest>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -45,7 +53,7 @@ pub(crate) enum ProcessState {
     Lost,
 }
 
-/// A request that a replica has acknowledged and not yet passed on: a message, a write behind a cache, or a hint.
+/// A request that a replica has not passed on yet.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct HeldRequest {
     /// The consumer group that still has to process the request.
@@ -58,11 +66,20 @@ impl SystemState {
     /// Inspects all replicas, which changes nothing in the simulation. `lost` has the machines that crashed permanently.
     pub(crate) fn of(scenario: &Scenario, simulation: &Simulation, lost: &NodeSet) -> Self {
         let running = simulation.running_nodes();
+        let epochs: BTreeMap<_, _> = simulation.roles().iter().map(|taken| (taken.node, taken.epoch)).collect();
+        let mut in_progress = requests_in_progress(simulation);
         let mut state = Self { at: simulation.now(), services: Vec::new(), unsettled: Vec::new() };
 
         for service in scenario.service_indices() {
             let nodes = simulation.replicas(&scenario.service(service).name);
-            let replicas: Vec<_> = nodes.map(|node| ReplicaState::of(node, simulation, &running, lost)).collect();
+            let mut replicas: Vec<_> = nodes.map(|node| ReplicaState::of(node, simulation, &running, lost)).collect();
+            let writes_for_reads = LazyCell::new(|| scenario.writes_for_reads(service.0));
+            for replica in &mut replicas {
+                replica.last_epoch = epochs.get(&replica.node).copied().unwrap_or_default();
+                replica.in_progress = in_progress.remove(&replica.node).unwrap_or_default();
+                replica.in_progress.retain(|held| !held.request.is_read() || *writes_for_reads);
+            }
+
             if !replicas.iter().all(ReplicaState::is_at_rest) {
                 state.unsettled.push(service);
             }
@@ -75,9 +92,9 @@ impl SystemState {
         &self.services[service.into().0]
     }
 
-    /// Counts the requests that replicas have acknowledged and not yet passed on.
+    /// Counts the requests that replicas still have to pass on.
     pub(crate) fn backlog(&self) -> usize {
-        self.services.iter().flatten().map(|replica| replica.held.len()).sum()
+        self.services.iter().flatten().map(|replica| replica.held.len() + replica.in_progress.len()).sum()
     }
 
     /// Whether the two states differ only in their time.
@@ -89,6 +106,24 @@ impl SystemState {
         let mut pairs = self.services.iter().flatten().zip(other.services.iter().flatten());
         pairs.all(|(one, other)| one.entries == other.entries)
     }
+}
+
+/// Returns the requests in progress at each node. It leaves out polls, probes and the upkeep of locks and caches, which never end.
+fn requests_in_progress(simulation: &Simulation) -> BTreeMap<NodeId, Vec<HeldRequest>> {
+    let mut requests = BTreeMap::<_, Vec<_>>::new();
+    for (node, request, terms) in simulation.unfinished_requests() {
+        let is_operation = request.is_read()
+            || is_write(request)
+            || matches!(request, Request::Undo { .. } | Request::Enqueue { .. });
+        if is_operation && request.key() != Some(Key::PROBE) {
+            requests.entry(node).or_default().push(HeldRequest {
+                group: None,
+                key: terms.idempotency,
+                request: request.clone(),
+            });
+        }
+    }
+    requests
 }
 
 impl ReplicaState {
@@ -110,6 +145,8 @@ impl ReplicaState {
             node,
             process,
             leads_in: simulation.role(node).filter(|&(role, _)| role == LEADER).map(|(_, epoch)| epoch),
+            last_epoch: 0,
+            in_progress: Vec::new(),
             entries: (!view.hides_objects).then(|| std::mem::take(&mut view.entries)),
             waits_for: std::mem::take(&mut view.waits_for),
             held: view.into_captured().map(|(group, key, request)| HeldRequest { group, key, request }).collect(),
@@ -130,5 +167,6 @@ impl ReplicaState {
         matches!(self.process, ProcessState::Ready | ProcessState::Parked)
             && self.waits_for.is_empty()
             && self.held.is_empty()
+            && self.in_progress.is_empty()
     }
 }

@@ -446,6 +446,12 @@ impl Node for CacheNode {
         self.site.iter().flat_map(|site| site.accounts(now)).collect()
     }
 
+    fn requests_in_progress(&self) -> Vec<(&Request, &Terms)> {
+        let sent = self.calls.values().map(|fetch| &fetch.forwarded);
+        let held = self.held.values().flatten().map(|(_, forwarded, _)| forwarded);
+        sent.chain(held).map(|forwarded| (&forwarded.request, &forwarded.terms)).collect()
+    }
+
     fn observe(&self, view: &mut View) {
         view.hides_objects();
         for Behind { write, .. } in self.behind.values() {

@@ -143,7 +143,11 @@ impl HandlerNode {
         let grant = step.is_fenced.then(|| self.grant_of(strand)).flatten();
         let headers = grant.map_or(headers, |(token, _)| headers.with_fencing_token(token.cast_unsigned()));
 
-        if !request.is_read() && step.lock.is_none() && !matches!(request, Request::Undo { .. }) {
+        let is_write = !request.is_read() && step.lock.is_none() && !matches!(request, Request::Undo { .. });
+        if is_write && step.side.is_some() || request.is_read() && self.has_side_writes(place) {
+            cx.internals().note_side_link(job.terms.idempotency, terms.idempotency, step.is_optional());
+        }
+        if is_write {
             // A generated write is a write of its own. Its key changes only if it inserts by writing a whole set back.
             let generated =
                 strand.outgoing.as_ref().filter(|_| step.side.as_ref().is_some_and(|side| side.generates()));

@@ -104,7 +104,13 @@ pub(super) fn onward(steps: &[StepSpec], asked: &RoutedRequest, selection: CallS
     let is_undo = matches!(asked.request, Request::Undo { .. });
     for call in calls.into_iter().filter(|call| !(is_undo && call.generates())) {
         let (service, written_at) = (call.service.clone(), call.written_at.clone());
-        let own = OnwardCall { service, asked: sent_for(call, asked), is_generated: call.generates(), written_at };
+        let own = OnwardCall {
+            service,
+            asked: sent_for(call, asked),
+            is_generated: call.generates(),
+            is_optional: call.is_optional(),
+            written_at,
+        };
         if call.undo.is_some() && selection == CallSelection::Possible && !is_undo && !own.asked.request.is_read() {
             let (write, of) = (Box::new(own.asked.request.clone()), IdempotencyKey { session: 0, number: 1 });
             let asked = RoutedRequest { request: Request::Undo { write, of, unless_applied: false }, ..own.asked };

@@ -462,6 +462,11 @@ impl Node for HandlerNode {
         entry.chain(calls).collect()
     }
 
+    fn requests_in_progress(&self) -> Vec<(&Request, &Terms)> {
+        let jobs = self.jobs.sorted().into_iter().filter(|(_, job)| matches!(job.origin, Origin::Caller(_)));
+        jobs.map(|(_, job)| (&job.request, &job.terms)).collect()
+    }
+
     fn observe(&self, view: &mut View) {
         view.hides_objects();
         let jobs = if self.work.is_some() || !self.program.compensations.is_empty() {

@@ -27,6 +27,7 @@ impl Protocol for PrimaryReplica {
         Declaration::of(self)
             .tracing_writes()
             .discarding_writes()
+            .following_leader()
             .fencing_primary(self.fence_drift_ppb().is_some())
             .with_fences()
             .with_write_copies(received, synced)

@@ -102,6 +102,7 @@ impl Protocol for Raft {
 
     fn declaration(&self) -> Declaration {
         Declaration::of(self)
+            .following_leader()
             .with_fences()
             .counting([REFUSED_BY_FENCE])
             .with_election_timeout(self.election_timeout_max)

@@ -50,12 +50,7 @@ impl ServiceEvidence<'_> {
             .find(|&store| live_entries(scenario, store, self.simulation).iter().flatten().any(is_doubled))?;
 
         let append = self.history().operations.iter().position(|operation| operation.request == *write)?;
-        let is_in_run = live_entries(scenario, store, &self.run.simulation).iter().flatten().any(is_doubled);
-        Some(Duplication {
-            source: self.copy_source(self.write_id(append), store)?,
-            is_in_epilogue: !is_in_run,
-            store: self.name_of(store),
-        })
+        Some(Duplication { source: self.copy_source(self.write_id(append), store)?, store: self.name_of(store) })
     }
 
     fn copy_source(&self, write: WriteId, store: usize) -> Option<CopySource> {

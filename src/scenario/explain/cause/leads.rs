@@ -107,7 +107,7 @@ fn of_figure(
     };
 
     let evidence = services.iter().find(|it| it.place() == service)?;
-    let ServiceFinding { finding, trail } = evidence.judge(finding.phase, &expectation, services);
+    let ServiceFinding { finding, trail } = evidence.judge(finding.phase, &expectation);
     if !finding.is_refuted() {
         return None;
     }
@@ -130,7 +130,7 @@ fn of_service(
         diagnosis.filter(|_| !has_clock_order).and_then(|it| it.of_witness(service, (expectation, finding), trail));
 
     // The service in which a violation began goes without saying if another cause names the place.
-    let origin = origin(services, service, expectation, finding).filter(|origin| match origin {
+    let origin = origin(services, service, expectation, finding, trail).filter(|origin| match origin {
         Cause::Origin(Origin::InFrontOf { resent: Some(_), .. }) | Cause::Write(_) => true,
         Cause::Origin(Origin::Store { causes, .. }) if !causes.0.is_empty() => own.0.is_empty(),
         _ => witness.is_none() && own.0.is_empty(),

@@ -9,9 +9,11 @@ use crate::explain::facts::writes::{Failover, Obstacle, Progress, WriteLoss};
 use crate::model::faults::Heal;
 use crate::model::indices::StoreIndex;
 use crate::model::observations::EXPIRED_MESSAGES;
+use crate::model::required_stores::RequiredStores;
 use crate::model::routes::keeps_messages;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
+use crate::observe::evidence::further_parts::PartRole;
 use crate::observe::evidence::undos::UndoneWrites;
 use crate::observe::write_ids::WriteId;
 
@@ -40,6 +42,9 @@ impl ServiceEvidence<'_> {
         let write = &self.history().operations[index];
         let id = self.write_id(index);
         let way = self.way(id, store);
+        if self.role == PartRole::Messages {
+            return self.why_undelivered(id, &way, store);
+        }
 
         if let Some(store) =
             store.filter(|&it| UndoneWrites::at(scenario, self.simulation, &self.ids, [it]).contains(id))
@@ -124,6 +129,7 @@ impl ServiceEvidence<'_> {
             return None;
         }
         let progress = match store {
+            _ if self.role == PartRole::Messages => Progress::NotCompleted,
             Some(store) if self.deliveries().to(store).next().is_none() => Progress::StoreUnused(self.name_of(store)),
             Some(store) if way.iter().any(|it| it.to == store) => Progress::Sent(self.name_of(store)),
             Some(store) => Progress::NotSent(self.name_of(store)),
@@ -200,9 +206,9 @@ impl ServiceEvidence<'_> {
     }
 
     fn not_passed_on(&self, write: WriteId, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
-        let (scenario, required) = (self.scenario, self.scenario.required_stores());
+        let scenario = self.scenario;
         let is_end = |service: &usize| {
-            required[*service].is_empty()
+            RequiredStores::new(scenario).of(*service, None).is_empty()
                 && !keeps_messages(&*scenario.services[*service].what)
                 && self.deliveries().of(write).iter().all(|delivery| delivery.from != Some(*service))
         };

@@ -28,12 +28,12 @@ pub(crate) fn own_causes(
     trail: &ServiceTrail,
     diagnosis: Option<&Diagnosis<'_, '_>>,
 ) -> Chain {
-    let part = &service.parts_or_whole()[trail.part];
+    let part = service.part_at(trail.part);
     let is_of_safety = finding.verdict == Verdict::Refuted(Class::Safety);
     let inversions = is_of_safety.then(|| clock_inversions(part, &trail.operations)).filter(|it| !it.is_empty());
     let lost = trail.lost.iter().enumerate().filter_map(|(explanation, lost)| {
         let LostWrite { part, write, store, replicas, lost_by } = lost;
-        let part = &service.parts_or_whole()[*part];
+        let part = service.part_at(*part);
         let history = part.history();
         let store = store.map(|store| store.0);
         let loss = part.why_lost(*write, store, replicas.as_ref());
@@ -85,13 +85,16 @@ pub(crate) fn origin(
     service: &ServiceEvidence<'_>,
     expectation: &Expectation,
     finding: &Finding,
+    trail: &ServiceTrail,
 ) -> Option<Cause> {
     if finding.verdict != Verdict::Refuted(Class::Safety) {
         return None;
     }
     let witnesses = service.operations_of_run(&finding.witness.operations);
     if let Expectation::Doubled { .. } = expectation {
-        return service.why_doubled(&witnesses.first()?.request).map(|it| Cause::Write(WriteCause::Doubled(it)));
+        let part = service.part_at(trail.part);
+        let append = &part.history().operations[*trail.operations.first()?];
+        return part.why_doubled(&append.request).map(|it| Cause::Write(WriteCause::Doubled(it)));
     }
     if let Some(append) = witnesses.iter().find_map(|read| read_twice(read)) {
         return service.why_doubled(&append).map(|it| Cause::Write(WriteCause::Doubled(it)));
@@ -195,7 +198,7 @@ impl<'s, 'a> OriginSearch<'s, 'a> {
             Expectation::Consistent(Consistency::Session(_) | Consistency::Sequential | Consistency::Causal)
         );
         let expectation = if has_sessions { &Expectation::Linearizable } else { self.expectation };
-        let ServiceFinding { finding, trail } = service.judge(self.phase, expectation, &[]);
+        let ServiceFinding { finding, trail } = service.judge(self.phase, expectation);
         let store = service.name().to_owned();
         match finding.verdict {
             // Isolation levels may order sessions, too.

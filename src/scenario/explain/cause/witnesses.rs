@@ -40,7 +40,7 @@ impl Diagnosis<'_, '_> {
         (expectation, finding): (&Expectation, &Finding),
         trail: &ServiceTrail,
     ) -> Option<Chain> {
-        let service = &service.parts_or_whole()[trail.part];
+        let service = service.part_at(trail.part);
         let history = service.history();
         let witness = |place: usize| trail.operations.get(place).map(|&it| &history.operations[it]);
         match expectation {

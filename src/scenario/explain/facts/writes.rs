@@ -89,6 +89,8 @@ pub(crate) enum Progress {
     NotSent(String),
     /// No particular store had to receive the write.
     NoStore,
+    /// The message for which a worker had to generate the write was not completed.
+    NotCompleted,
 }
 
 /// An obstacle that keeps a write from reaching its store.
@@ -141,8 +143,6 @@ pub(crate) struct LostLease {
 pub(crate) struct Duplication {
     pub(crate) store: String,
     pub(crate) source: CopySource,
-    /// Whether the store showed the duplicate only after the run.
-    pub(crate) is_in_epilogue: bool,
 }
 
 /// The point at which a write was first duplicated.

@@ -8,7 +8,6 @@ use crate::explain::facts::writes::{
     ClockInversion, ClockReading, Compensation, CopySource, Duplication, Failover, LostLease, LostUpdate, Obstacle,
     Progress, ResentWrite, WriteCause, WriteFate, WriteLoss,
 };
-use crate::judge::endings::shown_in_epilogue;
 
 pub(super) fn sentences(cause: &WriteCause) -> Text {
     match cause {
@@ -27,7 +26,7 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
             service
         ),
         WriteCause::AlreadyDone(worker, at) => text!("{} had done the work at {}.", worker, at),
-        WriteCause::Doubled(it) => duplication(it).then(it.is_in_epilogue.then(shown_in_epilogue)),
+        WriteCause::Doubled(it) => duplication(it),
         WriteCause::MissingAtReplica { replica, write, acknowledged_by, at } => text!(
             "The replica {} lacks the write {}, which {} acknowledged at {}.",
             Text::node(replica),
@@ -69,6 +68,7 @@ pub(super) fn loss(loss: Option<&WriteLoss>, behind: Text) -> Text {
                     text!("It was sent to {}, and never acknowledged there.", Text::service(store))
                 }
                 Progress::NotSent(store) => text!("It never reached {}.", Text::service(store)),
+                Progress::NotCompleted => text!("No worker completed the message."),
                 Progress::NoStore => text!("No store acknowledged it."),
             };
             return progress.then(behind).then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))));

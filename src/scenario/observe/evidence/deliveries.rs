@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{CallError, Exchange, NodeId, Reply, Simulation};
+use partita_host::{CallError, EndpointId, Exchange, NodeId, Reply, Simulation};
 use partita_kernel::Gather;
 
 use crate::model::scenario::Scenario;
@@ -17,6 +17,8 @@ pub(crate) struct WriteDelivery<'a> {
     pub(crate) to: usize,
     /// The call that carried the write, or the worker's poll that returned it.
     pub(crate) call: &'a Exchange,
+    /// The endpoint of that call.
+    pub(crate) endpoint: Option<EndpointId>,
 }
 
 impl WriteDelivery<'_> {
@@ -56,7 +58,7 @@ impl<'a> Deliveries<'a> {
 
         // A set that is written back has the id of its insertion, but other content.
         let merged = if ids.compares_content { merged_inserts(simulation) } else { BTreeMap::new() };
-        for call in simulation.exchanges() {
+        for (call, headers) in simulation.exchanges_with_headers() {
             let [caller, callee] = [call.caller, call.callee].map(|node| services.get(&node).copied());
             let reply = call.ended.as_ref().and_then(|(_, result)| result.as_ref().ok());
             let taken = reply
@@ -71,6 +73,7 @@ impl<'a> Deliveries<'a> {
                         from,
                         to,
                         call,
+                        endpoint: headers.endpoint(),
                     });
                 }
             }

@@ -5,15 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{NodeSet, Reply, Request};
+use partita_host::{Reply, Request};
 use partita_kernel::stable_hash;
 
 use crate::model::consumers::Consumers;
 use crate::model::indices::StoreIndex;
 use crate::model::object_scopes::as_change;
+use crate::model::required_stores::RequiredStores;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
-use crate::observe::evidence::stores::required_by_all;
 use crate::observe::ledger::{Doubt, Fate, LedgerEntry, Loss, Uncertainty};
 use crate::observe::route_state::{Destination, RouteState};
 use crate::observe::write_ids::WriteId;
@@ -62,18 +62,23 @@ impl ConsumerStores {
 }
 
 impl ServiceEvidence<'_> {
-    /// Returns the dropped writes of the consumers that the evidence stands for, and of all queues and groups behind the service.
+    /// Returns the consumers that the evidence stands for, and those of all queues and topics behind the service.
+    pub(super) fn consumers_on_route(&self) -> BTreeSet<Consumers> {
+        let mut all = self.scenario.consumers_of(&self.behind());
+        all.extend(self.consumers.clone());
+        all
+    }
+
+    /// Returns the writes that the consumers on the route have dropped.
     pub(super) fn dropped_writes(&self) -> &BTreeMap<usize, LedgerEntry> {
         self.dropped.get_or_init(|| {
             // Any run that could drop such a write keeps its calls, so without calls there is nothing to find.
             if self.simulation.exchanges().is_empty() || self.run.ending.is_cut_short {
                 return BTreeMap::new();
             }
-            let mut all = self.scenario.consumers_of(&self.behind());
-            all.extend(self.consumers.clone());
 
             let mut gravest = BTreeMap::<usize, LedgerEntry>::new();
-            for entry in all.iter().flat_map(|consumers| self.dropped_by(consumers)) {
+            for entry in self.consumers_on_route().iter().flat_map(|consumers| self.dropped_by(consumers)) {
                 if gravest.get(&entry.write).is_none_or(|known| known.fate < entry.fate) {
                     gravest.insert(entry.write, entry);
                 }
@@ -84,8 +89,7 @@ impl ServiceEvidence<'_> {
 
     /// Returns how often these services have completed each message.
     pub(crate) fn completed_by(&self, services: &[usize]) -> BTreeMap<WriteId, usize> {
-        let nodes: NodeSet =
-            services.iter().flat_map(|&it| self.simulation.replicas(&self.scenario.services[it].name)).collect();
+        let nodes = self.nodes_of(services.iter().copied());
 
         let mut counts = BTreeMap::new();
         for (_, key, message) in self.simulation.completions().iter().filter(|(node, ..)| nodes.contains(*node)) {
@@ -95,8 +99,7 @@ impl ServiceEvidence<'_> {
     }
 
     fn dropped_by(&self, consumers: &Consumers) -> Vec<LedgerEntry> {
-        let reached = consumers.members.iter().flat_map(|&member| self.scenario.routes.stores(member));
-        let targets: BTreeSet<_> = reached.filter(|store| self.scope.stores.contains(store)).collect();
+        let targets = &self.scenario.stores_of(consumers) & &self.scope.stores;
         let messages = if targets.is_empty() { Vec::new() } else { self.uncompleted_messages(consumers) };
         if messages.is_empty() {
             return Vec::new();
@@ -156,7 +159,7 @@ impl ServiceEvidence<'_> {
             Destination { stores: routed.iter().copied().map(StoreIndex).collect(), is_anywhere: false };
 
         ConsumerStores {
-            required: &required_by_all(&scenario.required_stores(), &consumers.members) & targets,
+            required: &RequiredStores::new(scenario).of_all(&consumers.members, None) & targets,
             route: RouteState::new(scenario, &self.ids, self.run.ending.state(Moment::Last), &destination),
             applied: routed
                 .union(&self.scope.stores)

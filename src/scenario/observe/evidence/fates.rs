@@ -31,7 +31,13 @@ impl ServiceEvidence<'_> {
             for store in self.stores() {
                 self.add_entries(store, &doubts, &mut entries);
             }
-            Ledger::new(entries, self.acknowledged_writes().count())
+
+            let ledger = Ledger::new(entries);
+            assert!(
+                self.scope.has_other_stores || ledger.by_write().count() == self.acknowledged_writes().count(),
+                "the fates add up to the acknowledged writes"
+            );
+            ledger
         })
     }
 
@@ -74,8 +80,16 @@ impl ServiceEvidence<'_> {
 
     fn add_entries(&self, store: &StoreEvidence, doubts: &BTreeMap<usize, Doubt>, entries: &mut Vec<LedgerEntry>) {
         let mut recorded = self.recorded_fates(store);
-        for write in self.has_check_of_losses.then(|| self.masked_writes(store)).into_iter().flatten() {
-            recorded.entry(write).or_insert(Fate::Unknown(Uncertainty::Masked));
+        if self.has_check_of_losses {
+            for write in self.masked_writes(store) {
+                recorded.entry(write).or_insert(Fate::Unknown(Uncertainty::Masked));
+            }
+            for write in self.unreadable_writes(store) {
+                recorded.entry(write).or_insert(Fate::Unknown(Uncertainty::Unreadable));
+            }
+            for (write, wait) in self.pending_overwrites(store) {
+                recorded.entry(write).or_insert(Fate::Unknown(Uncertainty::RepeatPending(wait)));
+            }
         }
 
         let [settled, continued, last] = Moment::ALL.map(|moment| self.writes_in(store, self.survey(store, moment)));

@@ -18,7 +18,7 @@ impl ServiceEvidence<'_> {
 
     fn lost_writes(&self) -> usize {
         let evidence = self.for_expectation(&Expectation::LostWrites { at_most: 0 });
-        evidence.parts_or_whole().iter().map(|part| part.ledger().lost_writes()).sum()
+        evidence.count_losses(&|_| true) as usize
     }
 
     fn own_figures(

@@ -4,40 +4,30 @@ use std::cell::{LazyCell, OnceCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{LiveReplicas, lost_writes_at};
-use partita_host::Request;
+use partita_host::NodeSet;
 use partita_load::{History, Operation, Outcome};
 
+use crate::model::consumers::Consumers;
 use crate::model::indices::StoreIndex;
+use crate::model::object_scopes::is_write;
+use crate::model::required_stores::RequiredStores;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::route_state::{Destination, RouteState, Wait};
 use crate::observe::survey::{Presence, StoreEvidence, Survey};
 use crate::observe::write_ids::WriteId;
 use crate::run::epilogue::Moment;
-use crate::run::replicas::live_replicas;
+use crate::run::replicas::{live_replicas, overruled_replicas};
 use crate::run::system_state::SystemState;
-
-/// Returns the stores that a write has to reach, whichever of these services takes it.
-pub(super) fn required_by_all(required: &[BTreeSet<usize>], services: &[usize]) -> BTreeSet<usize> {
-    services.iter().map(|&it| required[it].clone()).reduce(|one, other| &one & &other).unwrap_or_default()
-}
 
 /// Whether an operation has changed a register, a log, a set or a counter, and was acknowledged.
 pub(crate) fn is_acknowledged_write(operation: &Operation) -> bool {
-    let is_write = match operation.request {
-        Request::Write { .. } | Request::CompareAndSet { .. } | Request::Append { .. } | Request::Insert { .. } => {
-            true
-        }
-        Request::Add { delta, .. } => delta != 0,
-        Request::Transaction(_) => !operation.request.is_read(),
-        _ => false,
-    };
-    is_write && matches!(operation.outcome, Outcome::Ok(_))
+    is_write(&operation.request) && matches!(operation.outcome, Outcome::Ok(_))
 }
 
 impl ServiceEvidence<'_> {
     /// Returns the evidence for each store that had to receive a write. There is always at least one.
     pub(crate) fn stores(&self) -> &[StoreEvidence] {
-        self.stores.get_or_init(|| match self.has_one_store() {
+        self.stores.get_or_init(|| match self.has_one_store() && !self.scope.has_other_stores {
             true => vec![self.holder()],
             false => self.divide_among_stores(),
         })
@@ -48,35 +38,29 @@ impl ServiceEvidence<'_> {
         self.store_evidence(Some(StoreIndex(self.scope.holder)))
     }
 
-    /// Returns the stores that the service reaches only by side calls.
-    pub(crate) fn side_stores(&self) -> BTreeSet<StoreIndex> {
-        let others =
-            self.behind().into_iter().filter(|&other| other != self.service && !self.scope.stores.contains(&other));
-        others.filter(|&other| self.scenario.routes.is_store(other)).map(StoreIndex).collect()
-    }
-
     fn store_evidence(&self, store: Option<StoreIndex>) -> StoreEvidence {
         let destination = Destination::of(store, self.scope);
         StoreEvidence { store, destination, projection: None, is_ambiguous: false, surveys: Default::default() }
     }
 
     fn divide_among_stores(&self) -> Vec<StoreEvidence> {
-        let required = self.scenario.required_stores();
-        let of_members = required_by_all(&required, self.members());
+        let mut required = RequiredStores::new(self.scenario);
+        let of_members = required.of_all(self.members(), None);
         let behind = self.behind();
+        let completions = LazyCell::new(|| self.completions_on_route());
 
-        // A write has to reach the stores of each service that has acknowledged it.
         let mut due = BTreeMap::<Option<StoreIndex>, Vec<usize>>::new();
         for write in self.acknowledged_writes() {
-            let services = self.deliveries().acknowledged_by(self.write_id(write));
-            let as_message = self.source().filter(|source| services.contains(source)).map(|_| &of_members);
-            let all = services.intersection(&behind).map(|&service| &required[service]).chain(as_message).flatten();
-            let stores: BTreeSet<_> = all.filter(|store| self.scope.stores.contains(store)).collect();
+            let id = self.write_id(write);
+            let mut stores = self.due_stores(id, &behind, &mut required);
 
-            if stores.is_empty() {
+            // The steps may leave a silent store out. But a message that no worker has completed never got to that choice.
+            if self.scope.is_silent && !stores.contains(&self.scope.holder) {
+                stores.extend(self.is_left_unfinished(id, &completions).then_some(self.scope.holder));
+            } else if stores.is_empty() || !self.scope.has_other_stores && stores.is_disjoint(&self.scope.stores) {
                 due.entry(None).or_default().push(write);
             }
-            for &store in stores {
+            for &store in stores.intersection(&self.scope.stores) {
                 due.entry(Some(StoreIndex(store))).or_default().push(write);
             }
         }
@@ -97,6 +81,47 @@ impl ServiceEvidence<'_> {
         }
         stores.sort_by_key(|evidence| evidence.store.is_none());
         stores
+    }
+
+    /// Returns the stores that a write has to reach: those of each service `behind` this one that has acknowledged it.
+    fn due_stores(
+        &self,
+        write: WriteId,
+        behind: &BTreeSet<usize>,
+        required: &mut RequiredStores<'_>,
+    ) -> BTreeSet<usize> {
+        let mut stores = BTreeSet::new();
+        for delivery in self.deliveries().of(write).iter().filter(|delivery| delivery.is_acknowledged()) {
+            if behind.contains(&delivery.to) {
+                stores.extend(required.of(delivery.to, delivery.endpoint));
+            }
+            if self.source() == Some(delivery.to) {
+                stores.extend(required.of_all(self.members(), delivery.endpoint));
+            }
+        }
+        stores
+    }
+
+    /// Returns the built-in consumers that lead to the store of the scope, each with the messages that it has completed.
+    fn completions_on_route(&self) -> Vec<(Consumers, BTreeMap<WriteId, usize>)> {
+        let mut completions = Vec::new();
+        for consumers in self.consumers_on_route() {
+            if self.scenario.reports_completions(&consumers)
+                && self.scenario.stores_of(&consumers).contains(&self.scope.holder)
+            {
+                let completed = self.completed_by(&consumers.members);
+                completions.push((consumers, completed));
+            }
+        }
+        completions
+    }
+
+    /// Whether a write became a message that its consumers have neither completed nor stored.
+    fn is_left_unfinished(&self, write: WriteId, completions: &[(Consumers, BTreeMap<WriteId, usize>)]) -> bool {
+        completions.iter().filter(|(_, completed)| !completed.contains_key(&write)).any(|(consumers, _)| {
+            let services = self.deliveries().acknowledged_by(write);
+            services.contains(&consumers.source) && self.scenario.stores_of(consumers).is_disjoint(&services)
+        })
     }
 
     /// Returns the history with the outcomes at one store, at which these writes were due.
@@ -145,7 +170,9 @@ impl ServiceEvidence<'_> {
             return self.survey(&self.stores()[0], Moment::Settled).replicas.as_ref();
         }
         let holder = StoreIndex(self.scope.holder);
-        self.replicas.get_or_init(|| self.replicas_in(holder, &self.run.ending.settled)).as_ref()
+        self.replicas
+            .get_or_init(|| self.replicas_in(&[holder], &self.run.ending.settled, &NodeSet::default()))
+            .as_ref()
     }
 
     /// Whether the service receives operations on objects, or its replicas expose their objects.
@@ -153,9 +180,12 @@ impl ServiceEvidence<'_> {
         !self.history().operations.is_empty() || self.replicas().is_some()
     }
 
-    fn replicas_in(&self, store: StoreIndex, state: &SystemState) -> Option<LiveReplicas> {
+    fn replicas_in(&self, stores: &[StoreIndex], state: &SystemState, left_out: &NodeSet) -> Option<LiveReplicas> {
         let requests = self.history().operations.iter().map(|operation| &operation.request);
-        live_replicas(self.scenario, store, self.simulation, state, requests)
+        let of_stores = stores
+            .iter()
+            .map(|&store| live_replicas(self.scenario, store, self.simulation, state, left_out, requests.clone()));
+        of_stores.collect::<Option<_>>().map(LiveReplicas::of_stores)
     }
 
     pub(crate) fn survey<'s>(&self, store: &'s StoreEvidence, moment: Moment) -> &'s Survey {
@@ -164,11 +194,13 @@ impl ServiceEvidence<'_> {
     }
 
     pub(crate) fn survey_in(&self, store: &StoreEvidence, state: &SystemState) -> Survey {
-        let replicas: Option<Vec<_>> =
-            store.destination.stores.iter().map(|&store| self.replicas_in(store, state)).collect();
+        let stores = &store.destination.stores;
+        let overruled: NodeSet =
+            stores.iter().flat_map(|&store| overruled_replicas(self.scenario, store, state)).collect();
         Survey {
             at: state.at,
-            replicas: replicas.map(LiveReplicas::of_stores),
+            replicas: self.replicas_in(stores, state, &NodeSet::default()),
+            of_leaders: if overruled.is_empty() { None } else { self.replicas_in(stores, state, &overruled) },
             route: RouteState::new(self.scenario, &self.ids, state, &store.destination),
             writes: OnceCell::new(),
         }
@@ -177,7 +209,13 @@ impl ServiceEvidence<'_> {
     /// Returns the replica upstream that holds a write at the time of a survey.
     pub(crate) fn queue_of(&self, write: usize, survey: &Survey) -> Option<Wait> {
         // A healthy run has no queued write, and then needs no ids.
-        survey.route.has_queued_writes().then(|| survey.route.holder_of(self.write_id(write)))?
+        if !survey.route.has_queued_writes() {
+            return None;
+        }
+
+        // A generated write comes again with the message for which it was generated.
+        let mut ids = std::iter::once(self.write_id(write)).chain(self.generating_requests(write));
+        ids.find_map(|id| survey.route.holder_of(id))
     }
 
     /// Returns a test of whether a store has a reason to lack a write at the time of a survey. Of several writes that cannot be told
@@ -199,7 +237,7 @@ impl ServiceEvidence<'_> {
     fn compare_writes(&self, store: &StoreEvidence, survey: &Survey) -> Vec<(usize, Presence)> {
         let history = self.history_at(store);
         let no_replicas = LiveReplicas::default();
-        let replicas = survey.replicas.as_ref().unwrap_or(&no_replicas);
+        let replicas = survey.readable().unwrap_or(&no_replicas);
         let compared = lost_writes_at(history, replicas, &|_| true, &self.suspects(store, survey), &|_| false);
 
         let without_evidence = if survey.replicas.is_some() { Presence::Undecidable } else { Presence::Unread };

@@ -1,8 +1,8 @@
-//! The stores that `agree` and `same_values` compare, and the operations that should be in all of them.
+//! The operations that `agree` expects in all of its stores.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use partita_host::{EndpointId, Exchange, Headers, IdempotencyKey, Key, Request, Value};
+use partita_host::{EndpointId, Exchange, Headers, IdempotencyKey, Request};
 use partita_load::Outcome;
 use partita_store::{CallSelection, RoutedRequest};
 
@@ -12,66 +12,7 @@ use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
 use crate::observe::evidence::element_of;
 use crate::observe::finished::FinishedRun;
-use crate::run::replicas::data_replicas;
-use crate::run::system_state::{ProcessState, ReplicaState, SystemState};
-
-/// The newest value of each object among the live replicas of a store.
-pub(super) struct StoreContents<'s> {
-    values: BTreeMap<Key, &'s Value>,
-    /// The elements of its logs and sets, in ascending order.
-    elements: Vec<(Key, i64)>,
-}
-
-impl<'s> StoreContents<'s> {
-    /// Returns `None` if the replicas hide their objects, or if a shard is down. A shard that is lost for good is empty.
-    pub(super) fn of(scenario: &Scenario, state: &'s SystemState, store: StoreIndex) -> Option<Self> {
-        let holder = StoreIndex(scenario.holder(store.0));
-        let spec = scenario.service(holder);
-
-        let mut entries = Vec::new();
-        for shard in state.replicas(holder).chunks(spec.group_size().max(1) as usize) {
-            let is_down = !data_replicas(spec, shard).any(ReplicaState::is_up);
-            if is_down && data_replicas(spec, shard).any(|replica| replica.process != ProcessState::Lost) {
-                return None;
-            }
-            for replica in data_replicas(spec, shard) {
-                entries.extend(replica.entries.as_ref()?);
-            }
-        }
-
-        // The last entry of a key has the highest version.
-        entries.sort_unstable();
-        let mut values = BTreeMap::new();
-        values.extend(entries.into_iter().map(|(key, _, value)| (*key, value)));
-
-        let mut elements = Vec::new();
-        for (&key, &value) in &values {
-            for sibling in if let Value::Siblings(siblings) = value { siblings } else { std::slice::from_ref(value) }
-            {
-                if let Value::List(list) = sibling {
-                    elements.extend(list.iter().map(|&element| (key, element)));
-                }
-            }
-        }
-        elements.sort_unstable();
-        Some(Self { values, elements })
-    }
-
-    pub(super) fn value(&self, key: Key) -> &Value {
-        self.values.get(&key).copied().unwrap_or(&Value::Nil)
-    }
-
-    pub(super) fn has(&self, operation: &ComparedOperation<'_>) -> bool {
-        let mut elements = operation.writes.iter().filter_map(|(request, _)| element_of(request));
-        elements.any(|element| self.elements.binary_search(&element).is_ok())
-    }
-}
-
-/// Returns the objects that are not nil in all of these stores.
-pub(super) fn written_keys(stores: &[StoreContents<'_>]) -> BTreeSet<Key> {
-    let values = stores.iter().flat_map(|store| &store.values);
-    values.filter(|(_, value)| ***value != Value::Nil).map(|(&key, _)| key).collect()
-}
+use crate::observe::store_contents::StoreContents;
 
 /// An operation of a client that may put an element into one of the stores.
 pub(super) struct ComparedOperation<'a> {
@@ -117,9 +58,13 @@ impl<'a> ComparedOperation<'a> {
         compared
     }
 
+    pub(super) fn is_in(&self, store: &StoreContents<'_>) -> bool {
+        self.writes.iter().filter_map(|(request, _)| element_of(request)).any(|element| store.has_element(element))
+    }
+
     /// Whether the operation is only in some of the stores, or in none although it was acknowledged.
     pub(super) fn is_incomplete(&self, stores: &[StoreContents<'_>]) -> bool {
-        let having = stores.iter().filter(|store| store.has(self)).count();
+        let having = stores.iter().filter(|store| self.is_in(store)).count();
         having < stores.len() && (having > 0 || self.is_acknowledged)
     }
 }

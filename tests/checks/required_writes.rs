@@ -1,0 +1,134 @@
+//! The checks of the final state judge the write of each call that is not optional, wherever it stands among the steps.
+
+use partita::check::Verdict;
+use serde_json::{Value as Json, json};
+
+use super::endings::{LATE, UNSAFE, doubts, run};
+
+/// Returns a shop that gets 20 orders, one every 100 ms from 50 ms on. Another endpoint writes to a store that loses nothing.
+fn shop(buy: Json) -> Json {
+    let order = |number: u64| json!({ "number": number, "at": format!("{}ms", 50 + 100 * number), "endpoint": "buy", "append": { "key": 0, "element": number } });
+    json!({
+        "version": 1, "title": "A shop", "duration": "2s",
+        "services": {
+            "orders": { "single": {} }, "carts": { "single": {} }, "mail": { "handler": { "steps": [{ "work": "1ms" }] } },
+            "api": { "handler": { "steps": [{ "by_endpoint": { "buy": buy, "cart": [{ "call": "carts" }] } }] } },
+        },
+        "clients": {
+            "buyers": { "calls": "api", "guards": [], "operations": { "script": (0..20).map(order).collect::<Json>() } },
+            "others": { "calls": "api", "arrivals": { "constant": "5/s" }, "endpoints": { "cart": { "append": 1 } } },
+        },
+        "hypothesis": { "always": ["lost_writes"] },
+    })
+}
+
+/// Wipes the disks of some nodes between the tenth order and the eleventh.
+fn wiping(nodes: &[&str], mut file: Json) -> Json {
+    file["faults"] = json!([{ "crash": { "where": nodes, "at": "1s", "for": "10ms", "disk_keeps": "wiped" } }]);
+    file
+}
+
+/// Returns a shop whose orders pass through a queue to a worker with these steps.
+fn queued(queue: Json, steps: Json) -> Json {
+    let mut file = shop(json!([{ "call": "jobs" }]));
+    file["services"]["jobs"] = json!({ "queue": queue });
+    file["services"]["worker"] = json!({ "handler": { "replicas": 1, "from": { "queue": "jobs" }, "steps": steps } });
+    file
+}
+
+#[track_caller]
+fn assert_lost(file: &Json, count: u64) {
+    let check = &run(file).checks[0];
+    assert_eq!(
+        (check.verdict, &*check.observed),
+        (UNSAFE, &*format!("{count} lost writes")),
+        "{}",
+        check.explanation
+    );
+}
+
+#[test]
+fn the_order_of_calls_does_not_matter() {
+    for steps in [["orders", "mail"], ["mail", "orders"], ["orders", "carts"], ["carts", "orders"]] {
+        let file = shop(steps.iter().map(|callee| json!({ "call": callee })).collect());
+        assert_eq!(run(&file).verdict, Verdict::Holds);
+        assert_lost(&wiping(&["orders-0"], file), 10);
+    }
+}
+
+#[test]
+fn a_write_that_two_stores_lose_counts_once() {
+    let mut file = shop(json!([{ "call": "orders" }, { "call": "copies" }, { "call": "mail" }]));
+    file["services"]["copies"] = json!({ "single": {} });
+    assert_lost(&wiping(&["orders-0", "copies-0"], file), 10);
+}
+
+#[test]
+fn each_generated_write_is_judged() {
+    for kind in ["insert", "append", "add"] {
+        let file = shop(json!([{ "call": "orders", "as": kind, "times": 3 }, { "call": "carts" }]));
+        assert_eq!(run(&file).verdict, Verdict::Holds);
+        assert_lost(&wiping(&["orders-0"], file), 30);
+    }
+}
+
+#[test]
+fn an_optional_write_is_only_listed() {
+    for call in
+        [json!({ "call": "orders", "optional": true }), json!({ "call": "orders", "optional": true, "as": "insert" })]
+    {
+        let run = run(&wiping(&["orders-0"], shop(json!([call, { "call": "carts" }]))));
+        assert_eq!((run.verdict, doubts(&run)), (Verdict::Holds, vec![("side_store", 10)]));
+    }
+}
+
+#[test]
+fn the_writes_of_a_failed_request_are_not_required() {
+    for call in [json!({ "call": "orders", "as": "insert" }), json!({ "call": "orders", "as": "insert", "undo": {} })]
+    {
+        assert_eq!(run(&wiping(&["orders-0"], shop(json!([call, "fail"])))).verdict, Verdict::Holds);
+    }
+}
+
+#[test]
+fn a_call_that_chance_leaves_out_loses_nothing() {
+    let steps = json!([{ "chance": { "share": "50%", "then": [{ "call": "orders" }] } }, { "call": "mail" }]);
+    assert_eq!(run(&shop(steps.clone())).verdict, Verdict::Holds);
+    assert_eq!(run(&queued(json!({}), steps)).verdict, Verdict::Holds);
+}
+
+#[test]
+fn a_dead_letter_loses_the_writes_of_its_worker() {
+    for steps in [
+        json!([{ "call": "orders", "guards": [] }, { "call": "mail" }]),
+        json!([{ "call": "orders", "as": "insert", "guards": [] }]),
+    ] {
+        let mut file = queued(json!({ "max_receives": 1, "visibility_timeout": "100ms" }), steps);
+        assert_eq!(run(&file).verdict, Verdict::Holds);
+
+        file["faults"] = json!([{ "crash": { "where": ["orders-0"], "at": "1s", "for": "500ms" } }]);
+        assert_lost(&file, 5);
+    }
+}
+
+#[test]
+fn a_write_that_a_worker_has_yet_to_generate_is_late() {
+    let mut file = queued(json!({}), json!([{ "wait": "500ms" }, { "call": "orders", "as": "insert" }]));
+    assert_eq!(run(&file).verdict, LATE);
+
+    file["settle"] = json!("10s");
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+}
+
+#[test]
+fn a_retry_doubles_the_write_of_an_earlier_step() {
+    for call in [json!({ "call": "orders" }), json!({ "call": "orders", "as": "append" })] {
+        let mut file = shop(json!([call, { "call": "mail", "guards": [] }]));
+        file["clients"]["buyers"]["guards"] = json!([{ "retry": { "resend_writes": true } }]);
+        file["hypothesis"] = json!({ "always": ["doubled"] });
+        assert_eq!(run(&file).verdict, Verdict::Holds);
+
+        file["faults"] = json!([{ "crash": { "where": { "all": { "of": "mail" } }, "at": "1s", "for": "300ms" } }]);
+        assert_eq!(run(&file).checks[0].observed, "3 doubled");
+    }
+}
