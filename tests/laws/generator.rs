@@ -13,7 +13,7 @@ use serde_json::{Map, Value as Json, json};
 /// The kinds that hold objects.
 pub const STORES: [&str; 6] = ["single", "majority_register", "raft", "quorum", "transactional", "primary_replica"];
 
-/// From this case on, nearly all scenarios last only a few seconds.
+/// From this case on in each thousand, nearly all scenarios last only a few seconds.
 pub const FIRST_SHORT_CASE: u64 = 200;
 
 /// The name of the switch in `if` steps.
@@ -32,6 +32,9 @@ pub fn scenario(case: u64) -> Json {
     generator.add_custom_operations(&mut file);
     super::products::add_to(&mut file, case);
     super::fates::add_to(&mut file, case);
+    super::required_writes::add_to(&mut file, case);
+    super::late_work::add_to(&mut file, case);
+    super::lost_disks::add_to(&mut file, case);
     super::muting::add_to(&mut file, case);
     file
 }
@@ -97,7 +100,7 @@ impl Generator {
     fn file(&mut self, case: u64) -> Json {
         // A replica that drains stops after half a minute, so some runs are longer than that. They take most of the time, so
         // they are rarer among the further cases.
-        let long_runs = if case < FIRST_SHORT_CASE { 15 } else { 2 };
+        let long_runs = if case % 1_000 < FIRST_SHORT_CASE { 15 } else { 2 };
         self.seconds = if self.percent(long_runs) { self.between(40, 70) } else { self.between(3, 6) };
         for _ in 0..self.between(1, 2) {
             self.store();

@@ -13,8 +13,10 @@ mod generator;
 mod guards;
 mod harms;
 mod hunting;
+mod late_work;
 mod loads;
 mod locks;
+mod lost_disks;
 mod measures;
 mod muting;
 mod noticing;
@@ -24,13 +26,14 @@ mod remedies;
 mod replicas;
 mod replication;
 mod requests;
+mod required_writes;
 mod runs;
 mod shards;
 mod shrinking;
 
 use partita::check::{Figure, Quantity};
 use partita::scenario::Run;
-use serde_json::Value as Json;
+use serde_json::{Value as Json, json};
 
 use self::cases::{cases_of_harms, cases_of_rows, for_all, for_all_from};
 use self::runs::{run, shared, traced};
@@ -46,6 +49,18 @@ fn healthy(file: &Json) -> Json {
 
 fn remove(object: &mut Json, names: &[&str]) {
     object.as_object_mut().expect("an object").retain(|name, _| !names.contains(&name.as_str()));
+}
+
+/// Adds a fault to a scenario that may have none yet. The fault need not have an effect.
+fn add_fault(file: &mut Json, family: &str, settings: Json) {
+    let faults = file.as_object_mut().expect("an object").entry("faults").or_insert(json!([]));
+    faults.as_array_mut().expect("a list").push(json!({ family: settings, "may_miss": true }));
+}
+
+/// Returns the duration of a generated scenario in milliseconds.
+fn duration_millis(file: &Json) -> u64 {
+    let seconds = file["duration"].as_str().and_then(|text| text.strip_suffix('s')?.parse::<u64>().ok());
+    1_000 * seconds.expect("whole seconds")
 }
 
 /// The members of an object, such as the services of a file.

@@ -78,7 +78,7 @@ fn an_export_never_contradicts_its_run() {
 
 #[test]
 fn every_lost_or_doubled_write_has_a_reason() {
-    const REASONS: [&str; 12] = [
+    const REASONS: [&str; 13] = [
         "The primary's disk lost",
         "and was then killed by",
         "It was stored at",
@@ -91,6 +91,7 @@ fn every_lost_or_doubled_write_has_a_reason() {
         "No store acknowledged it",
         "applies every copy",
         "It began in",
+        "No worker completed",
     ];
     for_all(|file| {
         let run = run(&expecting(file, json!(["lost_writes", "doubled"])));
