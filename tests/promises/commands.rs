@@ -5,16 +5,23 @@ use std::fs;
 
 use serde_json::Value;
 
-use super::{RELEASES, copy, files, promises};
+use super::{ADDITIONS, RELEASES, copy, files, promises};
 use crate::support::{by_tier, in_parallel};
 
 #[test]
 fn commands_end_and_write_as_they_did() {
     let releases = by_tier(&RELEASES[..1], &RELEASES, &RELEASES);
-    in_parallel(releases, |(stored, lists)| check(stored, lists));
+    in_parallel(releases, |(stored, lists)| assert!(check(stored, lists) > 60));
 }
 
-fn check(stored: &str, lists: &[&str]) {
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn later_commands_end_and_write_as_they_did() {
+    in_parallel(&ADDITIONS, |(stored, lists)| assert!(check(stored, lists) > 10));
+}
+
+/// Returns the number of files that it has compared.
+fn check(stored: &str, lists: &[&str]) -> usize {
     let folder = copy(&format!("commands-{stored}"), "inputs");
     folder.write("scratch/empty", "");
     let commands = lists.iter().map(|list| fs::read_to_string(promises(list)).expect("the commands"));
@@ -28,7 +35,8 @@ fn check(stored: &str, lists: &[&str]) {
     let mut compared = 0;
     for name in files(&promises(stored)) {
         // What a shrunk scenario still has is up to the search.
-        let is_shrunk = name.starts_with("failures/shrunk/") || name == "smaller.json";
+        let is_shrunk =
+            name.starts_with("failures/shrunk/") || ["smaller.json", "hunted.json"].contains(&name.as_str());
         if name.starts_with("cut/") || name.starts_with("regressions/") || is_shrunk {
             continue;
         }
@@ -37,7 +45,9 @@ fn check(stored: &str, lists: &[&str]) {
         match extension {
             "json" | "jsonl" => {
                 let (before, now) = (fields(&before), fields(&folder.read(&name)));
-                let gone: Vec<_> = before.difference(&now).collect();
+                // The same goes for the scenarios within the results of a hunt.
+                let is_found = |field: &str| name.starts_with("hunt") && field.contains("/scenario/");
+                let gone: Vec<_> = before.difference(&now).filter(|field| !is_found(field)).collect();
                 assert!(gone.is_empty(), "{name} has no {gone:?} any more");
             }
             "xml" => {
@@ -53,7 +63,7 @@ fn check(stored: &str, lists: &[&str]) {
         }
         compared += 1;
     }
-    assert!(compared > 60, "{compared} files");
+    compared
 }
 
 /// The names of the elements and attributes of an XML document.

@@ -5,6 +5,7 @@
 #   make.sh partita-2db0a8a stored-2db0a8a commands.txt commands-2db0a8a.txt
 #   make.sh partita-a3aadc6a stored-a3aadc6a commands.txt commands-2db0a8a.txt commands-a3aadc6a.txt
 #   make.sh partita-cc420d80 stored-cc420d80 commands.txt commands-2db0a8a.txt commands-a3aadc6a.txt commands-cc420d80.txt
+#   make.sh partita-9940b998 stored-9940b998 commands-9940b998.txt
 #
 # FOLDER/regressions is not made here: the property tests of the release wrote it.
 set -euo pipefail
@@ -29,6 +30,13 @@ while read -r code line; do
     [ "$status" -eq "$code" ] || { echo "exit code $status: $line" >&2; cat scratch/said >&2; exit 1; }
 done <<<"$commands"
 
-# A sweep that is killed within a row: files cannot grow beyond 16 KiB.
-(ulimit -c 0 -f 16; exec "$partita" sweep small.json --seeds 0..20 --jobs 1 --out cut >/dev/null 2>&1) || true
+if [[ $3 == commands.txt ]]; then
+    # A sweep that is killed within a row: files cannot grow beyond 16 KiB.
+    (ulimit -c 0 -f 16; exec "$partita" sweep small.json --seeds 0..20 --jobs 1 --out cut >/dev/null 2>&1) || true
+fi
+
+# Only the inputs of these commands are kept.
+for input in ../inputs/*; do
+    [[ $commands == *" ${input##*/}"* ]] || rm "${input##*/}"
+done
 rm -r scratch

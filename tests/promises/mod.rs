@@ -3,8 +3,10 @@
 mod api;
 #[cfg(all(feature = "proptest", feature = "playground"))]
 #[rustfmt::skip]
-mod api_cc420d80;
+mod api_9940b998;
 mod commands;
+mod corrected;
+mod hunts_and_courses;
 #[allow(deprecated, reason = "it has the names of its release")]
 mod program;
 mod stored;
@@ -22,6 +24,9 @@ const RELEASES: [(&str, &[&str]); 4] = [
     ("stored-a3aadc6a", &["commands.txt", "commands-2db0a8a.txt", "commands-a3aadc6a.txt"]),
     ("stored-cc420d80", &["commands.txt", "commands-2db0a8a.txt", "commands-a3aadc6a.txt", "commands-cc420d80.txt"]),
 ];
+
+/// The same for later releases, which stored only their new kinds of file.
+const ADDITIONS: [(&str, &[&str]); 1] = [("stored-9940b998", &["commands-9940b998.txt"])];
 
 /// Where the promises are.
 fn promises(name: &str) -> PathBuf {

@@ -6,12 +6,13 @@ use partita::property::Property;
 use partita::scenario::{Registry, Scenario};
 use serde_json::Value;
 
+use super::corrected::expected_digest;
 use super::{copies, copy, files, promises};
 use crate::support::program::Folder;
 use crate::support::{by_tier, in_parallel, run};
 
 /// Scenarios that together use each field, kind and word of format 1, one a line behind the digest of its run.
-/// A digest may change where the run itself was wrong: then here too, with a line in the changelog.
+/// A digest may change where the run itself was wrong: then `corrected.rs` and the changelog list it.
 #[test]
 fn scenarios_replay_to_the_same_digests() {
     let text = std::fs::read_to_string(promises("scenarios.txt")).expect("the scenarios");
@@ -24,6 +25,7 @@ fn scenarios_replay_to_the_same_digests() {
         let scenario = Scenario::parse(&name, scenario.as_bytes(), &Registry::standard());
         let scenario = scenario.unwrap_or_else(|problems| panic!("{problems}"));
         let found = format!("{:016x}", run(&scenario, scenario.seed).digest().value());
+        let digest = expected_digest(digest);
         (found != digest).then(|| format!("{name}: {found}, not {digest}"))
     });
 
@@ -32,9 +34,24 @@ fn scenarios_replay_to_the_same_digests() {
 }
 
 /// The digest that a folder of results says its run had.
-fn kept(folder: &Folder, results: &str) -> String {
+fn stored_digest(folder: &Folder, results: &str) -> String {
     let manifest: Value = serde_json::from_str(&folder.read(&format!("{results}/manifest.json"))).expect("JSON");
     manifest["result"]["digest"].as_str().expect("a digest").to_owned()
+}
+
+/// The digest that the run of a folder of results has to have today.
+fn kept(folder: &Folder, results: &str) -> String {
+    expected_digest(&stored_digest(folder, results)).to_owned()
+}
+
+/// Compares the trace in a folder of results with `now.trace`. They differ only if the run has been corrected.
+fn compare_traces(folder: &Folder, results: &str) {
+    let command = format!("diff {results}/trace.bin now.trace");
+    if kept(folder, results) == stored_digest(folder, results) {
+        folder.check(&command, 0, "The traces agree in all ", "");
+    } else {
+        folder.run(&command, 1);
+    }
 }
 
 #[test]
@@ -65,7 +82,7 @@ fn traces_are_read_and_are_those_of_today() {
         folder.run("run tiny.json --trace binary=now.trace", 3);
         folder.check("diff tiny.trace now.trace", 0, "The traces agree in all ", "");
         folder.run("run lost.json --seed 3 --trace binary=now.trace", 1);
-        folder.check("diff lost/trace.bin now.trace", 0, "The traces agree in all ", "");
+        compare_traces(&folder, "lost");
         let events = folder.read("tiny.jsonl").lines().count();
         assert_eq!(folder.run("trace tiny.trace --as jsonl", 0).stdout.lines().count(), events);
         folder.run("trace lost/trace.bin --why 50", 0);
@@ -140,7 +157,7 @@ fn results_of_services_replay() {
         let folder = copy(&format!("services-{stored}"), stored);
         assert_eq!(folder.digest("run services/scenario.json"), kept(&folder, "services"));
         folder.run("run services.json --trace binary=now.trace", 0);
-        folder.check("diff services.trace now.trace", 0, "The traces agree in all ", "");
+        compare_traces(&folder, "services");
         folder.run("trace services.trace --operation a-1", 0);
         folder.run("plot services-sweep", 0);
     }
@@ -153,7 +170,7 @@ fn results_of_a_pipeline_replay() {
         let folder = copy(&format!("pipeline-{stored}"), stored);
         assert_eq!(folder.digest("run pipeline/scenario.json"), kept(&folder, "pipeline"));
         folder.run("run pipeline.json --set variant=far --set shards=3 --trace binary=now.trace", 0);
-        folder.check("diff pipeline.trace now.trace", 0, "The traces agree in all ", "");
+        compare_traces(&folder, "pipeline");
         folder.check("trace pipeline.trace --as otlp", 0, "resourceSpans", "");
         for file in ["api@orders.jsonl", "api@orders.edn"] {
             folder.run(&format!("history pipeline/objects/{file} --model set"), 0);
@@ -172,7 +189,7 @@ fn results_with_the_settings_of_products_replay() {
     }
 
     folder.run("run products.json --trace binary=now.trace", 0);
-    folder.check("diff products.trace now.trace", 0, "The traces agree in all ", "");
+    compare_traces(&folder, "products");
 }
 
 #[test]

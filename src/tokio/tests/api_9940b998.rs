@@ -1,4 +1,4 @@
-//! The API of cc420d80 with its signatures. A change that breaks this file breaks users' programs: fix the library, not this file.
+//! The API of 9940b998 with its signatures. A change that breaks this file breaks users' programs: fix the library, not this file.
 #![allow(dead_code, reason = "it only has to compile")]
 
 use std::time::Duration;
