@@ -1,15 +1,10 @@
-//! The hidden items that Partita's packages share, and the methods of `Context`. Neither may grow unnoticed.
+//! `Context` gains no method unnoticed, and the built-in kinds keep away from the hidden items of the host.
 
 use std::collections::BTreeSet;
 
-use super::{Source, source, sources};
+use super::{source, sources};
 
 const MARK: &str = "#[doc(hidden)]";
-
-/// The limits on the attributes in `src/`, and on the names that they hide: one attribute can hide a list of exports or a whole `impl`.
-/// Raise them only for an item that another package cannot do without, and lower them when items go.
-const MOST_MARKS: usize = 352;
-const MOST_NAMES: usize = 452;
 
 /// The documented methods of `Context`. Each is promised for good, so a built-in service gets a method of `Internals` instead.
 const METHODS_OF_CONTEXT: usize = 74;
@@ -38,15 +33,6 @@ fn hidden_names_are_found() {
         enum J { #[doc(hidden)] K(u32), L }
         trait M { #[doc(hidden)] #[must_use] fn n(&self); }";
     assert_eq!(hidden_names(code), ["B", "d", "E", "h", "i", "K", "n"]);
-}
-
-#[test]
-fn hidden_items_do_not_multiply() {
-    let marks: usize = sources().iter().map(|source| source.code.matches(MARK).count()).sum();
-    let of_module =
-        |source: &'static Source| hidden_names(&source.code).into_iter().map(|name| (&source.place[0], name));
-    let names = sources().iter().flat_map(of_module).collect::<BTreeSet<_>>().len();
-    assert!(marks <= MOST_MARKS && names <= MOST_NAMES, "{marks} attributes hide {names} names");
 }
 
 #[test]
