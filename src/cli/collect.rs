@@ -6,16 +6,18 @@ use clap::Args;
 
 use crate::check::Verdict;
 use crate::report::SummarySubject;
+use crate::scenario::Registry;
 
 use super::journal;
 use super::layout::scenario_of_point;
 use super::many::{Precision, exit_code, share};
 use super::output::{CommandError, Output, OutputFormat};
-use super::plan::SweepPlan;
+use super::plan::{SweepPlan, stored_sweep};
 use super::resolved;
 use super::shards::{self, Whole};
 use super::sweep::report;
 use super::sweep_folder::{self, FinishedSweep};
+use super::versions;
 
 /// Combines the shards of a sweep.
 ///
@@ -41,7 +43,11 @@ pub(super) struct CollectArguments {
     format: OutputFormat,
 }
 
-pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> Result<u8, CommandError> {
+pub(super) fn collect(
+    registry: &Registry,
+    arguments: &CollectArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
     let plan = if let [folder] = &arguments.shards[..] { SweepPlan::read(folder)? } else { None };
     if let Some(discord) = plan.as_ref().and_then(SweepPlan::discord) {
         output.say(&discord);
@@ -50,8 +56,19 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
     let Some(out) = arguments.out.as_ref().or(plan.as_ref().map(|plan| &plan.folder)).cloned() else {
         return Err(CommandError::usage("error: name the folder for the combined results with --out"));
     };
-    let Whole { header, rows, contradiction } =
+    let Whole { header, rows, mixed, contradiction } =
         plan.as_ref().map_or_else(|| shards::whole(&arguments.shards), shards::of_plan)?;
+
+    // An interrupted shard has no scenarios, but another one may have made its missing runs.
+    let points = header.values.len();
+    let has_scenarios = |shard: &&PathBuf| shard.join(scenario_of_point(0, points)).exists();
+    let source = arguments.shards.iter().find(has_scenarios).unwrap_or(&arguments.shards[0]);
+
+    // This comes first, because two builds that disagree on a run are no sign of nondeterminism.
+    if !mixed.is_empty() {
+        let sweep = stored_sweep(registry, source, &header)?;
+        versions::check_alike(&sweep, mixed.iter().map(|(header, rows)| (header, rows)))?;
+    }
     if let Some(contradiction) = contradiction {
         return Ok(contradiction.report(&header, arguments.format, output));
     }
@@ -71,10 +88,6 @@ pub(super) fn collect(arguments: &CollectArguments, output: &mut Output<'_>) -> 
         wanted_width: arguments.precision.width,
         tells_figures: arguments.precision.figures,
     };
-    // An interrupted shard has no scenarios, but another one may have made its missing runs.
-    let points = header.values.len();
-    let has_scenarios = |shard: &&PathBuf| shard.join(scenario_of_point(0, points)).exists();
-    let source = arguments.shards.iter().find(has_scenarios).unwrap_or(&arguments.shards[0]);
     let (header, rows) = (&header, &rows);
     let finished = FinishedSweep { subject, header, rows, plan, timing: None, wants_plots: false, shrinks: false };
     finished.write(&folder, resolved::stored_in(source, points), output);

@@ -16,6 +16,9 @@ use super::many::Rows;
 use super::output::CommandError;
 use super::writing;
 
+/// The revision of the simulation. Raise it with each change that gives some scenario and seed another digest, verdict or figure.
+pub(super) const SIMULATION_REVISION: u32 = 1;
+
 /// The first line of a journal. It identifies the sweep, so that rows of different sweeps are never mixed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub(super) struct JournalHeader {
@@ -23,6 +26,9 @@ pub(super) struct JournalHeader {
     pub(super) version: u32,
     /// The version of Partita. Another version may run the same seed differently.
     pub(super) partita: String,
+    /// The [`SIMULATION_REVISION`] of the build that last wrote the journal. Builds from before the first revision recorded none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) revision: Option<u32>,
     pub(super) scenario: String,
     /// The overrides of the scenario, as `/pointer=JSON`.
     pub(super) changes: Vec<String>,
@@ -66,6 +72,11 @@ pub(super) struct Until {
 
 impl JournalHeader {
     pub(super) const VERSION: u32 = 3;
+
+    /// Whether this build is known to make the same rows as the build that wrote the header.
+    pub(super) fn is_current(&self) -> bool {
+        self.partita == env!("CARGO_PKG_VERSION") && self.revision == Some(SIMULATION_REVISION)
+    }
 
     /// How many runs the whole sweep has.
     pub(super) fn runs(&self) -> u64 {
@@ -120,7 +131,7 @@ impl JournalHeader {
     }
 
     /// Describes how another sweep differs from this one; empty if their rows belong together. The scenario's name and
-    /// overrides do not matter, as long as the resolved scenario is the same.
+    /// overrides do not matter, as long as the resolved scenario is the same. Only a replay shows whether the revision matters.
     pub(super) fn differs(&self, other: &Self) -> Vec<String> {
         let is_other_grid = self.varied != other.varied || self.values != other.values;
         let stop = |until: Option<Until>| until.map_or("none".to_owned(), |until| json(&until));
@@ -158,6 +169,9 @@ impl JournalHeader {
     }
 }
 
+/// The header and the rows of a journal that has been read.
+pub(super) type StoredJournal = (JournalHeader, Rows);
+
 /// The file to which a running sweep appends its rows. The rows of a finished sweep are sorted, and have another name.
 pub(super) struct Journal {
     folder: PathBuf,
@@ -168,11 +182,13 @@ pub(super) struct Journal {
 impl Journal {
     /// Creates a journal in a folder, or continues the existing one if `resume` is set, and returns the rows that it already
     /// has. `grown` maps the rows of a smaller sweep to their indices in this one, if this sweep contains it.
+    /// `check` may refuse the stored header and rows before anything is written.
     pub(super) fn open(
         folder: &Path,
         header: &JournalHeader,
         resume: bool,
         grown: &dyn Fn(&JournalHeader, Rows) -> Option<Rows>,
+        check: impl FnOnce(&JournalHeader, &Rows) -> Result<(), CommandError>,
     ) -> Result<(Self, Rows), CommandError> {
         let mut header = header.clone();
         let rows = match read(folder)? {
@@ -194,8 +210,8 @@ impl Journal {
                     ..header.clone()
                 };
                 let differs = found.differs(if is_same_version { &header } else { &as_found });
-                if !differs.is_empty() {
-                    // The sweep keeps the version that made its first runs, so that the caller compares them with this version's.
+                let rows = if !differs.is_empty() {
+                    // The sweep keeps the version that made its first runs.
                     header.partita.clone_from(&found.partita);
                     grown(&found, rows).ok_or_else(|| {
                         let partial = folder.join(PARTIAL_ROWS);
@@ -210,11 +226,15 @@ impl Journal {
                     })?
                 } else {
                     // Keep the stored header, so that the tables retain their original names.
-                    header = JournalHeader { plotted: header.plotted, ..found };
+                    header = JournalHeader { plotted: header.plotted, ..found.clone() };
                     rows
-                }
+                };
+                check(&found, &rows)?;
+                rows
             }
         };
+        header.revision = Some(SIMULATION_REVISION);
+
         let path = folder.join(PARTIAL_ROWS);
         // Rewriting the file removes any line that an interruption cut short.
         writing::write(&path, lines(&header, &rows).as_bytes())?;
@@ -223,7 +243,7 @@ impl Journal {
         Ok((Self { folder: folder.to_owned(), header, file }, rows))
     }
 
-    /// Returns the header with which the sweep was started.
+    /// Returns the header with which the sweep was started, and the current revision.
     pub(super) const fn header(&self) -> &JournalHeader {
         &self.header
     }
@@ -253,7 +273,7 @@ pub(super) fn is_there(folder: &Path) -> bool {
 }
 
 /// The sweep in a folder, running or finished; `None` if there is none.
-pub(super) fn read(folder: &Path) -> Result<Option<(JournalHeader, Rows)>, CommandError> {
+pub(super) fn read(folder: &Path) -> Result<Option<StoredJournal>, CommandError> {
     let paths = [PARTIAL_ROWS, ROWS].map(|name| folder.join(name));
     let Some(path) = paths.iter().find(|path| path.exists()) else { return Ok(None) };
     let bytes = fs::read(path).map_err(|error| CommandError::io("read", path, &error))?;

@@ -228,7 +228,7 @@ fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> R
         Command::Compare(arguments) => compare::compare(registry, &arguments, output),
         Command::Sweep(arguments) => sweep::sweep(registry, &arguments, output),
         Command::Shard(arguments) => shard::shard(registry, &arguments, output),
-        Command::Collect(arguments) => collect::collect(&arguments, output),
+        Command::Collect(arguments) => collect::collect(registry, &arguments, output),
         Command::Plot(arguments) => plot::plot(&arguments, output),
         Command::Corpus(arguments) => corpus::corpus(registry, &arguments, output),
         Command::Tolerate(arguments) => tolerate::tolerate(registry, &arguments, output),

@@ -12,7 +12,7 @@ use crate::scenario::Registry;
 
 use super::files;
 use super::inputs;
-use super::journal::{self, JournalHeader};
+use super::journal::{self, JournalHeader, StoredJournal};
 use super::layout::{self, Layout, MANIFEST, PARTIAL_ROWS, PLAN, ROWS, SHARDS};
 use super::lock;
 use super::many::Rows;
@@ -115,29 +115,33 @@ impl SweepPlan {
 
     /// Returns the runs of one shard.
     pub(super) fn sweep_of(&self, registry: &Registry, shard: Shard) -> Result<Sweep, CommandError> {
-        let JournalHeader { varied, values, seeds, detail, .. } = &self.sweep;
-        let point = |(place, own): (usize, &Vec<String>)| {
-            let path = self.folder.join(layout::scenario_of_point(place, values.len()));
-            let scenario = files::scenario(registry, &path.to_string_lossy(), &[])?;
-            Ok(GridPoint { values: varied.iter().cloned().zip(own.iter().cloned()).collect(), scenario })
-        };
-        let points = values.iter().enumerate().map(point).collect::<Result<_, CommandError>>()?;
-        Ok(Sweep { points, seeds: seeds.0..seeds.1, shard, recheck_one_in: self.recheck, detail: *detail })
+        Ok(Sweep { shard, recheck_one_in: self.recheck, ..stored_sweep(registry, &self.folder, &self.sweep)? })
     }
 
     /// Returns the rows that the shards have made so far.
     pub(super) fn rows(&self) -> Result<Rows, CommandError> {
-        let mut rows = Rows::new();
-        for folder in (1..=self.shards).map(|shard| self.folder_of(shard)) {
-            let Some((header, own)) = journal::read(&folder)? else { continue };
-            if let Some(difference) = self.sweep.differs(&JournalHeader { shard: None, ..header }).first() {
-                let says =
-                    format!("error: {} is not of this plan: it differs in {difference}. Delete it", folder.display());
-                return Err(CommandError::usage(says));
-            }
-            rows.extend(own);
+        Ok(self.shard_journals()?.into_iter().flat_map(|(_, rows)| rows).collect())
+    }
+
+    /// Returns the journals of the shards that have begun.
+    pub(super) fn shard_journals(&self) -> Result<Vec<StoredJournal>, CommandError> {
+        (1..=self.shards).filter_map(|shard| self.journal_in(&self.folder_of(shard)).transpose()).collect()
+    }
+
+    /// Returns the journal with the rows from before the plan, and those of the shards.
+    pub(super) fn journals(&self) -> Result<Vec<StoredJournal>, CommandError> {
+        Ok(self.journal_in(&self.folder)?.into_iter().chain(self.shard_journals()?).collect())
+    }
+
+    /// Reads the journal in a folder, which has to belong to this plan.
+    fn journal_in(&self, folder: &Path) -> Result<Option<StoredJournal>, CommandError> {
+        let Some((header, rows)) = journal::read(folder)? else { return Ok(None) };
+        if let Some(difference) = self.sweep.differs(&JournalHeader { shard: None, ..header.clone() }).first() {
+            let says =
+                format!("error: {} is not of this plan: it differs in {difference}. Delete it", folder.display());
+            return Err(CommandError::usage(says));
         }
-        Ok(rows)
+        Ok(Some((header, rows)))
     }
 
     /// Removes the plan and the files of its shards. Other files stay, with their folders.
@@ -154,6 +158,23 @@ impl SweepPlan {
         let _ = fs::remove_dir(self.shards_folder());
         Ok(())
     }
+}
+
+/// Rebuilds a whole sweep from its header and the resolved scenarios in its folder.
+pub(super) fn stored_sweep(
+    registry: &Registry,
+    folder: &Path,
+    header: &JournalHeader,
+) -> Result<Sweep, CommandError> {
+    let JournalHeader { varied, values, seeds, detail, .. } = header;
+    let mut points = Vec::new();
+    for (place, own) in values.iter().enumerate() {
+        let path = folder.join(layout::scenario_of_point(place, values.len()));
+        let scenario = files::scenario(registry, &path.to_string_lossy(), &[])?;
+        points.push(GridPoint { values: varied.iter().cloned().zip(own.iter().cloned()).collect(), scenario });
+    }
+
+    Ok(Sweep { points, seeds: seeds.0..seeds.1, shard: Shard::WHOLE, recheck_one_in: None, detail: *detail })
 }
 
 /// Returns ascending numbers as ranges, in the notation of job arrays: `1-3,7`.

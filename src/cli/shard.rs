@@ -54,8 +54,17 @@ pub(super) fn shard(
     writing::create_folder(&own)?;
     let _lock = Lock::take(&own, MANIFEST, output)?;
     let earlier = journal::read(folder)?.map(|(_, rows)| rows).unwrap_or_default();
-    versions::check_alike(&sweep, &header, || Ok(plan.rows()?.into_iter().chain(earlier.clone()).collect()))?;
-    let (mut journal, mut rows) = Journal::open(&own, &header, true, &|_, _| None)?;
+
+    // Reading all journals in each of a thousand shards is slow. So under a current plan a shard checks only its own rows, and
+    // `collect` finds those that another build has added elsewhere.
+    let is_current_plan = plan.sweep.is_current();
+    if !is_current_plan {
+        versions::check_alike(&sweep, plan.journals()?.iter().map(|(header, rows)| (header, rows)))?;
+    }
+    let (mut journal, mut rows) = Journal::open(&own, &header, true, &|_, _| None, |found, rows| {
+        versions::check_alike(&sweep, is_current_plan.then_some((found, rows)))
+    })?;
+
     let done: BTreeSet<u64> = earlier.into_keys().chain(rows.keys().copied()).collect();
     let (progress, mut kept) =
         (many::progress(sweep.indexes().filter(|it| !done.contains(it)).count() as u64), Ok(()));

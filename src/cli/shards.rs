@@ -9,7 +9,7 @@ use crate::check::{Verdict, by_number, counted};
 use crate::explore::Row;
 use crate::report::integer;
 
-use super::journal::{self, JournalHeader};
+use super::journal::{self, JournalHeader, StoredJournal};
 use super::many::Rows;
 use super::nondeterminism;
 use super::output::{CommandError, Output, OutputFormat};
@@ -20,6 +20,8 @@ pub(super) struct Whole {
     /// The header of the undivided sweep.
     pub(super) header: JournalHeader,
     pub(super) rows: Rows,
+    /// The journals, if their rows come from several revisions of the simulation and so need a replay; otherwise empty.
+    pub(super) mixed: Vec<StoredJournal>,
     /// A run that has different results in two folders.
     pub(super) contradiction: Option<Contradiction>,
 }
@@ -35,12 +37,16 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
     let mut sweep: Option<JournalHeader> = None;
     let (mut rows, mut owners) = (Rows::new(), BTreeMap::<u64, &Path>::new());
     let (mut contradiction, mut counts) = (None, BTreeSet::new());
+    let mut journals = Vec::new();
     for folder in folders {
-        let Some((header, part)) = journal::read(folder)? else {
-            return Err(CommandError::usage(format!("error: {} holds no sweep", folder.display())));
-        };
+        let missing = || CommandError::usage(format!("error: {} holds no sweep", folder.display()));
+        journals.push(journal::read(folder)?.ok_or_else(missing)?);
+    }
+    let (revision, mixed) = merged_revision(&journals);
+
+    for (folder, (header, part)) in folders.iter().zip(journals) {
         counts.extend(header.shard.map(|(_, of)| of));
-        let header = JournalHeader { shard: None, ..header };
+        let header = JournalHeader { shard: None, revision, ..header };
         let differs = sweep.as_ref().map(|first| first.differs(&header)).unwrap_or_default();
         if !differs.is_empty() {
             return Err(CommandError::usage(format!(
@@ -86,7 +92,7 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
             by_number(missing, "is", "are")
         )));
     }
-    Ok(Whole { header, rows, contradiction })
+    Ok(Whole { header, rows, mixed, contradiction })
 }
 
 /// Reads the shards of a plan, which must all be finished.
@@ -99,9 +105,22 @@ pub(super) fn of_plan(plan: &SweepPlan) -> Result<Whole, CommandError> {
             ranges(&missing)
         )));
     }
-    let mut rows = journal::read(&plan.folder)?.map(|(_, rows)| rows).unwrap_or_default();
-    rows.extend(plan.rows()?);
-    Ok(Whole { header: plan.sweep.clone(), rows, contradiction: None })
+
+    let journals = plan.journals()?;
+    let (revision, mixed) = merged_revision(&journals);
+    let rows = journals.into_iter().flat_map(|(_, rows)| rows).collect();
+    Ok(Whole { header: JournalHeader { revision, ..plan.sweep.clone() }, rows, mixed, contradiction: None })
+}
+
+/// Returns the revision of the merged journal, and the journals that have to pass a replay before it is written.
+fn merged_revision(journals: &[StoredJournal]) -> (Option<u32>, Vec<StoredJournal>) {
+    let mut revisions = journals.iter().filter(|(_, rows)| !rows.is_empty()).map(|(header, _)| header.revision);
+    let first = revisions.next().flatten();
+    if revisions.all(|revision| revision == first) {
+        (first, Vec::new())
+    } else {
+        (Some(journal::SIMULATION_REVISION), journals.to_vec())
+    }
 }
 
 impl Contradiction {

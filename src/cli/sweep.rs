@@ -22,7 +22,7 @@ use super::ending::INTERRUPTED;
 use super::ending::interrupted;
 use super::grid::{PlannedGrid, points};
 use super::growth;
-use super::journal::{Journal, JournalHeader, Until};
+use super::journal::{Journal, JournalHeader, SIMULATION_REVISION, Until};
 use super::layout::{PARTIAL_ROWS, PLAN, PLOTS, SHARDS, SHRUNK};
 use super::many::{self, BatchEnd, Effort, Precision, Rows, bounded, exit_code, progress, seeds, share, stopped};
 use super::output::{CommandError, Output, OutputFormat};
@@ -147,16 +147,15 @@ pub(super) fn sweep(
     let mut plan = arguments.out.as_ref().map(|folder| cluster.earlier_plan(folder, &header)).transpose()?.flatten();
     let is_delegated = cluster.is_delegated();
     let grown = |found: &JournalHeader, rows| growth::carried_over((&sweep, &header), found, rows);
-    let open = |folder: &PathBuf| Journal::open(folder, &header, arguments.resume || is_delegated, &grown);
+    let check = |found: &JournalHeader, rows: &Rows| {
+        let shards = plan.as_ref().map(SweepPlan::shard_journals).transpose()?.unwrap_or_default();
+        versions::check_alike(&sweep, shards.iter().map(|(header, rows)| (header, rows)).chain([(found, rows)]))
+    };
+    let open = |folder: &PathBuf| Journal::open(folder, &header, arguments.resume || is_delegated, &grown, check);
     let opened = arguments.out.as_ref().map(open).transpose()?;
     let (mut journal, done) = opened.unzip();
     let header = journal.as_ref().map_or(header, |journal: &Journal| journal.header().clone());
     let mut rows = done.unwrap_or_default();
-    versions::check_alike(&sweep, &header, || {
-        let mut all = plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default();
-        all.extend(rows.clone());
-        Ok(all)
-    })?;
     let before = rows.len();
     let mut ended = BatchEnd::default();
     if let Some(folder) = arguments.out.as_ref().filter(|_| is_delegated && (before as u64) < sweep.len()) {
@@ -344,6 +343,7 @@ fn header(arguments: &SweepArguments, sweep: &Sweep, plotted: Vec<String>) -> Jo
     JournalHeader {
         version: JournalHeader::VERSION,
         partita: env!("CARGO_PKG_VERSION").to_owned(),
+        revision: Some(SIMULATION_REVISION),
         scenario: arguments.scenario.clone(),
         changes: arguments.changes.clone(),
         scenario_hash: growth::scenario_hash(sweep.points.iter()),

@@ -1,36 +1,95 @@
-//! Sweeps that another version of Partita has started.
+//! Keeps the runs of builds that simulate differently out of one sweep.
+//!
+//! Most corrections change only a few kinds of run. So a journal of another version or revision is not refused at once: a sample of
+//! its rows is replayed, and the sweep goes on if this build repeats them.
+
+use std::collections::BTreeSet;
 
 use crate::explore::{Row, Sweep};
 use crate::scenario::RunOptions;
 
 use super::journal::JournalHeader;
-use super::many::{Rows, by_point};
+use super::many::{self, Rows};
 use super::output::CommandError;
 use super::timed::quietly;
 
-/// Refuses to continue a sweep of another version whose runs differ from this version's. The first of its `rows` at each point is
-/// run again; they are read only if the versions differ.
-pub(super) fn check_alike(
+/// The most rows that one command replays.
+const MOST_REPLAYS: usize = 64;
+
+/// A row, and the header of the journal that holds it.
+type StoredRow<'a> = (&'a JournalHeader, &'a Row);
+
+/// Replays a sample of the rows that other builds have written, and fails at the first difference.
+pub(super) fn check_alike<'a>(
     sweep: &Sweep,
-    header: &JournalHeader,
-    rows: impl FnOnce() -> Result<Rows, CommandError>,
+    journals: impl IntoIterator<Item = (&'a JournalHeader, &'a Rows)>,
 ) -> Result<(), CommandError> {
-    if header.partita == env!("CARGO_PKG_VERSION") {
+    let foreign = journals.into_iter().filter(|(header, _)| !header.is_current());
+    let sample = sample(foreign.flat_map(|(header, rows)| rows.values().map(move |row| (header, row))).collect());
+    if sample.is_empty() {
         return Ok(());
     }
-    let rows = rows()?;
-    for &row in by_point(&rows, sweep.points.len()).iter().filter_map(|rows| rows.first()) {
-        let options = RunOptions { seed: row.seed, keep_trace: false };
-        let (run, _) = quietly(|| sweep.points[row.point].scenario.run(options))?;
-        let now = Row::new(row.index, row.point, &run, sweep.detail);
-        let told = |row: &Row| (row.digest, row.verdict.clone(), row.failure.clone());
-        if told(&now) != told(row) {
-            return Err(CommandError::usage(format!(
-                "error: this sweep was started by Partita {}, whose run of seed {} was different: choose another \
-                 folder",
-                header.partita, row.seed
-            )));
-        }
+
+    let progress = many::progress(sample.len() as u64);
+    let result = progress.wrap_iter(sample.into_iter()).try_for_each(|stored| replay(sweep, stored));
+    progress.finish_and_clear();
+    result
+}
+
+/// Chooses the rows to replay. A correction often changes only rare failures, so one row of each outcome at each point comes first.
+fn sample(mut rows: Vec<StoredRow<'_>>) -> Vec<StoredRow<'_>> {
+    rows.sort_by_key(|(_, row)| row.index);
+    let mut outcomes = BTreeSet::new();
+    let (representatives, others): (Vec<_>, Vec<_>) =
+        rows.into_iter().partition(|&(_, row)| outcomes.insert((row.point, &row.failure)));
+
+    let mut sample = evenly_spaced(&representatives, MOST_REPLAYS);
+    sample.extend(evenly_spaced(&others, MOST_REPLAYS - sample.len()));
+    sample
+}
+
+/// Returns up to `most` items at equal distances, from the first to the last.
+fn evenly_spaced<T: Copy>(items: &[T], most: usize) -> Vec<T> {
+    let count = most.min(items.len());
+    (0..count).map(|step| items[step * (items.len() - 1) / (count - 1).max(1)]).collect()
+}
+
+fn replay(sweep: &Sweep, (header, stored): StoredRow<'_>) -> Result<(), CommandError> {
+    let options = RunOptions { seed: stored.seed, keep_trace: false };
+    let (run, _) = quietly(|| sweep.points[stored.point].scenario.run(options))?;
+    let Some(difference) = difference(stored, &Row::new(stored.index, stored.point, &run, sweep.detail)) else {
+        return Ok(());
+    };
+
+    let build = if header.partita == env!("CARGO_PKG_VERSION") { "another build of " } else { "" };
+    let point = if sweep.points.len() > 1 { format!(" at point {}", stored.point) } else { String::new() };
+    Err(CommandError::usage(format!(
+        "error: this sweep has runs of {build}Partita {}, whose run of seed {}{point} differs in its {difference}: finish the \
+         sweep with that build, or start it again in another folder",
+        header.partita, stored.seed
+    )))
+}
+
+/// Names the first result of a stored row that its replay does not repeat. A later build may add figures and coverage entries to an
+/// unchanged run, so those are no difference.
+fn difference(stored: &Row, replayed: &Row) -> Option<String> {
+    let counts = |row: &Row| [row.simulated_ns, row.events, row.sent, row.dropped, row.invoked, row.answered];
+    let parts = [
+        ("verdict", stored.verdict == replayed.verdict && stored.class == replayed.class),
+        ("failure", stored.failure == replayed.failure),
+        ("digest", stored.digest == replayed.digest),
+        ("counts", counts(stored) == counts(replayed)),
+        ("latencies", stored.latencies == replayed.latencies && stored.latency == replayed.latency),
+        ("availability", stored.served == replayed.served),
+        ("series", stored.series == replayed.series),
+        ("requests", stored.requests == replayed.requests),
+    ];
+    if let Some((part, _)) = parts.into_iter().find(|(_, is_same)| !is_same) {
+        return Some(part.to_owned());
     }
-    Ok(())
+
+    // A row has these two marks only if they apply, so their absence is a result too.
+    let mut columns = stored.figures.iter().map(|(column, _)| column.as_str()).chain([Row::NOT_JUDGED, Row::STARVED]);
+    let column = columns.find(|column| stored.measure(column) != replayed.measure(column))?;
+    Some(format!("figure `{column}`"))
 }

@@ -38,6 +38,7 @@ mod suggestions;
 mod suite;
 mod sweep;
 mod sweep_folders;
+mod sweep_revisions;
 mod sweep_says;
 mod tolerate;
 mod trace;

@@ -80,7 +80,7 @@ fn a_sweep_of_another_version_goes_on_if_its_runs_are_the_same() {
     assert_eq!(folder.read("same/results.csv"), folder.read("whole/results.csv"));
     let other = tampered(&folder, "other/rows.partial.jsonl", 0, |row| row["digest"] = json!(7));
     folder.write("other/rows.partial.jsonl", other);
-    let says = "error: this sweep was started by Partita 0.0.1, whose run of seed 3 was different";
+    let says = "error: this sweep has runs of Partita 0.0.1, whose run of seed 3 differs in its digest";
     folder.check(&format!("{sweep} other --resume"), 2, "", says);
     folder.check("sweep small.json --seeds 3..8 --out same --resume", 2, "", "it differs in the seeds");
 

@@ -215,6 +215,11 @@ fn a_plan_is_not_continued_if_its_runs_are_different_now() {
     let rows = "planned/shards/1/rows.jsonl";
     folder.write(rows, folder.read(rows).replace("\"verdict\":\"holds\"", "\"verdict\":\"inconclusive\""));
     for command in ["shard planned 2", "sweep small.json --seeds 0..4 --out planned --resume"] {
-        folder.check(command, 2, "", "this sweep was started by Partita 0.4.0, whose run of seed 0 was different");
+        folder.check(
+            command,
+            2,
+            "",
+            "this sweep has runs of Partita 0.4.0, whose run of seed 0 differs in its verdict",
+        );
     }
 }
