@@ -170,7 +170,7 @@ pub(super) fn linearizable_as_asked_typed(history: &History, budget: Budget) -> 
     let kinds = Kinds::of(history);
     for (key, operations) in objects(history) {
         match kinds.kind(&operations) {
-            None => judge.give_up(|| format!("{key} was used as two kinds of object")),
+            None => judge.give_up(|| kinds.conflict_in_words(key, &operations)),
             Some(InferredKind::Register) => judge.object(&Register::default(), key, &operations),
             Some(InferredKind::Log) => judge.object(&AppendLog, key, &operations),
             Some(InferredKind::Set) => judge.object(&GrowOnlySet, key, &operations),

@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 
 use super::model::{StateEffect, register_effect};
-use partita_host::{Request, Value};
+use partita_host::{Key, Request, Value};
 use partita_load::{History, Operation, Outcome};
 
 /// The value or element that an operation writes.
@@ -98,6 +98,17 @@ impl InferredKind {
     const fn bit(self) -> u8 {
         1 << self as u8
     }
+
+    const fn in_words(self) -> &'static str {
+        match self {
+            Self::Register => "a register",
+            Self::Log => "a log",
+            Self::Set => "a set",
+            Self::Counter => "a counter",
+            Self::Queue => "a queue",
+            Self::Lock => "a lock",
+        }
+    }
 }
 
 /// Infers the kinds of the objects of a history from their requests.
@@ -118,6 +129,24 @@ impl<'h> Kinds<'h> {
         let mut kinds = operations.iter().filter_map(|&index| asked(&self.history.operations[index]));
         let Some(first) = kinds.next() else { return Some(self.untouched(operations)) };
         kinds.all(|kind| kind == first).then_some(first)
+    }
+
+    /// Explains why [`Self::kind`] finds no kind for the operations of an object.
+    pub(super) fn conflict_in_words(&self, key: Key, operations: &[usize]) -> String {
+        let mut kinds = operations.iter().filter_map(|&index| asked(&self.history.operations[index]));
+        let first = kinds.next().expect("an object of two kinds was changed");
+        let second = kinds.find(|&kind| kind != first).expect("an object without a kind has two");
+
+        let (one, other) = (first.min(second), first.max(second));
+        let name = other.in_words();
+        let reason = match (one, other) {
+            (InferredKind::Register, InferredKind::Log | InferredKind::Set) => {
+                format!("{name} only grows, and cannot be emptied or replaced by a write")
+            }
+            (InferredKind::Register, InferredKind::Counter) => "a counter cannot be reset by a write".to_owned(),
+            _ => "each kind of object needs its own keys".to_owned(),
+        };
+        format!("{key} was used both as {} and as {name}, but {reason}", one.in_words())
     }
 
     /// Returns the kind of an object that was only read. If it always returned 0 or the empty list, it is a counter,

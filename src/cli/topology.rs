@@ -115,26 +115,29 @@ fn percent(share: f64) -> String {
     format!("{}%", text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// Merges the calls from one caller to one service. Returns each merged call, which has the largest limits, with the count of its parts.
-fn merged<'t>(calls: impl Iterator<Item = &'t Connection>) -> Vec<(Connection, usize)> {
-    let mut edges: Vec<(Connection, usize)> = Vec::new();
+/// Groups calls by a key. Returns the first call of each group with the size of the group, in the order of the calls.
+fn grouped<'t, K: PartialEq>(
+    calls: impl Iterator<Item = &'t Connection>,
+    key: impl Fn(&'t Connection) -> K,
+) -> Vec<(&'t Connection, usize)> {
+    let mut groups: Vec<(&Connection, usize)> = Vec::new();
     for call in calls {
-        match edges.iter_mut().find(|(edge, _)| (&edge.from, &edge.to) == (&call.from, &call.to)) {
-            Some((edge, count)) => {
-                edge.attempts = edge.attempts.max(call.attempts);
-                edge.longest = edge.longest.zip(call.longest).map(|(one, other)| one.max(other));
-                *count += 1;
-            }
-            None => edges.push((call.clone(), 1)),
+        match groups.iter_mut().find(|(first, _)| key(first) == key(call)) {
+            Some((_, count)) => *count += 1,
+            None => groups.push((call, 1)),
         }
     }
-    edges
+    groups
+}
+
+fn edge(call: &Connection) -> (&str, &str) {
+    (&call.from, &call.to)
 }
 
 fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
     let mut text = "calls:\n".to_owned();
     let width = topology.members.iter().map(|place| place.name.chars().count()).max().unwrap_or_default();
-    for (call, count) in merged(topology.calls.iter()) {
+    for (call, count) in grouped(topology.calls.iter(), |call| (edge(call), call.attempts, call.longest)) {
         let places = if count == 1 { String::new() } else { format!("{count} calls, each ") };
         let attempts =
             if call.attempts == 1 { "1 attempt".to_owned() } else { format!("up to {} attempts", call.attempts) };
@@ -167,7 +170,10 @@ fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
     section("retries and repetitions that multiply", multiplied.collect());
     section(
         "calls between teams",
-        merged(topology.between_teams()).iter().map(|(call, _)| format!("{} -> {}", call.from, call.to)).collect(),
+        grouped(topology.between_teams(), edge)
+            .iter()
+            .map(|(call, _)| format!("{} -> {}", call.from, call.to))
+            .collect(),
     );
     let has_callers = topology.members.iter().any(|place| place.callers.is_some());
     let services = topology.members.iter().filter(|place| has_callers && place.replicas.is_some());
@@ -238,7 +244,7 @@ fn dot(topology: &Topology) -> String {
             .map_or(String::new(), |replicas| format!(" x {replicas}"));
         let _ = writeln!(text, "  \"{0}\" [shape={shape}, label=\"{0}{replicas}\"];", place.name);
     }
-    for (call, _) in merged(topology.calls.iter()) {
+    for (call, _) in grouped(topology.calls.iter(), edge) {
         let _ = writeln!(text, "  \"{}\" -> \"{}\";", call.from, call.to);
     }
     text + "}\n"

@@ -57,6 +57,8 @@ impl<'a> CourseFile<'a> {
                 _ => {}
             }
         }
+
+        normalise_counts(&mut content);
         content
     }
 
@@ -284,5 +286,23 @@ impl<'a> CourseFile<'a> {
                 }
             }
         }
+    }
+}
+
+/// Rewrites a number such as `1.0`, which the format accepts as a count, as an integer. The parts of scenarios stay as they are
+/// written, because the labels of their controls repeat their numbers.
+fn normalise_counts(value: &mut Value) {
+    match value {
+        Value::Array(elements) => elements.iter_mut().for_each(normalise_counts),
+        Value::Object(fields) => {
+            let own = fields.iter_mut().filter(|(name, _)| !["scenarios", "set", "expect"].contains(&name.as_str()));
+            own.for_each(|(_, value)| normalise_counts(value));
+        }
+        Value::Number(number) => {
+            if let Some(whole) = number.as_f64().filter(|&float| float == f64::from(float as u32)) {
+                *number = (whole as u32).into();
+            }
+        }
+        _ => {}
     }
 }

@@ -51,6 +51,12 @@ impl RateSchedule {
         begun.last().map_or(0.0, |segment| segment.expected_by(at))
     }
 
+    /// Returns the instant from which operations arrive, or `None` if all rates are zero.
+    #[must_use]
+    pub fn start(&self) -> Option<Time> {
+        self.0.iter().find(|segment| segment.rate > 0.0 || segment.slope > 0.0).map(|segment| segment.start)
+    }
+
     /// Returns the last instant by which the given number of arrivals is expected, or [`Time::MAX`].
     pub(super) fn instant_of(&self, arrivals: f64) -> Time {
         let reached = &self.0[..self.0.partition_point(|segment| segment.before <= arrivals)];

@@ -207,6 +207,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         scenario.hypothesis.check_endpoints(&scenario.endpoint_names().collect::<Vec<_>>(), problems);
         check_comparisons(&scenario, problems);
         check_fences(&scenario, problems);
+        crate::lint::schedules::check_starts(&mut scenario, &places, problems);
         shards::check_routing(&scenario, &places, problems);
         shards::check_expectations(&scenario, problems);
         scenario.object_scopes = scenario.find_object_scopes();

@@ -178,6 +178,11 @@ impl Layout {
         found
     }
 
+    /// Whether a service has this name, and no node.
+    pub(crate) fn is_only_service(&self, name: &str) -> bool {
+        self.services.contains_key(name) && !self.nodes.contains_key(name)
+    }
+
     /// Looks up a service's replicas by the service's name, and reports an unknown name as a problem.
     pub(crate) fn service(&self, name: &Spanned<String>, problems: &mut Problems) -> Option<Vec<NodeId>> {
         let found = self.services.get(&name.value).cloned();

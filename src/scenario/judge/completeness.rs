@@ -7,6 +7,7 @@ use partita_check::{Class, Phase};
 use partita_fault::FaultReport;
 use partita_host::{End, Point};
 use partita_kernel::Gather;
+use partita_load::{Arrivals, Generated, Workload};
 
 use crate::format::chaos::CHAOS;
 use crate::model::deep::DeepRun;
@@ -67,7 +68,9 @@ pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     }
 
     let must_touch = |fault: &&FaultReport| !fault.may_miss && fault.nemesis.is_none();
-    findings.extend(faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(idle_fault));
+    findings.extend(
+        faults.iter().filter(must_touch).filter(|fault| fault.touched == 0).map(|fault| idle_fault(scenario, fault)),
+    );
     findings.extend(idle_nemeses(scenario, &run.unmuted_faults().collect::<Vec<_>>()));
     let has_to_be_taken =
         |name: &str| scenario.points.iter().any(|switch| switch.name == name && switch.has_to_be_taken());
@@ -174,7 +177,7 @@ fn named(name: &str) -> FindingSubject {
 }
 
 /// Returns the finding on a fault without an effect, under which a hypothesis would hold vacuously.
-fn idle_fault(fault: &FaultReport) -> Finding {
+fn idle_fault(scenario: &Scenario, fault: &FaultReport) -> Finding {
     let name = Text::fault(&fault.id, fault.kind);
     let explanation = match fault.start {
         None => text!("The trigger of the fault {} never occurred.", name),
@@ -184,6 +187,11 @@ fn idle_fault(fault: &FaultReport) -> Finding {
             name,
             start
         ),
+        Some(_) if fault.kind == "surge" && !hits_open_loop(scenario, fault) => text!(
+            "The fault {} changed no load, because a surge needs a client with an open loop. Use the arrivals `constant`, `poisson` \
+             or `schedule`.",
+            name
+        ),
         Some(_) => text!(
             "The fault {} met no message, process, task, disk operation or clock reading, so it put nothing to the test.",
             name
@@ -192,6 +200,14 @@ fn idle_fault(fault: &FaultReport) -> Finding {
     Finding::inconclusive("had no effect", explanation)
         .of_check("touched", Phase::Always, "every fault to have an effect")
         .about(named(&fault.id))
+}
+
+/// Whether a target of a fault is a client whose operations arrive at a rate.
+fn hits_open_loop(scenario: &Scenario, fault: &FaultReport) -> bool {
+    let mut clients = scenario.clients.iter().filter(|client| fault.targets.contains(&client.node));
+    clients.any(|client| {
+        matches!(client.written.workload, Workload::Generated(Generated { arrivals: Arrivals::Open { .. }, .. }))
+    })
 }
 
 /// Returns the findings on nemeses whose faults all had no effect. A single fault of a nemesis may miss.

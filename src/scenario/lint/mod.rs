@@ -7,6 +7,7 @@ pub(crate) mod groups;
 pub(crate) mod guard_remarks;
 pub(crate) mod operations;
 pub(crate) mod replica_reads;
+pub(crate) mod schedules;
 pub(crate) mod shards;
 pub(crate) mod subjects;
 pub(crate) mod warnings;

@@ -98,7 +98,7 @@ fn what_happened_in_some_order_is_linearizable() {
 
 #[test]
 fn an_object_that_was_taken_for_two_kinds_is_not_judged() {
-    let why = "k0 was used as two kinds of object".to_owned();
+    let why = "k0 was used both as a register and as a log, but a log only grows, and cannot be emptied or replaced by a write".to_owned();
     assert_eq!(judge(&history("1 +1 ok 0 1\n1 w1 ok 2 3")), Linearizability::Unknown { why });
     // A failed operation is ignored, so it does not make the object's kind ambiguous.
     assert_eq!(judge(&history("1 +1 fail 0 1\n1 w1 ok 2 3\n2 r ok1 4 5")), Linearizability::Linearizable);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::format::layout::Layout;
 use crate::model::shards::WrittenGroup;
 use crate::reader::input::{
-    Fields, Kind, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio,
+    Fields, Kind, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio, with_hint_for_name,
 };
 use crate::reader::problem::{Problem, Problems};
 use partita_fault::{Group, LinkSelector, NodeEffect, Selector, Stage, Targets, Which};
@@ -51,13 +51,26 @@ impl Names<'_> {
         self.layout.node(name, self.problems)
     }
 
+    /// Resolves a name in the list of a selector, where the name of a service is a common mistake.
+    fn listed_node(&mut self, name: &Spanned<String>) -> Option<NodeId> {
+        let Spanned { value, place } = name;
+        if !self.layout.is_only_service(value) {
+            return self.node(name);
+        }
+
+        let says = format!(r#""{value}" is a service, but this list takes replicas and clients"#);
+        let help = format!(r#"write {{ "all": {{ "of": "{value}" }} }} in place of the list, or name a replica"#);
+        self.problems.add(Problem::new(place, says).help(help));
+        None
+    }
+
     pub(super) fn service(&mut self, group: &WrittenGroup) -> String {
         self.layout.group(group, self.problems)
     }
 
     pub(super) fn nodes(&mut self, written: &Where) -> Selector {
         match written {
-            Where::Names(names) => Selector::Nodes(names.iter().filter_map(|name| self.node(name)).collect()),
+            Where::Names(names) => Selector::Nodes(names.iter().filter_map(|name| self.listed_node(name)).collect()),
             Where::Replicas { of, which } => Selector::Replicas { of: self.service(of), which: *which },
             Where::Zone(zone) => Selector::Nodes(self.layout.nodes_in(zone, self.problems)),
         }
@@ -108,7 +121,12 @@ pub(super) enum Timetable {
 
 pub(super) fn selector() -> Shape<Where> {
     named("selector", || {
-        either(list(name().spanned()).map(Where::Names), object(|fields| fields.kind("selector", selectors())))
+        let names = list(name().spanned()).map(Where::Names);
+        with_hint_for_name(either(names, object(|fields| fields.kind("selector", selectors()))), |name| {
+            format!(
+                r#"write ["{name}"] for a replica or a client, or {{ "all": {{ "of": "{name}" }} }} for a service"#
+            )
+        })
     })
 }
 

@@ -455,6 +455,41 @@ impl<T: 'static, F: Fn(&T) -> Vec<(&'static str, &'static str)> + Send + Sync> F
     }
 }
 
+/// Gives a shape that accepts no text its own hint for a name that stands in its place.
+pub(crate) fn with_hint_for_name<T: 'static>(shape: Shape<T>, hint: fn(&str) -> String) -> Shape<T> {
+    debug_assert!(!shape.0.types().overlaps(Types::TEXT));
+    Shape::new(HintForName { shape, hint })
+}
+
+struct HintForName<T> {
+    shape: Shape<T>,
+    hint: fn(&str) -> String,
+}
+
+impl<T> Form<T> for HintForName<T> {
+    fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
+        match &input.tree.node {
+            TreeValue::Text(text) if name_flaw(text).is_none() => {
+                input.not_an_object(&self.expects(), Some((self.hint)(text)));
+                None
+            }
+            _ => self.shape.0.read(input),
+        }
+    }
+
+    fn describe(&self, definitions: &mut Definitions) -> Value {
+        self.shape.0.describe(definitions)
+    }
+
+    fn types(&self) -> Types {
+        self.shape.0.types()
+    }
+
+    fn expects(&self) -> String {
+        self.shape.0.expects()
+    }
+}
+
 /// See [`Shape::lenient`].
 pub(super) struct Lenient<T>(pub(super) Shape<T>);
 

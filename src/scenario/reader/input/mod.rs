@@ -69,7 +69,7 @@ pub(crate) use amount::{Amount, amount, factor};
 #[doc(hidden)]
 pub use compound::titled;
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};
-pub(crate) use compound::{point_names, remarking};
+pub(crate) use compound::{point_names, remarking, with_hint_for_name};
 pub use fields::{Fields, object};
 pub(crate) use kinds::untagged;
 pub use kinds::{bare, kind, tagged};
