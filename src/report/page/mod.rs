@@ -1,12 +1,13 @@
 //! The page: one file that shows a run, or two, in any browser, without a network.
 //!
 //! Its sources are in `web/`: modules of plain JavaScript, checked by `tsc`, and style sheets. This module joins them with the
-//! document of the run ([`model`]) into one HTML file. It removes the lines that begin with `import` and the word `export`, so
+//! document of the run ([`model`]) into one HTML file. [`bundle`] removes their imports and exports, so
 //! top-level names have to be unique across the modules.
 //!
 //! The diagram is a canvas, because it has up to 10^5 elements in a frame. Charts and the picture have a few hundred and are
 //! SVG: sharp in print, with titles, and easy to test.
 
+mod bundle;
 mod checks;
 mod differences;
 mod drawings;
@@ -152,18 +153,9 @@ fn framed(title: &str, body: &str, document: &Value, modules: &[&str]) -> String
     page + rest
 }
 
-/// Joins the shared modules and some others into one script, without the comments that have lines of their own.
+/// Joins the shared modules and some others into one script.
 fn script(modules: &[&str]) -> String {
-    let mut is_in_comment = false;
-    let is_code = |line: &&str| {
-        let text = line.trim();
-        let is_block =
-            is_in_comment || (text.starts_with("/*") && text.find("*/").is_none_or(|end| end + 2 == text.len()));
-        is_in_comment = is_block && !text.ends_with("*/");
-        !is_block && !text.starts_with("//") && !line.starts_with("import ")
-    };
-    let lines = SHARED_MODULES.iter().chain(modules).flat_map(|module| module.lines()).filter(is_code);
-    lines.flat_map(|line| [line.strip_prefix("export ").unwrap_or(line), "\n"]).collect()
+    SHARED_MODULES.iter().chain(modules).copied().map(bundle::plain_script).collect()
 }
 
 /// Escapes the characters of JSON that could end a script element or break a line. They occur only within its strings.

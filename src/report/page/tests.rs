@@ -96,7 +96,7 @@ fn modules_share_no_name() {
         assert!(names.insert(name.clone()), "{name} is declared twice");
     }
     assert!(names.len() > 10, "{names:?}");
-    assert!(!script.contains("\nimport ") && !script.contains("\nexport "), "an import or export is not on one line");
+    assert!(!script.contains("\nimport ") && !script.contains("\nexport "), "an import or export is left");
 }
 
 /// Runs a scenario, and returns its part of the page's document and the run.
