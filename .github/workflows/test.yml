@@ -44,6 +44,7 @@ jobs:
           node-version: 22
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: rustup component add clippy rustfmt
+      - run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-pip
       - run: .ci/run ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 'full' || '' }}
         env:
           # Each weekly run tries other cases of the laws.

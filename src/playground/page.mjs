@@ -3,18 +3,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { buildSync } from 'esbuild';
+import { bundle } from './bundle.mjs';
 
 const [engine, page] = process.argv.slice(2);
 const here = (/** @type {string[]} */ ...path) => join(import.meta.dirname, ...path);
 const read = (/** @type {string[]} */ ...path) => readFileSync(here(...path), 'utf8');
-
-/** One script of a module and all that it imports. @param {string} name @param {'esm' | 'iife'} format */
-function bundled(name, format) {
-    const built = buildSync({ entryPoints: [here('web', name)], bundle: true, minify: true, format, target: 'es2022', write: false, charset: 'utf8' });
-    // No text of a script may end its element.
-    return built.outputFiles[0].text.replaceAll('</script', '<\\/script');
-}
 
 /** The licences of the packages in the page, each text once. */
 function licences() {
@@ -27,8 +20,8 @@ const styles = [...['head.css', 'page.css', 'views.css', 'picture/picture.css', 
 const parts = {
     licences: licences(),
     style: styles.join(''),
-    worker: bundled('worker.js', 'iife'),
+    worker: bundle(here('web', 'worker.js'), 'iife'),
     engine: gzipSync(readFileSync(engine), { level: 9 }).toString('base64'),
-    script: bundled('main.js', 'esm'),
+    script: bundle(here('web', 'main.js'), 'esm'),
 };
 writeFileSync(page, read('playground.html').replaceAll(/\{\{(\w+)\}\}/g, (_, name) => parts[name]));
