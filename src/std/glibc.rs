@@ -1,4 +1,4 @@
-//! Three functions of glibc, which answer from the run or else forward. This file has all of Partita's unsafe code.
+//! Four functions of glibc, which answer from the run or else forward. This file has all of Partita's unsafe code.
 //!
 //! The linker prefers a program's own definition to that of a shared library. Allocators and locks call these functions, so they neither
 //! allocate nor lock.
@@ -9,10 +9,17 @@ use std::sync::atomic::{AtomicPtr, Ordering};
 use libc::{clockid_t, timespec};
 use partita::host::Ambient;
 
-use crate::run_thread::entropy;
+use crate::run_thread::{entropy, is_in_run};
 
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
+/// `getentropy` refuses to return more bytes than this.
+const MOST_ENTROPY: usize = 256;
+
+/// A deadline that has passed on every clock.
+static EXPIRED: timespec = timespec { tv_sec: 0, tv_nsec: 0 };
+
+type Getentropy = unsafe extern "C" fn(*mut c_void, usize) -> c_int;
 type ClockGettime = unsafe extern "C" fn(clockid_t, *mut timespec) -> c_int;
 type Syscall = unsafe extern "C" fn(c_long, ...) -> c_long;
 
@@ -34,6 +41,12 @@ fn original_clock_gettime() -> ClockGettime {
     static CACHE: AtomicPtr<c_void> = AtomicPtr::new(std::ptr::null_mut());
     // SAFETY: The address is that of glibc's function, which has this signature.
     unsafe { std::mem::transmute::<*mut c_void, ClockGettime>(original(&CACHE, c"clock_gettime")) }
+}
+
+fn original_getentropy() -> Getentropy {
+    static CACHE: AtomicPtr<c_void> = AtomicPtr::new(std::ptr::null_mut());
+    // SAFETY: The address is that of glibc's function, which has this signature.
+    unsafe { std::mem::transmute::<*mut c_void, Getentropy>(original(&CACHE, c"getentropy")) }
 }
 
 fn original_syscall() -> Syscall {
@@ -79,7 +92,26 @@ unsafe extern "C" fn getrandom(out: *mut c_void, length: usize, flags: c_uint) -
     length as isize
 }
 
-/// `getrandom` 0.2, and with it `rand` 0.8, makes the system call through this function.
+// SAFETY: It has the signature and the contract of the function that it replaces.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn getentropy(out: *mut c_void, length: usize) -> c_int {
+    if !is_in_run() || out.is_null() || length > MOST_ENTROPY {
+        // SAFETY: The arguments are the caller's, who has met the same contract.
+        return unsafe { original_getentropy()(out, length) };
+    }
+
+    // SAFETY: The caller passes `length` writable bytes. In a run, the function fills all of them.
+    unsafe { getrandom(out, length, 0) };
+    0
+}
+
+/// Whether a system call waits for a futex until an absolute time, as `park_timeout` and `Condvar::wait_timeout` do.
+const fn waits_until_deadline(number: c_long, operation: usize, deadline: usize) -> bool {
+    let command = operation as c_int & !(libc::FUTEX_PRIVATE_FLAG | libc::FUTEX_CLOCK_REALTIME);
+    number == libc::SYS_futex && command == libc::FUTEX_WAIT_BITSET && deadline != 0
+}
+
+/// `getrandom` 0.2, and with it `rand` 0.8, makes the system call through this function. So do the standard library's timed waits.
 // SAFETY: The original is variadic, which stable Rust cannot define. On both supported targets, variadic integers are passed like named
 // ones, and glibc's own function also reads six of them, however many the caller has passed.
 #[unsafe(no_mangle)]
@@ -97,6 +129,10 @@ unsafe extern "C" fn syscall(
         return unsafe { getrandom(a, b, c as c_uint) } as c_long;
     }
 
-    // SAFETY: The arguments are the caller's, and the kernel ignores those that a system call does not take.
+    // The kernel would compare a simulated deadline with the machine's uptime, and wait for the difference.
+    let is_simulated = waits_until_deadline(number, b, d) && is_in_run();
+    let d = if is_simulated { (&raw const EXPIRED).expose_provenance() } else { d };
+
+    // SAFETY: The arguments are the caller's or a static deadline, and the kernel ignores those that a system call does not take.
     unsafe { original_syscall()(number, a, b, c, d, e, f) }
 }

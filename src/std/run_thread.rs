@@ -34,6 +34,12 @@ pub(crate) fn isolate(seed: u64, run: &mut (dyn FnMut() + Send)) {
     });
 }
 
+/// Whether this is the thread of a run.
+#[allow(dead_code, reason = "a platform without hooks does not call it")]
+pub(crate) fn is_in_run() -> bool {
+    SEED.get().is_some()
+}
+
 /// Returns the next `length` random bytes of this thread's run; `None` on any other thread.
 #[allow(dead_code, reason = "a platform without hooks does not call it")]
 pub(crate) fn entropy(length: usize) -> Option<impl Iterator<Item = u8>> {

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::convert::Infallible;
 use std::fmt;
+use std::sync::{Condvar, Mutex, mpsc};
 use std::time::{Duration, Instant, SystemTime};
 
 use partita::check::Verdict;
@@ -189,6 +190,55 @@ fn a_busy_wait_is_named_and_gets_no_verdict() {
 
     assert_eq!(run.verdict, Verdict::Inconclusive);
     assert!(run.checks.iter().any(|check| check.explanation.contains("read the clock more than")));
+}
+
+fn from_getentropy<const LENGTH: usize>() -> std::io::Result<[u8; LENGTH]> {
+    let mut bytes = [0; LENGTH];
+    // SAFETY: The array has that many writable bytes.
+    let status = unsafe { libc::getentropy(bytes.as_mut_ptr().cast(), LENGTH) };
+    if status == 0 { Ok(bytes) } else { Err(std::io::Error::last_os_error()) }
+}
+
+#[test]
+fn getentropy_follows_the_seed_only_in_a_run() {
+    let sample: Sample = |_, _| {
+        assert!(from_getentropy::<257>().is_err());
+        format!("{:?}", from_getentropy::<8>().unwrap())
+    };
+    let scenario = sampling(sample, json!({}));
+    let [first, again, other] = [1, 1, 2].map(|seed| notes(&run(&scenario, seed)));
+    assert!(first == again && first != other && first[0] != first[1], "{first:?} {again:?} {other:?}");
+
+    assert_ne!(from_getentropy::<16>().unwrap(), from_getentropy().unwrap());
+}
+
+/// The deadline lies beyond the uptime of any machine, so the kernel would really wait for it.
+#[test]
+fn a_timed_wait_expires_at_once_only_in_a_run() {
+    const CENTURY: Duration = Duration::from_secs(100 * 365 * 24 * 3_600);
+    let sample: Sample = |born, _| {
+        std::thread::park_timeout(CENTURY);
+        let has_expired = Condvar::new().wait_timeout(Mutex::new(()).lock().unwrap(), CENTURY).unwrap().1.timed_out();
+        format!("{has_expired} {:?}", born.elapsed())
+    };
+
+    let (sender, receiver) = mpsc::channel();
+    std::thread::spawn(move || sender.send(notes(&run(&sampling(sample, json!({})), 1))));
+    assert_eq!(receiver.recv_timeout(Duration::from_secs(30)).unwrap(), ["true 400ms", "true 800ms"]);
+
+    let start = Instant::now();
+    let wait = Duration::from_millis(5);
+    let has_expired = Condvar::new().wait_timeout(Mutex::new(()).lock().unwrap(), wait).unwrap().1.timed_out();
+    assert!(!has_expired || start.elapsed() >= wait);
+}
+
+/// This is a documented limit. The real clock counts from the start of the machine, which is longer ago than this run lasts.
+#[test]
+fn an_instant_from_before_the_run_does_not_elapse() {
+    let born = Instant::now();
+    let scenario = scenario(move || Sampler { born, sample: |born, _| format!("{:?}", born.elapsed()) }, json!({}));
+
+    assert_eq!(notes(&run(&scenario, 1)), ["0ns", "0ns"]);
 }
 
 #[test]
