@@ -5,6 +5,7 @@
 //! takes no more than the budget leaves. A fault without a budget hits all its targets. Clogged nodes, and nodes whose links lose
 //! everything, count as cut off. So do nodes with a stalled or failing disk: they can store nothing, and may stop.
 //! A replica that has restarted stays out until it is ready, unless the fault is exempt from that rule for its service.
+//! The replicas that an autoscaler has parked or is removing do not count, and a budget grants none of them.
 //!
 //! A count at the start needs no knowledge of the future, and covers listed and triggered faults too. The price: in a scenario
 //! with generators, the removal of one fault may let a later one take more replicas. In a resolved scenario it cannot.
@@ -50,6 +51,15 @@ impl Out {
     }
 }
 
+/// Returns the replicas of each service or shard, without those that an autoscaler has parked or is removing.
+fn running_groups(simulation: &Simulation) -> Vec<Vec<NodeId>> {
+    let mut groups = simulation.replica_groups();
+    for replicas in &mut groups {
+        replicas.retain(|&replica| !simulation.is_scaled_in(replica));
+    }
+    groups
+}
+
 /// Whether a rolling fault has to skip the turn of a node, because the replicas that still recover use up its budget.
 pub(super) fn skips_turn((keep, out): &(Keep, Out), node: NodeId, simulation: &Simulation) -> bool {
     let recovering: NodeSet = out.recovering(simulation).filter(|&other| !out.nodes.contains(other)).collect();
@@ -58,7 +68,7 @@ pub(super) fn skips_turn((keep, out): &(Keep, Out), node: NodeId, simulation: &S
         return false;
     }
 
-    let groups = simulation.replica_groups();
+    let groups = running_groups(simulation);
     let Some(peers) = groups.iter().find(|replicas| replicas.contains(&node)) else { return false };
     let available = peers.iter().filter(|&&peer| is_available(peer)).count();
     peers.iter().any(|&peer| recovering.contains(peer)) && available <= keep.of(peers.len())
@@ -73,8 +83,8 @@ pub(super) fn granted(
     simulation: &Simulation,
     draws: &mut impl Draw,
 ) -> NodeSet {
-    let services = simulation.replica_groups();
-    let mut order: Vec<_> = wanted.iter().collect();
+    let services = running_groups(simulation);
+    let mut order: Vec<_> = wanted.iter().filter(|&node| !simulation.is_scaled_in(node)).collect();
     draws.shuffle(&mut order);
 
     let (rolling, held) = (&out.rolling, &out.nodes);
@@ -150,7 +160,7 @@ pub(super) fn cut_off(cut: &Cut, simulation: &Simulation) -> NodeSet {
         let others: Vec<NodeId> = others.flat_map(|(_, side)| side.iter()).collect();
         replicas.into_iter().filter(move |replica| others.contains(replica))
     };
-    simulation.replica_groups().into_iter().flat_map(separated).collect()
+    running_groups(simulation).into_iter().flat_map(separated).collect()
 }
 
 /// The replicas that reach no majority of their service in both directions, themselves included.
@@ -160,7 +170,7 @@ pub(super) fn without_majority(cut: &Links, simulation: &Simulation) -> NodeSet 
         let with = |one: NodeId| replicas.iter().filter(|&&other| talk(one, other)).count();
         replicas.iter().copied().filter(|&one| with(one) <= replicas.len() / 2).collect::<Vec<_>>()
     };
-    simulation.replica_groups().into_iter().flat_map(alone).collect()
+    running_groups(simulation).into_iter().flat_map(alone).collect()
 }
 
 #[cfg(test)]

@@ -12,7 +12,6 @@ use super::link_hit::LinkHit;
 use super::links::LinkEffect;
 use super::mistake::{PlanError, PlanMistake};
 use super::nodes::NodeEffect;
-use super::nodes::affected;
 use super::partition::{PartitionShape, nothing_of};
 use super::plan::{Effect, Fault, Plan};
 use super::profile::Targets;
@@ -327,8 +326,7 @@ impl Injector {
                 tracked.hit = Some(Hit::Disturbed(hit));
             }
             Effect::Nodes { whom: selector, what } => {
-                let chosen = selector.resolve(simulation, &mut tracked.stream);
-                let nodes = affected(&chosen, *what, simulation);
+                let nodes = what.targets(selector, simulation, &mut tracked.stream);
                 let nodes = within(budget.as_ref(), nodes, simulation, &mut tracked.stream);
                 note_states(&nodes, simulation, &mut tracked.found);
                 nodes.iter().for_each(|node| what.begin(simulation, id, node));

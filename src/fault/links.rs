@@ -390,9 +390,12 @@ impl Swizzle {
                 (taken, Stage { node, from, until })
             })
             .collect();
-        if drawn.iter().all(|&(taken, _)| !taken) {
-            let chosen = draws.below(drawn.len() as u64) as usize;
-            drawn.iter_mut().skip(chosen).take(1).for_each(|(taken, _)| *taken = true);
+
+        // A clog of parked replicas alone would usually have no effect.
+        let mut running: Vec<_> = drawn.iter_mut().filter(|(_, turn)| !simulation.is_parked(turn.node)).collect();
+        if running.iter().all(|(taken, _)| !taken) {
+            let chosen = draws.below(running.len() as u64) as usize;
+            running.iter_mut().skip(chosen).take(1).for_each(|(taken, _)| *taken = true);
         }
         drawn.into_iter().filter(|&(taken, _)| taken).map(|(_, clogging)| clogging).collect()
     }

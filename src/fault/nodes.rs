@@ -4,12 +4,12 @@ use partita_host::{
     CrashKeeps, CrashSettings, DiskFault, Drift, FaultId, LinkFault, MemoryLimit, NodeId, NodeSet, PlantedPanic,
     Simulation, SwitchId,
 };
-use partita_kernel::{Sampler, Span, Time};
+use partita_kernel::{Draw, Sampler, Span, Time};
 
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
 use super::ground::Ground;
 use super::profile::{Demand, FaultEnd, Profile, Targets};
-use super::selector::{WHOLE_PPB, links_of};
+use super::selector::{Selector, WHOLE_PPB, links_of};
 
 /// The effect of a fault on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -378,6 +378,18 @@ impl NodeEffect {
             },
             _ => None,
         }
+    }
+
+    /// Returns the nodes on which the effect acts if it starts now.
+    pub(super) fn targets(self, selector: &Selector, simulation: &Simulation, draws: &mut impl Draw) -> NodeSet {
+        let chosen = match self {
+            // These effects strike the present processes. The others are conditions that a later process meets too.
+            Self::Crash(_) | Self::Restart { .. } | Self::Pause | Self::Upgrade { .. } => {
+                selector.resolve_running(simulation, draws)
+            }
+            _ => selector.resolve(simulation, draws),
+        };
+        affected(&chosen, self, simulation)
     }
 
     pub(super) fn begin(self, simulation: &mut Simulation, fault: FaultId, node: NodeId) {

@@ -23,7 +23,7 @@ pub enum Selector {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Which {
-    /// Every one.
+    /// Every one. A lasting condition, such as a cut link, also covers the replicas that an autoscaler has parked.
     All,
     /// One at random.
     One,
@@ -48,8 +48,17 @@ pub enum Which {
 pub(super) const WHOLE_PPB: u64 = 1_000_000_000;
 
 impl Selector {
-    /// The nodes that it selects now.
+    /// Returns the targets of a lasting condition. `all` includes the parked replicas, which would otherwise escape the fault when
+    /// the autoscaler starts them.
     pub(super) fn resolve(&self, simulation: &Simulation, draws: &mut impl Draw) -> NodeSet {
+        match self {
+            Self::Replicas { of, which: Which::All } => simulation.replicas(of).collect(),
+            _ => self.resolve_running(simulation, draws),
+        }
+    }
+
+    /// Returns the listed nodes, or chooses among the replicas that are not parked.
+    pub(super) fn resolve_running(&self, simulation: &Simulation, draws: &mut impl Draw) -> NodeSet {
         match self {
             Self::Nodes(nodes) => nodes.iter().copied().collect(),
             Self::Replicas { of, which } => {

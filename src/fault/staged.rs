@@ -241,6 +241,10 @@ impl Program {
         }
     }
 
+    const fn is_rolling(&self) -> bool {
+        matches!(self.profile().ends, FaultEnd::Turns(_))
+    }
+
     /// Returns the turns of a fault that starts now.
     pub(super) fn timetable(
         &self,
@@ -257,8 +261,12 @@ impl Program {
                 stages.iter().copied().filter(|stage| nodes.contains(stage.node)).collect()
             }
             Stages::Drawn(selector) => {
-                let chosen = selector.resolve(simulation, draws);
-                let nodes = super::nodes::affected(&chosen, self.effect(), simulation);
+                let mut nodes = self.effect().targets(selector, simulation, draws);
+                if self.is_rolling() {
+                    // A zone includes its parked replicas, which have no process to restart.
+                    nodes = nodes.iter().filter(|&node| !simulation.is_parked(node)).collect();
+                }
+
                 let nodes = self.within(budget, nodes, simulation, draws);
                 self.draw(&nodes, lasts.unwrap_or_default(), draws)
             }
@@ -273,7 +281,7 @@ impl Program {
         simulation: &Simulation,
         draws: &mut impl Draw,
     ) -> NodeSet {
-        let allowed = if matches!(self.profile().ends, FaultEnd::Turns(_)) { within_by_turns } else { within };
+        let allowed = if self.is_rolling() { within_by_turns } else { within };
         allowed(budget, wanted, simulation, draws)
     }
 

@@ -26,7 +26,7 @@ impl Core {
 }
 
 impl Simulation {
-    /// Stops a replica that is not needed, or keeps it from starting, as an autoscaler does. Faults do not select it.
+    /// Stops a replica that is not needed, or keeps it from starting, as an autoscaler does. Faults do not draw it at random.
     pub fn park(&mut self, node: NodeId) {
         self.crash(PARKED, node, CrashSettings { silent: false, keeps: CrashKeeps::Everything });
     }
@@ -71,6 +71,12 @@ impl Simulation {
     #[must_use]
     pub fn is_departing(&self, node: NodeId) -> bool {
         !self.core.parts[node.0 as usize].departures.is_empty()
+    }
+
+    /// Whether the autoscaler has parked a replica or is removing it.
+    #[must_use]
+    pub fn is_scaled_in(&self, node: NodeId) -> bool {
+        self.is_parked(node) || self.core.parts[node.0 as usize].is_draining
     }
 
     /// Whether a replica has no work left, and no call of its own either, such as an acknowledgement or the commit of an offset.

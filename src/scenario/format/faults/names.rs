@@ -133,7 +133,11 @@ pub(super) fn selector() -> Shape<Where> {
 fn selectors() -> Vec<Kind<Where>> {
     let of = |which: Which| object(move |fields| Some(Where::Replicas { of: WrittenGroup::read(fields)?, which }));
     vec![
-        kind("all", "Every replica.", of(Which::All)),
+        kind(
+            "all",
+            "Every replica. Crashes, restarts, pauses and rollouts spare those that an autoscaler has parked.",
+            of(Which::All),
+        ),
         kind("one", "One random replica.", of(Which::One)),
         kind(
             "count",
