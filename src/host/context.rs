@@ -444,7 +444,7 @@ impl<N: Node> Context<'_, N> {
     pub(crate) fn answer(&mut self, id: RequestId, reply: Reply, seen: Option<CausalContext>) {
         let now = self.core.now();
         self.core.misuse.iter_mut().for_each(|misuse| misuse.note_reply(id, self.me, now));
-        self.core.disconnect(id.call);
+        self.core.disconnect_after(id.call, &reply);
         self.core.span_reply(id.call, self.me, &reply);
         if id.call.is_probe() {
             return self.core.answer_probe(id.call, &reply);

@@ -3,6 +3,9 @@
 //! A request holds a connection from its arrival until it is answered or its caller gives up. A host that keeps abandoned connections
 //! does not notice the latter, except for the polls of workers. A pool keeps its connections while they are idle, until its process or
 //! the callee ends. Opening and closing take no time, and send no message.
+//!
+//! A pool follows the leader: it closes its idle connections at a replica that redirects it, and at the peers of a leader that it needs.
+//! Otherwise a pool that had first called a standby would keep nearly all its connections there, where they limit nothing.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +15,7 @@ use crate::calls::call_packet::CallPacket;
 use crate::core::Core;
 use crate::event::{Body, Packet};
 use crate::internals::Internals;
-use crate::{CallId, Context, Node, NodeId, RequestId, Simulation};
+use crate::{CallId, Context, Node, NodeId, NotDone, Reply, RequestId, Simulation};
 
 /// The name of a gauge: how many connections to a replica are open, idle ones included.
 #[doc(hidden)]
@@ -137,7 +140,12 @@ impl Core {
             return true;
         }
         let (is_found, closed_at) = match pool {
-            Some(CallPool { number, size }) => self.connections.take_pooled(((caller, number), size), callee, room),
+            Some(CallPool { number, size }) => {
+                for standby in self.bypassed_standbys((caller, number), callee, body) {
+                    self.close_idle_connections((caller, number), standby);
+                }
+                self.connections.take_pooled(((caller, number), size), callee, room)
+            }
             None => {
                 *self.connections.at(callee) += room.min(1);
                 (room > 0, None)
@@ -162,6 +170,52 @@ impl Core {
         }
         closed_at.into_iter().chain([callee]).for_each(|replica| self.show_connections(replica));
         is_found
+    }
+
+    /// If a request needs the leader and has reached it, returns the other replicas of its shard at which the pool has connections.
+    fn bypassed_standbys(&self, pool: PoolId, callee: NodeId, body: Body) -> Vec<NodeId> {
+        let (Body::Call(slot), Some(("leader", _))) = (body, self.parts[callee.0 as usize].role) else {
+            return Vec::new();
+        };
+        let CallPacket::Request { request, headers, .. } = self.posts.get(slot) else { return Vec::new() };
+
+        let request = &request.0;
+        let directory = &self.directory;
+        if !directory.needs_leader(callee, request) || directory.allows_any_replica(callee, request, headers.reads())
+        {
+            return Vec::new();
+        }
+
+        let shard = directory.shards(callee).map(|shards| shards.range(shards.shard_for(request)));
+        let shares = self.connections.pools.get(&pool).into_iter().flatten();
+        shares
+            .filter(|&(&replica, share)| replica != callee && share.open > 0)
+            .map(|(&replica, _)| replica)
+            .filter(|replica| shard.as_ref().is_none_or(|shard| shard.contains(&replica.0)))
+            .collect()
+    }
+
+    /// Closes the idle connections of a pool to a replica. The pool opens them again at the replica that it calls next.
+    fn close_idle_connections(&mut self, pool: PoolId, replica: NodeId) {
+        let shares = self.connections.pools.get_mut(&pool);
+        let Some(share) = shares.and_then(|shares| shares.get_mut(&replica)) else { return };
+
+        let idle = share.open.saturating_sub(share.in_use);
+        share.open -= idle;
+        *self.connections.at(replica) -= idle;
+        self.show_connections(replica);
+    }
+
+    /// Frees the connection of a call that the callee has answered.
+    #[inline]
+    pub(crate) fn disconnect_after(&mut self, call: CallId, reply: &Reply) {
+        let is_redirect = matches!(reply, Reply::NotDone(NotDone::Redirect(_)));
+        let redirected = if is_redirect { self.connections.calls.get(&call).copied() } else { None };
+        self.disconnect(call);
+
+        if let Some(HeldConnection { caller, callee, pool: Some(number), .. }) = redirected {
+            self.close_idle_connections((caller, number), callee);
+        }
     }
 
     /// Closes the caller's end of the connection of a call that it no longer waits for.
