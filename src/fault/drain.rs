@@ -1,12 +1,12 @@
-//! The graceful shutdown of replicas in a rolling fault, modelled on the termination of a pod in Kubernetes.
+//! The graceful shutdown of a replica by a rollout or an autoscaler, modelled on the termination of a pod in Kubernetes.
 
 use partita_host::{Departure, FaultId, NodeId, Simulation};
 use partita_kernel::{Span, Time};
 
-/// The interval at which a rollout looks whether a replica has finished its work.
+/// The interval at which a closed replica is checked for remaining work.
 const WORK_CHECK: Span = Span::from_millis(100);
 
-/// How a rolling fault drains each replica before it stops the process. Both times count from the start of the turn.
+/// How a replica is drained before its process stops. Both times count from the start of its termination.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Drain {
@@ -23,50 +23,39 @@ impl Drain {
     }
 }
 
-/// The replicas that a fault is draining. Their turns began together, because no turn begins while a replica drains.
-#[derive(Clone, Debug)]
-pub(super) struct DrainingReplicas {
-    drain: Drain,
-    nodes: Vec<NodeId>,
-    since: Time,
+/// The shutdown of one replica. Once it has begun, it ends only with the process.
+#[derive(Clone, Copy, Debug)]
+pub struct Termination {
+    pub(super) node: NodeId,
+    fault: FaultId,
+    closes_at: Time,
+    killed_at: Time,
     next_check: Time,
 }
 
-impl DrainingReplicas {
-    pub(super) const fn new(drain: Drain) -> Self {
-        Self { drain, nodes: Vec::new(), since: Time::ZERO, next_check: Time::ZERO }
-    }
-
-    /// Announces that a replica leaves.
-    pub(super) fn add(&mut self, node: NodeId, fault: FaultId, simulation: &mut Simulation) {
-        debug_assert!(self.nodes.is_empty() || self.since == simulation.now());
-        self.nodes.push(node);
-        self.since = simulation.now();
-        self.next_check = self.since;
-        simulation.set_departure(fault, node, Some(Departure::Announced));
-    }
-
-    /// Returns when [`Self::advance`] is due, unless no replica drains.
-    pub(super) fn next_check(&self) -> Option<Time> {
-        (!self.nodes.is_empty()).then_some(self.next_check)
-    }
-
-    /// Closes the replicas after the delay. Removes and returns the replicas whose processes have to stop now.
-    pub(super) fn advance(&mut self, fault: FaultId, simulation: &mut Simulation) -> Vec<NodeId> {
+impl Termination {
+    /// Announces that a replica leaves. The first check is due at once.
+    pub fn begin(drain: Drain, node: NodeId, fault: FaultId, simulation: &mut Simulation) -> Self {
         let now = simulation.now();
-        let closes_at = self.since + self.drain.delay;
-        let killed_at = self.since + self.drain.grace;
-        self.next_check = if now < closes_at { closes_at } else { killed_at.min(now + WORK_CHECK) };
-
-        if now == closes_at {
-            self.nodes.iter().for_each(|&node| simulation.set_departure(fault, node, Some(Departure::Closed)));
-        }
-        let stops = |node: &mut NodeId| now >= killed_at || now > closes_at && simulation.has_drained(*node);
-        self.nodes.extract_if(.., stops).collect()
+        simulation.set_departure(fault, node, Some(Departure::Announced));
+        Self { node, fault, closes_at: now + drain.delay, killed_at: now + drain.grace, next_check: now }
     }
 
-    /// Returns the replicas to service without a restart.
-    pub(super) fn cancel(&mut self, fault: FaultId, simulation: &mut Simulation) {
-        self.nodes.drain(..).for_each(|node| simulation.set_departure(fault, node, None));
+    /// Returns when [`Self::advance`] is due.
+    #[must_use]
+    pub const fn next_check(&self) -> Time {
+        self.next_check
+    }
+
+    /// Closes the replica after the delay. Returns whether the caller has to stop the process now.
+    pub fn advance(&mut self, simulation: &mut Simulation) -> bool {
+        let now = simulation.now();
+        debug_assert_eq!(now, self.next_check);
+        self.next_check = if now < self.closes_at { self.closes_at } else { self.killed_at.min(now + WORK_CHECK) };
+
+        if now == self.closes_at {
+            simulation.set_departure(self.fault, self.node, Some(Departure::Closed));
+        }
+        now >= self.killed_at || now > self.closes_at && simulation.has_drained(self.node)
     }
 }

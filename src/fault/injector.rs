@@ -389,10 +389,23 @@ impl Injector {
             (Some(Hit::Muted), what) if !what.is_one_message() => {}
             _ => simulation.heal(id),
         }
-        tracked.ended = Some(simulation.now());
+
+        if tracked.is_draining() {
+            self.plan_next(simulation, number);
+        } else {
+            tracked.ended = Some(simulation.now());
+        }
     }
 
-    /// Ends all active faults in the order of their ids, and cancels the others.
+    /// Whether a rollout is draining a replica.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_open_drain(&self) -> bool {
+        self.faults.iter().any(Tracked::is_draining)
+    }
+
+    /// Ends all active faults in the order of their ids, and cancels the others. A rollout that is draining a replica ends when that
+    /// process has stopped.
     pub fn heal_all(&mut self, simulation: &mut Simulation) {
         self.collect_triggers(simulation);
         simulation.stop_looking_out();
@@ -506,6 +519,10 @@ impl Tracked {
     /// The class of the tokens for its start and its steps: clocks change last.
     pub(super) const fn class(&self) -> EventClass {
         if matches!(self.fault.what.profile().targets, Targets::Clocks) { class::CLOCK } else { class::FAULT_START }
+    }
+
+    fn is_draining(&self) -> bool {
+        matches!(&self.hit, Some(Hit::Staged(hit)) if hit.work_check().is_some())
     }
 
     const fn is_at_work(&self) -> bool {

@@ -62,7 +62,7 @@ pub use trigger::{Start, Trigger};
 pub use validate::check;
 #[doc(hidden)]
 pub use {
-    drain::Drain,
+    drain::{Drain, Termination},
     profile::{Demand, FaultEnd, Profile, Targets},
     reaction::Reaction,
 };

@@ -6,7 +6,7 @@ use partita_host::{FaultId, NodeId, NodeSet, Simulation};
 use partita_kernel::{Gather, Span, Time};
 
 use super::budget::{Out, skips_turn};
-use super::drain::DrainingReplicas;
+use super::drain::Termination;
 use super::found::{Found, note_states};
 use super::{Drain, Keep, NodeEffect, Stage};
 
@@ -32,8 +32,12 @@ pub(super) struct StagedHit {
     /// The upgraded nodes that are not ready yet, and when to look at them again. Meanwhile no turn begins.
     awaited: BTreeSet<NodeId>,
     next_check: Time,
-    /// With `drain`, the nodes whose turn has begun and whose processes still run.
-    draining: Option<DrainingReplicas>,
+    drain: Option<Drain>,
+    /// With `drain`, the nodes whose turn has begun and whose processes still run. Their turns began together, because no turn
+    /// begins while a replica drains.
+    draining: Vec<Termination>,
+    /// Whether the fault has healed, so that it only finishes the drains that have begun.
+    is_healed: bool,
     /// The nodes whose turn the budget did not allow.
     pub(super) skipped: NodeSet,
 }
@@ -51,7 +55,9 @@ impl StagedHit {
             hit: BTreeSet::new(),
             awaited: BTreeSet::new(),
             next_check: now,
-            draining: drain.map(DrainingReplicas::new),
+            drain,
+            draining: Vec::new(),
+            is_healed: false,
             skipped: NodeSet::default(),
         }
     }
@@ -70,8 +76,12 @@ impl StagedHit {
     pub(super) fn next(&self) -> Option<Time> {
         let step = self.steps.first().map(|&(at, ..)| at);
         let readiness_check = (!self.awaited.is_empty()).then_some(self.next_check);
-        let work_check = self.draining.as_ref().and_then(DrainingReplicas::next_check);
-        [step, readiness_check, work_check].into_iter().flatten().min()
+        [step, readiness_check, self.work_check()].into_iter().flatten().min()
+    }
+
+    /// Returns when the draining replicas are checked next, unless none drains.
+    pub(super) fn work_check(&self) -> Option<Time> {
+        self.draining.first().map(Termination::next_check)
     }
 
     /// Takes the steps that are due, and notes the states of their nodes. `budget` is that of a rolling fault.
@@ -95,8 +105,8 @@ impl StagedHit {
             if begins && budget.is_some_and(|budget| skips_turn(budget, node, simulation)) {
                 self.skipped.insert(node);
             } else if begins {
-                match &mut self.draining {
-                    Some(draining) => draining.add(node, fault, simulation),
+                match self.drain {
+                    Some(drain) => self.draining.push(Termination::begin(drain, node, fault, simulation)),
                     None => self.apply(node, fault, simulation, found),
                 }
             } else if self.hit.remove(&node) {
@@ -116,12 +126,16 @@ impl StagedHit {
     /// Stops the processes that have drained, and lets the timetable wait for the others.
     fn drain(&mut self, fault: FaultId, simulation: &mut Simulation, found: &mut Found) {
         let now = simulation.now();
-        let Some(draining) = self.draining.as_mut().filter(|it| it.next_check() == Some(now)) else { return };
-        let drained = draining.advance(fault, simulation);
-        let next_check = draining.next_check();
+        if self.work_check() != Some(now) {
+            return;
+        }
 
-        drained.into_iter().for_each(|node| self.apply(node, fault, simulation, found));
-        if let Some(next_check) = next_check {
+        let drained: Vec<_> = self.draining.extract_if(.., |it| it.advance(simulation)).collect();
+        drained.into_iter().for_each(|it| self.apply(it.node, fault, simulation, found));
+
+        if self.is_healed {
+            self.end(fault, simulation);
+        } else if let Some(next_check) = self.work_check() {
             self.postpone(next_check.since(now));
         }
     }
@@ -152,11 +166,11 @@ impl StagedHit {
         self.steps = std::mem::take(&mut self.steps).into_iter().map(moved).gather();
     }
 
-    /// Ends the present turns, and cancels the others.
+    /// Ends the present turns, and cancels the others. A replica that drains goes on, and restarts as soon as it has stopped.
     pub(super) fn end(&mut self, fault: FaultId, simulation: &mut Simulation) {
         self.steps.clear();
         self.awaited.clear();
-        self.draining.iter_mut().for_each(|draining| draining.cancel(fault, simulation));
+        self.is_healed = true;
         for node in std::mem::take(&mut self.hit) {
             self.undo(node, fault, simulation);
         }

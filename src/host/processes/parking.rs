@@ -6,7 +6,7 @@ use crate::{Context, CrashKeeps, CrashSettings, FaultId, Node, NodeId, REQUESTS,
 /// The pseudo-fault that keeps a parked replica down. Real faults have hashes of their names as ids.
 const PARKED: FaultId = FaultId(0);
 
-/// How far a replica has got in leaving its service for a restart.
+/// How far a replica has got in leaving its service, for a restart or because the autoscaler removes it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Departure {
@@ -14,6 +14,11 @@ pub enum Departure {
     Announced,
     /// The replica refuses connections, takes no messages, and finishes its work.
     Closed,
+}
+
+impl Departure {
+    /// The pseudo-fault under which the autoscaler drains a replica.
+    pub const BY_AUTOSCALER: FaultId = PARKED;
 }
 
 impl Core {
@@ -50,7 +55,7 @@ impl Simulation {
 
 #[doc(hidden)]
 impl Simulation {
-    /// Sets how far a rolling fault has drained a replica; `None` returns the replica to service.
+    /// Sets how far a rolling fault or the autoscaler has drained a replica; `None` returns the replica to service.
     pub fn set_departure(&mut self, fault: FaultId, node: NodeId, departure: Option<Departure>) {
         let departures = &mut self.core.part(node).departures;
         departures.retain(|&(other, _)| other != fault);
@@ -67,7 +72,7 @@ impl Simulation {
         }
     }
 
-    /// Whether a rolling fault drains a replica, or keeps it down after draining it.
+    /// Whether a replica is being drained with `drain`, or a rolling fault keeps it down after that.
     #[must_use]
     pub fn is_departing(&self, node: NodeId) -> bool {
         !self.core.parts[node.0 as usize].departures.is_empty()
@@ -76,7 +81,10 @@ impl Simulation {
     /// Whether the autoscaler has parked a replica or is removing it.
     #[must_use]
     pub fn is_scaled_in(&self, node: NodeId) -> bool {
-        self.is_parked(node) || self.core.parts[node.0 as usize].is_draining
+        let part = &self.core.parts[node.0 as usize];
+        self.is_parked(node)
+            || part.is_draining
+            || part.departures.iter().any(|&(by, _)| by == Departure::BY_AUTOSCALER)
     }
 
     /// Whether a replica has no work left, and no call of its own either, such as an acknowledgement or the commit of an offset.
@@ -89,7 +97,7 @@ impl Simulation {
                 && self.core.calls.received_by(node).is_empty()
     }
 
-    /// Begins or ends the draining of a replica by the autoscaler: see [`Context::is_draining`].
+    /// Begins or ends the removal of a replica by an autoscaler without `drain`: see [`Context::is_draining`].
     pub fn set_draining(&mut self, node: NodeId, is_draining: bool) {
         self.core.part(node).is_draining = is_draining;
     }

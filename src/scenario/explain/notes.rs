@@ -137,7 +137,7 @@ fn unfinished_drain_note(run: &FinishedRun<'_>, fault: &Fault) -> Option<String>
     let is_unfinished = report.started && report.end.is_none_or(|end| end >= Time::ZERO + run.scenario.duration);
     is_unfinished.then(|| {
         format!(
-            "The rollout \"{}\" had not finished when the load ended, so its last turns were not tested.",
+            "The rollout \"{}\" had not finished when the load ended, so its last turns were not tested under load.",
             fault.id
         )
     })

@@ -22,7 +22,7 @@ use crate::model::registry::Services;
 use crate::reader::document::Document;
 use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
 use crate::reader::problem::{Place, Problem, Problems};
-pub(crate) use drain::check_drain;
+pub(crate) use drain::{check_drain, drain_times};
 pub(crate) use entry::{FamilyEntry, FaultSettings, Harm, Timing};
 pub(crate) use explicit::explicit;
 pub(crate) use names::{Names, Unresolved};

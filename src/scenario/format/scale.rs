@@ -1,8 +1,9 @@
 //! The settings of `scale`: how the number of a service's replicas follows its load.
 
+use crate::format::faults::drain_times;
 use crate::model::deployable::Deployable;
 use crate::model::service::{Machine, ScaleSpec, Target};
-use crate::reader::input::{Fields, Tuning, count, duration, kind, positive_duration, ratio, tagged};
+use crate::reader::input::{Fields, Tuning, count, duration, kind, object, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
 
 impl ScaleSpec {
@@ -106,6 +107,12 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
         duration().tuned(Tuning::Fixed),
         "1s",
     );
+    let drain = fields.maybe(
+        "drain",
+        "Shuts a removed replica down as a rollout with `drain` does: it serves for `delay`, and then it only finishes its work, at \
+         most until `grace`. By default it runs for at least 30 s, and is never killed while it has work.",
+        object(drain_times).tuned(Tuning::NeverAdded),
+    );
     Some(ScaleSpec {
         min: min?,
         target: target?,
@@ -114,5 +121,6 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
         stabilize_down: stabilize_down?,
         ready_after: ready_after?,
         callers_learn_after: callers_learn_after?,
+        drain: drain?,
     })
 }

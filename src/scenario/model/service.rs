@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use partita_fault::Drain;
 use partita_host::{HostSettings, MachineSize};
 use partita_kernel::Span;
 
@@ -41,6 +42,7 @@ pub(crate) struct ScaleSpec {
     pub(crate) stabilize_down: Span,
     pub(crate) ready_after: Span,
     pub(crate) callers_learn_after: Span,
+    pub(crate) drain: Option<Drain>,
 }
 
 /// The load per replica that an autoscaler aims for.

@@ -109,6 +109,8 @@ pub(crate) struct Draws {
 pub(crate) enum RunStage {
     /// The clients generate the load of the scenario.
     Load,
+    /// The faults have healed, except for rollouts that still drain a replica. The deadlines of `liveness` and `settle` do not count yet.
+    Healing,
     /// Everything has healed, and clients probe for liveness.
     Recovery(Box<Probing>),
     /// The load has ended, and the work in flight finishes.
@@ -122,7 +124,7 @@ impl RunStage {
         let others = match self {
             Self::Recovery(probing) => Some(&mut probing.load),
             Self::Settling(settling) => settling.load(),
-            Self::Load => None,
+            Self::Load | Self::Healing => None,
         };
         others.filter(|_| !is_meant(load)).unwrap_or(load)
     }
@@ -286,7 +288,8 @@ impl<'a> ActiveRun<'a> {
         let is_read =
             if let RunStage::Settling(settling) = &mut self.stage { settling.reads_end(now) } else { false };
         match &self.stage {
-            RunStage::Load if self.is_drained() => self.begin_recovery(),
+            RunStage::Load if self.is_drained() => self.heal(),
+            RunStage::Healing if !self.injector.has_open_drain() => self.begin_recovery(),
             RunStage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
             RunStage::Settling(_) if is_read => self.continue_final_reads(),
             _ => {}
@@ -332,7 +335,7 @@ impl<'a> ActiveRun<'a> {
                 Step::Ran
             }
             (RunStage::Load, _) if self.simulation.now() >= Time::ZERO + self.scenario.duration => self.drain(),
-            (RunStage::Load | RunStage::Recovery(_), _) => self.simulation.run(),
+            (RunStage::Load | RunStage::Healing | RunStage::Recovery(_), _) => self.simulation.run(),
         }
     }
 
@@ -348,7 +351,7 @@ impl<'a> ActiveRun<'a> {
         }
     }
 
-    fn begin_recovery(&mut self) {
+    fn heal(&mut self) {
         let Self { scenario, seed, simulation, .. } = self;
         if scenario.heal == Heal::Core {
             let lost = lost_machines(scenario, &self.injector.report(simulation));
@@ -362,6 +365,15 @@ impl<'a> ActiveRun<'a> {
         self.reach.look(simulation);
         self.load.follow_surges(simulation);
         self.follow_clients();
+
+        if self.scenario.heal != Heal::Nothing && self.injector.has_open_drain() {
+            self.stage = RunStage::Healing;
+        } else {
+            self.begin_recovery();
+        }
+    }
+
+    fn begin_recovery(&mut self) {
         let Self { scenario, seed, simulation, .. } = self;
         match Probing::new(scenario, &self.load, *seed, simulation) {
             Some(probing) => {

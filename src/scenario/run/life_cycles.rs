@@ -78,6 +78,7 @@ impl LifeCycles {
             logs[*service] = Some(HealthLog {
                 events: prober.as_ref().map_or(&[], Prober::events),
                 ready_counts: replicas.ready_counts(),
+                stops: replicas.stops(),
                 callers_learn_after: replicas.callers_learn_after,
             });
         }

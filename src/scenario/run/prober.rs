@@ -34,6 +34,11 @@ impl ProbeKind {
     fn timing(self, checks: Option<&HealthChecks>) -> Option<ProbeTiming> {
         checks.and_then(|checks| if self == Self::Readiness { checks.readiness } else { checks.liveness })
     }
+
+    /// Whether a replica is spared this probe because it drains. Its `grace` alone decides when it is killed.
+    fn is_suspended(self, node: NodeId, simulation: &Simulation) -> bool {
+        self == Self::Liveness && simulation.is_departing(node)
+    }
 }
 
 /// One kind of probe at the replica with this index.
@@ -249,6 +254,9 @@ impl Prober {
             // An upgrade may add this probe later.
             return self.any_timing(kind).into_iter().for_each(|it| self.plan(place, now + it.period, simulation));
         };
+        if kind.is_suspended(node, simulation) {
+            return self.plan(place, now + timing.period, simulation);
+        }
         if !simulation.is_ready(node) {
             self.plan(place, now + timing.period, simulation);
             // A process that is down cannot be killed.
@@ -291,7 +299,7 @@ impl Prober {
             if !timing.is_through_entry && waited > timing.timeout {
                 self.skipped_wait = self.skipped_wait.max(Some(SkippedWait { waited, timeout: timing.timeout }));
             }
-        } else if kind == ProbeKind::Readiness || is_same_process {
+        } else if kind == ProbeKind::Readiness || is_same_process && !kind.is_suspended(node, simulation) {
             self.fail(place, (FailedProbe::Served(span), timing), set, simulation);
         }
     }

@@ -3,11 +3,15 @@
 //!
 //! Crashes are independent of this life cycle: a crashed replica stays ready until a probe notices, and callers keep sending it
 //! requests. Callers know the replicas that were ready `callers_learn_after` ago.
+//!
+//! A replica that is shut down with `drain`, by a rollout or by the autoscaler, stays ready or unready until its process stops. It is
+//! off the list, but its readiness decides whether callers may fall back on it.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use partita_check::counted;
-use partita_host::{NodeId, NodeSet, Simulation, class};
+use partita_fault::{Drain, Termination};
+use partita_host::{Departure, NodeId, NodeSet, Simulation, class};
 use partita_kernel::{Span, Time};
 
 use crate::model::scenario::ServiceSpec;
@@ -15,8 +19,8 @@ use crate::model::scenario::ServiceSpec;
 /// The token that wakes the sets of replicas and their autoscalers.
 pub(crate) const SCALE: u64 = 16;
 
-/// The minimum time that a draining replica runs after callers have learnt of its removal, and the interval at which it is then
-/// checked until it has finished its work.
+/// Without `drain`: the minimum time that a replica runs after callers have learnt of its removal, and the interval at which it is
+/// then checked until it has finished its work.
 const LEAST_DRAIN: Span = Span::from_secs(30);
 const DRAIN_CHECK: Span = Span::from_secs(1);
 
@@ -39,9 +43,18 @@ enum ReplicaStage {
     Unready {
         since: Time,
     },
+    /// An autoscaler without `drain` has removed the replica.
     Draining {
         check_at: Time,
     },
+}
+
+/// The shutdown of a replica by an autoscaler with `drain`.
+#[derive(Clone, Copy)]
+struct Removal {
+    termination: Termination,
+    /// The earliest start of the next process, if the autoscaler wants the replica again.
+    successor_at: Option<Time>,
 }
 
 /// The replicas of one service.
@@ -54,8 +67,14 @@ pub(crate) struct ReplicaSet {
     /// Whether a new replica is unready until it passes a probe.
     is_probed: bool,
     lists_all_if_none: bool,
-    /// The replicas that a rollout has taken off the list, whatever their stage.
+    drain: Option<Drain>,
+    removals: BTreeMap<NodeId, Removal>,
+    /// The processes that removals have stopped, each with the time.
+    stops: Vec<(NodeId, Time)>,
+    /// The replicas that a drain has taken off the list, whatever their stage.
     departed: NodeSet,
+    /// The departed replicas that are listed all the same, because no other is ready.
+    fallback: NodeSet,
     /// The replica lists that callers have not yet learnt, each with the time at which they learn it.
     announcements: VecDeque<(Time, NodeSet)>,
     /// The number of ready replicas after each change.
@@ -82,7 +101,11 @@ impl ReplicaSet {
             callers_learn_after: callers_learn_after.unwrap_or(CALLERS_LEARN_AFTER),
             is_probed: health.is_some(),
             lists_all_if_none: health.is_some_and(|health| health.lists_all_if_none),
+            drain: scale.and_then(|scale| scale.drain),
+            removals: BTreeMap::new(),
+            stops: Vec::new(),
             departed: NodeSet::default(),
+            fallback: NodeSet::default(),
             announcements: VecDeque::new(),
             ready_counts: vec![(Time::ZERO, min)],
             unready_counts: vec![(Time::ZERO, 0)],
@@ -95,9 +118,10 @@ impl ReplicaSet {
     }
 
     /// Returns the ready and the unready replicas, each with the time at which it entered service and the time until which
-    /// callers consider it unready.
+    /// callers consider it unready. The replicas that the autoscaler is removing are left out.
     pub(crate) fn in_service(&self) -> impl Iterator<Item = (NodeId, Time, Time)> + '_ {
         self.replicas.iter().filter_map(|&(node, stage)| match stage {
+            _ if self.removals.contains_key(&node) => None,
             ReplicaStage::Ready { since, unready_until } => Some((node, since, unready_until)),
             ReplicaStage::Unready { since } => Some((node, since, Time::MAX)),
             _ => None,
@@ -124,9 +148,13 @@ impl ReplicaSet {
             _ => return false,
         };
         simulation.set_unready(self.replicas[index].0, !is_ready);
-        self.announce(now);
+        self.announce(simulation);
         simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
         true
+    }
+
+    pub(crate) fn stops(&self) -> &[(NodeId, Time)] {
+        &self.stops
     }
 
     pub(crate) fn unready_counts(&self) -> &[(Time, u32)] {
@@ -139,6 +167,8 @@ impl ReplicaSet {
 
     /// Makes the transitions and announcements that are due. Returns the indices of the replicas that have come into service.
     pub(crate) fn advance(&mut self, simulation: &mut Simulation) -> Vec<usize> {
+        self.advance_removals(simulation);
+
         let (now, mut started) = (simulation.now(), Vec::new());
         for (index, (node, stage)) in self.replicas.iter_mut().enumerate() {
             match *stage {
@@ -166,13 +196,36 @@ impl ReplicaSet {
 
         if !started.is_empty() || self.has_new_departures(simulation) {
             self.departed = self.nodes().filter(|&node| simulation.is_departing(node)).collect();
-            self.announce(now);
+            self.announce(simulation);
         }
         while let Some((_, listed)) = self.announcements.front().filter(|(at, _)| *at <= now) {
             simulation.list_ready_replicas(&self.service, listed);
             self.announcements.pop_front();
         }
         started
+    }
+
+    /// Continues the terminations that are due, and parks the replicas whose processes have to stop.
+    fn advance_removals(&mut self, simulation: &mut Simulation) {
+        let now = simulation.now();
+        for (node, stage) in &mut self.replicas {
+            let Some(removal) = self.removals.get_mut(node).filter(|it| it.termination.next_check() <= now) else {
+                continue;
+            };
+            if !removal.termination.advance(simulation) {
+                simulation.schedule_token(removal.termination.next_check(), class::CHECK, SCALE);
+                continue;
+            }
+
+            simulation.park(*node);
+            simulation.set_departure(Departure::BY_AUTOSCALER, *node, None);
+            simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
+
+            *stage =
+                removal.successor_at.map_or(ReplicaStage::Parked, |ready_at| ReplicaStage::Starting { ready_at });
+            self.removals.remove(node);
+            self.stops.push((*node, now));
+        }
     }
 
     /// Schedules [`Self::advance`] if a rollout has begun or ended the departure of a replica. The token comes after that of the
@@ -186,9 +239,22 @@ impl ReplicaSet {
 
     fn has_new_departures(&self, simulation: &Simulation) -> bool {
         self.nodes().any(|node| simulation.is_departing(node) != self.departed.contains(node))
+            || !self.fallback.iter().eq(self.needed_fallback(simulation).iter())
     }
 
-    fn announce(&mut self, now: Time) {
+    /// Returns the draining replicas that still serve, unless callers have another replica.
+    fn needed_fallback(&self, simulation: &Simulation) -> NodeSet {
+        let mut staying = self.in_service().filter(|&(node, ..)| !self.departed.contains(node));
+        if staying.any(|(.., unready_until)| unready_until < Time::MAX || self.lists_all_if_none) {
+            return NodeSet::default();
+        }
+
+        let ready = self.replicas.iter().filter(|(_, stage)| matches!(stage, ReplicaStage::Ready { .. }));
+        ready.map(|&(node, _)| node).filter(|&node| simulation.is_up(node)).collect()
+    }
+
+    fn announce(&mut self, simulation: &Simulation) {
+        let now = simulation.now();
         let staying: Vec<_> = self.in_service().filter(|&(node, ..)| !self.departed.contains(node)).collect();
         let all: NodeSet = staying.iter().map(|&(node, ..)| node).collect();
         let ready: NodeSet =
@@ -196,7 +262,10 @@ impl ReplicaSet {
 
         self.ready_counts.push((now, ready.len() as u32));
         self.unready_counts.push((now, (all.len() - ready.len()) as u32));
-        let listed = if ready.is_empty() && self.lists_all_if_none { all } else { ready };
+
+        self.fallback = self.needed_fallback(simulation);
+        let mut listed = if ready.is_empty() && self.lists_all_if_none { all } else { ready };
+        listed.extend(self.fallback.iter());
         self.announcements.push_back((now + self.callers_learn_after, listed));
     }
 
@@ -205,7 +274,17 @@ impl ReplicaSet {
         let ready_at = simulation.now() + self.ready_after;
         let stages = self.replicas.iter_mut().map(|(_, stage)| stage);
         let spare = stages.filter(|stage| matches!(stage, ReplicaStage::Parked | ReplicaStage::Draining { .. }));
-        spare.take(count as usize).for_each(|stage| *stage = ReplicaStage::Starting { ready_at });
+        let mut missing = count as usize;
+        for stage in spare.take(missing) {
+            *stage = ReplicaStage::Starting { ready_at };
+            missing -= 1;
+        }
+
+        // A termination cannot be taken back, so the next process of such a replica has to wait for its end.
+        for removal in self.removals.values_mut().filter(|it| it.successor_at.is_none()).take(missing) {
+            removal.successor_at = Some(ready_at);
+        }
+
         simulation.schedule_token(ready_at, class::CHECK, SCALE);
         simulation.schedule_token(ready_at + self.callers_learn_after, class::CHECK, SCALE);
     }
@@ -214,8 +293,9 @@ impl ReplicaSet {
     /// drained by a rollout, then the newest ones.
     pub(crate) fn remove(&mut self, count: u32, simulation: &mut Simulation) {
         let now = simulation.now();
-        let check_at = now + self.callers_learn_after + LEAST_DRAIN;
+        let check_at = if self.drain.is_some() { now } else { now + self.callers_learn_after + LEAST_DRAIN };
         let rank = |(index, &(node, stage)): (usize, &(NodeId, ReplicaStage))| match stage {
+            _ if self.removals.contains_key(&node) => Some((3, self.removals[&node].successor_at?, index)),
             ReplicaStage::Starting { ready_at } => Some((2, ready_at, index)),
             ReplicaStage::Unready { since } => Some((1, since, index)),
             ReplicaStage::Ready { since, .. } => {
@@ -226,13 +306,25 @@ impl ReplicaSet {
         };
         let mut ranked: Vec<_> = self.replicas.iter().enumerate().filter_map(rank).collect();
         ranked.sort_unstable();
+
         for (.., index) in ranked.into_iter().rev().take(count as usize) {
             let (node, stage) = &mut self.replicas[index];
-            *stage =
-                if simulation.is_parked(*node) { ReplicaStage::Parked } else { ReplicaStage::Draining { check_at } };
-            simulation.set_draining(*node, true);
+            if let Some(removal) = self.removals.get_mut(node) {
+                removal.successor_at = None;
+            } else if simulation.is_parked(*node) {
+                *stage = ReplicaStage::Parked;
+                simulation.set_draining(*node, true);
+            } else if let Some(drain) = self.drain {
+                let termination = Termination::begin(drain, *node, Departure::BY_AUTOSCALER, simulation);
+                self.removals.insert(*node, Removal { termination, successor_at: None });
+                self.departed.insert(*node);
+            } else {
+                *stage = ReplicaStage::Draining { check_at };
+                simulation.set_draining(*node, true);
+            }
         }
-        self.announce(now);
+
+        self.announce(simulation);
         simulation.schedule_token(check_at, class::CHECK, SCALE);
         simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
     }

@@ -96,7 +96,8 @@ impl<'a> Diagnosis<'_, 'a> {
                 let faults = self.faults_named_by(group);
                 let drain =
                     if let [only] = faults[..] { self.explainer.run.scenario.drains.get(&only.id) } else { None };
-                (FailureMode::Died(fault_names(&faults)), drain.map(|it| FailureCause::GraceExpired(it.grace)).into())
+                let expired = drain.map(|it| FailureCause::GraceExpired(it.grace));
+                (FailureMode::Died(fault_names(&faults)), expired.or_else(|| self.kills_by_autoscaler(group)).into())
             }
             CauseKind::TooFewReplicas(reached) | CauseKind::Unconfirmed(reached) => {
                 (self.replica_shortage(reached, group), Chain::default())

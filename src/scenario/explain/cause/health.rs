@@ -73,6 +73,17 @@ impl<'a> Diagnosis<'_, 'a> {
         (FailureMode::NoReadyReplica(Gap::longest(&outages)), behind)
     }
 
+    /// Returns the grace of the autoscaler as the cause, if all requests of a group died with processes that it stopped.
+    pub(crate) fn kills_by_autoscaler(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
+        let explainer = self.explainer;
+        let service = &explainer.run.scenario.services[explainer.service(group[0].node)?];
+        let drain = service.operated.scale.as_ref()?.value.drain?;
+
+        let stops = explainer.health_of(group[0].node)?.stops;
+        let is_cause = group.iter().all(|cause| stops.contains(&(cause.node, cause.to)));
+        is_cause.then_some(FailureCause::KilledByAutoscaler(drain.grace))
+    }
+
     /// Finds the rollouts that brought a service down to its fewest ready replicas.
     pub(crate) fn of_rollout(&self, replica: NodeId) -> Option<Chain> {
         let counts = self.explainer.health_of(replica)?.ready_counts;

@@ -52,6 +52,8 @@ pub(crate) enum FailureCause {
     LateDiscovery,
     /// A rollout killed a process that had not finished its work within this time.
     GraceExpired(Span),
+    /// The autoscaler killed a process that had not finished its work within this time.
+    KilledByAutoscaler(Span),
     /// These rollouts took a replica out of service while no other was ready.
     HastyRollout(Faults),
     /// These rollouts took a replica out of service at this time, which left this number of ready ones.

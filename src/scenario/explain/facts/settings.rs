@@ -104,7 +104,7 @@ impl Settings {
             FailureCause::HastyRollout(_) | FailureCause::RolloutLeft { .. } => {
                 self.cause(Anywhere, &["wait_for_ready"])
             }
-            FailureCause::GraceExpired(_) => self.cause(Anywhere, &["grace"]),
+            FailureCause::GraceExpired(_) | FailureCause::KilledByAutoscaler(_) => self.cause(Anywhere, &["grace"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
             FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
             FailureCause::Probes(probes) if probes.is_at_entry => {

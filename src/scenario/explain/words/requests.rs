@@ -55,6 +55,9 @@ pub(super) fn sentences(cause: &FailureCause) -> Text {
             fault_clause(":", faults)
         ),
         FailureCause::GraceExpired(grace) => text!("Its `grace` of {} had run out.", grace),
+        FailureCause::KilledByAutoscaler(grace) => {
+            text!("The autoscaler was scaling in, and its `grace` of {} had run out.", grace)
+        }
         FailureCause::LateDiscovery => "Callers see each change only after `callers_learn_after`.".into(),
         FailureCause::LivenessKills { kills, downtime, backoff } => text!(
             "The liveness probe had killed {} {}{}.",

@@ -1,4 +1,4 @@
-//! The setting `drain` of rolling faults.
+//! The setting `drain` of rolling faults and of `scale`.
 
 use partita_fault::{Drain, Effect};
 
@@ -7,10 +7,10 @@ use crate::reader::input::{Fields, Shape, Spanned, Tuning, duration, object};
 use crate::reader::problem::{Problem, Problems};
 
 pub(super) fn drain() -> Shape<Spanned<Drain>> {
-    object(times).tuned(Tuning::Policy).tuned(Tuning::Values(r#"[{"delay": "2s"}]"#)).spanned()
+    object(drain_times).tuned(Tuning::Policy).tuned(Tuning::Values(r#"[{"delay": "2s"}]"#)).spanned()
 }
 
-fn times(fields: &mut Fields<'_>) -> Option<Drain> {
+pub(crate) fn drain_times(fields: &mut Fields<'_>) -> Option<Drain> {
     let delay = fields.optional(
         "delay",
         "How long the replica goes on accepting work while its callers learn that it leaves, as a `preStop` hook that sleeps.",
