@@ -188,8 +188,11 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         None => OpenQuestions::new(&finished, &services).awaited_services(&finished.ending.settled),
         Some(_) => BTreeSet::new(),
     };
-    let has_skipped_epilogue = finished.scenario.skips_epilogue && !awaited.is_empty();
-    let services = if awaited.is_empty() {
+    let is_draining =
+        finished.ended_early.is_none() && finished.life_cycles.open_grace(&finished.simulation).is_some();
+    let is_final = awaited.is_empty() && !is_draining;
+    let has_skipped_epilogue = finished.scenario.skips_epilogue && !is_final;
+    let services = if is_final {
         services
     } else {
         drop(services);

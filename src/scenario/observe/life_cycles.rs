@@ -16,7 +16,7 @@ impl LifeCycles {
             Quantity::Time(times.fold(Span::ZERO, |sum, time| sum + time))
         };
         let mut figures = Vec::new();
-        for LifeCycle { service, replicas, scaler, prober, is_drained } in &self.0 {
+        for LifeCycle { service, replicas, scaler, prober, is_drained, .. } in &self.0 {
             let mut own = Vec::new();
             if let Some(scaler) = scaler {
                 own.push(("most_replicas", Quantity::Count(counts(scaler.decided()).max().unwrap_or_default())));

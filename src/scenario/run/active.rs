@@ -167,7 +167,8 @@ impl<'a> ActiveRun<'a> {
         }
         let draining =
             plan.faults.iter().filter(|it| drains.contains_key(&it.id) && !scenario.muted.contains(&it.id));
-        let drained: Vec<_> = draining.map(|fault| fault.what.may_hit(&simulation)).collect();
+        let drained: Vec<_> =
+            draining.map(|fault| (fault.what.may_hit(&simulation), drains[&fault.id].grace)).collect();
 
         let excess = Forecast::new(scenario, &plan).excess();
         // A memory limit of zero ends the run before its first event.

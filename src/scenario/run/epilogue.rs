@@ -213,7 +213,8 @@ impl ActiveEpilogue<'_> {
                 extension = last_progress;
             }
             let is_over = elapsed >= waits.bound(extension) || last_event.is_some_and(|last| events >= last);
-            if part.awaited.is_empty() || part.ended_early.is_some() || is_over || is_stuck {
+            let is_final = part.awaited.is_empty() && self.life_cycles.open_grace(&self.simulation).is_none();
+            if is_final || part.ended_early.is_some() || is_over || is_stuck {
                 break;
             }
         }
@@ -244,7 +245,11 @@ impl ActiveEpilogue<'_> {
                 .longest_pending_wait(&stores)
                 .max(self.settle)
                 .clamp(known.at_stores, LONGEST_BOUND),
-            upstream: self.simulation.longest_pending_wait(&others).clamp(known.upstream, LONGEST_BOUND),
+            upstream: self
+                .simulation
+                .longest_pending_wait(&others)
+                .max(self.life_cycles.open_grace(&self.simulation).unwrap_or_default())
+                .clamp(known.upstream, LONGEST_BOUND),
             session: session.min(LONGEST_BOUND),
         }
     }

@@ -1,6 +1,7 @@
 //! The life cycles of replicas in services that have autoscaling or health probes, or that a rollout drains.
 
 use partita_host::{NodeSet, Simulation};
+use partita_kernel::Span;
 
 use crate::model::scenario::Scenario;
 use crate::run::health_log::HealthLog;
@@ -20,16 +21,25 @@ pub(crate) struct LifeCycle {
     pub(crate) prober: Option<Prober>,
     /// Whether a fault with `drain` may hit the service.
     pub(crate) is_drained: bool,
+    /// The longest `grace` of those faults and of the autoscaler.
+    longest_grace: Option<Span>,
 }
 
 impl LifeCycles {
     /// Parks the replicas that are not needed at first, and plans the first probes. `drained` has the possible targets of each
-    /// fault with `drain`.
-    pub(crate) fn begin(scenario: &Scenario, drained: &[NodeSet], seed: u64, simulation: &mut Simulation) -> Self {
+    /// fault with `drain`, and its grace.
+    pub(crate) fn begin(
+        scenario: &Scenario,
+        drained: &[(NodeSet, Span)],
+        seed: u64,
+        simulation: &mut Simulation,
+    ) -> Self {
         let mut life_cycles = Vec::new();
         for (service, spec) in scenario.services.iter().enumerate() {
-            let is_drained =
-                drained.iter().any(|nodes| simulation.replicas(&spec.name).any(|node| nodes.contains(node)));
+            let rollouts =
+                drained.iter().filter(|(nodes, _)| simulation.replicas(&spec.name).any(|node| nodes.contains(node)));
+            let grace_of_rollouts = rollouts.map(|&(_, grace)| grace).max();
+            let is_drained = grace_of_rollouts.is_some();
             if spec.operated.scale.is_none() && spec.health().is_none() && !is_drained {
                 continue;
             }
@@ -38,7 +48,10 @@ impl LifeCycles {
             let scaler =
                 spec.operated.scale.as_ref().map(|it| Autoscaler::new(service, it.value.clone(), simulation));
             let prober = spec.health().map(|_| Prober::new(spec, &replicas, seed, simulation));
-            life_cycles.push(LifeCycle { service, replicas, scaler, prober, is_drained });
+
+            let drain = spec.operated.scale.as_ref().and_then(|scale| scale.value.drain);
+            let longest_grace = grace_of_rollouts.max(drain.map(|drain| drain.grace));
+            life_cycles.push(LifeCycle { service, replicas, scaler, prober, is_drained, longest_grace });
         }
         Self(life_cycles)
     }
@@ -69,6 +82,12 @@ impl LifeCycles {
         for LifeCycle { replicas, prober, .. } in &mut self.0 {
             prober.iter_mut().for_each(|prober| prober.wake(replicas, simulation));
         }
+    }
+
+    /// Returns the longest grace among the services in which a draining replica still has work that a kill may interrupt.
+    pub(crate) fn open_grace(&self, simulation: &Simulation) -> Option<Span> {
+        let is_at_risk = |node| simulation.is_departing(node) && simulation.has_work_in_progress(node);
+        self.0.iter().filter(|it| it.replicas.nodes().any(is_at_risk)).filter_map(|it| it.longest_grace).max()
     }
 
     /// The record of the probes of each service, by the index of the service.
