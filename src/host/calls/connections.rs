@@ -139,13 +139,10 @@ impl Core {
         if self.connections.exempt == Some(caller) {
             return true;
         }
+
+        let pool = pool.filter(|pool| self.follow_leader((caller, pool.number), callee, body));
         let (is_found, closed_at) = match pool {
-            Some(CallPool { number, size }) => {
-                for standby in self.bypassed_standbys((caller, number), callee, body) {
-                    self.close_idle_connections((caller, number), standby);
-                }
-                self.connections.take_pooled(((caller, number), size), callee, room)
-            }
+            Some(CallPool { number, size }) => self.connections.take_pooled(((caller, number), size), callee, room),
             None => {
                 *self.connections.at(callee) += room.min(1);
                 (room > 0, None)
@@ -172,11 +169,25 @@ impl Core {
         is_found
     }
 
-    /// If a request needs the leader and has reached it, returns the other replicas of its shard at which the pool has connections.
-    fn bypassed_standbys(&self, pool: PoolId, callee: NodeId, body: Body) -> Vec<NodeId> {
-        let (Body::Call(slot), Some(("leader", _))) = (body, self.parts[callee.0 as usize].role) else {
-            return Vec::new();
-        };
+    /// Keeps a pool at the leader if a request needs one. Returns whether the request uses a connection of the pool.
+    fn follow_leader(&mut self, pool: PoolId, callee: NodeId, body: Body) -> bool {
+        let peers = self.connected_peers(pool, callee, body);
+        if self.leads(callee) {
+            peers.into_iter().for_each(|standby| self.close_idle_connections(pool, standby));
+            return true;
+        }
+
+        // A detour to a standby gets a connection of its own. Moving one would free a place at a full leader for another pool.
+        !peers.into_iter().any(|peer| self.leads(peer))
+    }
+
+    fn leads(&self, replica: NodeId) -> bool {
+        matches!(self.parts[replica.0 as usize].role, Some(("leader", _)))
+    }
+
+    /// If a request needs the leader, returns the other replicas of its shard at which the pool has connections.
+    fn connected_peers(&self, pool: PoolId, callee: NodeId, body: Body) -> Vec<NodeId> {
+        let Body::Call(slot) = body else { return Vec::new() };
         let CallPacket::Request { request, headers, .. } = self.posts.get(slot) else { return Vec::new() };
 
         let request = &request.0;
