@@ -3,4 +3,5 @@
 mod links;
 mod nemesis;
 mod nodes;
+mod scaling;
 mod touched;

@@ -60,7 +60,8 @@ fn the_only_replica_leaves_none_and_a_slow_rollout_is_noted() {
 
     let mut file = rollout(&json!({}));
     file["services"]["api"]["handler"]["replicas"] = json!(1);
-    assert_cause(&run_file(&file, 1), "had none for 6.1s from 3.005s. A rollout took a replica out of service");
+    // The replica serves for 5s, finishes its requests in another second, and is down for one more.
+    assert_cause(&run_file(&file, 1), "had none for 7s from 3.005s. A rollout took a replica out of service");
 }
 
 #[test]
