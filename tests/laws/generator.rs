@@ -4,6 +4,7 @@
 //! load and the latencies, so that guards act in many runs and not in all.
 
 mod operations;
+pub mod scaling;
 pub mod surroundings;
 mod topics;
 
@@ -31,6 +32,7 @@ pub fn scenario(case: u64) -> Json {
     super::locks::add_to(&mut file, case);
     generator.add_custom_operations(&mut file);
     super::products::add_to(&mut file, case);
+    scaling::add_to(&mut file, case);
     super::fates::add_to(&mut file, case);
     super::required_writes::add_to(&mut file, case);
     super::late_work::add_to(&mut file, case);

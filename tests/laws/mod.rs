@@ -28,6 +28,7 @@ mod replication;
 mod requests;
 mod required_writes;
 mod runs;
+mod scaling;
 mod shards;
 mod shrinking;
 

@@ -38,6 +38,8 @@ fn without_faults_scaling_breaks_no_call() {
     for_all(|file| {
         let mut file = healthy(file);
         each_with(&mut file, "liveness", &mut |health| health["liveness"] = json!({ "timeout": "1h" }));
+        // With `drain`, the autoscaler may refuse and kill requests.
+        each_with(&mut file, "drain", &mut |scale| remove(scale, &["drain"]));
         let run = traced(&file);
         let scales = |node: partita::host::NodeId| {
             let service = run.homes[node.0 as usize].service.as_ref();
