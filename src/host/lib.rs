@@ -57,6 +57,7 @@ mod processes;
 mod rules;
 mod service;
 mod simulation;
+mod speed;
 mod switches;
 mod tasks;
 mod telemetry;

@@ -4,4 +4,5 @@ mod links;
 mod nemesis;
 mod nodes;
 mod scaling;
+mod slowdowns;
 mod touched;

@@ -31,6 +31,7 @@ mod runs;
 mod scaling;
 mod shards;
 mod shrinking;
+mod slowdowns;
 
 use partita::check::{Figure, Quantity};
 use partita::scenario::Run;

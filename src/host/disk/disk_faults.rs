@@ -9,6 +9,7 @@ use crate::core::Core;
 use crate::disk::drive::DriveOperation;
 use crate::event::{Event, Task, class};
 use crate::processes::parts::NodeParts;
+use crate::speed::{NORMAL_SPEED_PPB, SpeedChange};
 use crate::telemetry::tally::Touch;
 use crate::{Disk, DiskError, DiskId, DiskOperation, DiskResult, FaultId, NodeId, Simulation};
 
@@ -45,7 +46,7 @@ pub enum DiskFault {
     },
     /// The disk is full: no file can grow.
     Full,
-    /// Operations that start during the fault take longer.
+    /// The disk works more slowly while the fault lasts, also on operations that began earlier.
     Slow {
         /// The factor on their time, in parts per billion.
         factor_ppb: u64,
@@ -53,9 +54,6 @@ pub enum DiskFault {
     /// No operation completes until the fault ends.
     Stall,
 }
-
-/// The slowdown factor of a healthy disk, which is 1, in billionths.
-const NORMAL_SPEED_PPB: u64 = 1_000_000_000;
 
 /// A class of disk operations other than syncs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -96,26 +94,35 @@ impl Simulation {
         if self.replica(node).is_none() {
             return;
         }
-        let now = self.now();
         let drive = &mut self.core.part(node).drive;
         drive.faults.push((fault, what));
-        if what == DiskFault::Stall {
-            let held = drive.queue.len() as u64;
-            let events = drive.halt(now);
-            events.into_iter().for_each(|event| {
-                self.core.agenda.cancel(event);
-            });
-            self.core.touch(fault, Touch::DiskOperations, held);
-        }
+        let queued = drive.queue.len() as u64;
+
+        let delayed = match what {
+            DiskFault::Stall => {
+                self.core.halt_drive(node);
+                queued
+            }
+            DiskFault::Slow { factor_ppb } => {
+                self.core.reschedule_drive(node, SpeedChange { before_ppb: NORMAL_SPEED_PPB, after_ppb: factor_ppb })
+            }
+            _ => 0,
+        };
+        self.core.touch(fault, Touch::DiskOperations, delayed);
     }
 
     /// Ends what [`Self::begin_disk_fault`] did for this fault. Damaged data stays damaged.
     pub fn end_disk_fault(&mut self, fault: FaultId, node: NodeId) {
-        let drive = &mut self.core.part(node).drive;
-        let was_stalled = drive.is_stalled();
-        drive.faults.retain(|&(other, _)| other != fault);
-        if was_stalled && !drive.is_stalled() {
-            self.core.run_drive(node);
+        while let Some(place) = self.core.part(node).drive.faults.iter().position(|&(other, _)| other == fault) {
+            let drive = &mut self.core.part(node).drive;
+            match drive.faults.remove(place).1 {
+                DiskFault::Stall if !drive.is_stalled() => self.core.run_drive(node),
+                DiskFault::Slow { factor_ppb } => {
+                    let change = SpeedChange { before_ppb: factor_ppb, after_ppb: NORMAL_SPEED_PPB };
+                    self.core.reschedule_drive(node, change);
+                }
+                _ => {}
+            }
         }
     }
 
@@ -168,7 +175,35 @@ impl Core {
         self.part(node).drive.queue.push_back(DriveOperation { operation, what, cause, takes, ends });
     }
 
-    /// Resumes a drive after a stall.
+    /// Applies a change of speed to the queue of a drive, and returns the number of operations whose time changes.
+    fn reschedule_drive(&mut self, node: NodeId, change: SpeedChange) -> u64 {
+        let now = self.now();
+        let rests = self.part(node).drive.queue.iter().map(|pending| pending.rest(now));
+        let changed = rests.filter(|&rest| change.apply(rest) != rest).count() as u64;
+        if changed == 0 {
+            return 0;
+        }
+
+        self.halt_drive(node);
+        let drive = &mut self.part(node).drive;
+        for pending in &mut drive.queue {
+            pending.takes = change.apply(pending.takes);
+        }
+        if !drive.is_stalled() {
+            self.run_drive(node);
+        }
+        changed
+    }
+
+    /// Cancels the completions of a drive's operations, which stay in its queue.
+    fn halt_drive(&mut self, node: NodeId) {
+        let now = self.now();
+        for event in self.part(node).drive.halt(now) {
+            self.agenda.cancel(event);
+        }
+    }
+
+    /// Schedules the completions of a halted drive.
     fn run_drive(&mut self, node: NodeId) {
         let now = self.now();
         for place in 0..self.part(node).drive.queue.len() {

@@ -33,6 +33,13 @@ pub(crate) struct DriveOperation {
     pub(crate) ends: Option<(Time, Option<EventId>)>,
 }
 
+impl DriveOperation {
+    /// Returns the time that the drive still has to spend on this operation.
+    pub(crate) fn rest(&self, now: Time) -> Span {
+        self.ends.map_or(self.takes, |(ends_at, _)| self.takes.min(ends_at.since(now)))
+    }
+}
+
 /// How long disk operations take.
 #[derive(Clone, Debug, PartialEq)]
 #[expect(clippy::exhaustive_structs, reason = "frozen API")]
@@ -99,9 +106,8 @@ impl Drive {
         self.busy_until = Time::ZERO;
         let mut events = Vec::new();
         for pending in &mut self.queue {
-            let Some((ends_at, event)) = pending.ends.take() else { continue };
-            pending.takes = pending.takes.min(ends_at.since(now));
-            events.extend(event);
+            pending.takes = pending.rest(now);
+            events.extend(pending.ends.take().and_then(|(_, event)| event));
         }
         events
     }

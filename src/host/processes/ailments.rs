@@ -8,6 +8,7 @@ use partita_kernel::{Span, Time};
 
 use crate::core::{CLIENT, Core, scale};
 use crate::event::{Event, class};
+use crate::speed::SpeedChange;
 use crate::telemetry::record::Tag;
 use crate::telemetry::tally::Touch;
 use crate::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation, Step};
@@ -198,6 +199,16 @@ impl Core {
         self.state(node).is_plain = is_plain;
     }
 
+    /// Edits the slowdowns of a processor, and returns the number of jobs and computations whose end has moved.
+    fn change_slowdowns(&mut self, node: NodeId, edit: impl FnOnce(&mut Vec<(FaultId, u64)>)) -> u64 {
+        let part = self.part(node);
+        let before_ppb = part.ails.slowness_ppb(part.slowness_ppb);
+        edit(&mut part.ails.slowdowns);
+        let change = SpeedChange { before_ppb, after_ppb: part.ails.slowness_ppb(part.slowness_ppb) };
+
+        self.reschedule_jobs(node, change) + self.reschedule_computations(node, change)
+    }
+
     /// Counts a piece of work for each fault that slows the node.
     #[inline]
     pub(crate) fn touch_slowdowns(&mut self, node: NodeId) {
@@ -214,15 +225,16 @@ impl Simulation {
         (self.core.state(node).service != CLIENT).then_some(node)
     }
 
-    /// Slows a node's processor by a factor in parts per billion, for work that starts from now until [`Self::end_slowness`].
-    /// The factors of several faults multiply.
+    /// Slows a node's processor by a factor in parts per billion, until [`Self::end_slowness`]. Both calls also
+    /// change the speed of the work in progress. The factors of several faults multiply.
     pub fn begin_slowness(&mut self, fault: FaultId, node: NodeId, factor_ppb: u64) {
-        self.core.part(node).ails.slowdowns.push((fault, factor_ppb));
+        let delayed = self.core.change_slowdowns(node, |slowdowns| slowdowns.push((fault, factor_ppb)));
+        self.core.touch(fault, Touch::Work, delayed);
     }
 
     /// Ends what [`Self::begin_slowness`] did for this fault.
     pub fn end_slowness(&mut self, fault: FaultId, node: NodeId) {
-        self.core.part(node).ails.slowdowns.retain(|&(other, _)| other != fault);
+        self.core.change_slowdowns(node, |slowdowns| slowdowns.retain(|&(other, _)| other != fault));
     }
 
     /// Makes a node's process panic at some of its events, until [`Self::end_panics`].

@@ -10,11 +10,13 @@
 
 use std::collections::VecDeque;
 
-use partita_kernel::{EventId, Span, Table, Time};
+use partita_kernel::{Span, Table, Time};
 
 use super::request_work::AcceptedRequest;
+use super::run_queue::JobEnd;
 use crate::core::{Core, scale};
 use crate::event::{Event, Task, class};
+use crate::speed::SpeedChange;
 use crate::telemetry::readings::{COMPUTED, FOR_CORE, ReadingKind};
 use crate::{NodeId, Simulation};
 
@@ -63,14 +65,7 @@ struct WaitingComputation {
 struct RunningComputation {
     cause: u64,
     cost: Span,
-    ends: ComputationEnds,
-}
-
-#[derive(Clone, Copy, Debug)]
-enum ComputationEnds {
-    At(Time, Option<EventId>),
-    /// The node is paused, and this much computing remains.
-    AfterPause(Span),
+    ends: JobEnd,
 }
 
 impl Computations {
@@ -131,11 +126,11 @@ impl Computations {
     }
 
     /// Returns when each running computation will finish, in the order of their ids.
-    fn ends(&self) -> Vec<(ComputationId, ComputationEnds)> {
+    fn ends(&self) -> Vec<(ComputationId, JobEnd)> {
         self.running.sorted().into_iter().map(|(id, running)| (ComputationId(id), running.ends)).collect()
     }
 
-    fn set_end(&mut self, id: ComputationId, ends: ComputationEnds) {
+    fn set_end(&mut self, id: ComputationId, ends: JobEnd) {
         self.running.get_mut(id).into_iter().for_each(|running| running.ends = ends);
     }
 
@@ -211,8 +206,27 @@ impl Core {
         self.span_work(node, id, cost);
         let at = now + cost;
         let event = self.schedule(at, class::WORK, node, Event::Computed { node, id });
-        let running = RunningComputation { cause, cost, ends: ComputationEnds::At(at, event) };
+        let running = RunningComputation { cause, cost, ends: JobEnd::At(at, event) };
         self.part(node).computations.running.insert(id, running);
+    }
+
+    /// Applies a change of speed to the running computations, and returns the number of those whose end has moved.
+    /// A waiting computation gets its cost when it begins.
+    pub(super) fn reschedule_computations(&mut self, node: NodeId, change: SpeedChange) -> u64 {
+        let now = self.now();
+        let mut moved = 0;
+
+        for (id, old_end) in self.part(node).computations.ends() {
+            let Some(new_end) = self.move_end(node, old_end, change, Event::Computed { node, id }) else { continue };
+            let Some(running) = self.part(node).computations.running.get_mut(id) else { continue };
+
+            let cost = running.cost - old_end.rest(now) + new_end.rest(now);
+            running.cost = cost;
+            running.ends = new_end;
+            self.span_new_cost(node, id, cost);
+            moved += 1;
+        }
+        moved
     }
 
     /// Drops the computations of a process that dies.
@@ -223,7 +237,7 @@ impl Core {
         let Self { parts, agenda, .. } = self;
         let computations = &mut parts[node.0 as usize].computations;
         for (_, ends) in computations.ends() {
-            if let ComputationEnds::At(_, Some(event)) = ends {
+            if let JobEnd::At(_, Some(event)) = ends {
                 agenda.cancel(event);
             }
         }
@@ -238,11 +252,11 @@ impl Core {
         let computations = &mut parts[node.0 as usize].computations;
         computations.is_paused = true;
         for (id, ends) in computations.ends() {
-            if let ComputationEnds::At(at, event) = ends {
+            if let JobEnd::At(at, event) = ends {
                 if let Some(event) = event {
                     agenda.cancel(event);
                 }
-                computations.set_end(id, ComputationEnds::AfterPause(at.since(now)));
+                computations.set_end(id, JobEnd::AfterPause(at.since(now)));
             }
         }
         self.measure_cores(node);
@@ -253,9 +267,9 @@ impl Core {
         let now = self.now();
         self.part(node).computations.is_paused = false;
         for (id, ends) in self.part(node).computations.ends() {
-            if let ComputationEnds::AfterPause(rest) = ends {
+            if let JobEnd::AfterPause(rest) = ends {
                 let event = self.schedule(now + rest, class::WORK, node, Event::Computed { node, id });
-                self.part(node).computations.set_end(id, ComputationEnds::At(now + rest, event));
+                self.part(node).computations.set_end(id, JobEnd::At(now + rest, event));
             }
         }
         self.begin_computations(node);

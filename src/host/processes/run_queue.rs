@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 use partita_kernel::{EventId, Span, Time};
 
 use crate::core::{CLIENT, Core};
-use crate::event::{Outgoing, Task};
+use crate::event::{Event, Outgoing, Task, class};
+use crate::speed::SpeedChange;
 use crate::telemetry::readings::RUN_QUEUE;
 use crate::telemetry::record::Tag;
 use crate::{FaultId, NodeId, Simulation};
@@ -23,13 +24,23 @@ pub(crate) struct Job {
     pub(crate) ends: JobEnd,
 }
 
-/// When a job ends.
-#[derive(Clone, Debug)]
+/// When a job or a computation ends.
+#[derive(Clone, Copy, Debug)]
 pub(crate) enum JobEnd {
     /// At this time, by this event.
     At(Time, Option<EventId>),
     /// The node is paused, and this much work remains.
     AfterPause(Span),
+}
+
+impl JobEnd {
+    /// Returns the processor time that remains.
+    pub(super) const fn rest(self, now: Time) -> Span {
+        match self {
+            Self::At(at, _) => at.since(now),
+            Self::AfterPause(rest) => rest,
+        }
+    }
 }
 
 /// The run queue of one node.
@@ -145,6 +156,45 @@ impl Core {
         run.is_dying = false;
         let jobs = std::mem::take(&mut run.jobs).into_iter().flatten().collect();
         (jobs, std::iter::from_fn(|| self.dequeue(node)).collect())
+    }
+
+    /// Applies a change of speed to the jobs of a node, and returns the number of jobs whose end has moved.
+    pub(super) fn reschedule_jobs(&mut self, node: NodeId, change: SpeedChange) -> u64 {
+        let mut jobs = std::mem::take(&mut self.part(node).run.jobs);
+        let mut moved = 0;
+
+        for (number, job) in (0..).zip(&mut jobs) {
+            if let Some(job) = job
+                && let Some(ends) = self.move_end(node, job.ends, change, Event::WorkDone { node, job: number })
+            {
+                job.ends = ends;
+                moved += 1;
+            }
+        }
+
+        self.part(node).run.jobs = jobs;
+        moved
+    }
+
+    /// Applies a change of speed to the work that `event` ends. Returns the new end if it differs.
+    pub(super) fn move_end(
+        &mut self,
+        node: NodeId,
+        ends: JobEnd,
+        change: SpeedChange,
+        event: Event,
+    ) -> Option<JobEnd> {
+        let now = self.now();
+        let rest = change.apply(ends.rest(now));
+        if rest == ends.rest(now) {
+            return None;
+        }
+
+        let JobEnd::At(_, scheduled) = ends else { return Some(JobEnd::AfterPause(rest)) };
+        if let Some(scheduled) = scheduled {
+            self.agenda.cancel(scheduled);
+        }
+        Some(JobEnd::At(now + rest, self.schedule(now + rest, class::WORK, node, event)))
     }
 
     /// Updates the length of a replica's run queue, and measures the wait of a task that has `left` it.

@@ -33,13 +33,14 @@ fn worker(deeds: &[Deed<'_>]) -> (Vec<String>, Vec<String>, u64) {
 }
 
 #[test]
-fn a_slow_processor_takes_longer_over_what_it_begins_then() {
+fn a_slow_processor_takes_longer_while_its_fault_lasts() {
     let (_, heard, touched) = worker(&[
         (15, &|s| s.begin_slowness(FIRST, N0, 3_000_000_000)),
         (25, &|s| s.begin_slowness(SECOND, N0, 2_000_000_000)),
         (31, &|s| s.end_slowness(FIRST, N0)),
     ]);
-    let expected = ["12ms", "24ms", "37ms", "43ms", "53ms"].map(|at| at.to_owned());
+    // At 31 ms a sixth of the third job is done. The rest takes 5/6 of 2 ms, and the message another millisecond.
+    let expected = ["12ms", "24ms", "33.666666ms", "43ms", "53ms"].map(|at| at.to_owned());
     assert_eq!(heard.iter().map(|line| line.split(' ').next().unwrap_or_default()).collect::<Vec<_>>(), expected);
     assert_eq!(touched, 2);
 }

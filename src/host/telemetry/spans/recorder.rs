@@ -542,6 +542,17 @@ impl Core {
         }
     }
 
+    /// Records that a running computation takes `cost` in all, because its core has changed speed.
+    pub(crate) fn span_new_cost(&mut self, node: NodeId, id: ComputationId, cost: Span) {
+        let Some(spans) = &mut self.spans else { return };
+        let Some(&index) = spans.computations(node).get(id) else { return };
+        let Some(work) = spans.get(index).filter(|span| span.kind == SpanKind::Work) else { return };
+        work.end = work.start + cost;
+
+        // If the computation was paused, the last crash may have taken its span for finished.
+        spans.at_last_crash.1.push(index as usize);
+    }
+
     /// A process begins to handle the end of a computation.
     pub(crate) fn span_computed(&mut self, node: NodeId, id: ComputationId) {
         let (now, event) = (self.now(), self.moment.record);
