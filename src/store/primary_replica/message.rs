@@ -1,30 +1,11 @@
 //! The messages between the nodes of `primary_replica`.
 
-use std::fmt;
-use std::hash::{Hash, Hasher};
-
 use partita_host::Message;
 
 use super::entry::{SharedEntry, WalPosition};
 use super::settings::ReplicationStage;
 use super::wal::LogPrefix;
-
-/// A field of a message, paired with extra data that traces and digests omit. So a run in which the extra data has no effect keeps
-/// its digest.
-#[derive(Clone, Copy, PartialEq, Eq, Default)]
-pub struct Detailed<T, D>(pub(super) T, pub(super) D);
-
-impl<T: fmt::Debug, D> fmt::Debug for Detailed<T, D> {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
-    }
-}
-
-impl<T: Hash, D> Hash for Detailed<T, D> {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.hash(state);
-    }
-}
+use crate::detailed::Detailed;
 
 /// The send time of a shipment as a replica echoes it, and whether the shipment has reset the replica's failover timeout. Only then
 /// does the answer renew the primary's lease.

@@ -26,9 +26,10 @@ use partita_host::{
     View,
 };
 
+use crate::detailed::Detailed;
 use failover::Suspicion;
 use machine::Tables;
-use message::{Detailed, ReplicationMessage as Message};
+use message::ReplicationMessage as Message;
 use primary::Primacy;
 use replica::Upstream;
 pub use settings::{FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, ReplicationStage, ReplicationWait};

@@ -12,10 +12,11 @@ use partita_host::{Headers, Key, NodeId, NotDone, ReadPreference, Reply, Request
 use partita_kernel::Span;
 
 use super::entry::{LoggedWrite, SharedEntry, WalContent, WalEntry};
-use super::message::{Detailed, Echo};
+use super::message::Echo;
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::Shipper;
 use super::{Cx, FALLBACKS, NodeRole, PrimaryReplicaNode, ReplicationTimer};
+use crate::detailed::Detailed;
 use crate::topic::coordinator::GroupCoordinator;
 
 /// The state of a node while it is the primary. All times are on its monotonic clock.

@@ -12,11 +12,12 @@ use partita_host::{ComputationId, NodeId, NodeSet};
 
 use super::entry::SharedEntry;
 use super::machine::Tables;
-use super::message::{Detailed, Echo, ReplicaProgress, ReplicationMessage as Message, Shipment, Standing};
+use super::message::{Echo, ReplicaProgress, ReplicationMessage as Message, Shipment, Standing};
 use super::settings::PrimaryReplicaSafeguard as Safeguard;
 use super::shipping::WINDOW;
 use super::wal::LogPrefix;
 use super::{Cx, DISCARDED, NodeRole, PrimaryReplicaNode, points};
+use crate::detailed::Detailed;
 
 /// A replica's end of the stream from its primary.
 #[derive(Clone, Debug, Default)]

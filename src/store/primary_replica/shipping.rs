@@ -9,10 +9,11 @@ use partita_host::NodeId;
 use partita_kernel::Span;
 
 use super::entry::WalPosition;
-use super::message::{Detailed, ReplicaProgress, ReplicationMessage, Shipment, Standing};
+use super::message::{ReplicaProgress, ReplicationMessage, Shipment, Standing};
 use super::settings::{PrimaryReplica, ReplicationWait};
 use super::wal::Wal;
 use super::{Cx, points};
+use crate::detailed::Detailed;
 
 /// The largest number of entries in a message.
 const ENTRIES_PER_MESSAGE: u64 = 64;

@@ -39,6 +39,7 @@ use partita_host::{
 use super::fences::{FenceRules, Fences, REFUSED_BY_FENCE};
 use super::log::TORN_TAIL;
 use super::{Crashes, Declaration, Promise, Protocol, RarePoint, Tolerance};
+use crate::detailed::Detailed;
 use election::ElectionDeadline;
 use entries::Entries;
 use entry::{Position, RaftCommand, RaftOperation};
@@ -485,7 +486,8 @@ impl RaftNode {
 
     /// Tells the leader of an old term about the current term.
     fn refuse_old_leader(&mut self, leader: NodeId, cx: &mut Cx<'_>) {
-        let rejected = Message::Rejected { term: self.term, previous: 0, conflict: self.log.last(), round: 0 };
+        let conflict = Detailed(self.log.last(), None);
+        let rejected = Message::Rejected { term: self.term, previous: 0, conflict, round: 0 };
         self.answer_leader(leader, rejected, cx);
     }
 

@@ -2,6 +2,10 @@
 //!
 //! Messages are pipelined: the next one does not wait for the answer to the last (section 10.2.2). After a rejection the
 //! leader first finds out where the logs agree, one message at a time.
+//!
+//! Raft assumes that a follower keeps the entries that it has confirmed, so a leader never goes back behind them. A
+//! wiped disk breaks that assumption, and the leader cannot tell the resulting rejections from delayed ones. So each
+//! append names the confirmed index, and a follower that lacks it says so.
 
 use partita_host::NodeId;
 
@@ -14,6 +18,7 @@ use super::settings::RaftSafeguard;
 use super::snapshot::Snapshot;
 use super::transfer::Transfer;
 use super::{Cx, RaftNode, RaftTimer, Role};
+use crate::detailed::Detailed;
 
 /// The state that only a leader has.
 #[derive(Clone, Debug)]
@@ -155,7 +160,7 @@ impl RaftNode {
             PeerStage::Probing { is_asked } => *is_asked = true,
             _ => peer.next += entries.len() as u64,
         }
-        let previous = Position { term, index };
+        let previous = Detailed(Position { term, index }, peer.matched);
         cx.send(peer.id, Message::Append { term: self.term, previous, entries, commit: self.commit, round });
     }
 
@@ -252,7 +257,7 @@ impl RaftNode {
     pub(super) fn take_append(
         &mut self,
         leader: NodeId,
-        previous: Position,
+        Detailed(previous, confirmed): Detailed<Position, u64>,
         entries: &[Shared],
         (commit, round): (u64, u64),
         cx: &mut Cx<'_>,
@@ -261,7 +266,8 @@ impl RaftNode {
         // Entries that a snapshot covers are committed, so they match those of any leader.
         let is_covered = previous.index < self.log.before().index;
         if !is_covered && !self.log.has(previous) {
-            let conflict = self.log.conflict_at(previous.index);
+            let has_lost_entries = previous.index <= confirmed || self.log.last_index() < confirmed;
+            let conflict = Detailed(self.log.conflict_at(previous.index), has_lost_entries.then_some(confirmed));
             let rejected = Message::Rejected { term: self.term, previous: previous.index, conflict, round };
             return self.answer_leader(leader, rejected, cx);
         }
@@ -269,7 +275,7 @@ impl RaftNode {
         let may_reject = !entries.is_empty() && previous.index > 0 && !self.has_rejected;
         self.has_rejected = may_reject && cx.maybe(points::REJECT_APPEND.name);
         if self.has_rejected {
-            let conflict = Position { term: 0, index: previous.index };
+            let conflict = Detailed(Position { term: 0, index: previous.index }, None);
             let rejected = Message::Rejected { term: self.term, previous: previous.index, conflict, round };
             return self.answer_leader(leader, rejected, cx);
         }
@@ -344,10 +350,23 @@ impl RaftNode {
     }
 
     /// Handles the rejection of the entries after `previous`. It skips back a whole term at once where it can (section 3.5).
-    pub(super) fn rejected(&mut self, from: NodeId, previous: u64, conflict: Position, cx: &mut Cx<'_>) {
+    pub(super) fn rejected(
+        &mut self,
+        from: NodeId,
+        previous: u64,
+        Detailed(conflict, lost): Detailed<Position, Option<u64>>,
+        cx: &mut Cx<'_>,
+    ) {
         let Role::Leader(leadership) = &mut self.role else { return };
         let Some(place) = leadership.place(from) else { return };
         let peer = &mut leadership.peers[place];
+
+        // Further reports of the same loss name an index that is no longer current, and so undo no progress.
+        if lost == Some(peer.matched) {
+            peer.matched = 0;
+            cx.note("a follower has lost entries that it had confirmed");
+        }
+
         let is_stale = match peer.stage {
             PeerStage::Streaming => previous <= peer.matched,
             PeerStage::Probing { .. } => previous != peer.next - 1,
@@ -356,6 +375,7 @@ impl RaftNode {
         if is_stale {
             return;
         }
+
         // Where the leader has entries of the term in conflict, the logs agree at most up to the last of them.
         let shared = self.log.last_of(conflict.term).filter(|_| conflict.term > 0);
         let next = shared.map_or(conflict.index, |last| last.index + 1);
