@@ -74,7 +74,7 @@ impl AnyModel {
         self.0.linearizes(history, key, applied)
     }
 
-    /// Whether some answered operation could have observed another session's effect on its object.
+    /// Whether some answered operation could have observed another operation's effect on its object.
     pub(super) fn could_see_another(&self, history: &History) -> bool {
         could_meet_another(history, |request| self.0.object_of(request))
     }

@@ -20,7 +20,7 @@ use super::liveness::Recovery;
 use super::metrics::Reached;
 use super::roles::{Declared, LEADER, RoleLimit};
 use super::transactions::{IsolationReport, Level, TransactionError};
-use super::vacuity::{busiest_session, could_see_a_foreign_write};
+use super::vacuity::could_see_a_write;
 use super::verdict::{Check, Class, Verdict};
 use super::window::{Phase, Windows};
 use partita_host::{Request, Value};
@@ -408,15 +408,16 @@ impl Evidence<'_> {
 
     /// Makes a finding on consistency inconclusive if it holds only because no read could have refuted it.
     fn unless_vacuous(&self, finding: Finding) -> Finding {
-        if finding.verdict != Verdict::Holds || could_see_a_foreign_write(self.history) {
+        if finding.verdict != Verdict::Holds || could_see_a_write(self.history) {
             return finding;
         }
-        let (most, all) = busiest_session(self.history);
-        let advice = (most < all && most * 4 > all * 3).then(|| {
-            text!("One session did {} of {} operations; raise the arrival rate to use more sessions.", most, all)
-        });
-        finding.untested(text!("No read could have seen another session's write.").then(advice))
+        untested(finding, "No read could have seen an acknowledged write. Let clients read the keys that they write.")
     }
+}
+
+/// Returns the inconclusive form of a finding on consistency that no answer could have refuted.
+fn untested(finding: Finding, reason: &'static str) -> Finding {
+    Finding { observed: "not tested".into(), ..finding.untested(reason) }
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Vacuity: histories in which a consistency check could not have found an anomaly.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::writes::is_acknowledged_change;
 use partita_host::{Key, Request};
@@ -8,32 +8,33 @@ use partita_kernel::Time;
 use partita_load::{History, Operation, Outcome};
 
 /// Whether some answered operation could have seen another session's write: it observes an object, and had not ended
-/// when another session invoked an acknowledged change to it. Without such an operation any store would pass.
+/// when another session invoked an acknowledged change to it.
 pub(super) fn could_see_a_foreign_write(history: &History) -> bool {
     some_read_follows(history, |firsts, session| firsts.not_by(session))
 }
 
-/// Returns the number of operations of the busiest session, and the total.
-pub(super) fn busiest_session(history: &History) -> (usize, usize) {
-    let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
-    history.operations.iter().for_each(|operation| *counts.entry(operation.session).or_default() += 1);
-    (counts.into_values().max().unwrap_or_default(), history.operations.len())
+/// Whether some answered operation could have seen a write of any session, including its own. Without such an
+/// operation, a store that forgets every write would pass.
+pub(super) fn could_see_a_write(history: &History) -> bool {
+    let mut written_keys = BTreeSet::new();
+    for operation in &history.operations {
+        // A compare-and-set observes its object before it writes, so it does not test its own write.
+        if seen(operation).iter().any(|key| written_keys.contains(key)) {
+            return true;
+        }
+        written_keys.extend(written(operation));
+    }
+
+    // A read can also see a write that was invoked after it.
+    could_see_a_foreign_write(history)
 }
 
-/// Like [`could_see_a_foreign_write`], for models where any request may be a write: whether two sessions have
-/// answered operations on one object.
+/// Like [`could_see_a_write`], for models where any request may be a write: whether some object has two answered
+/// operations.
 pub(super) fn could_meet_another(history: &History, object: impl Fn(&Request) -> Option<Key>) -> bool {
-    let answered = || history.operations.iter().filter(|operation| operation.outcome.is_answered());
-    let mut firsts: BTreeMap<Key, FirstWrites> = BTreeMap::new();
-    for operation in answered() {
-        if let Some(key) = object(&operation.request) {
-            firsts.entry(key).or_default().add(operation.invoked, operation.session);
-        }
-    }
-    answered().any(|operation| {
-        let first = object(&operation.request).and_then(|key| firsts.get(&key)?.not_by(operation.session));
-        first.is_some_and(|invoked| invoked <= operation.completed)
-    })
+    let mut used = BTreeSet::new();
+    let answered = history.operations.iter().filter(|operation| operation.outcome.is_answered());
+    answered.filter_map(|operation| object(&operation.request)).any(|key| !used.insert(key))
 }
 
 /// Whether some answered operation could have seen writes of two sessions at once, as [`could_see_a_foreign_write`]
@@ -182,7 +183,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_another_sessions_write_can_be_missed() {
+    fn a_session_can_miss_its_own_earlier_write() {
+        let check = |text: &str, expected: bool| assert_eq!(could_see_a_write(&history(text)), expected, "{text}");
+        check("1 w1 ok 0 1\n1 r ok1 2 3", true);
+        check("1 r ok1 0 3\n2 w1 ok 1 2", true);
+        check("1 r ok0 0 1\n1 w1 ok 1 2", false);
+        check("1 c0>1 ok 0 1", false);
+        check("1 w1@1 ok 0 1\n1 r@2 ok0 2 3", false);
+        check("1 w1 ok 0 1\n1 r info 2 3", false);
+    }
+
+    #[test]
+    fn a_foreign_write_is_of_another_session() {
         let check =
             |text: &str, expected: bool| assert_eq!(could_see_a_foreign_write(&history(text)), expected, "{text}");
         check("", false);

@@ -7,6 +7,7 @@ mod isolation;
 mod late_repeats;
 mod liveness;
 mod readable_writes;
+mod one_session;
 mod replicas;
 mod required_writes;
 mod roles;

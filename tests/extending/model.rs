@@ -216,14 +216,7 @@ fn own_objects_are_judged_by_their_own_model() {
     let own = Some(HighWater::default());
     check(own, "nothing", 2, 0, ["holds", "holds"], "12 answered operations have an order");
     check(own, "all", 2, 1, ["refuted", "refuted"], "On k7: ");
-    check(
-        own,
-        "nothing",
-        1,
-        3,
-        ["inconclusive", "holds"],
-        "No operation could have seen the effect of another session.",
-    );
+    check(own, "nothing", 1, 0, ["holds", "holds"], "answered operations have an order");
     check(None, "nothing", 2, 3, ["inconclusive", "holds"], "is not an operation of the model");
 }
 

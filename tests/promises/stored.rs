@@ -79,7 +79,7 @@ fn results_replay_and_their_histories_are_judged() {
 #[test]
 fn traces_are_read_and_are_those_of_today() {
     for folder in copies("traces") {
-        folder.run("run tiny.json --trace binary=now.trace", 3);
+        folder.run("run tiny.json --trace binary=now.trace", 0);
         folder.check("diff tiny.trace now.trace", 0, "The traces agree in all ", "");
         folder.run("run lost.json --seed 3 --trace binary=now.trace", 1);
         compare_traces(&folder, "lost");

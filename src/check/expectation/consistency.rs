@@ -2,11 +2,12 @@
 
 use partita_host::Key;
 
-use super::{Evidence, NAMED};
+use super::{Evidence, NAMED, untested};
 use crate::consistency::{Consistency, TypedConsistent};
 use crate::finding::{Finding, Text, Witness, text};
 use crate::linearizable::{Linearizability, Refutation, TypedLinearizability, linearizes};
 use crate::sentence::by_number;
+use crate::vacuity::could_see_a_foreign_write;
 use crate::verdict::{Class, Prefix};
 
 /// Returns the finding on a refutation that the service's own order of operations disproves.
@@ -24,6 +25,15 @@ pub(super) fn checker_bug(claim: Text, explanation: Text) -> Finding {
 /// Returns the finding on a checker that gave no answer.
 pub(super) fn undecided(reason: String) -> Finding {
     Finding::inconclusive("unknown", text!("Undecided: {}.", reason))
+}
+
+/// Whether a model lets a session miss its own writes for ever, so that reading them back does not test it.
+const fn may_miss_own_writes(consistency: Consistency) -> bool {
+    match consistency {
+        Consistency::ReadCommitted => true,
+        Consistency::Session(guarantees) => !guarantees.read_your_writes,
+        _ => false,
+    }
 }
 
 impl Evidence<'_> {
@@ -67,7 +77,7 @@ impl Evidence<'_> {
                 let finding = Finding::holds("linearizable", story);
                 match self.model {
                     Some(model) if model.could_see_another(self.history) => finding,
-                    Some(_) => finding.untested("No operation could have seen the effect of another session."),
+                    Some(_) => untested(finding, "No operation could have seen the effect of another one."),
                     None => self.unless_vacuous(finding),
                 }
             }
@@ -79,7 +89,14 @@ impl Evidence<'_> {
         match answer {
             TypedConsistent::Yes(said) => {
                 let story = said.unwrap_or_else(|| text!("The history is {}.", model));
-                self.unless_vacuous(Finding::holds(model, story))
+                let finding = Finding::holds(model, story);
+                if may_miss_own_writes(consistency) && !could_see_a_foreign_write(self.history) {
+                    return untested(
+                        finding,
+                        "No read could have seen another session's write. Use more sessions or clients.",
+                    );
+                }
+                self.unless_vacuous(finding)
             }
             // A linearization of all objects satisfies every weaker model.
             TypedConsistent::No { explanation, .. } if linearizes(self.history, None, self.applied) => {

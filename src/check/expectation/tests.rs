@@ -90,19 +90,18 @@ fn consistency_is_judged_and_never_vacuously() {
     };
     let refuted = Verdict::Refuted(Class::Safety);
     let (alone, seen, stale) = ("1 w1 ok 2 3\n1 r ok1 4 5", "1 w1 ok 2 3\n2 r ok1 4 5", "1 w1 ok 2 3\n2 r ok0 4 5");
-    let vacuous = "No read could have seen another session's write.";
-    check(&Expectation::Linearizable, alone, &[], Verdict::Inconclusive, vacuous);
-    let mostly_alone = "1 w1 ok 2 3\n1 r ok1 4 5\n1 r ok1 6 7\n1 r ok1 8 9\n2 w2 ok 10 11";
-    let why = format!("{vacuous} One session did 4 of 5 operations; raise the arrival rate to use more sessions.");
-    check(&Expectation::Linearizable, mostly_alone, &[], Verdict::Inconclusive, &why);
+    let unread = "1 r ok0 2 3\n1 w1 ok 4 5";
+    let vacuous = "No read could have seen an acknowledged write. Let clients read the keys that they write.";
+    check(&Expectation::Linearizable, unread, &[], Verdict::Inconclusive, vacuous);
     let story = "2 answered operations have an order that explains them.";
+    check(&Expectation::Linearizable, alone, &[], Verdict::Holds, story);
     check(&Expectation::Linearizable, seen, &[], Verdict::Holds, story);
     let story = "On k0: s-1 reads nil (4s to 5s), but 1 was written and acknowledged before it began: \
                  s-0 writes 1 (2s, acknowledged at 3s); nil is the initial value.";
     check(&Expectation::Linearizable, stale, &[], refuted, story);
 
     let none = Expectation::StaleReads { at_most: 0 };
-    check(&none, alone, &[], Verdict::Inconclusive, vacuous);
+    check(&none, unread, &[], Verdict::Inconclusive, vacuous);
     let story = "Every read returned the last value acknowledged before it began, or a newer one.";
     check(&none, seen, &[], Verdict::Holds, story);
     let story = "The stalest read: s-1 reads nil (4s to 5s), 1s after that value was overwritten: \
@@ -141,8 +140,7 @@ fn consistency_is_judged_and_never_vacuously() {
     let story = "No answered read began 6s or more after a write of its object was acknowledged.";
     check(&visible(6, 900_000_000), half, &[], Verdict::Inconclusive, story);
     let alone = "1 w1 ok 2 3\n1 r ok1 4 5";
-    let vacuous = "No read could have seen another session's write.";
-    check(&visible(1, 1_000_000_000), alone, &[], Verdict::Inconclusive, vacuous);
+    assert_eq!(judge(&visible(1, 1_000_000_000), Phase::Always, &history(alone), &[]).verdict, Verdict::Holds);
 
     let none = Expectation::LostWrites { at_most: 0 };
     check(&none, "2 r ok0 4 5", &[0], Verdict::Inconclusive, "No write was acknowledged, so none could be lost.");
@@ -179,7 +177,8 @@ fn weaker_models_are_judged_and_never_vacuously() {
     let buffered = "1 w1@1 ok 0 1\n1 r@2 ok0 2 3\n2 w1@2 ok 0 1\n2 r@1 ok0 2 3";
     check(Consistency::Sequential, buffered, refuted, "not sequential");
     check(Consistency::Causal, buffered, Verdict::Holds, "causal");
-    check(Consistency::Causal, "1 w1 ok 0 1\n1 r ok1 2 3", Verdict::Inconclusive, "causal");
+    check(Consistency::Causal, "1 w1 ok 0 1\n1 r ok1 2 3", Verdict::Holds, "causal");
+    check(Consistency::ReadCommitted, "1 w1 ok 0 1\n1 r ok1 2 3", Verdict::Inconclusive, "not tested");
     check(Consistency::Causal, "1 w1 ok 0 1\n2 w1 ok 2 3\n3 r ok1 4 5", Verdict::Inconclusive, "unknown");
     let stale = "1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok1 4 5";
     check(Consistency::KAtomic(1), stale, refuted, "not 1-atomic");
@@ -410,7 +409,7 @@ fn contracts_are_judged_and_never_vacuously() {
     let text = "1 w1 ok 0 1\n1 w2 ok 2 3\n1 w3 ok 4 5\n2 r ok1 6 7";
     check(&behind(1), text, refuted, "2 versions behind");
     check(&behind(2), text, Verdict::Holds, "2 versions behind");
-    check(&behind(0), "1 w1 ok 0 1", Verdict::Inconclusive, "0 versions behind");
+    check(&behind(0), "1 w1 ok 0 1", Verdict::Inconclusive, "not tested");
     check(&Expectation::UniqueIds, "1 g ok1 0 1", Verdict::Inconclusive, "0 ids twice");
     check(&Expectation::UniqueIds, "1 g ok1 0 1\n2 g ok2 0 1", Verdict::Holds, "0 ids twice");
     check(&Expectation::UniqueIds, "1 g ok1 0 1\n2 g ok1 0 1", refuted, "1 id twice");
