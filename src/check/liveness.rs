@@ -27,7 +27,8 @@ pub(super) enum Liveness {
     /// No request could have been answered.
     Vacuous,
     /// Every client made progress; `slowest` is the time from the heal to the end of the slowest operation.
-    Live { probes: usize, slowest: Span },
+    /// `longest_wait` is the longest time from an object's first probe to its answer.
+    Live { probes: usize, slowest: Span, longest_wait: Span },
     /// Some of the operations did not end in time.
     Stuck { stuck: usize, probes: usize, story: Text },
 }
@@ -39,20 +40,28 @@ const NAMED: usize = 5;
 const REASONS: usize = 2;
 
 impl Recovery {
-    /// Whether every client completed an operation on every object that it uses within this time.
+    /// Whether every client completed an operation on every object that it uses, within this time of its first probe.
     pub(super) fn within(&self, within: Span, has_faults: bool) -> Liveness {
         let asked = self.probes.operations.iter().zip(&self.excused).filter(|&(_, &excused)| !excused);
         let asked: Vec<&Operation> = asked.map(|(operation, _)| operation).collect();
-        let took = |operation: &Operation| operation.completed.since(self.healed);
+
+        let mut first_probes = BTreeMap::new();
+        for probe in &self.probes.operations {
+            first_probes.entry((probe.client, probe.request.key())).or_insert(probe.invoked);
+        }
+        let took = |probe: &Operation| probe.completed.since(first_probes[&(probe.client, probe.request.key())]);
+
         let is_stuck = |operation: &&&Operation| !operation.outcome.is_answered() || took(operation) > within;
         let stuck: Vec<&Operation> = asked.iter().filter(is_stuck).copied().collect();
         if asked.is_empty() {
             return Liveness::Vacuous;
         }
         if stuck.is_empty() {
-            let slowest = asked.iter().map(|operation| took(operation)).max().unwrap_or_default();
-            return Liveness::Live { probes: asked.len(), slowest };
+            let slowest = asked.iter().map(|probe| probe.completed.since(self.healed)).max().unwrap_or_default();
+            let longest_wait = asked.iter().map(|operation| took(operation)).max().unwrap_or_default();
+            return Liveness::Live { probes: asked.len(), slowest, longest_wait };
         }
+
         let what = |operation: &&Operation| match operation.request.key() {
             Some(key) => key.to_string(),
             None => operation.request.kind().to_owned(),

@@ -191,6 +191,12 @@ impl Client {
         self.sessions.iter().filter_map(|session| Some(&session.running.as_ref()?.planned.request))
     }
 
+    /// Multiplies the timeout of later operations. In new sessions, one attempt may take all of it.
+    pub(super) const fn stretch_timeout(&mut self, factor: u64) {
+        self.timeout = self.timeout.times(factor);
+        self.policy.attempt_timeout = None;
+    }
+
     /// Restarts the client.
     pub(super) const fn restart(&mut self) {
         self.is_down = false;

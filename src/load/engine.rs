@@ -1,5 +1,7 @@
 //! All clients of a run, driven by a simulation.
 
+mod pacing;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -10,6 +12,7 @@ use partita_host::{
 };
 use partita_kernel::{Gather, Sampler, Span, Streams, Time, stable_hash};
 
+use self::pacing::WaitingRetries;
 use super::client::{Client, Reaction};
 use super::operations::MOST_CLIENTS;
 use super::plan::{OperationSource, Planned, SURGE};
@@ -41,6 +44,7 @@ pub struct Load {
     number: u32,
     /// Whether the headers of requests name their operation.
     names_operations: bool,
+    waiting_retries: Option<WaitingRetries>,
 }
 
 /// What a client does at an instant.
@@ -88,6 +92,7 @@ impl Load {
             open: 0,
             number: 0,
             names_operations: false,
+            waiting_retries: None,
         })
     }
 
@@ -204,7 +209,7 @@ impl Load {
         match due {
             Due::Retry { session, attempt } => {
                 let attempt = self.client(client).redirect_if_stale(session, attempt, simulation.client_directory());
-                self.send(simulation, client, session, attempt);
+                self.retry(simulation, client, session, attempt);
             }
             Due::Arrival(planned) => {
                 let client_state = self.client(client);
@@ -265,7 +270,7 @@ impl Load {
         match reaction {
             None => {}
             Some(Reaction::Retry { after, attempt, .. }) if after.max(least_wait).is_zero() => {
-                self.send(simulation, client, session, attempt);
+                self.retry(simulation, client, session, attempt);
             }
             Some(Reaction::Retry { number, after, attempt }) => {
                 let after = after.max(least_wait);

@@ -23,8 +23,9 @@ fn later_commands_end_and_write_as_they_did() {
 /// Returns the number of files that it has compared.
 fn check(stored: &str, lists: &[&str]) -> usize {
     let folder = copy(&format!("commands-{stored}"), "inputs");
-    // The commands need this run to be inconclusive, but a read of the session's own write now tests the check.
-    folder.write("tiny.json", folder.read("tiny.json").replace(r#""read": { "key": 1"#, r#""read": { "key": 9"#));
+    // The commands need this run to be inconclusive, but a read after the session's own write now tests the check.
+    let read_first = folder.read("tiny.json").replace(r#""0s", "write""#, r#""10ms", "write""#);
+    folder.write("tiny.json", read_first.replace(r#""10ms", "read""#, r#""0s", "read""#));
     folder.write("scratch/empty", "");
     let commands = lists.iter().map(|list| fs::read_to_string(promises(list)).expect("the commands"));
     let commands: String = commands.collect();

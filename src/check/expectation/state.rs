@@ -133,7 +133,7 @@ impl Evidence<'_> {
                 };
                 Finding::inconclusive("not tested", why)
             }
-            Liveness::Live { probes, slowest } => {
+            Liveness::Live { probes, slowest, longest_wait } => {
                 let after = if has_faults { "everything had healed" } else { "the load" };
                 let explanation = text!(
                     "After {}, each client completed an operation on each of its objects: {} in {}.",
@@ -141,6 +141,11 @@ impl Evidence<'_> {
                     Text::count(probes, "operation"),
                     slowest
                 );
+                if slowest > within {
+                    let pacing = text!("The reads took turns, and none needed more than {}.", longest_wait);
+                    let finding = Finding::holds(text!("each within {}", longest_wait), explanation.then(pacing));
+                    return finding.measuring(Measure::Duration(longest_wait));
+                }
                 Finding::holds(text!("all within {}", slowest), explanation).measuring(Measure::Duration(slowest))
             }
             Liveness::Stuck { stuck, probes, story } => {

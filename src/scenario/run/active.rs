@@ -265,7 +265,10 @@ impl<'a> ActiveRun<'a> {
             Step::Token { class: class::CHECK, .. } => {}
             Step::Token { class: class::CLIENT, .. } => {
                 let now = self.simulation.now();
-                self.stage.load(&mut self.load, |load| load.is_due(now)).wake(&mut self.simulation);
+                match &mut self.stage {
+                    RunStage::Recovery(probing) if !self.load.is_due(now) => probing.wake(&mut self.simulation),
+                    stage => stage.load(&mut self.load, |load| load.is_due(now)).wake(&mut self.simulation),
+                }
             }
             Step::Token { class, .. } => {
                 self.simulation.split_period();
@@ -281,6 +284,11 @@ impl<'a> ActiveRun<'a> {
             Step::Answer { client, tag, result, seen, .. } => {
                 let load = self.stage.load(&mut self.load, |load| load.has_asked(tag));
                 load.answer(&mut self.simulation, client, tag, result, seen);
+                match &mut self.stage {
+                    RunStage::Load | RunStage::Healing => {}
+                    RunStage::Recovery(probing) => probing.advance(&mut self.simulation),
+                    RunStage::Settling(settling) => settling.watch_for_overload(&self.simulation),
+                }
             }
             Step::Ended(End::Quiet) => return Some(None),
             Step::Ended(end) => return Some(Some(end)),
@@ -291,7 +299,8 @@ impl<'a> ActiveRun<'a> {
         match &self.stage {
             RunStage::Load if self.is_drained() => self.heal(),
             RunStage::Healing if !self.injector.has_open_drain() => self.begin_recovery(),
-            RunStage::Recovery(probing) if now >= probing.deadline || probing.is_over() => self.settle(),
+            RunStage::Recovery(probing) if probing.is_over(now) => self.settle(),
+            RunStage::Recovery(probing) if now >= probing.deadline => self.extend_or_end_recovery(),
             RunStage::Settling(_) if is_read => self.continue_final_reads(),
             _ => {}
         }
@@ -376,13 +385,23 @@ impl<'a> ActiveRun<'a> {
 
     fn begin_recovery(&mut self) {
         let Self { scenario, seed, simulation, .. } = self;
-        match Probing::new(scenario, &self.load, *seed, simulation) {
+        match Probing::new(scenario, &self.load, &self.reach, *seed, simulation) {
             Some(probing) => {
                 simulation.schedule_token(probing.deadline, class::CHECK, END_OF_RECOVERY);
                 self.comparison = Some(Box::new(Settling::new(scenario, simulation.now())));
                 self.stage = RunStage::Recovery(Box::new(probing));
             }
             None => self.settle(),
+        }
+    }
+
+    fn extend_or_end_recovery(&mut self) {
+        if let RunStage::Recovery(probing) = &mut self.stage
+            && probing.extend_deadline(self.simulation.now())
+        {
+            self.simulation.schedule_token(probing.deadline, class::CHECK, END_OF_RECOVERY);
+        } else {
+            self.settle();
         }
     }
 
@@ -439,7 +458,9 @@ impl<'a> ActiveRun<'a> {
     /// Begins the final reads of the next store; after the last store, the run settles again.
     fn continue_final_reads(&mut self) {
         let Self { scenario, seed, simulation, load, stage: RunStage::Settling(settling), .. } = self else { return };
-        if !settling.read_next_store(scenario, *seed, load, simulation) {
+        if !settling.repeat_reads(scenario, simulation)
+            && !settling.read_next_store(scenario, *seed, load, simulation)
+        {
             self.schedule_end();
         }
     }

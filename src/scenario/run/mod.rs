@@ -2,12 +2,14 @@
 
 pub(crate) mod active;
 pub(crate) mod clients;
+mod congestion;
 pub(crate) mod deploy;
 pub(crate) mod epilogue;
 pub(crate) mod error;
 mod grace;
 pub(crate) mod health_log;
 pub(crate) mod life_cycles;
+mod probe_queue;
 pub(crate) mod prober;
 pub(crate) mod reach;
 pub(crate) mod recovery;

@@ -89,16 +89,25 @@ impl Reach {
         self.epochs.iter().enumerate().map(time).fold(Span::ZERO, |sum, time| sum + time)
     }
 
+    /// Whether a replica that the client with this index can reach could serve a request now.
+    pub(crate) fn is_servable(&self, scenario: &Scenario, client: u32, asked: &RoutedRequest) -> bool {
+        self.epochs.last().is_none_or(|(_, epoch)| self.is_servable_in(epoch, scenario, client, asked))
+    }
+
+    fn is_servable_in(&self, epoch: &Epoch, scenario: &Scenario, client: u32, asked: &RoutedRequest) -> bool {
+        let Some(client) = scenario.clients.get(client as usize) else { return true };
+        let reachable = |node| self.reachable(epoch, node);
+        let seen = Connections { scenario, replicas: &self.replicas, reachable: &reachable, at_first: false };
+        seen.serves((client.node, client.service), asked, &mut BTreeMap::new())
+    }
+
     /// Returns for each operation whether it was unavailable by design: it was not answered, and at some instant while it was
     /// open, no replica that its client could reach could have served it.
     pub(crate) fn unavailable_by_design(&self, scenario: &Scenario, recording: &Recording, end: Time) -> Vec<bool> {
         let servable = |operation: &partita_load::Operation, epoch: &Epoch| {
-            let Some(client) = scenario.clients.get(operation.client as usize) else { return true };
-            let reachable = |node| self.reachable(epoch, node);
-            let seen = Connections { scenario, replicas: &self.replicas, reachable: &reachable, at_first: false };
             let endpoint = recording.endpoint(operation.client, operation.number);
             let asked = RoutedRequest { request: operation.request.clone(), endpoint };
-            seen.serves((client.node, client.service), &asked, &mut BTreeMap::new())
+            self.is_servable_in(epoch, scenario, operation.client, &asked)
         };
         let judge = |operation: &partita_load::Operation| {
             if operation.outcome.is_answered() || operation.invoked > end {

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
-use partita_call::{Policy, Reason};
-use partita_check::{Recovery, probes};
+use partita_call::Policy;
+use partita_check::{Expectation, Recovery, probes};
 use partita_fault::FaultReport;
-use partita_host::{CrashKeeps, CrashSettings, EndpointId, FaultId, NodeId, NodeSet, Request, Simulation};
+use partita_host::{CrashKeeps, CrashSettings, FaultId, NodeId, NodeSet, Simulation};
 use partita_kernel::{Draw, Gather, Purpose, Span, Streams, Time, stable_hash_str};
-use partita_load::{ClientSettings, History, Load, Operation, Outcome, Recording, ScriptedOperation, Workload};
-use partita_store::SideCalls;
+use partita_load::{ClientSettings, History, Load, Operation, Recording, ScriptedOperation, Workload};
+use partita_store::{RoutedRequest, SideCalls};
 
-use crate::model::scenario::Scenario;
+use crate::model::scenario::{ClientSpec, Scenario};
 use crate::run::clients::{client_settings, later_load};
+use crate::run::congestion::CongestionControl;
+use crate::run::probe_queue::{Probe, ProbeQueue, is_unsupported};
 use crate::run::reach::Reach;
 
 const CORE: Purpose = Purpose::new("core");
@@ -60,8 +62,9 @@ pub(crate) fn thaw(simulation: &mut Simulation, frozen: &[NodeId]) {
 pub(crate) struct Probing {
     pub(crate) load: Load,
     healed: Time,
-    total: usize,
-    /// The time at which unfinished probes are abandoned.
+    within: Span,
+    queue: ProbeQueue,
+    /// The time at which unfinished probes are abandoned, unless it is [extended](Self::extend_deadline).
     pub(crate) deadline: Time,
 }
 
@@ -78,52 +81,107 @@ fn tries(scenario: &Scenario) -> usize {
     if scenario.side_calls() == SideCalls::Writes { 12 } else { 1 }
 }
 
+/// Returns how long a client waits for the answer to one attempt.
+fn patience(client: &ClientSpec) -> Span {
+    client.written.policy.attempt_timeout.unwrap_or(client.written.timeout)
+}
+
+/// Returns how long a probe may wait behind others: half of the shortest timeout or time limit.
+fn tolerated_wait(scenario: &Scenario) -> Span {
+    let limits = scenario.hypothesis.expectations.iter().filter_map(|(_, expectation)| match expectation {
+        Expectation::Liveness { within } => Some(*within),
+        _ => None,
+    });
+    let shortest = scenario.clients.iter().map(patience).chain(limits).min().unwrap_or_default();
+    Span::from_nanos(shortest.as_nanos() / 2)
+}
+
 impl Probing {
     /// Schedules the probes that follow `load`. Returns `None` if the hypothesis has no liveness expectation.
-    pub(crate) fn new(scenario: &Scenario, load: &Load, seed: u64, simulation: &mut Simulation) -> Option<Self> {
+    pub(crate) fn new(
+        scenario: &Scenario,
+        load: &Load,
+        reach: &Reach,
+        seed: u64,
+        simulation: &mut Simulation,
+    ) -> Option<Self> {
         let within = scenario.hypothesis.needs().probes?;
         let healed = simulation.now();
         let deadline = healed + within;
         let recording = load.clone().finish(healed);
-        let (mut total, tries) = (0, tries(scenario));
+        let tries = tries(scenario);
         let starts_within = if tries == 1 { Span::from_nanos(within.as_nanos() / STARTS_WITHIN) } else { within };
-        let (mut clients, mut endpoints) = (Vec::new(), Vec::new());
+
+        let mut clients = Vec::new();
+        let mut endpoints = Vec::new();
+        let mut planned = BTreeMap::new();
         for (index, client) in (0..).zip(&scenario.clients) {
-            let once: Vec<_> = match client.written.endpoints.names.is_empty() && tries == 1 {
-                true => probes(&recording.history, index).into_iter().map(|request| (request, None)).collect(),
-                false => reads_by_endpoint(&recording, index).collect(),
-            };
-            let (requests, of_requests): (Vec<_>, Vec<_>) = (0..tries).flat_map(|_| once.iter().cloned()).unzip();
-            let numbered = (0..).zip(of_requests).filter_map(|(number, endpoint)| Some((number, endpoint?)));
-            endpoints.push((client.node, numbered.gather()));
-            total += requests.len();
-            let apart = Span::from_nanos(starts_within.as_nanos() / (requests.len() as u64).max(1));
-            let planned = (0..).zip(requests).map(|(number, request)| {
-                let at = healed + AFTER + apart.times(number);
-                ScriptedOperation { number, session: None, at, request, answers: None, asks: None }
-            });
-            let (node, settings) = client_settings(scenario, client);
+            let reads = reads_of(scenario, &recording, index);
+            let apart = Span::from_nanos(starts_within.as_nanos() / (reads.len() * tries).max(1) as u64);
+
+            let mut script = Vec::new();
+            let mut of_script = BTreeMap::new();
+            for (first, read) in (0..).zip(&reads) {
+                let object = (healed + AFTER + apart.times(first), (index, first));
+                let is_servable = reach.is_servable(scenario, index, read);
+                for number in (first..).step_by(reads.len()).take(tries) {
+                    let at = healed + AFTER + apart.times(number);
+                    let request = read.request.clone();
+                    planned.insert((index, number), Probe { request: request.clone(), object, is_servable });
+                    script.push(ScriptedOperation { number, session: None, at, request, answers: None, asks: None });
+                    of_script.extend(read.endpoint.map(|endpoint| (number, endpoint)));
+                }
+            }
+            endpoints.push((client.node, of_script));
+
             // The probing client keeps retrying. Each attempt has the same timeout as an attempt of the client's normal
             // operations.
-            let patience = settings.policy.attempt_timeout.unwrap_or(settings.timeout);
+            let (node, settings) = client_settings(scenario, client);
             let attempts = if tries == 1 { u32::MAX } else { settings.policy.attempts };
-            let policy = Policy { attempts, attempt_timeout: Some(patience), ..settings.policy };
-            let workload = Workload::Scripted(planned.collect());
+            let policy = Policy { attempts, attempt_timeout: Some(patience(client)), ..settings.policy };
+            let workload = Workload::Scripted(script);
             clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
         }
+
+        let congestion = CongestionControl::new(&recording.history.operations, tolerated_wait(scenario));
         let load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
-        Some(Self { load, healed, total, deadline })
+        Some(Self { load, healed, within, queue: ProbeQueue::new(planned, congestion), deadline })
     }
 
-    /// Whether every operation has ended.
-    pub(crate) fn is_over(&self) -> bool {
-        self.load.ended() == self.total
+    /// Handles a token of the clients.
+    pub(crate) fn wake(&mut self, simulation: &mut Simulation) {
+        self.queue.wake(&mut self.load, simulation);
+    }
+
+    /// Sends the probes for which an answer has made room.
+    pub(crate) fn advance(&mut self, simulation: &mut Simulation) {
+        self.queue.advance(&mut self.load, simulation);
+    }
+
+    /// Whether no probe is left that is worth waiting for.
+    pub(crate) fn is_over(&self, now: Time) -> bool {
+        self.queue.is_empty() || (now >= self.healed + self.within && self.queue.is_answered())
+    }
+
+    /// Moves a deadline that has come, so that each object gets `within` from its first probe. Returns `false` instead
+    /// if an object has used up that time, and no answers arrive for the objects that wait behind it.
+    pub(crate) fn extend_deadline(&mut self, now: Time) -> bool {
+        let deadlines = self.queue.unanswered_since().map(|start| start + self.within);
+        let (passed, coming): (Vec<_>, Vec<_>) = deadlines.partition(|&deadline| deadline <= now + AFTER);
+        if !passed.is_empty() && !self.queue.is_catching_up(now - self.within) {
+            return false;
+        }
+
+        self.deadline = coming.into_iter().min().unwrap_or(now + self.within);
+        true
     }
 
     /// Ends the probing and returns its results.
     pub(crate) fn finish(self, scenario: &Scenario, simulation: &Simulation, reach: &Reach) -> Recovery {
         let now = simulation.now();
-        let recording = self.load.finish(now);
+        let mut recording = self.load.finish(now);
+        recording.history.operations.extend(self.queue.unsent(now));
+
         let by_design = reach.unavailable_by_design(scenario, &recording, now);
         let is_answered = recording.history.operations.iter().all(|probe| probe.outcome.is_answered());
         let pending = if is_answered { Vec::new() } else { pending(simulation) };
@@ -143,9 +201,7 @@ fn excused(probes: &History, by_design: &[bool]) -> Vec<bool> {
         *known = rank.min(*known);
     }
     let is_excused = |(place, probe): (usize, &Operation)| {
-        by_design[place]
-            || matches!(&probe.outcome, Outcome::Fail(why) if Reason::parse(why) == Reason::Unsupported)
-            || best[&(probe.client, probe.request.key())].2 != place
+        by_design[place] || is_unsupported(probe) || best[&(probe.client, probe.request.key())].2 != place
     };
     probes.operations.iter().enumerate().map(is_excused).collect()
 }
@@ -164,12 +220,18 @@ fn by_endpoint(scenario: &Scenario, mut recording: Recording) -> History {
     history
 }
 
-/// Returns a read of each object at each endpoint at which a client has read it. Other endpoints may have no steps for a read.
-fn reads_by_endpoint(recording: &Recording, client: u32) -> impl Iterator<Item = (Request, Option<EndpointId>)> {
+/// Returns the reads with which a client probes its objects.
+fn reads_of(scenario: &Scenario, recording: &Recording, client: u32) -> Vec<RoutedRequest> {
+    if scenario.clients[client as usize].written.endpoints.names.is_empty() && tries(scenario) == 1 {
+        let reads = probes(&recording.history, client);
+        return reads.into_iter().map(|request| RoutedRequest { request, endpoint: None }).collect();
+    }
+
+    // An object is read at each endpoint at which the client has read it. Others may have no steps for a read.
     let reads = recording.history.operations.iter().filter(|it| it.client == client && it.request.is_read());
     let last: BTreeMap<_, _> =
         reads.map(|it| ((recording.endpoint(client, it.number), it.request.key()), &it.request)).gather();
-    last.into_iter().map(|((endpoint, _), request)| (request.clone(), endpoint))
+    last.into_iter().map(|((endpoint, _), request)| RoutedRequest { request: request.clone(), endpoint }).collect()
 }
 
 /// Returns the name of each waiting node, with the things that it is waiting for.

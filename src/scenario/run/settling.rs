@@ -2,11 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use partita_call::Reason;
 use partita_check::{LiveReplicas, Quantity};
 use partita_host::{Key, NodeId, Request, Simulation, Value};
 use partita_kernel::{Span, Time};
-use partita_load::{ClientSettings, Load, Recording, ScriptedOperation, Workload};
+use partita_load::{ClientSettings, Load, Outcome, Recording, ScriptedOperation, Workload};
 
+use crate::model::faults::Heal;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 use crate::run::clients::{client_settings, later_load};
 use crate::run::replicas::{LastComparison, add_keys, live_entries};
@@ -54,6 +56,9 @@ struct FinalReads {
     is_over: bool,
     /// The time at which the reads are abandoned. A client whose faults never heal may never get its answers.
     deadline: Time,
+    /// Whether a read has failed while the system was overloaded, which the other reads may have caused.
+    has_met_overload: bool,
+    are_repeated: bool,
 }
 
 impl Settling {
@@ -171,13 +176,46 @@ impl Settling {
         let total = clients.iter().map(|(_, settings)| scripted(&settings.workload)).sum();
         let Some(load) = later_load(scenario, number, clients, Vec::new(), seed, simulation) else { return false };
         let deadline = start_of_reads(scenario, simulation) + scenario.longest_timeout().times(2 * total as u64);
-        self.reads = Some(FinalReads { load, total, is_over: false, deadline });
+        self.reads =
+            Some(FinalReads { load, total, is_over: false, deadline, has_met_overload: false, are_repeated: false });
         total > 0
     }
 
     /// Returns the load that makes the final reads, if they have begun.
     pub(crate) fn load(&mut self) -> Option<&mut Load> {
         self.reads.as_mut().map(|reads| &mut reads.load)
+    }
+
+    /// Notes whether a final read has just failed under overload. Call this after each answer.
+    pub(crate) fn watch_for_overload(&mut self, simulation: &Simulation) {
+        if let Some(reads) = &mut self.reads
+            && let Some(read) = reads.load.ended_operations().last()
+            && let Outcome::Fail(why) | Outcome::Info(why) = &read.outcome
+            && read.completed == simulation.now()
+        {
+            reads.has_met_overload |= match Reason::parse(why) {
+                Reason::Overloaded => true,
+                Reason::Unsupported => false,
+                _ => simulation.has_waiting_work(),
+            };
+        }
+    }
+
+    /// Repeats the unanswered final reads slowly if they have overloaded the system, and returns whether it did so.
+    pub(crate) fn repeat_reads(&mut self, scenario: &Scenario, simulation: &mut Simulation) -> bool {
+        let Some(reads) = &mut self.reads else { return false };
+        // If nothing heals, work also waits because of faults, such as a pause.
+        let are_to_blame = reads.has_met_overload && scenario.heal != Heal::Nothing;
+        if !are_to_blame || reads.are_repeated || reads.load.ended() < reads.total {
+            return false;
+        }
+
+        let repeated = reads.load.repeat_unanswered(simulation);
+        reads.total += repeated;
+        reads.deadline = simulation.now() + scenario.longest_timeout().times(2 * repeated as u64);
+        reads.are_repeated = true;
+        reads.is_over = false;
+        true
     }
 
     /// Whether the final reads have just ended, because the last read has finished or the deadline has passed.

@@ -6,7 +6,7 @@ use partita_kernel::{Span, Time};
 
 use super::deliveries::{LastDelivery, Worker};
 use crate::core::Core;
-use crate::telemetry::readings::{MESSAGES, WAITED};
+use crate::telemetry::readings::{FOR_CORE, FOR_PLACE, MESSAGES, RUN_QUEUE, WAITED, WAITING};
 use crate::{Context, Node, NodeId, Simulation};
 
 /// What has happened to a message of a queue: see [`Context::track_message`].
@@ -138,6 +138,15 @@ impl Core {
 }
 
 impl Simulation {
+    /// Whether a request or an event waits for its turn at any node. The messages of queues do not count.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_waiting_work(&self) -> bool {
+        self.nodes().any(|node| {
+            [WAITING, FOR_CORE, RUN_QUEUE, FOR_PLACE].iter().any(|gauge| self.gauge_level(node, gauge) > Some(0))
+        })
+    }
+
     /// The number of messages that are not done at the service of a replica.
     #[doc(hidden)]
     #[must_use]
