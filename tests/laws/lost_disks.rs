@@ -17,9 +17,12 @@ pub fn add_to(file: &mut Json, case: u64) {
         return;
     }
 
+    // The law of locks expects the store `sets` to lose nothing.
     let has_disk = |service: &Json| STORES.iter().chain(&["queue", "topic"]).any(|kind| service.get(kind).is_some());
-    let services: Vec<_> =
-        members(&mut file["services"]).filter(|(_, it)| has_disk(it)).map(|(name, _)| name.clone()).collect();
+    let services: Vec<_> = members(&mut file["services"])
+        .filter(|(name, it)| has_disk(it) && *name != "sets")
+        .map(|(name, _)| name.clone())
+        .collect();
     let node = format!("{}-0", draws.pick(&services).expect("a store"));
     let at = format!("{}ms", draws.in_range(1_000..=duration_millis(file) - 200));
     add_fault(file, "crash", json!({ "where": [node], "at": at, "for": "100ms", "disk_keeps": "wiped" }));

@@ -24,7 +24,8 @@ fn later_commands_end_and_write_as_they_did() {
 fn check(stored: &str, lists: &[&str]) -> usize {
     let folder = copy(&format!("commands-{stored}"), "inputs");
     // The commands need this run to be inconclusive, but a read after the session's own write now tests the check.
-    let read_first = folder.read("tiny.json").replace(r#""0s", "write""#, r#""10ms", "write""#);
+    // So the read comes first, and overlaps the write only in some of the runs that `explore` tries.
+    let read_first = folder.read("tiny.json").replace(r#""0s", "write""#, r#""6500us", "write""#);
     folder.write("tiny.json", read_first.replace(r#""10ms", "read""#, r#""0s", "read""#));
     folder.write("scratch/empty", "");
     let commands = lists.iter().map(|list| fs::read_to_string(promises(list)).expect("the commands"));

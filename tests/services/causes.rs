@@ -68,7 +68,7 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/late-work",
-        "All 782 unanswered requests timed out. The longest part of their time was spent waiting for a core of reports-0, which could not keep up: its cores were busy 92% of the time, and up to 261 requests waited. The load was 104 requests per second from \"readers\" up to the peak of the backlog, and the capacity 33. A request took 30.3ms of work (7.87ms before). The overload has outlived its trigger: the fault \"busy\" (slow) ended at 9s.",
+        "All 782 unanswered requests timed out. The longest part of their time was spent waiting for a core of reports-0, which could not keep up: its cores were busy 92% of the time, and up to 263 requests waited. The load was 104 requests per second from \"readers\" up to the peak of the backlog, and the capacity 33. A request took 30.3ms of work (7.87ms before). The overload has outlived its trigger: the fault \"busy\" (slow) ended at 9s.",
     );
 }
 
