@@ -132,3 +132,33 @@ fn a_retry_doubles_the_write_of_an_earlier_step() {
         assert_eq!(run(&file).checks[0].observed, "3 doubled");
     }
 }
+
+#[test]
+fn a_failed_call_in_a_branch_is_required_of_a_dead_letter() {
+    for mut call in [json!({}), json!({ "as": "insert" })] {
+        call["guards"] = json!([]);
+        let [first, second] = ["carts", "orders"].map(|store| {
+            call["call"] = json!(store);
+            call.clone()
+        });
+        let steps = json!([first, { "if": { "switch": "save", "then": [second] } }]);
+        let mut file = queued(json!({ "max_receives": 1, "visibility_timeout": "100ms" }), steps);
+        file["faults"] = json!([{ "crash": { "where": ["orders-0"], "at": "1s", "for": "500ms" } }]);
+        assert_lost(&file, 5);
+    }
+}
+
+#[test]
+fn a_late_repeat_of_a_generated_write_loses_the_newer_values() {
+    let guards =
+        json!([{ "retry": { "resend_writes": true, "backoff": { "initial": "1ms" } } }, { "timeout": "30ms" }]);
+    let mut file = shop(json!([{ "call": "orders", "as": "write", "guards": guards }]));
+
+    // The first attempt of the eleventh order arrives after the nine later ones.
+    file["faults"] =
+        json!([{ "latency": { "links": { "to": ["orders-0"] }, "add": "10s", "at": "1s", "for": "60ms" } }]);
+    assert_lost(&file, 9);
+
+    file["faults"][0]["latency"]["add"] = json!("50ms");
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+}

@@ -121,8 +121,10 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         );
 
         let outside = self.writes_without_store();
-        let words =
-            text!("{} that no required call passes on to a store", Text::count(outside, "acknowledged write"));
+        let words = text!(
+            "{} that no required call passes on to a store unchanged",
+            Text::count(outside, "acknowledged write")
+        );
         tally.omit("no_store", outside, words, Weight::Harmless);
     }
 

@@ -14,7 +14,7 @@ use crate::judge::lost_writes::judge_lost_writes;
 use crate::judge::tally::{Part, Tally, Weight, measured_count, merge, with_remaining_limit};
 use crate::model::descriptor::is_of_final_state;
 use crate::model::indices::StoreIndex;
-use crate::observe::evidence::further_parts::{Exemption, PartRole};
+use crate::observe::evidence::part_roles::{Exemption, PartRole};
 use crate::observe::evidence::repeats::RemovedRepeats;
 use crate::observe::evidence::{ServiceEvidence, roles};
 use crate::observe::ledger::{Fate, gravest_by_write};

@@ -13,7 +13,7 @@ use crate::model::required_stores::RequiredStores;
 use crate::model::routes::keeps_messages;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
-use crate::observe::evidence::further_parts::PartRole;
+use crate::observe::evidence::part_roles::PartRole;
 use crate::observe::evidence::undos::UndoneWrites;
 use crate::observe::write_ids::WriteId;
 

@@ -142,7 +142,10 @@ impl Diagnosis<'_, '_> {
                 self.failed_write(explainer.root_of_operation(history, write)?, store, Attempt::Last)
             }
             None | Some(WriteLoss::Undelivered(..)) => {
-                self.lost_write(explainer.root_of_operation(history, write)?, store, lost_by)
+                // The tree of a request may have other writes to the same store, so a successful call speaks for itself.
+                let own = explainer.span_of_operation(history, write)?;
+                let is_done = explainer.trees.all()[own].outcome == SpanOutcome::Done;
+                self.lost_write(if is_done { own } else { explainer.root_of(own) }, store, lost_by)
             }
             Some(_) => None,
         }

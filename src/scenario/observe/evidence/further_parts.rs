@@ -10,29 +10,8 @@ use partita_host::NodeSet;
 use partita_kernel::Time;
 
 use crate::observe::evidence::ServiceEvidence;
+use crate::observe::evidence::part_roles::{Exemption, PartRole};
 use crate::observe::ledger::{Fate, LedgerEntry, gravest_by_write};
-
-/// What the operations of a part are to the judged service.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum PartRole {
-    /// Its own requests.
-    Requests,
-    /// The requests to a service behind it, of which some are its side calls.
-    SideCalls,
-    /// Messages on its route. Each stands for the writes that a worker had to generate for it.
-    Messages,
-}
-
-/// Why the loss of a write does not count in a part.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Exemption {
-    /// The write is optional, and its request was acknowledged.
-    Optional,
-    /// The write is required, but its request was not acknowledged.
-    Unacknowledged,
-    /// Another part, another attempt or another service answers for the write.
-    Other,
-}
 
 /// Identifies a write among all parts of a service.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]

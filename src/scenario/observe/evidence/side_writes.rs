@@ -4,12 +4,12 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use partita_host::{Exchange, IdempotencyKey, NodeSet, Request, Value};
-use partita_load::Outcome;
+use partita_load::{Operation, Outcome};
 
 use crate::model::object_scopes::{ObjectScope, ObjectScopes, is_write};
+use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::ancestry::CallOrigin;
-use crate::observe::evidence::further_parts::{Exemption, PartRole};
-use crate::observe::evidence::{ServiceEvidence, element_of};
+use crate::observe::evidence::part_roles::{Exemption, PartRole};
 use crate::observe::hops;
 use crate::observe::write_ids::WriteId;
 
@@ -21,6 +21,44 @@ struct SideWrite {
 }
 
 impl SideWrite {
+    /// Rewrites the attempts as the request's caller would see them, and returns the one that stands for the write.
+    fn merge_attempts(&self, operations: &mut [Operation]) -> usize {
+        let is_required = self.exemption().is_none();
+        let first_best = self.attempts.iter().copied().min_by_key(|&attempt| match operations[attempt].outcome {
+            Outcome::Ok(_) => 0,
+            Outcome::No(_) => 1,
+            _ => 2,
+        });
+        let judged = first_best.expect("a write has an attempt");
+
+        // A handler goes on after a "no", so a store that aborts the write leaves an acknowledged request without it.
+        let write = &mut operations[judged];
+        let is_conditional = matches!(write.request, Request::CompareAndSet { .. } | Request::Transaction(_));
+        if is_required && !is_conditional && matches!(write.outcome, Outcome::No(_)) {
+            write.outcome = Outcome::Ok(Value::Nil);
+        }
+        write.intended = self.origin.request.map_or(write.intended, |request| request.due);
+
+        let acknowledged = self.origin.request.and_then(|request| request.acknowledged);
+        let of_others = match (&write.request, acknowledged) {
+            _ if self.attempts.len() == 1 || !matches!(write.outcome, Outcome::Ok(_)) => return judged,
+            // The write is over once its request is acknowledged. A later repeat has no right to replace a newer value.
+            (Request::Write { .. }, Some(at)) => {
+                write.completed = write.completed.max(at);
+                Outcome::Fail("it repeats another attempt".to_owned())
+            }
+            // One copy of an element suffices, however many attempts were acknowledged.
+            (Request::Append { .. } | Request::Insert { .. }, _) => {
+                Outcome::Info("it repeats another attempt".to_owned())
+            }
+            _ => return judged,
+        };
+        for &other in self.attempts.iter().filter(|&&other| other != judged) {
+            operations[other].outcome = of_others.clone();
+        }
+        judged
+    }
+
     fn exemption(&self) -> Option<Exemption> {
         match (self.origin.is_optional, self.origin.is_acknowledged()) {
             (false, true) => None,
@@ -93,29 +131,11 @@ impl<'a> ServiceEvidence<'a> {
         }
 
         for write in writes {
-            let by_success = |&index: &usize| {
-                (matches!(operations[index].outcome, Outcome::Ok(_)), operations[index].outcome.is_answered())
-            };
-            let judged = write.attempts.iter().copied().max_by_key(by_success).expect("a write has an attempt");
+            let judged = write.merge_attempts(operations);
             match write.exemption() {
                 Some(exemption) => exemptions.insert(judged, exemption),
                 None => exemptions.remove(&judged),
             };
-
-            // One copy of an element suffices, however many attempts were acknowledged.
-            for &other in write.attempts.iter().filter(|&&other| other != judged) {
-                if element_of(&operations[other].request).is_some() && operations[other].outcome.is_answered() {
-                    operations[other].outcome = Outcome::Info("it was repeated".to_owned());
-                }
-            }
-
-            // A handler goes on after a "no", so a store that aborts the write leaves an acknowledged request without it.
-            let operation = &mut operations[judged];
-            let is_conditional = matches!(operation.request, Request::CompareAndSet { .. } | Request::Transaction(_));
-            if write.exemption().is_none() && !is_conditional && matches!(operation.outcome, Outcome::No(_)) {
-                operation.outcome = Outcome::Ok(Value::Nil);
-            }
-            operation.intended = write.origin.request.map_or(operation.intended, |request| request.due);
         }
         self.exemptions = OnceCell::from(exemptions);
     }

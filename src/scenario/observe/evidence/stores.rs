@@ -47,17 +47,18 @@ impl ServiceEvidence<'_> {
         let mut required = RequiredStores::new(self.scenario);
         let of_members = required.of_all(self.members(), None);
         let behind = self.behind();
-        let completions = LazyCell::new(|| self.completions_on_route());
+        let completions = self.completions_on_route();
 
         let mut due = BTreeMap::<Option<StoreIndex>, Vec<usize>>::new();
         for write in self.acknowledged_writes() {
             let id = self.write_id(write);
             let mut stores = self.due_stores(id, &behind, &mut required);
+            for (_, consumers) in completions.iter().filter(|(completed, _)| !completed.contains_key(&id)) {
+                stores.extend(self.stores_of_unfinished(id, consumers, &mut required));
+            }
 
-            // The steps may leave a silent store out. But a message that no worker has completed never got to that choice.
-            if self.scope.is_silent && !stores.contains(&self.scope.holder) {
-                stores.extend(self.is_left_unfinished(id, &completions).then_some(self.scope.holder));
-            } else if stores.is_empty() || !self.scope.has_other_stores && stores.is_disjoint(&self.scope.stores) {
+            let is_due_elsewhere = self.scope.is_silent || self.scope.has_other_stores && !stores.is_empty();
+            if stores.is_disjoint(&self.scope.stores) && !is_due_elsewhere {
                 due.entry(None).or_default().push(write);
             }
             for &store in stores.intersection(&self.scope.stores) {
@@ -102,26 +103,38 @@ impl ServiceEvidence<'_> {
         stores
     }
 
-    /// Returns the built-in consumers that lead to the store of the scope, each with the messages that it has completed.
-    fn completions_on_route(&self) -> Vec<(Consumers, BTreeMap<WriteId, usize>)> {
-        let mut completions = Vec::new();
-        for consumers in self.consumers_on_route() {
-            if self.scenario.reports_completions(&consumers)
-                && self.scenario.stores_of(&consumers).contains(&self.scope.holder)
-            {
-                let completed = self.completed_by(&consumers.members);
-                completions.push((consumers, completed));
-            }
-        }
-        completions
+    /// Returns the built-in consumers on the route, each with the messages that it has completed.
+    fn completions_on_route(&self) -> Vec<(BTreeMap<WriteId, usize>, Consumers)> {
+        let reporting = self.consumers_on_route().into_iter().filter(|it| self.scenario.reports_completions(it));
+        reporting.map(|consumers| (self.completed_by(&consumers.members), consumers)).collect()
     }
 
-    /// Whether a write became a message that its consumers have neither completed nor stored.
-    fn is_left_unfinished(&self, write: WriteId, completions: &[(Consumers, BTreeMap<WriteId, usize>)]) -> bool {
-        completions.iter().filter(|(_, completed)| !completed.contains_key(&write)).any(|(consumers, _)| {
-            let services = self.deliveries().acknowledged_by(write);
-            services.contains(&consumers.source) && self.scenario.stores_of(consumers).is_disjoint(&services)
-        })
+    /// Returns the stores that a write has to reach if these consumers have not completed it, although their steps leave a choice.
+    fn stores_of_unfinished(
+        &self,
+        write: WriteId,
+        consumers: &Consumers,
+        required: &mut RequiredStores<'_>,
+    ) -> BTreeSet<usize> {
+        if !self.deliveries().acknowledged_by(write).contains(&consumers.source) {
+            return BTreeSet::new();
+        }
+
+        // A call that failed still shows which branch was taken.
+        let behind: BTreeSet<_> =
+            consumers.members.iter().flat_map(|&member| self.scenario.routes.behind(member)).collect();
+        let calls = self
+            .deliveries()
+            .of(write)
+            .iter()
+            .filter(|it| !it.is_from_queue() && it.from.is_some_and(|from| behind.contains(&from)));
+        let mut stores: BTreeSet<_> = calls.flat_map(|call| required.of(call.to, call.endpoint)).collect();
+
+        // The steps may leave a silent store out, but this message never got to that choice.
+        if stores.is_empty() && self.scope.is_silent && behind.contains(&self.scope.holder) {
+            stores.insert(self.scope.holder);
+        }
+        stores
     }
 
     /// Returns the history with the outcomes at one store, at which these writes were due.

@@ -14,7 +14,7 @@ use crate::model::consumers::Consumers;
 use crate::model::faults::Heal;
 use crate::model::indices::StoreIndex;
 use crate::model::object_scopes::is_write;
-use crate::observe::evidence::further_parts::PartRole;
+use crate::observe::evidence::part_roles::PartRole;
 use crate::observe::evidence::{OwnHistory, ServiceEvidence, element_of, selected};
 use crate::observe::hops;
 use crate::observe::ledger::{Doubt, Fate, Ledger, LedgerEntry, Loss, Uncertainty};
@@ -48,11 +48,12 @@ struct GeneratedWrites {
 }
 
 impl GeneratedWrites {
-    /// Returns the store that decides the fate of a message: the last of the needed ones, or else the first that it reached.
+    /// Returns the store that decides the fate of a message: the worst of those that it needs or that were called for it.
     fn deciding_store(&self, message: IdempotencyKey, targets: &Targets) -> Option<(Arrival, usize)> {
         let arrival =
             |&store: &usize| (self.arrivals.get(&(store, message)).copied().unwrap_or(Arrival::Never), store);
-        targets.needed.iter().map(arrival).max().or_else(|| targets.possible.iter().map(arrival).min())
+        let called = targets.possible.iter().filter(|&&store| self.arrivals.contains_key(&(store, message)));
+        targets.needed.iter().chain(called).map(arrival).max().or_else(|| targets.possible.first().map(arrival))
     }
 }
 
@@ -158,9 +159,9 @@ impl ServiceEvidence<'_> {
                 let Some(key) = terms.idempotency.filter(|_| is_write(request)) else { continue };
 
                 let arrival = match (&call.ended, element_of(request).zip(contents.as_ref())) {
-                    (Some((_, Ok(Reply::NotDone(_) | Reply::No(_)) | Err(CallError::Refused))), _) => continue,
+                    (Some((_, Ok(Reply::NotDone(_) | Reply::No(_)) | Err(CallError::Refused))), _) => Arrival::Never,
                     (Some((at, Ok(Reply::Ok(_)))), _) => Arrival::At(call.answered.unwrap_or(*at)),
-                    (_, Some((element, contents))) if !contents.has_element(element) => continue,
+                    (_, Some((element, contents))) if !contents.has_element(element) => Arrival::Never,
                     (_, Some(_)) => Arrival::At(call.answered.unwrap_or(call.made)),
                     (_, None) => call.answered.map_or(Arrival::Unknown, Arrival::At),
                 };
