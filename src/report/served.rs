@@ -67,7 +67,11 @@ fn sentence(run: &Run, ServedCounts { due, answered, degraded }: ServedCounts) -
         _ if answered == 1 => ", with a degraded answer".to_owned(),
         degraded => format!(", {degraded} of them degraded"),
     };
-    let share = format!("{answered} of {} {}", counted(due, "operation"), by_number(answered, "was", "were"));
+    let share = format!(
+        "{answered} of {} {}",
+        counted(due, "operation"),
+        by_number(if due == 1 { due } else { answered }, "was", "were")
+    );
     match due {
         0 => String::new(),
         1 if answered == 1 => format!("The one operation was answered{degraded}."),

@@ -117,3 +117,12 @@ fn final_reads_that_overload_a_store_are_repeated() {
     let answered = final_reads.iter().filter(|read| read.outcome.is_answered());
     assert_eq!(answered.map(|read| read.request.key()).collect::<BTreeSet<_>>().len() as u64, KEYS);
 }
+
+#[test]
+fn probes_take_turns_if_two_in_a_row_exceed_the_timeout() {
+    let mut file = scenario(&json!({ "front": store("700ms") }));
+    file["clients"]["app"] = json!({
+        "calls": "front", "arrivals": { "constant": "1/s" }, "operations": { "read": 1 }, "keys": { "sequential": { "count": 26 } },
+    });
+    assert_eq!(run_file(&file, 1).verdict, Verdict::Holds);
+}

@@ -51,7 +51,12 @@ fn check(stored: &str, lists: &[&str]) -> usize {
                 let (before, now) = (fields(&before), fields(&folder.read(&name)));
                 // The same goes for the scenarios within the results of a hunt.
                 let is_found = |field: &str| name.starts_with("hunt") && field.contains("/scenario/");
-                let gone: Vec<_> = before.difference(&now).filter(|field| !is_found(field)).collect();
+                // A tally lists only the verdicts that occur, and runs of one session are no longer inconclusive.
+                let gone: Vec<_> = before
+                    .difference(&now)
+                    .filter(|field| !is_found(field))
+                    .filter(|field| !field.ends_with("/verdicts/inconclusive"))
+                    .collect();
                 assert!(gone.is_empty(), "{name} has no {gone:?} any more");
             }
             "xml" => {

@@ -164,3 +164,19 @@ fn new_load_does_not_take_a_termination_back() {
     let starts = ready.steps.iter().filter(|&&(_, count)| count == 2).map(|(at, _)| at.as_nanos() / 1_000_000_000);
     assert_eq!((run.verdict, starts.collect::<Vec<_>>()), (Verdict::Refuted(Class::Safety), vec![15, 40]));
 }
+
+#[test]
+fn requests_that_the_autoscaler_kills_name_its_grace() {
+    let scale = json!({
+        "target": { "requests": 25 }, "every": "1s", "ready_after": "1s", "stabilize_down": "2s", "drain": { "delay": "1s", "grace": "1s" },
+    });
+    let file = json!({
+        "version": 1, "title": "Requests of 2 s and a grace of 1 s", "duration": "14s",
+        "services": { "api": { "handler": { "replicas": 4, "steps": [{ "wait": "2s" }] }, "scale": scale } },
+        "clients": { "app": { "calls": "api", "arrivals": { "constant": "10/s" }, "operations": { "read": 1 }, "guards": [], "timeout": "5s" } },
+        "faults": [{ "surge": { "where": ["app"], "at": "1s", "for": "5s", "factor": 6 } }],
+        "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] },
+    });
+    let explanation = &run_file(&file, 1).checks[0].explanation;
+    assert!(explanation.contains("The autoscaler was scaling in"), "{explanation}");
+}

@@ -19,6 +19,8 @@ pub(super) struct CongestionControl {
     /// The longest time that a read should wait behind other reads.
     tolerated_wait: Span,
     usual_latency: Span,
+    /// The processor time that an operation of the load took at the busiest node.
+    usual_work: Span,
     /// The number of reads that end within `tolerated_wait` even if they are served one after the other.
     burst: usize,
     /// The times of the answers within the last `tolerated_wait`.
@@ -28,11 +30,21 @@ pub(super) struct CongestionControl {
 
 impl CongestionControl {
     /// `load` has the operations of the scenario, whose latency is an estimate of the cost of a read.
-    pub(super) fn new(load: &[Operation], tolerated_wait: Span) -> Self {
+    pub(super) fn new(load: &[Operation], tolerated_wait: Span, simulation: &Simulation) -> Self {
         let reads = load.iter().filter(|operation| operation.request.is_read());
         let usual_latency = median_latency(reads).or_else(|| median_latency(load.iter())).unwrap_or_default();
         let burst = (tolerated_wait.as_nanos() / usual_latency.as_nanos().max(1)).clamp(1, LARGEST_BURST) as usize;
-        Self { tolerated_wait, usual_latency, burst, recent_answers: VecDeque::new(), is_congested: false }
+
+        let busiest = simulation.nodes().map(|node| simulation.busy_time(node)).max().unwrap_or_default();
+        let usual_work = Span::from_nanos((busiest / load.len().max(1) as u128) as u64).min(usual_latency);
+        Self {
+            tolerated_wait,
+            usual_latency,
+            usual_work,
+            burst,
+            recent_answers: VecDeque::new(),
+            is_congested: false,
+        }
     }
 
     pub(super) fn note_answer(&mut self, at: Time) {
@@ -58,8 +70,11 @@ impl CongestionControl {
         // By Little's law, a read waits longer than tolerated if more are open than were answered in that time. On a
         // slow network many reads are open without any wait, so congestion also needs a queue or a late answer.
         let are_too_many = open >= self.burst.max(self.recent_answers.len());
-        self.is_congested =
-            are_too_many && (longest_wait > self.usual_latency.times(2) || simulation.has_waiting_work());
+
+        // If a read takes 700 ms of a timeout of 1 s, the first one that has to queue is already too late.
+        let would_time_out = self.usual_work.times(open as u64 + 1) > self.tolerated_wait.times(2);
+        self.is_congested = are_too_many
+            && (would_time_out || longest_wait > self.usual_latency.times(2) || simulation.has_waiting_work());
         !self.is_congested
     }
 }

@@ -143,7 +143,7 @@ impl Probing {
             clients.push((node, ClientSettings { policy, timeout: within, stop: deadline, workload, ..settings }));
         }
 
-        let congestion = CongestionControl::new(&recording.history.operations, tolerated_wait(scenario));
+        let congestion = CongestionControl::new(&recording.history.operations, tolerated_wait(scenario), simulation);
         let load = later_load(scenario, 1, clients, endpoints, seed, simulation)?;
         Some(Self { load, healed, within, queue: ProbeQueue::new(planned, congestion), deadline })
     }

@@ -10,7 +10,7 @@ use super::explainer::Explainer;
 use super::faults::active_at;
 use super::overload::is_request;
 use crate::explain::facts::load::{Rate, RepeatKind};
-use crate::format::faults::Harm;
+use crate::format::faults::{Harm, harm};
 
 /// The source of some work. A service is represented by its first replica.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -45,6 +45,10 @@ impl<'a> Explainer<'a> {
     pub(crate) fn demand(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Demand {
         let (mut by_sender, is_meant) = (BTreeMap::<Sender, SentWork>::new(), self.among(nodes));
         let mut redirected = 0;
+
+        // A slowdown stretches the work in progress, which then says nothing about the time before it.
+        let ends_at_slowdown =
+            self.run.faults.iter().any(|fault| fault.start == Some(to) && harm(fault.kind) == Some(Harm::Slows));
         for (index, span) in self.trees.all().iter().enumerate() {
             if !(from..to).contains(&span.start) || !is_meant(span.node) {
                 continue;
@@ -52,7 +56,7 @@ impl<'a> Explainer<'a> {
             if is_request(span) {
                 by_sender.entry(self.sender(index)).or_default().requests += 1;
                 redirected += u64::from(span.outcome == SpanOutcome::Redirected);
-            } else if span.kind == SpanKind::Work {
+            } else if span.kind == SpanKind::Work && !(ends_at_slowdown && span.end > to) {
                 let sent = by_sender.entry(self.sender(index)).or_default();
                 sent.served.insert(span.parent());
                 sent.nanos += u128::from(span.end.since(span.start).as_nanos());

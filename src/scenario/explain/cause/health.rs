@@ -80,7 +80,9 @@ impl<'a> Diagnosis<'_, 'a> {
         let drain = service.operated.scale.as_ref()?.value.drain?;
 
         let stops = explainer.health_of(group[0].node)?.stops;
-        let is_cause = group.iter().all(|cause| stops.contains(&(cause.node, cause.to)));
+        let is_cause = group
+            .iter()
+            .all(|cause| stops.iter().any(|&(node, at)| node == cause.node && (cause.from..=cause.to).contains(&at)));
         is_cause.then_some(FailureCause::KilledByAutoscaler(drain.grace))
     }
 

@@ -88,7 +88,7 @@ fn subject(of: Failed, count: usize, total: usize) -> Text {
         Failed::UnansweredRequests => return requests("unanswered", count, total),
         Failed::DegradedRequests => return requests("degraded", count, total),
         Failed::CallsBeforeRefusals(refusals) => return calls_before_refusals(count, refusals),
-        Failed::FinalReads => ("read", "that did not complete after the faults"),
+        Failed::FinalReads => ("read", "that did not complete after the load"),
         Failed::Calls => ("call", "that failed"),
         Failed::CountedCalls => ("call", "in question"),
         Failed::CallsOfWorkers => ("call", "of workers that failed"),
