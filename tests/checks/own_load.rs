@@ -126,3 +126,13 @@ fn probes_take_turns_if_two_in_a_row_exceed_the_timeout() {
     });
     assert_eq!(run_file(&file, 1).verdict, Verdict::Holds);
 }
+
+#[test]
+fn new_probes_do_not_starve_one_that_was_refused() {
+    let shedding = json!({ "replicas": 1, "max_concurrent": 1, "max_waiting": 0, "steps": [{ "work": "40ms" }] });
+    let mut file = scenario(&json!({ "front": { "handler": shedding } }));
+    file["hypothesis"] = json!({ "always": [{ "liveness": { "within": "1s" } }] });
+    for seed in 0..8 {
+        assert_eq!(run_file(&file, seed).verdict, Verdict::Holds, "seed {seed}");
+    }
+}

@@ -25,6 +25,8 @@ pub(super) struct CongestionControl {
     burst: usize,
     /// The times of the answers within the last `tolerated_wait`.
     recent_answers: VecDeque<Time>,
+    /// The requests that services had refused before the first read.
+    earlier_refusals: u64,
     is_congested: bool,
 }
 
@@ -43,6 +45,7 @@ impl CongestionControl {
             usual_work,
             burst,
             recent_answers: VecDeque::new(),
+            earlier_refusals: refusals(simulation),
             is_congested: false,
         }
     }
@@ -60,7 +63,7 @@ impl CongestionControl {
     pub(super) fn admits(&mut self, open: usize, longest_wait: Span, simulation: &Simulation) -> bool {
         if let Some(window) = self.window() {
             // At a limit that refuses requests, new reads would take every free place from a read that backs off.
-            return open < window && longest_wait <= self.tolerated_wait;
+            return open < window && longest_wait <= self.tolerated_wait.min(self.usual_latency.times(2));
         }
 
         let now = simulation.now();
@@ -75,8 +78,15 @@ impl CongestionControl {
         let would_time_out = self.usual_work.times(open as u64 + 1) > self.tolerated_wait.times(2);
         self.is_congested = are_too_many
             && (would_time_out || longest_wait > self.usual_latency.times(2) || simulation.has_waiting_work());
+
+        // A service that sheds load shows no queue.
+        self.is_congested |= open >= self.burst.min(LARGEST_WINDOW) && refusals(simulation) > self.earlier_refusals;
         !self.is_congested
     }
+}
+
+fn refusals(simulation: &Simulation) -> u64 {
+    simulation.counts().filter(|&(_, name, _)| name == "refused_at_entry").map(|(.., count)| count).sum()
 }
 
 fn median_latency<'h>(operations: impl Iterator<Item = &'h Operation>) -> Option<Span> {
