@@ -45,6 +45,7 @@ pub struct OnwardCall {
     /// Whether the caller generates this request instead of passing on the one that it received.
     pub is_generated: bool,
     pub is_optional: bool,
+    pub fewest_repetitions: u32,
     pub written_at: Provenance,
 }
 
@@ -66,6 +67,7 @@ impl OnwardCalls {
             asked: asked.clone(),
             is_generated: false,
             is_optional: false,
+            fewest_repetitions: 1,
             written_at: None,
         };
         Self { calls: services.into_iter().map(call).collect(), missing_branches: Vec::new() }

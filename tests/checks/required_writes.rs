@@ -162,3 +162,50 @@ fn a_late_repeat_of_a_generated_write_loses_the_newer_values() {
     file["faults"][0]["latency"]["add"] = json!("50ms");
     assert_eq!(run(&file).verdict, Verdict::Holds);
 }
+
+/// Makes the five orders from 1 s on fail at their call of the mail service.
+fn without_mail(mut file: Json) -> Json {
+    file["faults"] = json!([{ "crash": { "where": { "all": { "of": "mail" } }, "at": "1s", "for": "500ms" } }]);
+    file
+}
+
+#[test]
+fn a_dead_letter_needs_each_of_its_generated_writes() {
+    let append = json!({ "call": "orders", "as": "append" });
+    let mail = json!({ "call": "mail", "guards": [] });
+    let file = |steps| without_mail(queued(json!({ "max_receives": 1, "visibility_timeout": "100ms" }), steps));
+
+    assert_lost(&file(json!([append, mail, append])), 5);
+    assert_lost(&file(json!([{ "call": "orders", "as": "append", "optional": true }, mail, append])), 5);
+    assert_eq!(run(&file(json!([append, append, mail]))).verdict, Verdict::Holds);
+
+    let choice = json!({ "chance": { "share": "10%", "then": [append] } });
+    assert_eq!(run(&file(json!([mail, choice]))).verdict, Verdict::Inconclusive);
+}
+
+#[test]
+fn the_write_of_one_group_does_not_stand_for_that_of_another() {
+    let append = json!({ "call": "orders", "as": "append" });
+    let mut file = shop(json!([{ "call": "events" }]));
+    file["services"]["events"] = json!({ "topic": { "replicas": 1 } });
+    for (group, steps) in
+        [("sound", json!([append])), ("skipping", json!([{ "call": "mail", "guards": [] }, append]))]
+    {
+        let from = json!({ "topic": "events", "group": group, "on_failure": "skip" });
+        file["services"][group] = json!({ "handler": { "replicas": 1, "from": from, "steps": steps } });
+    }
+
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+    assert_lost(&without_mail(file), 5);
+}
+
+#[test]
+fn a_write_behind_cache_loses_the_writes_that_it_had_yet_to_cause() {
+    let mut file = shop(json!([{ "call": "cache", "as": "write", "key": { "uniform": { "count": 1_000_000 } } }]));
+    file["services"]["cache"] =
+        json!({ "cache": { "of": "writer", "replicas": 1, "ttl": "1s", "writes": { "behind": "300ms" } } });
+    file["services"]["writer"] = json!({ "handler": { "steps": [{ "call": "orders", "as": "append" }] } });
+
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+    assert_lost(&wiping(&["cache-0"], file), 3);
+}

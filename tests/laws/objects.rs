@@ -91,7 +91,7 @@ fn every_lost_or_doubled_write_has_a_reason() {
         "No store acknowledged it",
         "applies every copy",
         "It began in",
-        "No worker completed",
+        "was never completed",
     ];
     for_all(|file| {
         let run = run(&expecting(file, json!(["lost_writes", "doubled"])));

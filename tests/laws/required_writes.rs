@@ -94,17 +94,18 @@ fn steps(system: &mut Surroundings, is_read: bool, depth: u32) -> Json {
     calls.into()
 }
 
-/// Adds a handler, or a queue with its workers, and returns the name to call.
+/// Adds a handler, or a queue or topic with its workers, and returns the name to call.
 fn inner_service(system: &mut Surroundings, is_read: bool, is_queue: bool, depth: u32) -> Json {
     let steps = steps(system, is_read, depth);
     let name = format!("inner{}", members(&mut system.file["services"]).count());
     if is_queue {
-        system.service(&name, "queue", json!({}));
-        system.service(
-            &format!("{name}-workers"),
-            "handler",
-            json!({ "from": { "queue": name, "at_once": 8 }, "steps": steps }),
-        );
+        let kind = system.pick(&["queue", "topic"]);
+        let mut from = json!({ kind: name, "at_once": 8 });
+        if kind == "topic" {
+            from["group"] = json!("workers");
+        }
+        system.service(&name, kind, json!({ "replicas": 1 }));
+        system.service(&format!("{name}-workers"), "handler", json!({ "from": from, "steps": steps }));
     } else {
         system.service(&name, "handler", json!({ "steps": steps }));
     }

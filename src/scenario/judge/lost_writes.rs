@@ -249,6 +249,9 @@ impl<'e, 'a> LossCheck<'e, 'a> {
                     "Equal requests went different ways through a kind of your own, so it is unknown which of them took effect."
                 )
             }
+            Fate::Unknown(Uncertainty::UnreachedBranch) => text!(
+                "A message was given up, and a switch or chance decides whether its remaining steps would have made a write."
+            ),
             Fate::Unknown(Uncertainty::UnknownEffect) => text!(
                 "A message was given up after a call with an unknown outcome, and the final state does not show whether the store \
                  applied that write. Use `insert` to tell the writes apart."
@@ -348,6 +351,9 @@ fn uncertainty_in_words(uncertainty: Uncertainty, writes: Text) -> (&'static str
         Uncertainty::EqualRequests => ("no_evidence", text!("{} that cannot be told from equal requests", writes)),
         Uncertainty::Interchangeable => ("interchangeable", text!("{} that could be among the lost ones", writes)),
         Uncertainty::Masked => ("interchangeable", text!("{} whose loss other writes could hide", writes)),
+        Uncertainty::UnreachedBranch => {
+            ("unreached_branch", text!("{} given up without a write that a branch may make", writes))
+        }
         Uncertainty::UnknownEffect => {
             ("unknown_effect", text!("{} given up after an attempt with an unknown outcome", writes))
         }

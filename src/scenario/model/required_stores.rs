@@ -1,22 +1,53 @@
-//! The stores that a write has to reach unchanged once a service has acknowledged it.
+//! The writes that have to reach the stores once a service has acknowledged a request.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::EndpointId;
+use partita_host::{EndpointId, Request};
 use partita_store::{CallSelection, RoutedRequest};
 
 use crate::model::deployable::Deployable;
+use crate::model::object_scopes::is_write;
 use crate::model::routes::any_write;
 use crate::model::scenario::Scenario;
 
-/// A service, and the endpoint at which it receives a write.
-type Entrance = (usize, Option<EndpointId>);
+/// The writes that one request causes on every path through the steps.
+#[derive(Clone, Default)]
+pub(crate) struct RequiredWrites {
+    /// The stores that the request has to reach unchanged.
+    pub(crate) unchanged: BTreeSet<usize>,
+    /// The least number of generated writes at each store.
+    pub(crate) generated: BTreeMap<usize, u64>,
+}
 
-/// A search that remembers its results. It leaves out the stores that depend on a switch, on chance, or on which of several
-/// competing workers takes the write.
+impl RequiredWrites {
+    fn add(&mut self, other: Self) {
+        self.unchanged.extend(other.unchanged);
+        self.add_generated(other.generated, 1);
+    }
+
+    fn add_generated(&mut self, counts: impl IntoIterator<Item = (usize, u64)>, repetitions: u32) {
+        for (store, count) in counts {
+            let total = self.generated.entry(store).or_default();
+            *total = total.saturating_add(count.saturating_mul(repetitions.into()));
+        }
+    }
+
+    /// Returns the writes that are required whichever of two alternatives is taken.
+    fn in_either_case(self, other: Self) -> Self {
+        let common = self
+            .generated
+            .into_iter()
+            .filter_map(|(store, count)| Some((store, count.min(*other.generated.get(&store)?))));
+        Self { unchanged: &self.unchanged & &other.unchanged, generated: common.collect() }
+    }
+}
+
+/// A search that remembers its results. It leaves out the writes that depend on a switch, on chance, or on which of several
+/// competing workers takes a message.
 pub(crate) struct RequiredStores<'a> {
     scenario: &'a Scenario,
-    known: BTreeMap<Entrance, BTreeSet<usize>>,
+    /// By the service, the endpoint, and whether the request is a read.
+    known: BTreeMap<(usize, Option<EndpointId>, bool), RequiredWrites>,
 }
 
 impl<'a> RequiredStores<'a> {
@@ -24,53 +55,69 @@ impl<'a> RequiredStores<'a> {
         Self { scenario, known: BTreeMap::new() }
     }
 
-    pub(crate) fn of(&mut self, service: usize, endpoint: Option<EndpointId>) -> BTreeSet<usize> {
+    /// Returns the stores that a write has to reach unchanged, whichever of these services takes it.
+    pub(crate) fn of(&mut self, services: &[usize], endpoint: Option<EndpointId>) -> BTreeSet<usize> {
+        self.writes_of(services, &RoutedRequest { request: any_write(), endpoint }).unchanged
+    }
+
+    /// Returns the writes that a request has to cause, whichever of these services takes it.
+    pub(crate) fn writes_of(&mut self, services: &[usize], asked: &RoutedRequest) -> RequiredWrites {
+        let of_each = services.iter().map(|&service| self.at_service(service, asked));
+        of_each.reduce(RequiredWrites::in_either_case).unwrap_or_default()
+    }
+
+    fn at_service(&mut self, service: usize, asked: &RoutedRequest) -> RequiredWrites {
         let scenario = self.scenario;
         if scenario.routes.is_store(service) {
-            return BTreeSet::from([service]);
+            let unchanged = is_write(&asked.request).then_some(service).into_iter().collect();
+            return RequiredWrites { unchanged, ..RequiredWrites::default() };
         }
-        if let Some(stores) = self.known.get(&(service, endpoint)) {
-            return stores.clone();
+        let entrance = (service, asked.endpoint, asked.request.is_read());
+        if let Some(writes) = self.known.get(&entrance) {
+            return writes.clone();
         }
 
         // A cycle ends at this entry.
-        self.known.insert((service, endpoint), BTreeSet::new());
-
-        let mut stores = BTreeSet::new();
-        let of_versions = scenario.services[service].versions().map(|kind| self.needed_calls(kind, endpoint));
-        for (callee, endpoint) in of_versions.reduce(|one, other| &one & &other).unwrap_or_default() {
-            stores.extend(self.of(callee, endpoint));
-        }
+        self.known.insert(entrance, RequiredWrites::default());
+        let of_versions = scenario.services[service].versions().map(|kind| self.of_calls(kind, asked));
+        let mut writes = of_versions.reduce(RequiredWrites::in_either_case).unwrap_or_default();
 
         // Every consumer group gets the write, and one worker in each.
         for consumers in scenario.consumers_of(&BTreeSet::from([service])) {
-            stores.extend(self.of_all(&consumers.members, endpoint));
+            writes.add(self.writes_of(&consumers.members, asked));
         }
 
-        self.known.insert((service, endpoint), stores.clone());
-        stores
+        self.known.insert(entrance, writes.clone());
+        writes
     }
 
-    /// Returns the stores that a write has to reach, whichever of these services takes it.
-    pub(crate) fn of_all(&mut self, services: &[usize], endpoint: Option<EndpointId>) -> BTreeSet<usize> {
-        let of_each = services.iter().map(|&service| self.of(service, endpoint));
-        of_each.reduce(|one, other| &one & &other).unwrap_or_default()
-    }
+    fn of_calls(&mut self, kind: &dyn Deployable, asked: &RoutedRequest) -> RequiredWrites {
+        let routes = &self.scenario.routes;
+        let mut calls = kind.onward(asked, CallSelection::Needed).calls;
+        calls.retain(|call| !matches!(call.asked.request, Request::Acquire { .. }));
 
-    fn needed_calls(&self, kind: &dyn Deployable, endpoint: Option<EndpointId>) -> BTreeSet<Entrance> {
-        let asked = RoutedRequest { request: any_write(), endpoint };
-        let needed = kind.onward(&asked, CallSelection::Needed).calls.into_iter().filter(|call| !call.is_generated);
-        let mut calls: Vec<_> = needed.map(|call| (call.service, call.asked.endpoint)).collect();
+        let mut writes = RequiredWrites::default();
+        for call in &calls {
+            let behind = self.writes_of(routes.place(&call.service).as_slice(), &call.asked);
+            if call.is_generated {
+                let own = behind.unchanged.into_iter().map(|store| (store, 1));
+                writes.add_generated(own.chain(behind.generated), call.fewest_repetitions);
+            } else {
+                writes.add(behind);
+            }
+        }
 
         // A write-behind cache answers without its store, and still has to pass the write on.
-        if let Some(holder) = kind.passes_on_to() {
-            let answering = kind.onward(&asked, CallSelection::Answering).calls;
-            let endpoints: BTreeSet<_> = answering.iter().map(|call| call.asked.endpoint).collect();
-            calls.push((holder, endpoints.first().copied().flatten().filter(|_| endpoints.len() == 1)));
+        let holder = kind
+            .passes_on_to()
+            .filter(|holder| calls.iter().all(|call| call.is_generated || call.service != *holder));
+        if let Some(holder) = holder.and_then(|name| routes.place(&name)).filter(|_| is_write(&asked.request)) {
+            let answering = kind.onward(asked, CallSelection::Answering).calls;
+            let of_each = answering.iter().map(|call| self.at_service(holder, &call.asked));
+            writes.add(
+                of_each.reduce(RequiredWrites::in_either_case).unwrap_or_else(|| self.at_service(holder, asked)),
+            );
         }
-        calls
-            .into_iter()
-            .filter_map(|(name, endpoint)| Some((self.scenario.routes.place(&name)?, endpoint)))
-            .collect()
+        writes
     }
 }

@@ -10,6 +10,7 @@ mod fates;
 mod figures;
 mod final_reads;
 mod further_parts;
+mod generated_writes;
 mod origins;
 pub(crate) mod part_roles;
 mod pending_repeats;

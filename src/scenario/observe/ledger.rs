@@ -72,6 +72,8 @@ pub(crate) enum Uncertainty {
     Interchangeable,
     /// The write is at risk, and a repeated or unacknowledged one may have taken its place in the sum.
     Masked,
+    /// The message was given up, and only a branch that it has not reached generates a write.
+    UnreachedBranch,
     /// The message that had to generate the write was given up after a call with an unknown outcome.
     UnknownEffect,
     /// A replica shows the write, but no final read returned it.

@@ -109,6 +109,7 @@ pub(super) fn onward(steps: &[StepSpec], asked: &RoutedRequest, selection: CallS
             asked: sent_for(call, asked),
             is_generated: call.generates(),
             is_optional: call.is_optional(),
+            fewest_repetitions: call.side.as_ref().map_or(1, |side| *side.repetitions().start()),
             written_at,
         };
         if call.undo.is_some() && selection == CallSelection::Possible && !is_undo && !own.asked.request.is_read() {

@@ -144,7 +144,8 @@ impl ServiceEvidence<'_> {
             let deliveries = || self.deliveries_until_given_up(write, queue);
             (count > 0).then(|| Obstacle::DeadLetters { queue: self.name_of(queue), count, deliveries: deliveries() })
         });
-        let others = [self.dead_letter_move(write, Time::MAX), self.not_passed_on(write, way)];
+        let not_passed_on = self.not_passed_on(write, way).filter(|_| self.role != PartRole::Messages);
+        let others = [self.dead_letter_move(write, Time::MAX), not_passed_on];
         Some(WriteLoss::Undelivered(
             progress,
             dead_letters.chain(of_groups).chain(others.into_iter().flatten()).collect(),
@@ -208,7 +209,7 @@ impl ServiceEvidence<'_> {
     fn not_passed_on(&self, write: WriteId, way: &[WriteDelivery<'_>]) -> Option<Obstacle> {
         let scenario = self.scenario;
         let is_end = |service: &usize| {
-            RequiredStores::new(scenario).of(*service, None).is_empty()
+            RequiredStores::new(scenario).of(&[*service], None).is_empty()
                 && !keeps_messages(&*scenario.services[*service].what)
                 && self.deliveries().of(write).iter().all(|delivery| delivery.from != Some(*service))
         };

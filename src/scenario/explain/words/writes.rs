@@ -68,7 +68,7 @@ pub(super) fn loss(loss: Option<&WriteLoss>, behind: Text) -> Text {
                     text!("It was sent to {}, and never acknowledged there.", Text::service(store))
                 }
                 Progress::NotSent(store) => text!("It never reached {}.", Text::service(store)),
-                Progress::NotCompleted => text!("No worker completed the message."),
+                Progress::NotCompleted => text!("Its processing was never completed."),
                 Progress::NoStore => text!("No store acknowledged it."),
             };
             return progress.then(behind).then(Text::paragraph(obstacles.iter().map(|it| obstacle(it, 1))));

@@ -53,6 +53,16 @@ impl Ancestry {
         std::iter::successors(Some(key), |key| Some(self.parents.get(key)?.key))
     }
 
+    /// Returns the requests for which a write was generated and is required, each as its key and the key of its call towards the write.
+    pub(super) fn requiring_requests(
+        &self,
+        key: IdempotencyKey,
+    ) -> impl Iterator<Item = (IdempotencyKey, IdempotencyKey)> {
+        let links = self.chain(key).filter_map(|sent| Some((self.parents.get(&sent)?, sent)));
+        let required = links.take_while(|(parent, _)| !parent.is_optional);
+        required.skip_while(|(parent, _)| !parent.is_side_call).map(|(parent, sent)| (parent.key, sent))
+    }
+
     /// Whether the write with this key was sent by a generating or an optional call.
     pub(super) fn is_side_call(&self, key: IdempotencyKey) -> bool {
         self.parents.get(&key).is_some_and(|parent| parent.is_side_call)

@@ -159,7 +159,7 @@ impl ServiceEvidence<'_> {
             Destination { stores: routed.iter().copied().map(StoreIndex).collect(), is_anywhere: false };
 
         ConsumerStores {
-            required: &RequiredStores::new(scenario).of_all(&consumers.members, None) & targets,
+            required: &RequiredStores::new(scenario).of(&consumers.members, None) & targets,
             route: RouteState::new(scenario, &self.ids, self.run.ending.state(Moment::Last), &destination),
             applied: routed
                 .union(&self.scope.stores)

@@ -45,11 +45,11 @@ impl SideWrite {
             // The write is over once its request is acknowledged. A later repeat has no right to replace a newer value.
             (Request::Write { .. }, Some(at)) => {
                 write.completed = write.completed.max(at);
-                Outcome::Fail("it repeats another attempt".to_owned())
+                Outcome::Fail("it was sent more than once".to_owned())
             }
             // One copy of an element suffices, however many attempts were acknowledged.
             (Request::Append { .. } | Request::Insert { .. }, _) => {
-                Outcome::Info("it repeats another attempt".to_owned())
+                Outcome::Info("it was sent more than once".to_owned())
             }
             _ => return judged,
         };

@@ -45,7 +45,7 @@ impl ServiceEvidence<'_> {
 
     fn divide_among_stores(&self) -> Vec<StoreEvidence> {
         let mut required = RequiredStores::new(self.scenario);
-        let of_members = required.of_all(self.members(), None);
+        let of_members = required.of(self.members(), None);
         let behind = self.behind();
         let completions = self.completions_on_route();
 
@@ -94,10 +94,10 @@ impl ServiceEvidence<'_> {
         let mut stores = BTreeSet::new();
         for delivery in self.deliveries().of(write).iter().filter(|delivery| delivery.is_acknowledged()) {
             if behind.contains(&delivery.to) {
-                stores.extend(required.of(delivery.to, delivery.endpoint));
+                stores.extend(required.of(&[delivery.to], delivery.endpoint));
             }
             if self.source() == Some(delivery.to) {
-                stores.extend(required.of_all(self.members(), delivery.endpoint));
+                stores.extend(required.of(self.members(), delivery.endpoint));
             }
         }
         stores
@@ -128,7 +128,7 @@ impl ServiceEvidence<'_> {
             .of(write)
             .iter()
             .filter(|it| !it.is_from_queue() && it.from.is_some_and(|from| behind.contains(&from)));
-        let mut stores: BTreeSet<_> = calls.flat_map(|call| required.of(call.to, call.endpoint)).collect();
+        let mut stores: BTreeSet<_> = calls.flat_map(|call| required.of(&[call.to], call.endpoint)).collect();
 
         // The steps may leave a silent store out, but this message never got to that choice.
         if stores.is_empty() && self.scope.is_silent && behind.contains(&self.scope.holder) {
