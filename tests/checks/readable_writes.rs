@@ -65,3 +65,17 @@ fn the_final_reads_of_another_store_cast_no_doubt() {
     });
     assert_eq!(run(&file).verdict, Verdict::Holds);
 }
+
+#[test]
+fn final_reads_that_a_handler_sends_to_lagging_replicas_cast_no_doubt() {
+    let file = json!({
+        "version": 1, "title": "The replicas lag", "duration": "2s", "final_reads": true,
+        "services": {
+            "db": { "primary_replica": { "replicas": 3, "apply": "300ms" } },
+            "api": { "handler": { "steps": [{ "call": "db", "reads": "replicas" }] } },
+        },
+        "clients": { "app": { "calls": "api", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 } } },
+        "hypothesis": { "always": ["lost_writes"] },
+    });
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+}

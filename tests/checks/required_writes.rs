@@ -179,6 +179,9 @@ fn a_dead_letter_needs_each_of_its_generated_writes() {
     assert_lost(&file(json!([{ "call": "orders", "as": "append", "optional": true }, mail, append])), 5);
     assert_eq!(run(&file(json!([append, append, mail]))).verdict, Verdict::Holds);
 
+    let compensated = run(&file(json!([{ "call": "orders", "as": "append", "undo": {} }, mail])));
+    assert_eq!(doubts(&compensated), [("compensated", 5)]);
+
     let choice = json!({ "chance": { "share": "10%", "then": [append] } });
     assert_eq!(run(&file(json!([mail, choice]))).verdict, Verdict::Inconclusive);
 }
@@ -208,4 +211,18 @@ fn a_write_behind_cache_loses_the_writes_that_it_had_yet_to_cause() {
 
     assert_eq!(run(&file).verdict, Verdict::Holds);
     assert_lost(&wiping(&["cache-0"], file), 3);
+}
+
+#[test]
+fn a_crash_after_a_redelivery_is_not_its_cause() {
+    let steps = json!([{ "call": "orders", "as": "append" }, { "call": "mail", "guards": [] }]);
+    let mut file = queued(json!({ "visibility_timeout": "500ms" }), steps);
+    file["hypothesis"] = json!({ "always": ["doubled"] });
+    file["faults"] = json!([
+        { "id": "early", "crash": { "where": { "all": { "of": "mail" } }, "at": "100ms", "for": "100ms" } },
+        { "id": "late", "crash": { "where": ["worker-0"], "at": "1900ms", "for": "10ms" } },
+    ]);
+
+    let explanation = &run(&file).checks[0].explanation;
+    assert!(explanation.contains("\"early\"") && !explanation.contains("\"late\""), "{explanation}");
 }

@@ -183,7 +183,7 @@ impl ServiceEvidence<'_> {
             Loss::Discarded => text!("is not in the latest log"),
             Loss::GivenUp => text!("{} never applied it", store),
             Loss::NeverSent => text!("no store received it"),
-            Loss::NeverGenerated => text!("{} never got a write that had to be generated for it", store),
+            Loss::NeverGenerated => text!("{} lacks a write that had to be generated for it", store),
             Loss::HoldersGone => text!("all replicas of its object are lost for good"),
         };
 

@@ -340,6 +340,7 @@ fn doubt_in_words(doubt: Doubt, count: u64) -> (&'static str, Text) {
         Doubt::PartlyApplied => {
             ("partly_applied", text!("{} that {} given up, and reached only some stores", writes, was))
         }
+        Doubt::Compensated => ("compensated", text!("{} that {} compensated and given up", writes, was)),
         Doubt::NoEvidence => uncertainty_in_words(Uncertainty::Unread, writes),
         Doubt::Transaction => ("transaction", text!("{} with writes", Text::count(count, "committed transaction"))),
     }

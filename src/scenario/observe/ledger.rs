@@ -57,6 +57,8 @@ pub(crate) enum Doubt {
     UnknownEffect,
     /// Its message was given up, and only some of its stores applied it.
     PartlyApplied,
+    /// Its message was given up, and a saga compensated the writes that were generated for it.
+    Compensated,
     /// No state of its object can show the write.
     NoEvidence,
     Transaction,

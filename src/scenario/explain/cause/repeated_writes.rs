@@ -36,7 +36,16 @@ impl Diagnosis<'_, '_> {
         let explainer = self.explainer;
         let spans = explainer.trees.all();
         let first = &spans[previous];
-        if let Some(cause) = explainer.failure_of(previous) {
+
+        // A crash after the repetition has not caused it.
+        let failed = match first.outcome {
+            SpanOutcome::Crashed if first.end > spans[next].start => explainer
+                .trees
+                .children(previous)
+                .rfind(|&it| spans[it].has_failed() && spans[it].end <= spans[next].start),
+            _ => Some(previous),
+        };
+        if let Some(cause) = failed.and_then(|span| explainer.failure_of(span)) {
             return Some(self.of_attempt(Attempt::RepeatedDelivery, cause));
         }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use partita_check::{LiveReplicas, Replica, lost_writes_at};
-use partita_host::{Key, Request};
+use partita_host::{Key, ReadPreference, Request};
 use partita_load::Outcome;
 
 use crate::model::indices::StoreIndex;
@@ -57,12 +57,18 @@ impl ServiceEvidence<'_> {
         (LiveReplicas::new(replicas, assigned), counts)
     }
 
-    /// Whether every answer of a service is that of a store. A cache or a switch may answer from elsewhere.
+    /// Whether every answer of a service is that of a store. A cache, a switch or a read preference may lead elsewhere.
     fn only_forwards_to(&self, mut service: usize, store: StoreIndex) -> bool {
         for _ in 0..self.scenario.services.len() {
             let spec = &self.scenario.services[service];
             let declaration = spec.what.declaration();
-            if !declaration.is_router() || !declaration.caches().is_empty() || !spec.others.is_empty() {
+            let reads_replicas =
+                declaration.read_preferences().iter().any(|(_, reads)| *reads != ReadPreference::Primary);
+            if !declaration.is_router()
+                || reads_replicas
+                || !declaration.caches().is_empty()
+                || !spec.others.is_empty()
+            {
                 break;
             }
             let Some(next) = spec.what.passes_on_to().and_then(|name| self.scenario.routes.place(&name)) else {

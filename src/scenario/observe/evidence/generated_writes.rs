@@ -10,6 +10,7 @@ use crate::model::consumers::Consumers;
 use crate::model::indices::StoreIndex;
 use crate::model::object_scopes::is_write;
 use crate::model::required_stores::RequiredStores;
+use crate::observe::evidence::undos::UndoneWrites;
 use crate::observe::evidence::{ServiceEvidence, element_of};
 use crate::observe::hops;
 use crate::observe::store_contents::StoreContents;
@@ -23,6 +24,8 @@ pub(super) type Targets = BTreeMap<StoreIndex, usize>;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Arrival {
     At(Time),
+    /// The store applied the write, and a saga took it back.
+    Compensated,
     /// The steps may have ended before a branch that makes such a write.
     Unreached,
     /// A call had an unknown outcome, and the final state cannot decide it.
@@ -100,11 +103,16 @@ impl ServiceEvidence<'_> {
         let mut attempts = Attempts::new();
         for store in behind.into_iter().filter(|&service| self.scenario.routes.is_store(service)).map(StoreIndex) {
             let contents = StoreContents::of(self.scenario, self.run.ending.state(Moment::Last), store);
+            let undone = UndoneWrites::at(self.scenario, self.simulation, &self.ids, [store.0]);
             let calls = hops::received(self.simulation, &self.scenario.service(store).name);
 
             for call in calls.filter(|call| is_write(&call.asked.0) && callers.contains(call.caller)) {
                 let Some(key) = call.asked.1.idempotency else { continue };
-                let arrival = Arrival::of(call, contents.as_ref());
+                let mut arrival = Arrival::of(call, contents.as_ref());
+                if undone.contains(self.ids.of_call(call)) {
+                    arrival = arrival.max(Arrival::Compensated);
+                }
+
                 for (message, _) in
                     self.ancestry().requiring_requests(key).skip_while(|(_, sent)| !own_keys.contains(sent))
                 {

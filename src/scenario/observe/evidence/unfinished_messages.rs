@@ -163,6 +163,7 @@ impl ServiceEvidence<'_> {
             _ if self.run.ending.is_cut_short => Some(Fate::Unknown(Uncertainty::CutShort)),
             (_, Some(wait)) if wait.is_hopeless => Some(Fate::Unserved(wait)),
             (_, Some(wait)) => late.or(Some(Fate::waiting(wait))),
+            (Arrival::Compensated, None) => Some(Fate::Doubtful(Doubt::Compensated)),
             (Arrival::Unreached, None) => Some(Fate::Unknown(Uncertainty::UnreachedBranch)),
             (Arrival::Unknown, None) => Some(Fate::Unknown(Uncertainty::UnknownEffect)),
             (Arrival::Never, None) => {
