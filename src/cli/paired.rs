@@ -58,9 +58,7 @@ impl Compared<'_> {
         if !self.wants_price {
             return Ok(None);
         }
-        let scenarios = self.scenarios(registry)?;
-        let jobs = scenarios.iter().map(Scenario::runs_at_once).fold(jobs, usize::min);
-        Ok(price_of(scenarios, seeds, jobs, interrupted()))
+        Ok(price_of(self.scenarios(registry)?, seeds, jobs, interrupted()))
     }
 }
 

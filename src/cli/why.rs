@@ -7,6 +7,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::check::counted;
+use crate::explore::Pool;
 use crate::explore::remedies::{RemedySearch, SearchBudget};
 use crate::report::{Audience, why_document, why_head, why_remedies};
 use crate::scenario::{Document, Registry, RunOptions};
@@ -75,7 +76,8 @@ pub(super) fn why(
         // The bar draws nothing unless the standard error is a terminal.
         let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
         let bar = ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right"));
-        search.run(arguments.parallel.count().min(scenario.runs_at_once()), interrupted, |search| {
+        let pool = Pool::new(arguments.parallel.count(), [&scenario], || interrupted.load(Ordering::Relaxed));
+        search.run(&pool, |search| {
             bar.set_position((search.progress() * STEPS) as u64);
             bar.set_message(counted(search.spent().runs, "run"));
         });

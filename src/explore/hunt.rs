@@ -2,16 +2,15 @@
 //!
 //! Results are taken in the order of their seeds, so they do not depend on the number of threads.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::mpsc;
+use std::collections::BTreeSet;
+use std::ops::{ControlFlow, Range};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::{Class, Verdict};
 use partita_host::End;
 use partita_scenario::{Exposure, Run, RunError, Scenario};
 
-use super::quiet::quietly;
+use super::pool::Pool;
 use super::row::Failure;
 
 /// A hunt without a check or a fault makes this many runs, which may still find a panic or a race.
@@ -63,40 +62,35 @@ impl Hunt {
         is_over: &(dyn Fn() -> bool + Sync),
         mut watch: impl FnMut(&Self),
     ) -> Result<Self, RunError> {
-        let next = &AtomicU64::new(seeds.start);
-        let end = &AtomicU64::new(seeds.end);
-        let (send, receive) = mpsc::channel();
+        // No higher seed starts after a failure, even while a lower one is still running.
+        let has_last_seed = AtomicBool::new(false);
+        let pool = Pool::new(jobs, [scenario], || has_last_seed.load(Ordering::Relaxed) || is_over());
+        let run_seed = |seed| {
+            let result = scenario.measure(seed).map(|run| Self::of(&run));
+            has_last_seed.fetch_or(result.as_ref().map_or(true, Self::is_decided), Ordering::Relaxed);
+            result
+        };
+
         let mut hunt = Self::default();
-        let mut waiting = BTreeMap::new();
-
-        std::thread::scope(|scope| {
-            let count = usize::try_from(seeds.end.saturating_sub(seeds.start)).unwrap_or(usize::MAX);
-            for _ in 0..jobs.min(scenario.runs_at_once()).min(count).max(1) {
-                let send = send.clone();
-                scope.spawn(move || quietly(|| work(scenario, next, end, is_over, &send)));
-            }
-            drop(send);
-
-            for (seed, result) in receive {
-                waiting.insert(seed, result);
-                while let Some(result) = waiting.remove(&(seeds.start + hunt.runs)).filter(|_| !hunt.is_decided()) {
-                    hunt.merge(result?);
+        let mut first_error = None;
+        pool.run_in_order(seeds, run_seed, |result| {
+            match result {
+                Ok(next) => {
+                    hunt.merge(next);
                     watch(&hunt);
                 }
-                if hunt.is_decided() {
-                    break;
-                }
+                // A cancelled run leaves a gap, and a failure behind it is still worth keeping.
+                Err(RunError::Cancelled) => {}
+                Err(error) => first_error = Some(error),
             }
-            Ok(())
-        })?;
+            if hunt.is_decided() || first_error.is_some() {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
+            }
+        });
 
-        // A cancelled run leaves a gap, and a failure behind it is still worth keeping.
-        for result in waiting.into_values() {
-            if !hunt.is_decided() {
-                hunt.merge(result?);
-            }
-        }
-        Ok(hunt)
+        first_error.map_or(Ok(hunt), Err)
     }
 
     /// Adds the next run.
@@ -159,29 +153,6 @@ impl Hunt {
             if !self.checks.contains(&check) {
                 self.checks.push(check);
             }
-        }
-    }
-}
-
-/// Runs the next seeds below `end`, and lowers `end` to the first that decides the hunt.
-fn work(
-    scenario: &Scenario,
-    next: &AtomicU64,
-    end: &AtomicU64,
-    is_over: &dyn Fn() -> bool,
-    results: &mpsc::Sender<(u64, Result<Hunt, RunError>)>,
-) {
-    let advance = |seed: u64| (seed < end.load(Ordering::Relaxed) && !is_over()).then(|| seed + 1);
-    while let Ok(seed) = next.fetch_update(Ordering::Relaxed, Ordering::Relaxed, advance) {
-        let result = scenario.measure(seed).map(|run| Hunt::of(&run));
-        match &result {
-            Err(RunError::Cancelled) => return,
-            Ok(hunt) if !hunt.is_decided() => {}
-            _ => _ = end.fetch_min(seed, Ordering::Relaxed),
-        }
-
-        if results.send((seed, result)).is_err() {
-            return;
         }
     }
 }

@@ -16,6 +16,7 @@ mod latencies;
 pub mod needed_faults;
 mod over_time;
 mod paired;
+mod pool;
 mod quantiles;
 mod quiet;
 #[doc(hidden)]
@@ -48,7 +49,7 @@ pub use summary::{FailureGroup, Summary, pooled};
 pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
 pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
 #[doc(hidden)]
-pub use {figures::pooled_quantile, hunt::Hunt, row::figure_name, shrink::IrrelevantPart};
+pub use {figures::pooled_quantile, hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart};
 
 /// The earlier name of [`ReplayOutcome`].
 #[doc(hidden)]

@@ -8,8 +8,7 @@
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::sync::mpsc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::Verdict;
 use partita_kernel::{Draw, SplitMix64};
@@ -17,7 +16,7 @@ use partita_scenario::{Run, RunError, Scenario};
 
 use super::detail::Detail;
 use super::determinism::{Difference, check_determinism};
-use super::quiet::quietly;
+use super::pool::Pool;
 use super::row::Row;
 
 /// A scenario at one point of the grid.
@@ -144,54 +143,32 @@ impl Sweep {
         cancel: &AtomicBool,
         mut row: impl FnMut(Row) -> ControlFlow<()>,
     ) -> Result<(), SweepError> {
-        let (next, stop) = (AtomicU64::new(0), AtomicBool::new(false));
-        let most = usize::try_from(self.runs()).unwrap_or(usize::MAX);
-        let jobs = self.points.iter().map(|point| point.scenario.runs_at_once()).fold(jobs, usize::min);
-        let (send, receive) = mpsc::channel();
-        std::thread::scope(|scope| {
-            for _ in 0..jobs.clamp(1, most.max(1)) {
-                let (send, next, stop) = (send.clone(), &next, &stop);
-                let work = move || {
-                    while !cancel.load(Ordering::Relaxed) && !stop.load(Ordering::Relaxed) {
-                        let Some(index) = self.in_turn(next.fetch_add(1, Ordering::Relaxed)) else { return };
-                        if !self.shard.has(index) || done.contains(&index) {
-                            continue;
-                        }
-                        let finished = self.one(index);
-                        let is_cancelled = matches!(finished, Err(SweepError::Run(RunError::Cancelled)));
-                        if is_cancelled || send.send(finished).is_err() {
-                            return;
-                        }
-                    }
-                };
-                scope.spawn(move || quietly(work));
-            }
-            drop(send);
-            let mut outcome: Result<(), SweepError> = Ok(());
-            for finished in receive {
-                let is_over = match finished {
-                    Ok(finished) => row(finished).is_break(),
-                    Err(error) => {
-                        // If several errors arrive, report the one with the lowest index.
-                        let is_lower = outcome.as_ref().err().is_none_or(|other| error.place() < other.place());
-                        if is_lower {
-                            outcome = Err(error);
-                        }
-                        true
-                    }
-                };
-                if is_over {
-                    stop.store(true, Ordering::Relaxed);
+        let scenarios = self.points.iter().map(|point| &point.scenario);
+        let pool = Pool::new(jobs, scenarios, || cancel.load(Ordering::Relaxed));
+        let indexes = (0..self.len()).map(|turn| self.in_turn(turn));
+        let missing = indexes.filter(|index| self.shard.has(*index) && !done.contains(index));
+
+        let mut errors = Vec::new();
+        pool.run_unordered(
+            missing,
+            |index| self.one(index),
+            |result| match result {
+                Ok(finished) => row(finished),
+                Err(SweepError::Run(RunError::Cancelled)) => ControlFlow::Break(()),
+                Err(error) => {
+                    errors.push(error);
+                    ControlFlow::Break(())
                 }
-            }
-            outcome
-        })
+            },
+        );
+
+        errors.into_iter().min_by_key(SweepError::place).map_or(Ok(()), Err)
     }
 
     /// Returns the index of the `turn`th run to start. Runs start seed by seed, each at every point.
-    fn in_turn(&self, turn: u64) -> Option<u64> {
+    fn in_turn(&self, turn: u64) -> u64 {
         let points = self.points.len() as u64;
-        (turn < self.len()).then(|| turn % points * self.seeds_per_point() + turn / points)
+        turn % points * self.seeds_per_point() + turn / points
     }
 
     /// Whether the runs of a seed are made twice. It does not depend on the grid, so that a sweep can grow.

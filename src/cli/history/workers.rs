@@ -1,4 +1,6 @@
 //! Worker threads that judge files in parallel until the time limit.
+//!
+//! The shared `Pool` waits for every job that it has started. These threads are detached, so that the limit holds even if a read blocks.
 
 use std::num::NonZero;
 use std::path::{Path, PathBuf};

@@ -1,9 +1,8 @@
 //! Parallel execution of the runs of a suite.
 
-use std::ops::Range;
+use std::ops::{ControlFlow, Range};
 use std::path::Path;
 use std::sync::atomic::Ordering;
-use std::sync::{Mutex, PoisonError, mpsc};
 use std::time::Duration;
 
 use crate::check::Class;
@@ -11,6 +10,7 @@ use crate::cli::ending::interrupted;
 use crate::cli::many::MOST_RUNS;
 use crate::cli::output::CommandError;
 use crate::cli::timed::quietly;
+use crate::explore::Pool;
 use crate::report::{Audience, Caveats, labelled_outcome, wrap};
 use crate::scenario::{ExpectedVerdict, RunOptions, Scenario};
 
@@ -84,15 +84,15 @@ pub(super) fn run_all(
         let says = format!("error: {each} seeds are too many: a suite has at most {MOST_RUNS} runs");
         return Err(CommandError::usage(says));
     }
+
     let valid = || scenarios.iter().enumerate().filter_map(|(index, it)| Some((index, it.as_ref().ok()?)));
-    let runs = usize::try_from(each * valid().count() as u64).unwrap_or(usize::MAX);
-    let jobs = valid().map(|(_, scenario)| scenario.runs_at_once()).fold(settings.jobs.min(runs), usize::min);
-    let queue = Mutex::new(valid().flat_map(|(index, scenario)| {
+    let pool =
+        Pool::new(settings.jobs, valid().map(|(_, scenario)| scenario), || interrupted().load(Ordering::Relaxed));
+    let runs = valid().flat_map(|(index, scenario)| {
         let first = settings.seeds.as_ref().map_or(scenario.seed, |seeds| seeds.start);
         (0..each).map(move |offset| (index, scenario, first + offset))
-    }));
-    let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
-    let is_interrupted = || interrupted().load(Ordering::Relaxed);
+    });
+
     let mut progress: Vec<_> = names.iter().map(|_| CaseProgress::default()).collect();
     let mut cases = Vec::new();
     let mut report = |progress: &[CaseProgress], is_over: bool| {
@@ -105,26 +105,19 @@ pub(super) fn run_all(
             cases.push(case);
         }
     };
-    std::thread::scope(|scope| {
-        let (send, receive) = mpsc::channel();
-        for _ in 0..jobs {
-            let (send, next) = (send.clone(), &next);
-            scope.spawn(move || {
-                while let Some((index, scenario, seed)) = next().filter(|_| !is_interrupted()) {
-                    let result = run_one(scenario, seed);
-                    let is_cancelled = result.is_err() && scenario.is_cancelled();
-                    if is_cancelled || send.send((index, seed, result)).is_err() {
-                        break;
-                    }
-                }
-            });
-        }
-        drop(send);
-        for (index, seed, result) in receive {
-            progress[index].add(seed, result);
-            report(&progress, false);
-        }
+
+    let work = |(index, scenario, seed): (usize, &Scenario, u64)| {
+        let result = run_one(scenario, seed);
+        let is_cancelled = result.is_err() && scenario.is_cancelled();
+        (!is_cancelled).then_some((index, seed, result))
+    };
+    pool.run_unordered(runs, work, |run| {
+        let Some((index, seed, result)) = run else { return ControlFlow::Break(()) };
+        progress[index].add(seed, result);
+        report(&progress, false);
+        ControlFlow::Continue(())
     });
+
     report(&progress, true);
     Ok(cases)
 }

@@ -1,57 +1,35 @@
 //! Runs the trials of a search on several threads. The search sees the outcomes in its own order, so its result does not depend on the
 //! number of threads. Runs that it no longer wants are dropped, and do not count against its budget.
 
-use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::mpsc;
+use std::ops::{ControlFlow, RangeInclusive};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_scenario::Scenario;
 
-use crate::quiet::quietly;
+use crate::pool::Pool;
 
 use super::price::{Price, PriceSheet};
 use super::search::RemedySearch;
+use super::trial::Trial;
 
 impl RemedySearch {
-    /// Advances the search on `jobs` threads until it ends or `stop` is set. Calls `watch` after each run.
-    pub fn run(&mut self, jobs: usize, stop: &AtomicBool, mut watch: impl FnMut(&Self)) {
-        while !stop.load(Ordering::Relaxed) {
+    /// Advances the search until it ends or the pool is cancelled. Calls `watch` after each run.
+    pub fn run(&mut self, pool: &Pool<'_>, mut watch: impl FnMut(&Self)) {
+        while !pool.is_cancelled() {
             let trials = self.trials();
             if trials.is_empty() {
                 return;
             }
-            let (next, is_obsolete) = (AtomicUsize::new(0), AtomicBool::new(false));
-            let (send, receive) = mpsc::channel();
-            std::thread::scope(|scope| {
-                for _ in 0..jobs.clamp(1, trials.len()) {
-                    let (send, trials, next, is_obsolete) = (send.clone(), &trials, &next, &is_obsolete);
-                    let work = move || {
-                        while !stop.load(Ordering::Relaxed) && !is_obsolete.load(Ordering::Relaxed) {
-                            let place = next.fetch_add(1, Ordering::Relaxed);
-                            let Some(trial) = trials.get(place) else { return };
-                            let outcome = trial.run();
-                            // A run that was cancelled has no outcome, and must not be taken for an invalid candidate.
-                            if stop.load(Ordering::Relaxed) || send.send((place, outcome)).is_err() {
-                                return;
-                            }
-                        }
-                    };
-                    scope.spawn(move || quietly(work));
+
+            pool.run_in_order(trials.iter(), Trial::run, |outcome| {
+                // A run that was cancelled has no outcome, and must not be taken for an invalid candidate.
+                if pool.is_cancelled() {
+                    return ControlFlow::Break(());
                 }
-                drop(send);
-                let (mut finished, mut recorded) = (BTreeMap::new(), 0);
-                for (place, outcome) in receive {
-                    finished.insert(place, outcome);
-                    while let Some(outcome) = finished.remove(&recorded) {
-                        recorded += 1;
-                        let goes_on = self.record(outcome);
-                        watch(self);
-                        if !goes_on {
-                            return is_obsolete.store(true, Ordering::Relaxed);
-                        }
-                    }
-                }
+
+                let goes_on = self.record(outcome);
+                watch(self);
+                if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
             });
         }
     }
@@ -67,23 +45,19 @@ pub fn price_of(
     stop: &AtomicBool,
 ) -> Option<Price> {
     let scenarios = scenarios.map(Scenario::audited);
+    let pool = Pool::new(jobs, &scenarios, || stop.load(Ordering::Relaxed));
     let sheets = |seed: u64| {
-        if stop.load(Ordering::Relaxed) {
-            return None;
-        }
         let [one, other] = scenarios.each_ref().map(|it| Some(PriceSheet::of(it, &it.measure(seed).ok()?)));
-        Some((seed, [one?, other?]))
+        Some([one?, other?])
     };
 
-    let mut pairs = BTreeMap::new();
-    std::thread::scope(|scope| {
-        let shares = (0..jobs).map(|job| seeds.clone().skip(job).step_by(jobs));
-        let threads: Vec<_> =
-            shares.map(|seeds| scope.spawn(|| quietly(|| seeds.map(sheets).collect::<Option<Vec<_>>>()))).collect();
-        for thread in threads {
-            pairs.extend(thread.join().ok()??);
-        }
-        Some(())
-    })?;
-    Some(Price::of(&pairs.values().map(<[_; 2]>::each_ref).collect::<Vec<_>>()))
+    let mut pairs = Vec::new();
+    pool.run_in_order(seeds.clone(), sheets, |pair| {
+        let Some(pair) = pair else { return ControlFlow::Break(()) };
+        pairs.push(pair);
+        ControlFlow::Continue(())
+    });
+
+    let is_complete = pairs.len() == seeds.count();
+    is_complete.then(|| Price::of(&pairs.iter().map(<[_; 2]>::each_ref).collect::<Vec<_>>()))
 }
