@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use crate::host::Tag;
 use crate::kernel::Time;
 
-use super::error_types;
+use super::error_types::ErrorType;
 use super::file::{TraceFile, TraceOperation};
 use super::reading::{TraceReading, TracedCall};
 use super::stored_spans::{LegKind, StoredSpan};
@@ -48,7 +48,7 @@ impl<'a> Leg<'a> {
 
     /// Returns the class of the leg's failure, as a fixed word.
     pub(super) fn error_type(&self) -> Option<&str> {
-        self.error.map(error_types::of_outcome).or(self.death)
+        self.error.map(|outcome| ErrorType::of_outcome(outcome).name()).or(self.death)
     }
 
     /// Describes the failure of the leg: `timeout`, `partition` or `timeout: partition`.

@@ -14,7 +14,7 @@ use crate::call::Reason;
 use crate::host::Request;
 use crate::kernel::{Gather, Time, stable_hash_str};
 
-use super::error_types;
+use super::error_types::ErrorType;
 use super::file::{TraceFile, TraceOperation};
 use super::legs::Leg;
 use super::reading::TraceReading;
@@ -128,7 +128,7 @@ fn root_span(operation: &TraceOperation, trace: &str, id: u64, start: Time) -> V
     ];
     let reason = operation.reason.as_deref().filter(|_| !operation.is_answered());
     attributes.extend(operation.endpoint.as_ref().map(|endpoint| text(ENDPOINT, endpoint)));
-    attributes.extend(reason.map(|reason| text("error.type", error_types::of_reason(&Reason::parse(reason)))));
+    attributes.extend(reason.map(|reason| text("error.type", ErrorType::of_reason(&Reason::parse(reason)).name())));
     attributes.extend(operation.degraded.then(degraded));
     finished(trace, (id, None), (name, CLIENT), (start, operation.ends().1), attributes, reason)
 }

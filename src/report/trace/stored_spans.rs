@@ -4,6 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::host::{CallId, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 
+use super::error_types::ErrorType;
+
 /// The kinds of leg. Trace files store their names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -56,9 +58,6 @@ pub(super) struct StoredSpan {
 pub(super) const DEGRADED: &str = "degraded";
 const REDIRECTED: &str = "redirected";
 const OPEN: &str = "open";
-
-/// The beginning of the outcome of a refusal, which the name of the guard follows.
-pub(super) const REFUSED_BY: &str = "refused by ";
 
 impl StoredSpan {
     pub(super) fn is_error(&self) -> bool {
@@ -121,29 +120,29 @@ fn kind_and_name(kind: SpanKind, guard: &str) -> (LegKind, &str) {
 }
 
 fn outcome(span: &RequestSpan, guard: &str) -> String {
-    match span.outcome {
-        SpanOutcome::Refused => return format!("{REFUSED_BY}{guard}"),
-        SpanOutcome::Done => "",
-        SpanOutcome::Open => OPEN,
-        SpanOutcome::Degraded => DEGRADED,
-        SpanOutcome::Redirected => REDIRECTED,
-        SpanOutcome::Overloaded => "overloaded",
-        SpanOutcome::Unavailable if span.kind == SpanKind::Failure => "no ready replica",
-        SpanOutcome::Unavailable => "unavailable",
-        SpanOutcome::Unsupported => "unsupported",
-        SpanOutcome::NotUnderstood => "not understood",
-        SpanOutcome::Compensated => "compensated",
-        SpanOutcome::Fenced => "fenced",
-        SpanOutcome::LockHeld => "lock held",
-        SpanOutcome::LockLost => "lock lost",
-        SpanOutcome::InjectedError => "injected error",
-        SpanOutcome::UnknownEndpoint => "unknown endpoint",
-        SpanOutcome::Failed | SpanOutcome::FailedOnPurpose => "failed",
-        SpanOutcome::Unknown => "unknown",
-        SpanOutcome::ConnectionRefused => "refused",
-        SpanOutcome::ConnectionReset => "reset",
-        SpanOutcome::TimedOut => "timeout",
-        SpanOutcome::Crashed => "crashed",
-    }
-    .to_owned()
+    let error = match span.outcome {
+        SpanOutcome::Refused => return format!("{}{guard}", ErrorType::Rejected.outcome()),
+        SpanOutcome::Done => return String::new(),
+        SpanOutcome::Open => return OPEN.to_owned(),
+        SpanOutcome::Degraded => return DEGRADED.to_owned(),
+        SpanOutcome::Redirected => return REDIRECTED.to_owned(),
+        SpanOutcome::Overloaded => ErrorType::Overloaded,
+        SpanOutcome::Unavailable if span.kind == SpanKind::Failure => ErrorType::NoReadyReplica,
+        SpanOutcome::Unavailable => ErrorType::Unavailable,
+        SpanOutcome::Unsupported => ErrorType::Unsupported,
+        SpanOutcome::NotUnderstood => ErrorType::NotUnderstood,
+        SpanOutcome::Compensated => ErrorType::Compensated,
+        SpanOutcome::Fenced => ErrorType::Fenced,
+        SpanOutcome::LockHeld => ErrorType::LockHeld,
+        SpanOutcome::LockLost => ErrorType::LockLost,
+        SpanOutcome::InjectedError => ErrorType::InjectedError,
+        SpanOutcome::UnknownEndpoint => ErrorType::UnknownEndpoint,
+        SpanOutcome::Failed | SpanOutcome::FailedOnPurpose => ErrorType::Failed,
+        SpanOutcome::Unknown => ErrorType::Unknown,
+        SpanOutcome::ConnectionRefused => ErrorType::Refused,
+        SpanOutcome::ConnectionReset => ErrorType::Reset,
+        SpanOutcome::TimedOut => ErrorType::Timeout,
+        SpanOutcome::Crashed => ErrorType::Crashed,
+    };
+    error.outcome().to_owned()
 }

@@ -7,9 +7,12 @@ use crate::kernel::Time;
 
 /// The spans of a run of 1 s with these services and clients, after its trace was stored and read again.
 fn spans(services: Value, clients: Value) -> Vec<Value> {
-    let file = json!({
+    spans_of_file(&json!({
         "version": 1, "title": "Spans", "duration": "1s", "settle": "1s", "services": services, "clients": clients
-    });
+    }))
+}
+
+fn spans_of_file(file: &Value) -> Vec<Value> {
     let scenario = Scenario::parse("spans", file.to_string().as_bytes(), &Registry::standard());
     let file = named(&run(&scenario.unwrap_or_else(|problems| panic!("{problems}")), 1));
     let document: Value =
@@ -47,6 +50,26 @@ fn error_types_are_fixed_words_and_the_status_has_the_detail() {
     assert_eq!(BTreeSet::from_iter(errors.iter().map(|(word, _)| *word)), BTreeSet::from(["rejected", "timeout"]));
     for (word, detail) in [("timeout", "30ms"), ("timeout", "70ms"), ("rejected", "rate_limit")] {
         assert!(errors.iter().any(|error| error.0 == word && error.1.contains(detail)), "{detail}: {errors:?}");
+    }
+}
+
+#[test]
+fn a_lost_lock_and_an_injected_error_have_their_own_types() {
+    let partition =
+        json!({ "partition": { "groups": [["api-0"], { "all": { "of": "locks" } }], "at": "1.2s", "for": "4s" } });
+    let errors = json!({ "errors": { "where": ["api-0"], "share": "100%", "at": "500ms", "for": "1s" } });
+    let locked = json!({ "by": "locks", "renew_every": "300ms", "steps": [{ "wait": "2s" }, { "wait": "1s" }] });
+    let script = json!([{ "number": 0, "at": "1s", "read": { "key": 0 } }]);
+
+    for (fault, expected) in [(partition, "lock_lost"), (errors, "injected_error")] {
+        let spans = spans_of_file(&json!({
+            "version": 1, "title": "Errors", "duration": "2s", "faults": [fault],
+            "services": { "locks": { "lock": { "lease": "1s" } }, "api": handler(json!([{ "locked": locked }])) },
+            "clients": { "app": { "calls": "api", "timeout": "5s", "guards": [], "operations": { "script": script } } },
+        }));
+
+        let types: BTreeSet<_> = spans.iter().filter_map(|span| attribute(span, "error.type")).collect();
+        assert!(types.contains(expected) && !types.contains("_OTHER"), "{expected}: {types:?}");
     }
 }
 
