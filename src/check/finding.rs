@@ -9,6 +9,7 @@ mod measure;
 mod order;
 mod parts;
 mod text;
+mod traits;
 mod violations;
 
 use partita_host::Key;
@@ -21,6 +22,7 @@ pub use crate::text;
 pub use measure::{ALL_DECIMALS, Limit, Measure, Number};
 pub use order::OutdatedRead;
 pub use text::{OperationMention, Piece, Text};
+pub use traits::{CheckTraits, Finality};
 pub use violations::Violations;
 
 /// The result of one check.
@@ -28,6 +30,8 @@ pub use violations::Violations;
 pub struct Finding {
     /// The name of the expectation, such as `latency`, or of a built-in check, such as `touched`.
     pub check: String,
+    /// The properties of the check. The judge of a run copies them from the descriptor of the expectation.
+    pub traits: CheckTraits,
     pub subject: FindingSubject,
     pub phase: Phase,
     pub verdict: Verdict,
@@ -158,10 +162,14 @@ pub struct Link {
 }
 
 impl Finding {
+    /// The name of the built-in check that a fault has had an effect.
+    pub const TOUCHED: &'static str = "touched";
+
     /// Creates an unnamed finding. [`of_check`](Self::of_check) names it.
     pub fn new(verdict: Verdict, observed: impl Into<Text>, explanation: impl Into<Text>) -> Self {
         Self {
             check: String::new(),
+            traits: CheckTraits::default(),
             subject: FindingSubject::default(),
             phase: Phase::Always,
             verdict,

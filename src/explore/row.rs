@@ -5,6 +5,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use partita_check::finding::CheckTraits;
 use partita_check::{BILLION, Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
 use partita_scenario::{Covered, Run};
@@ -191,6 +192,27 @@ impl Failure {
         let kinds = self.anomaly.as_deref().zip(other.anomaly.as_deref());
         (&self.check, &self.service, &self.class) == (&other.check, &other.service, &other.class)
             && (self.anomaly == other.anomaly || kinds.is_some_and(|(one, other)| may_be_one(one, other)))
+    }
+
+    /// Returns the name of the expectation or built-in check: `latency` for `latency:shoppers`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn kind(&self) -> &str {
+        self.check.split_once(':').map_or(&self.check, |(kind, _)| kind)
+    }
+
+    /// Returns the service, client or fault that the check is about: `shoppers` for `latency:shoppers`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn subject(&self) -> Option<&str> {
+        self.check.split_once(':').map(|(_, subject)| subject).or(self.service.as_deref())
+    }
+
+    /// Returns the properties of the check that has failed in `run`. A failure that a user's own judge has made has the default ones.
+    pub(super) fn traits(&self, run: &Run) -> CheckTraits {
+        let name = self.name();
+        let check = run.checks.iter().find(|check| check.name == name);
+        check.map(|check| run.details().finding(check).finding.traits).unwrap_or_default()
     }
 
     /// Returns the check's name as reports print it: `linearizable`, or `linearizable:store` if several services are

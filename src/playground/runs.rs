@@ -152,10 +152,7 @@ fn check(run: &Run, check: &Check) -> Value {
 }
 
 fn failure(failure: &Failure) -> Value {
-    // The name of a check has its subject after a colon, also where that is a client and no service.
-    let name = failure.name();
-    let (kind, subject) = name.split_once(':').map_or((&*name, None), |(kind, subject)| (kind, Some(subject)));
-    json!({ "class": failure.class, "kind": kind, "subject": subject, "anomaly": failure.anomaly })
+    json!({ "class": failure.class, "kind": failure.kind(), "subject": failure.subject(), "anomaly": failure.anomaly })
 }
 
 fn estimate(Estimate { value, low, high }: Estimate) -> Value {

@@ -15,9 +15,6 @@ const SHORT_DECIMALS: u32 = 3;
 /// An explanation mentions only the first operations of its witness.
 const MOST_MENTIONED: usize = 32;
 
-/// Expectations whose measured value means nothing without the words around it: `up to 2 at once`, `dead_letters is 5`.
-const MEASURED_IN_WORDS: [&str; 2] = ["in_role", "figure"];
-
 /// Prints the texts of one finding.
 pub(super) struct Printer<'a> {
     finding: &'a Finding,
@@ -99,7 +96,7 @@ impl<'a> Printer<'a> {
 
     /// Returns the rounded measured value, if it means something without the words around it.
     pub(super) fn quantity(&self) -> Option<Measure> {
-        let measured = self.finding.measured.filter(|_| !MEASURED_IN_WORDS.contains(&self.finding.check.as_str()));
+        let measured = self.finding.measured.filter(|_| !self.finding.traits.is_measured_in_words);
         measured.map(|measured| self.rounded(measured))
     }
 

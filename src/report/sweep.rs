@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::check::counted;
+use crate::check::finding::Finding;
 use crate::explore::{Coverage, FailureGroup, FigureMean, Summary, trials_for_width};
 
 use super::audience::shell_word;
@@ -95,8 +96,7 @@ pub(super) fn latency(summary: &Summary) -> Vec<String> {
 fn failure(text: &mut String, subject: SummarySubject<'_>, values: &[(String, String)], group: &FailureGroup) {
     let FailureGroup { failure, runs, lowest_seed, shortest_seed, shortest_events } = group;
     let runs = counted(*runs, "run");
-    let meaning =
-        if failure.check.split(':').next() == Some("touched") { " in which the fault had no effect" } else { "" };
+    let meaning = if failure.kind() == Finding::TOUCHED { " in which the fault had no effect" } else { "" };
     let _ = writeln!(
         text,
         "  {failure}: {runs}{meaning}; lowest seed {lowest_seed}, fewest events with seed {shortest_seed} ({shortest_events})\n    {}",

@@ -19,14 +19,6 @@ const COARSE_SHARE: f64 = 0.02;
 const RESOURCE_FACTOR: f64 = 1.05;
 const FACTOR: f64 = 1.2;
 
-/// The checks of data that are priced by the number of their violations, each with the name of that number.
-const COUNTED_CHECKS: [(&str, &str); 4] = [
-    ("lost_writes", "lost_writes"),
-    ("stale_reads", "stale_reads"),
-    ("doubled", "doubled_writes"),
-    ("resurrected", "resurrected_values"),
-];
-
 /// Everything that is worse after a change.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Price {
@@ -115,9 +107,8 @@ impl PriceSheet {
             self.count("unfinished_writes", Subject::Service(service.clone()), Concern::Work, late);
         }
 
-        let figure = COUNTED_CHECKS.iter().find(|(check, _)| *check == finding.check);
-        match (figure, finding.measured.map(|measured| measured.value)) {
-            (Some((_, name)), Some(finding::Measure::Count(count))) => {
+        match (finding.traits.counted_as, finding.measured.map(|measured| measured.value)) {
+            (Some(name), Some(finding::Measure::Count(count))) => {
                 self.count(name, Subject::Service(service), Concern::Data, count)
             }
             _ if late > 0 && finding.verdict == Verdict::Refuted(Class::Liveness) => {}

@@ -117,7 +117,7 @@ impl Shrinking<'_> {
         // A pin may name a fault or an operation, which another run does not have.
         let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
         let settle_to_keep = run.details().for_keeping(&Value::Null)["settle"].take();
-        let preserved = Preserved::new(&original, &failure, pins);
+        let preserved = Preserved::new(&original, &failure, failure.traits(&run).finality, pins);
         let mut shrinker = Shrinker::new(*self, scenario.cancelled(), failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;

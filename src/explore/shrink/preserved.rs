@@ -3,42 +3,13 @@
 use serde_json::Value;
 
 use partita_check::Class;
+use partita_check::finding::Finality;
 use partita_kernel::Span;
 
 use super::super::row::Failure;
 use super::edit::{EXPECTATION_LISTS, SHORTEST, faults, is_of_message, members, names_check, span, span_at};
 use super::measure::coarse;
 use super::pins::Pin;
-
-/// The checks of safety and liveness whose violation no later event can undo. Any other check, a user's own too, may judge the final
-/// state, which a correct system needs time to reach.
-const IRREVOCABLE: [&str; 22] = [
-    "age",
-    "causal",
-    "conflicting_reads",
-    "counter_bounds",
-    "delta_atomic",
-    "in_role",
-    "invariants",
-    "isolation",
-    "k_atomic",
-    "linearizable",
-    "mutual_exclusion",
-    "no_panic",
-    "one_leader_per_epoch",
-    "read_atomic",
-    "read_committed",
-    "sequential",
-    "session_guarantees",
-    "stale_reads",
-    "t_visibility",
-    "time_passes",
-    "unique_ids",
-    "versions_behind",
-];
-
-/// The checks of the final state that are refuted for safety only once the epilogue has shown that waiting does not help.
-const PROVEN_BY_EPILOGUE: [&str; 3] = ["agree", "doubled", "lost_writes"];
 
 /// The parts of the original scenario that every smaller one keeps.
 pub(super) struct Preserved {
@@ -54,10 +25,9 @@ pub(super) struct Preserved {
 }
 
 impl Preserved {
-    pub(super) fn new(original: &Value, failure: &Failure, mut pins: Vec<Pin>) -> Self {
+    pub(super) fn new(original: &Value, failure: &Failure, finality: Finality, mut pins: Vec<Pin>) -> Self {
         let keeps_system = [Class::Crash, Class::Safety, Class::Liveness].iter().any(|it| it.name() == failure.class);
-        let check = failure.check.split(':').next().unwrap_or_default();
-        let needs_recovery = keeps_system && !IRREVOCABLE.contains(&check);
+        let needs_recovery = keeps_system && finality != Finality::Irrevocable;
         if needs_recovery {
             pins.extend(liveness_expectations(original));
         }
@@ -72,7 +42,7 @@ impl Preserved {
             Timing { delay: timing.delay.max(half_of_settle), latency, ..timing }
         });
 
-        let is_proven = failure.class == Class::Safety.name() && PROVEN_BY_EPILOGUE.contains(&check);
+        let is_proven = failure.class == Class::Safety.name() && finality == Finality::ProvenByEpilogue;
         let is_final = is_proven || keeps_system && !needs_recovery;
         Self { keeps_system, is_final, shortest: shortest.min(span_of("/duration")), latest, pins }
     }
@@ -155,11 +125,12 @@ mod tests {
             "faults": [{ "pause": { "at": "1s", "for": "1500ms" } }, { "message": { "delay": "100ms" } }],
             "hypothesis": { "always": ["convergence", { "liveness": { "within": "5s" } }] },
         });
-        let preserved = |check: &str| {
+        let preserved = |check: &str, finality| {
             let failure = Failure { check: check.into(), service: None, class: "safety".into(), anomaly: None };
-            Preserved::new(&original, &failure, Vec::new())
+            Preserved::new(&original, &failure, finality, Vec::new())
         };
-        let (eventual, irrevocable) = (preserved("convergence"), preserved("linearizable"));
+        let eventual = preserved("convergence", Finality::Revocable);
+        let irrevocable = preserved("linearizable", Finality::Irrevocable);
         assert_eq!([eventual.shortest, irrevocable.shortest], [10_000, 1_100].map(Span::from_millis));
         for (pointer, harmless, harmful) in [
             ("/faults/0/pause/for", json!("1s"), json!("2s")),

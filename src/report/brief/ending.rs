@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use crate::check::finding::Finding;
 use crate::check::{Quantity, Verdict, counted};
 use crate::fault::FaultReport;
 use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line};
@@ -25,7 +26,7 @@ pub(super) fn verdict_lines(
 
     // The check of a fault without an effect is not among the expectations that the user wrote.
     let (idle, others): (Vec<_>, Vec<_>) =
-        checks.partition(|check| run.details().finding(check).finding.check == "touched");
+        checks.partition(|check| run.details().finding(check).finding.check == Finding::TOUCHED);
     written.extend(others.iter().map(|check| check.verdict));
     let is_idle = |fault: &&FaultReport| {
         let name = fault.nemesis.as_ref().unwrap_or(&fault.id);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::finding::{Finding, FindingSubject, Text, text};
+use partita_check::finding::{Finality, Finding, FindingSubject, Text, text};
 use partita_check::{Class, Phase};
 use partita_fault::FaultReport;
 use partita_host::{End, Point};
@@ -40,7 +40,7 @@ pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
         }
         _ => return None,
     };
-    Some(finding.of_check("completes", Phase::Always, REACHES_END))
+    Some(of_early_end(finding, "completes"))
 }
 
 fn end_of_epilogue<'r>(run: &'r FinishedRun<'_>) -> Option<&'r End> {
@@ -55,7 +55,7 @@ pub(crate) fn panic_in_observe(run: &FinishedRun<'_>) -> Option<Finding> {
     let node = Text::node(run.simulation.name(*node));
     let says = text!("{} panicked in `observe`: {}.", node, Text::prose(panic.to_string()));
     let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
-    Some(finding.with_anomaly(kind_of_panic(&panic.message)).of_check("no_panic", Phase::Always, REACHES_END))
+    Some(of_early_end(finding.with_anomaly(kind_of_panic(&panic.message)), "no_panic"))
 }
 
 /// Returns the findings on an early end, and on the faults, nemeses and points that had no effect.
@@ -86,7 +86,7 @@ fn vacuous_search(scenario: &Scenario, deep: DeepRun) -> Option<Finding> {
         let says = "The deep search has no fault to draw, because the kinds of its services tolerate none. Declare the faults to \
                     test in `Protocol::tolerates`.";
         return Some(Finding::inconclusive("no tolerated fault", says).of_check(
-            "touched",
+            Finding::TOUCHED,
             Phase::Always,
             "a fault to draw",
         ));
@@ -152,7 +152,12 @@ fn early_end(end: &End, run: &FinishedRun<'_>) -> Finding {
             ("completes", Finding::inconclusive("the run had more events than can be numbered", says))
         }
     };
-    finding.of_check(check, Phase::Always, REACHES_END)
+    of_early_end(finding, check)
+}
+
+/// Names the finding of a run that has not reached its end, which no later event can undo.
+fn of_early_end(finding: Finding, check: &str) -> Finding {
+    Finding { traits: Finality::Irrevocable.into(), ..finding }.of_check(check, Phase::Always, REACHES_END)
 }
 
 /// The number of leading characters of a panic message that identify the kind of panic.
@@ -198,7 +203,7 @@ fn idle_fault(scenario: &Scenario, fault: &FaultReport) -> Finding {
         ),
     };
     Finding::inconclusive("had no effect", explanation)
-        .of_check("touched", Phase::Always, "every fault to have an effect")
+        .of_check(Finding::TOUCHED, Phase::Always, "every fault to have an effect")
         .about(named(&fault.id))
 }
 
@@ -240,7 +245,7 @@ fn idle_nemeses(scenario: &Scenario, faults: &[&FaultReport]) -> Vec<Finding> {
         };
         Finding::inconclusive(text!("{} faults had no effect", generated), explanation)
             .counting(generated)
-            .of_check("touched", Phase::Always, "some fault of every nemesis touches something")
+            .of_check(Finding::TOUCHED, Phase::Always, "some fault of every nemesis touches something")
             .about(named(name))
     };
     touched.into_iter().filter(|&(_, touched)| touched == 0).map(idle).collect()

@@ -49,6 +49,10 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             }
             JudgedBy::Observations(judge) => judged.push(observations::assess(run, &clause, &**judge)),
         }
+
+        for Judged { finding, .. } in &mut judged[earlier..] {
+            finding.traits = clause.what.traits;
+        }
         expectations.push(judged.len() - earlier);
     }
 

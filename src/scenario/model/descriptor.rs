@@ -4,6 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use partita_check::Expectation;
+use partita_check::finding::CheckTraits;
 use partita_kernel::Span;
 
 use crate::model::observations::Judge;
@@ -22,6 +23,7 @@ pub(crate) struct Descriptor {
     pub(crate) is_per_replica: bool,
     /// Whether its limit was chosen for the load and the faults of its file, so that the deep search sets it aside.
     pub(crate) depends_on_load: bool,
+    pub(crate) traits: CheckTraits,
     pub(crate) needs: Needs,
     pub(crate) judged_by: JudgedBy,
 }
@@ -96,6 +98,7 @@ impl Descriptor {
             per_endpoint: PerEndpoint::Always,
             is_per_replica: false,
             depends_on_load: true,
+            traits: CheckTraits::default(),
             needs: Needs { load: true, ..Needs::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
         }
@@ -198,6 +201,7 @@ impl From<&Expectation> for Descriptor {
             per_endpoint,
             is_per_replica: false,
             depends_on_load: depends_on_load(expectation),
+            traits: expectation.into(),
             needs,
             judged_by,
         }

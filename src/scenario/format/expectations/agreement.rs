@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use partita_check::finding::Finality;
+
 use crate::model::descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, Scope, StoreComparison};
 use crate::reader::input::{Fields, Kind, Spanned, kind, list, name, object, service_name};
 
@@ -43,6 +45,7 @@ fn stores(fields: &mut Fields<'_>) -> Option<Vec<Spanned<String>>> {
 }
 
 fn descriptor(name: &str, comparison: StoreComparison) -> Descriptor {
+    let finality = if comparison.is_by_operation { Finality::ProvenByEpilogue } else { Finality::Revocable };
     Descriptor {
         name: name.to_owned(),
         scope: Scope::AllClients,
@@ -50,6 +53,7 @@ fn descriptor(name: &str, comparison: StoreComparison) -> Descriptor {
         is_per_replica: false,
         per_endpoint: if comparison.is_by_operation { PerEndpoint::Always } else { PerEndpoint::Never },
         depends_on_load: false,
+        traits: finality.into(),
         needs: Needs::default(),
         judged_by: JudgedBy::Stores(comparison),
     }

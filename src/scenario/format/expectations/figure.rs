@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use partita_check::finding::{Finding, Limit, Measure, Number, Text, text};
+use partita_check::finding::{CheckTraits, Finding, Limit, Measure, Number, Text, text};
 use partita_check::{BILLION, Class, FigureSpec, FigureUnit, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
@@ -22,6 +22,7 @@ pub(super) fn kind() -> Kind<Descriptor> {
         object(read).map(|bounds| Descriptor {
             has_phases: false,
             per_endpoint: PerEndpoint::OfClient,
+            traits: CheckTraits { is_measured_in_words: true, ..CheckTraits::default() },
             ..Descriptor::new(NAME, bounds)
         }),
     )
