@@ -95,7 +95,7 @@ impl<'a> ChangedFile<'a> {
             return Err(CommandError::usage(format!("error: {name} is a course; {help}")));
         }
 
-        let wrong = |says| CommandError::usage(format!("error: --set {says}"));
+        let wrong = |says| CommandError::Override(format!("--set {says}"));
         let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
         check_parameters(&written, "--set", &changes)?;
         let document = written.set_all(changes.iter().map(|(pointer, json)| (&**pointer, &**json))).map_err(wrong)?;
@@ -111,7 +111,7 @@ impl<'a> ChangedFile<'a> {
     ) -> Result<(Document, Scenario), CommandError> {
         check_parameters(&document, "--vary", varied)?;
         for (pointer, json) in varied {
-            let wrong = |says| CommandError::usage(format!("error: --vary {pointer}: {says}"));
+            let wrong = |says| CommandError::Override(format!("--vary {pointer}: {says}"));
             document = document.set(pointer, json).map_err(wrong)?;
         }
         // A flag may have chosen a variant.
@@ -134,7 +134,7 @@ impl<'a> ChangedFile<'a> {
 /// Refuses a flag that sets a parameter without an effect.
 fn check_parameters(document: &Document, flag: &str, values: &[(String, String)]) -> Result<(), CommandError> {
     let checked = values.iter().try_for_each(|(pointer, _)| document.check_parameter(pointer, false));
-    checked.map_err(|says| CommandError::usage(format!("error: {flag}: {says}")))
+    checked.map_err(|says| CommandError::Override(format!("{flag}: {says}")))
 }
 
 /// Adds the flag that set the wrong value, if any, to the message, because the line that is shown is then not in the file. Each

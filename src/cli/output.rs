@@ -62,6 +62,8 @@ pub(super) struct Terminal {
 pub(super) enum CommandError {
     /// The command line, a file or an output destination is invalid. The message says what is wrong, where, and how to fix it.
     Usage(String),
+    /// A change by `--set` or `--vary` does not fit a scenario. The message starts with the flag, and does not name the file.
+    Override(String),
     /// A scenario file has problems.
     Problems(Box<Problems>),
 }
@@ -86,6 +88,7 @@ impl CommandError {
     pub(super) fn message(&self, colour: bool) -> String {
         match self {
             Self::Usage(says) => visible(says).into_owned(),
+            Self::Override(says) => format!("error: {}", visible(says)),
             Self::Problems(problems) => render(problems, WIDTH, colour),
         }
     }

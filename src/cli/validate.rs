@@ -45,9 +45,8 @@ pub(super) fn validate(
                 remark(name, &scenario).into_iter().for_each(|says| output.hint(&says));
                 output.say(&format!("{name}: ok\n"));
             }
-            // An error in an override does not name the file.
-            Err(CommandError::Usage(says)) if says.starts_with("error: --set") => {
-                code = output.fail(&CommandError::usage(says.replacen("error:", &format!("error: {name}:"), 1)));
+            Err(CommandError::Override(says)) => {
+                code = output.fail(&CommandError::usage(format!("error: {name}: {says}")));
             }
             Err(failure) => code = output.fail(&failure),
         }
