@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
 use proptest::prelude::*;
+use proptest::test_runner::FileFailurePersistence;
 
 use super::*;
 use crate::{
@@ -496,7 +497,13 @@ fn any_guard() -> impl Strategy<Value = Guard> {
     ]
 }
 
+/// The seeds of earlier failures, which run first. By default proptest would keep them among the packages in `src/`.
+const REGRESSIONS: FileFailurePersistence =
+    FileFailurePersistence::Direct(concat!(env!("CARGO_MANIFEST_DIR"), "/site/tests.proptest-regressions"));
+
 proptest! {
+    #![proptest_config(ProptestConfig::with_failure_persistence(REGRESSIONS))]
+
     /// Whatever the guards and the service do: every call ends once, no write is said to be undone that may have taken effect, and no
     /// place at a gate is lost.
     #[test]
