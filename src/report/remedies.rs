@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use crate::check::finding::{Finding, Text};
 use crate::check::{Class, Concern, Phase, counted};
 use crate::explore::remedies::{
-    Action, Change, ENOUGH_SEEDS, Edit, Harm, LongerRun, Miss, NearMiss, Remedies, Remedy, SearchEnd, Validation,
+    Action, Change, ENOUGH_SEEDS, Edit, Harm, LongerRun, LongerTest, Miss, NearMiss, Remedies, Remedy, SearchEnd,
+    Validation,
 };
 use crate::scenario::Guarantee;
 
@@ -101,7 +102,7 @@ pub(super) fn harm_words(Remedy { harms, price, .. }: &Remedy) -> String {
 
 /// Says under which seeds and faults a change holds, and where its limits are.
 pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
-    let Validation { seeds, failing_seeds, longer, is_longer_inconclusive } = &remedy.validation;
+    let Validation { seeds, failing_seeds, longer } = &remedy.validation;
     let mut chosen = match (&remedy.unproven, remedy.only_seed) {
         (Some(check), _) => {
             format!("meets the limit, but {} has too few operations to hold: lengthen the run", check_words(check))
@@ -122,8 +123,11 @@ pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
         None => {}
     }
 
-    parts.extend(longer.as_ref().map(longer_words));
-    parts.extend(is_longer_inconclusive.then(|| "inconclusive with longer faults".to_owned()));
+    match longer {
+        LongerTest::NotRun => {}
+        LongerTest::Inconclusive => parts.push("inconclusive with longer faults".to_owned()),
+        LongerTest::Decided(run) => parts.push(longer_words(run)),
+    }
     if remedy.relies_on_timing && !remedy.validation.fails_longer_faults() {
         parts.push("works by timing alone".to_owned());
     } else if remedy.is_unexplained && remedy.harms.is_empty() {
@@ -239,8 +243,8 @@ fn edits_document(edits: &[Edit]) -> Vec<Value> {
 }
 
 fn remedy_document(found: &Remedies, remedy: &Remedy) -> Value {
-    let Validation { seeds, failing_seeds, longer, .. } = &remedy.validation;
-    let longer = longer.as_ref().map(|LongerRun { faults, seed, holds }| {
+    let Validation { seeds, failing_seeds, longer } = &remedy.validation;
+    let longer = longer.decided().map(|LongerRun { faults, seed, holds }| {
         json!({ "factor": faults.factor, "edits": edits_document(&faults.edits), "seed": integer(*seed), "holds": holds })
     });
     let undone = [Harm::LeavesWorkUndone, Harm::DegradesAnswers, Harm::SacrificesClient];

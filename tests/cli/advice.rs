@@ -346,3 +346,18 @@ fn commands_for_a_scenario_from_a_pipe_come_with_a_note() {
     running.stdin.take().unwrap().write_all(support::text_of("tests/cli/advice/why-async.json").as_bytes()).unwrap();
     assert!(String::from_utf8_lossy(&running.wait_with_output().unwrap().stderr).contains("was a pipe"));
 }
+
+#[test]
+fn a_dip_within_the_warm_up_does_not_hide_the_rollout() {
+    // No replica is ready after the crash at 1s. All are ready again by 8s, and the rollout begins at 15s.
+    let all = json!({ "all": { "of": "api" } });
+    let faults = json!([
+        { "crash": { "where": all, "at": "1s", "for": "500ms" } },
+        { "rolling_restart": { "where": all, "at": "15s", "down": "500ms", "every": "7s" } },
+    ]);
+    let faults = format!("/faults={faults}");
+    let bound = "/hypothesis/always/0/figure/at_least=3";
+
+    let report = output("run", "rollout-unready", &["--set", &faults, "--set", "/warm_up=\"12s\"", "--set", bound]);
+    assert!(report.contains("a rollout took a replica out of service, and left 2 ready replicas"), "{report}");
+}

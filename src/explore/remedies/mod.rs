@@ -31,4 +31,4 @@ pub use price::{BrokenCheck, Cost, Price};
 pub use result::{Control, Miss, NearMiss, Remedies, Remedy, SearchEnd};
 pub use search::{ENOUGH_SEEDS, RemedySearch, SearchBudget};
 pub use trial::{Outcome, Trial};
-pub use validation::{LongerRun, Validation};
+pub use validation::{LongerRun, LongerTest, Validation};

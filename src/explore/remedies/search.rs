@@ -26,7 +26,7 @@ use super::plan::{Candidate, Plan, Rejected};
 use super::result::{Control, Remedies, Remedy, SearchEnd};
 use super::shortlist::Shortlist;
 use super::trial::{Original, Outcome, Trial, escapes_nemesis};
-use super::validation::{LongerFaults, LongerRun, Validation};
+use super::validation::{LongerFaults, LongerRun, LongerTest, Validation};
 
 /// The number of failing seeds that a remedy needs to be confirmed.
 pub const ENOUGH_SEEDS: u64 = 5;
@@ -368,9 +368,13 @@ impl RemedySearch {
         let is_refuted = outcome.is_some_and(|outcome| outcome.verdict.class().is_some());
 
         if let Some(faults) = longer.take() {
-            let decided = outcome.filter(|outcome| is_refuted || outcome.holds());
-            validation.is_longer_inconclusive = outcome.is_some() && decided.is_none();
-            validation.longer = decided.map(|outcome| LongerRun { faults, seed: outcome.seed, holds: !is_refuted });
+            validation.longer = match outcome {
+                Some(outcome) if is_refuted || outcome.holds() => {
+                    LongerTest::Decided(LongerRun { faults, seed: outcome.seed, holds: !is_refuted })
+                }
+                Some(_) => LongerTest::Inconclusive,
+                None => LongerTest::NotRun,
+            };
             return true;
         }
 

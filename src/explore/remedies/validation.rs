@@ -17,15 +17,30 @@ pub struct Validation {
     pub seeds: u64,
     /// The fresh seeds under which the changed scenario is refuted.
     pub failing_seeds: Vec<u64>,
-    /// `None` if no fault has a length, or if the longer run was not made or was inconclusive.
-    pub longer: Option<LongerRun>,
-    pub is_longer_inconclusive: bool,
+    pub longer: LongerTest,
+}
+
+/// The result of the test with longer faults.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub enum LongerTest {
+    /// No fault has a length, or the run was not made.
+    #[default]
+    NotRun,
+    Inconclusive,
+    Decided(LongerRun),
+}
+
+impl LongerTest {
+    #[must_use]
+    pub const fn decided(&self) -> Option<&LongerRun> {
+        if let Self::Decided(run) = self { Some(run) } else { None }
+    }
 }
 
 impl Validation {
     #[must_use]
     pub fn fails_longer_faults(&self) -> bool {
-        self.longer.as_ref().is_some_and(|longer| !longer.holds)
+        self.longer.decided().is_some_and(|longer| !longer.holds)
     }
 }
 

@@ -59,9 +59,14 @@ impl LifeCycles {
     }
 }
 
+/// Returns the steps of a count without those that had ended by `from`, such as the steps within the warm-up.
+pub(crate) fn steps_since(steps: &[(Time, u32)], from: Time) -> &[(Time, u32)] {
+    &steps[steps.partition_point(|&(at, _)| at <= from).saturating_sub(1)..]
+}
+
 /// Returns the values that a count takes between `from` and `to`, each with its duration.
 fn lasting(steps: &[(Time, u32)], from: Time, to: Time) -> impl Iterator<Item = (u32, Span)> {
-    let steps = &steps[steps.partition_point(|&(at, _)| at <= from) - 1..];
+    let steps = steps_since(steps, from);
     let ends = steps.iter().skip(1).map(|&(at, _)| at).chain([to]);
     steps.iter().zip(ends).map(move |(&(at, count), end)| (count, end.since(at.max(from))))
 }

@@ -13,6 +13,7 @@ use crate::explain::facts::chain::{Account, Chain};
 use crate::explain::facts::names::Faults;
 use crate::explain::facts::requests::{Failed, FailureCause, FailureMode, Gap, ProbeFailures};
 use crate::format::faults::Harm;
+use crate::observe::life_cycles::steps_since;
 use crate::run::health_log::{FailedProbe, HealthEvent, HealthLog};
 
 static PROBE_READ: Request = Request::Read { key: Key::PROBE };
@@ -92,7 +93,7 @@ impl<'a> Diagnosis<'_, 'a> {
 
         // The figure leaves out the counts that ended within the warm-up.
         let warm_up = Time::ZERO + self.explainer.run.scenario.warm_up;
-        let measured = &counts[counts.partition_point(|&(at, _)| at <= warm_up).saturating_sub(1)..];
+        let measured = steps_since(counts, warm_up);
 
         let &(at, ready) = measured.iter().min_by_key(|&&(at, ready)| (ready, at))?;
         let faults = self.rollouts_behind(replica, &[(at, at)])?;

@@ -21,8 +21,10 @@ use crate::model::routes::keeps_messages;
 pub(crate) enum WriteStop<'a> {
     /// Every attempt to get further failed. This is the cause of the last one.
     Failed(RequestCause<'a>),
-    /// A service accepted the write in this serve span, and no attempt followed.
+    /// A write-behind cache accepted the write in this serve span, and did not pass it on. It has no messages and no workers.
     Held(usize),
+    /// Another service, such as a queue, accepted the write in this serve span, and no attempt followed.
+    Accepted(usize),
 }
 
 impl<'a> Explainer<'a> {
@@ -68,7 +70,11 @@ impl<'a> Explainer<'a> {
                 .map(WriteStop::Failed);
         };
         match spans[done].kind {
-            SpanKind::Call => self.trees.children(done).next().map(WriteStop::Held),
+            SpanKind::Call => {
+                let serve = self.trees.children(done).next()?;
+                let is_held = self.declaration_of(spans[serve].node)?.writes_behind();
+                Some(if is_held { WriteStop::Held(serve) } else { WriteStop::Accepted(serve) })
+            }
             // The worker acknowledged the message before its work.
             _ => self.crash_within(done).map(WriteStop::Failed),
         }
@@ -160,7 +166,7 @@ impl Diagnosis<'_, '_> {
             WriteStop::Failed(cause) => {
                 Some(self.of_attempt(Attempt::Last, cause).then(self.lost_with_queue(root, lost_by)))
             }
-            WriteStop::Held(serve) => {
+            WriteStop::Held(serve) | WriteStop::Accepted(serve) => {
                 let span = &explainer.trees.all()[serve];
                 let is_unsynced = explainer.loses_only_unsynced_writes(span.node, span.end);
                 let kill = self.killed_after(span.node, (span.end, lost_by))?;
@@ -196,13 +202,8 @@ impl Diagnosis<'_, '_> {
     pub(crate) fn late_write(&self, root: usize, store: Option<usize>, until: Time) -> Option<Chain> {
         match self.explainer.write_stop(root, store, until)? {
             WriteStop::Failed(cause) => Some(self.of_attempt(Attempt::Last, cause)),
-            // A write-behind cache has no messages and no workers.
-            WriteStop::Held(serve)
-                if self.explainer.declaration_of(self.explainer.trees.all()[serve].node)?.writes_behind() =>
-            {
-                self.lost_write(root, store, until)
-            }
-            WriteStop::Held(serve) => self.message_at(serve, store),
+            WriteStop::Held(_) => self.lost_write(root, store, until),
+            WriteStop::Accepted(serve) => self.message_at(serve, store),
         }
     }
 
