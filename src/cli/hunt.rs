@@ -73,9 +73,13 @@ impl Catch {
         self.shrunk.as_ref().map_or(&self.original_file, |shrunk| &shrunk.scenario)
     }
 
+    fn other_run_note(&self) -> Option<&'static str> {
+        other_run_note(self.shrunk.as_ref()?, self.original.seed)
+    }
+
     fn story(&self) -> String {
         match &self.shrunk {
-            Some(shrunk) => shrunk_steps(&shrunk.run) + &other_run_note(shrunk, self.original.seed),
+            Some(shrunk) => shrunk_steps(&shrunk.run) + self.other_run_note().unwrap_or_default(),
             None => failed_story(&self.original),
         }
     }
@@ -294,7 +298,7 @@ impl HuntOutcome<'_> {
         };
 
         // `run --seed` does not repeat the original, because only a hunt draws its faults.
-        if catch.shrunk.as_ref().is_some_and(|shrunk| shrunk.run.seed != *seed) {
+        if catch.other_run_note().is_some() {
             next += &format!("\noriginal: {repeated} --no-shrink --out original.json");
         }
         format!("{head}\n\n{}\n{next}\n", catch.story().trim_start_matches('\n'))

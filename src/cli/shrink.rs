@@ -120,7 +120,7 @@ pub(super) fn run(
         error => CommandError::usage(format!("error: cannot shrink {name}: {error}")),
     })?;
     let shrunk = shrunk.map_err(|says| CommandError::usage(format!("error: --pin {says}")))?;
-    output.say(&format!("{}{}\n", shrunk_story(&shrunk), other_run_note(&shrunk, seed)));
+    output.say(&format!("{}{}\n", shrunk_story(&shrunk), other_run_note(&shrunk, seed).unwrap_or_default()));
     writing::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
     let out = files::operand(&arguments.out.display().to_string());
     output.say(&format!("again:    {} run {}\n", shell_word(&output.program), shell_word(&out)));

@@ -426,7 +426,8 @@ impl Tester<'_> {
             Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
             None => self.commands(scenario, *seed, None)?,
         };
-        let story = shrunk_story(&shrunk) + &self.complaint(&shrunk.run) + &other_run_note(&shrunk, *seed);
+        let story =
+            shrunk_story(&shrunk) + &self.complaint(&shrunk.run) + other_run_note(&shrunk, *seed).unwrap_or_default();
         Err(format!("{head}\n\n{story}\n{commands}"))
     }
 

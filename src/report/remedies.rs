@@ -285,6 +285,7 @@ pub(crate) fn remedies_document(found: &Remedies) -> Value {
             "edits": edits_document(&near.edits),
             "seed": integer(near.seed),
             "checks": near.misses.iter().map(miss).collect::<Vec<_>>(),
+            "undecided": near.is_undecided(),
             "evidence_words": misses_words(near),
         })
     };

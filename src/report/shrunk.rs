@@ -63,11 +63,9 @@ pub(crate) fn shrunk_steps(run: &Run) -> String {
 }
 
 /// Returns a note if shrinking has moved on to another seed than the one that failed first.
-pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> String {
-    if shrunk.run.seed == original_seed {
-        return String::new();
-    }
-    "\nnote: The story is of another run that fails the same check. Test a repair on the original too.\n".to_owned()
+pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> Option<&'static str> {
+    let note = "\nnote: The story is of another run that fails the same check. Test a repair on the original too.\n";
+    (shrunk.run.seed != original_seed).then_some(note)
 }
 
 /// Whether a run is refuted by a share or a limit, and not by a single violation.

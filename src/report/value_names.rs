@@ -31,15 +31,19 @@ impl ValueNames {
     /// A sum is no client's value, and printed data does not tell them apart. So a run keeps its numbers if the sum of a counter
     /// could be as large as a generated value.
     pub(super) fn of(history: &History) -> Self {
-        let added = history.operations.iter().map(|operation| added_by(&operation.request));
-        let largest_sum = added.fold(0, u64::saturating_add);
+        let mut largest_sum = 0_u64;
+        let mut largest_of_surge = None;
+        for operation in &history.operations {
+            largest_sum = largest_sum.saturating_add(added_by(&operation.request));
+            if operation.number >= SURGE && !operation.request.is_read() {
+                // An operation writes its own number plus one.
+                largest_of_surge = largest_of_surge.max(Some(operation.number % SURGE + 1));
+            }
+        }
+
         if largest_sum >= REWRITE_STRIDE {
             return Self::Numbers;
         }
-
-        // An operation writes its own number plus one.
-        let of_surges = history.operations.iter().filter(|it| it.number >= SURGE && !it.request.is_read());
-        let largest_of_surge = of_surges.map(|operation| operation.number % SURGE + 1).max();
         largest_of_surge.filter(|_| largest_sum < SURGE).map_or(Self::Short, Self::WithSurges)
     }
 

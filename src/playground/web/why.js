@@ -10,7 +10,7 @@ import { Stopped, Trapped } from './engine.js';
  * The result of a search, as `search` in the JSON of `partita why`.
  * @typedef {{ change: string, edits: { pointer: string, value: any }[], evidence_words: string }} Row
  * @typedef {Row & { confirmed: boolean, harm_words: string, price_words: string }} Remedy
- * @typedef {Row & { checks: { verdict: string }[] }} NearMiss
+ * @typedef {Row & { undecided: boolean }} NearMiss
  * @typedef {{ remedies: Remedy[], closest: NearMiss[], runs: number, seeds_words: string, closing_words: string }} Search
  */
 
@@ -69,8 +69,7 @@ export function why(desk) {
 
     /** @param {NearMiss} near */
     function ofNearMiss(near) {
-        const isUndecided = near.checks.every(({ verdict }) => verdict === 'inconclusive');
-        return rowOf('closest', isUndecided ? 'Not confirmed' : 'Not enough', near, near.evidence_words);
+        return rowOf('closest', near.undecided ? 'Not confirmed' : 'Not enough', near, near.evidence_words);
     }
 
     /** @param {Search} search */

@@ -15,6 +15,7 @@ use super::super::fault_words::targets;
 use super::super::findings::{Printer, brief};
 use super::super::json::integer;
 use super::super::prose::answered;
+use super::super::value_names::ValueNames;
 use super::checks::explanation;
 use super::levels::ReplicaLevels;
 use super::replicas::replicas;
@@ -78,9 +79,11 @@ impl Scene {
 /// The steps in the order of time. `shown` are the operations that the page has, ascending. The replay that finds the state
 /// of the replicas also fills `levels`.
 pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &mut ReplicaLevels) -> Vec<Value> {
+    let names = ValueNames::of(run.history());
     let refuted = run.checks.iter().find(|check| matches!(check.verdict, Verdict::Refuted(_)));
     let unsafe_check = refuted.filter(|check| check.verdict == Verdict::Refuted(Class::Safety));
-    let mut moments: Vec<Scene> = unsafe_check.into_iter().flat_map(|check| anomaly(run, check, shown)).collect();
+    let mut moments: Vec<Scene> =
+        unsafe_check.into_iter().flat_map(|check| anomaly(run, names, check, shown)).collect();
     // A safety violation that no operation shows is about the leaders.
     let is_about_leaders = unsafe_check.is_some() && moments.is_empty();
     if is_about_leaders {
@@ -88,7 +91,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
             Scene::around((at, at), format!("{node} is elected leader of term {term}."), Value::Null)
         }));
     }
-    moments.extend(run.beginning().map(|turn| turning(run, &turn, shown)));
+    moments.extend(run.beginning().map(|turn| turning(run, names, &turn, shown)));
     moments.extend(faults(run, is_about_leaders));
     moments.truncate(MOST - 1);
     for turn in run.turns(scenario) {
@@ -103,7 +106,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
                 }
             }
         };
-        let moment = turning(run, &turn, shown);
+        let moment = turning(run, names, &turn, shown);
         let is_told = moments.iter().any(|known| known.says == moment.says || moment.is_same_operation(known));
         if moments.len() + 1 < room && !is_told {
             moments.push(moment);
@@ -122,7 +125,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
 }
 
 /// Returns a step for each of the first operations of a check's witness.
-fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
+fn anomaly(run: &Run, names: ValueNames, check: &Check, shown: &[usize]) -> Vec<Scene> {
     let mut seen = BTreeSet::new();
     let stale = stale_reads(run.history());
     let explained = run.details().finding(check);
@@ -140,10 +143,10 @@ fn anomaly(run: &Run, check: &Check, shown: &[usize]) -> Vec<Scene> {
         let says = match (links.iter().find(|link| link.from == index && link.to.is_none()), overwritten) {
             (Some(link), _) => Printer::short(&explained.finding).with_values_of(run.history()).print(&link.words),
             (None, Some((newer, by))) => {
-                let (read, writer) = (clause(run, operation), run.history().id(newer));
+                let (read, writer) = (clause(run, names, operation), run.history().id(newer));
                 format!("{read}, which {writer} had overwritten {} earlier.", duration(by))
             }
-            (None, None) => about(run, operation),
+            (None, None) => about(run, names, operation),
         };
         let moment = Scene::around((operation.invoked, operation.completed), says, place(index, shown)?);
         Some(Scene { key: operation.request.key(), ..moment })
@@ -171,7 +174,7 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
     moments
 }
 
-fn turning(run: &Run, turn: &Turn, shown: &[usize]) -> Scene {
+fn turning(run: &Run, names: ValueNames, turn: &Turn, shown: &[usize]) -> Scene {
     let chosen = match turn.change {
         TurnEvent::Single(index)
         | TurnEvent::Usual(index)
@@ -183,7 +186,7 @@ fn turning(run: &Run, turn: &Turn, shown: &[usize]) -> Scene {
         }
         _ => None,
     };
-    Scene::around((turn.from, turn.to), sentence(run, turn), chosen.unwrap_or_default())
+    Scene::around((turn.from, turn.to), sentence(run, names, turn), chosen.unwrap_or_default())
 }
 
 /// Returns the diagram's selection of an operation, if the page has that operation.

@@ -12,7 +12,7 @@ use super::super::prose::in_prose;
 use super::super::value_names::ValueNames;
 
 /// Describes a turning point.
-pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
+pub(super) fn sentence(run: &Run, names: ValueNames, turn: &Turn) -> String {
     let operation = |index: usize| run.history().operations.get(index);
     match &turn.change {
         TurnEvent::Beginning { answered, of, usually } => {
@@ -24,7 +24,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             let calls = count(*calls);
             format!("{cache} has no {key}: {calls} requests go to {behind} before the first answer arrives.")
         }
-        TurnEvent::Single(index) => operation(*index).map_or_else(String::new, |it| about(run, it)),
+        TurnEvent::Single(index) => operation(*index).map_or_else(String::new, |it| about(run, names, it)),
         TurnEvent::Load { before, now } => {
             let verb = if now > before { "rises" } else { "falls" };
             format!("The load {verb} from {} to {} requests a second.", count(*before), count(*now))
@@ -51,7 +51,7 @@ pub(super) fn sentence(run: &Run, turn: &Turn) -> String {
             format!("{caller} asks {callee} {} times within {within}, up from {}.", count(*calls), count(*usually))
         }
         TurnEvent::Unanswered(index) => operation(*index)
-            .map_or_else(String::new, |it| format!("The first request without an answer: {}", about(run, it))),
+            .map_or_else(String::new, |it| format!("The first request without an answer: {}", about(run, names, it))),
         TurnEvent::Longest { queue, of, length } => match *queue {
             MESSAGES => format!("{} messages wait in {of}, the peak of the run.", count(*length)),
             FOR_CORE => format!("{} requests wait for a processor of {of}, the peak of the run.", count(*length)),
@@ -128,12 +128,12 @@ fn count(number: u64) -> String {
 }
 
 /// Describes an operation and its outcome in a sentence.
-pub(super) fn about(run: &Run, operation: &Operation) -> String {
-    format!("{}.", clause(run, operation))
+pub(super) fn about(run: &Run, names: ValueNames, operation: &Operation) -> String {
+    format!("{}.", clause(run, names, operation))
 }
 
 /// Describes an operation and its outcome, without a full stop.
-pub(super) fn clause(run: &Run, operation: &Operation) -> String {
+pub(super) fn clause(run: &Run, names: ValueNames, operation: &Operation) -> String {
     let id = run.history().id(operation);
     let asks = match &operation.request {
         Request::Read { key } => format!("{id} reads {key}"),
@@ -147,7 +147,7 @@ pub(super) fn clause(run: &Run, operation: &Operation) -> String {
         Outcome::Fail(why) => format!("and fails: {}", shortened(why)),
         Outcome::Info(why) => format!("and never learns the outcome: {}", shortened(why)),
     };
-    ValueNames::of(run.history()).print(&format!("{asks} {ends}"))
+    names.print(&format!("{asks} {ends}"))
 }
 
 /// Prints a duration for a sentence.

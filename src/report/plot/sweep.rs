@@ -12,8 +12,12 @@ use super::grid::{Dimension, numbered};
 use super::heat::HeatMap;
 use super::{Content, Plot, Plotted};
 
-/// The name of the plot of the runs that hold.
-const HOLDING: &str = "holding";
+/// How the estimates of a plot treat inconclusive runs.
+#[derive(Clone, Copy)]
+enum InconclusiveRuns {
+    NotHolding,
+    Included,
+}
 
 /// The results of a sweep, with the facts for which [`Plotted`] has no field.
 pub(crate) struct Study<'a> {
@@ -57,25 +61,25 @@ fn visible_steps(distribution: &[(u64, f64)]) -> Vec<Point> {
 
 impl Study<'_> {
     pub(crate) fn standard_plots(&self) -> Vec<Plot> {
-        let shares: [(&str, Series<'_>); 2] = [
-            (HOLDING, ("runs that hold", &|summary| summary.holding)),
-            ("availability", ("availability", &|summary| summary.availability)),
+        let shares: [(&str, Series<'_>, InconclusiveRuns); 2] = [
+            ("holding", ("runs that hold", &|summary| summary.holding), InconclusiveRuns::NotHolding),
+            ("availability", ("availability", &|summary| summary.availability), InconclusiveRuns::Included),
         ];
         let mut plots = vec![Plot::of_chart("latency-cdf", self.latency_distribution())];
-        plots.extend(
-            shares.iter().filter_map(|&(name, series)| self.over_value(name, (series.0, Unit::Share), &[series])),
-        );
+        plots.extend(shares.iter().filter_map(|&(name, series, treatment)| {
+            self.over_value(name, (series.0, Unit::Share), &[series], treatment)
+        }));
 
         let [p50, p90, p99] = ["latency_p50_ns", "latency_p90_ns", "latency_p99_ns"].map(estimate_of);
         let quantiles: [Series<'_>; 3] = [("p50", &p50), ("p90", &p90), ("p99", &p99)];
         plots.extend(match Dimension::all(self.plotted.points).len() {
-            1 => self.over_value("latency", ("latency", Unit::Time), &quantiles),
-            _ => self.over_value("latency", ("p99 latency", Unit::Time), &quantiles[2..]),
+            1 => self.over_value("latency", ("latency", Unit::Time), &quantiles, InconclusiveRuns::Included),
+            _ => self.over_value("latency", ("p99 latency", Unit::Time), &quantiles[2..], InconclusiveRuns::Included),
         });
         plots.extend(self.figure_over_value("latency-mean", "mean latency of answers", "answered_latency_mean_ns"));
         plots.extend(self.figure_over_value("throughput", "answers per second", "throughput_per_second"));
 
-        plots.extend(shares.iter().filter_map(|&(name, series)| self.heat_map(name, series)));
+        plots.extend(shares.iter().filter_map(|&(name, series, _)| self.heat_map(name, series)));
         plots.extend(self.plots_over_time());
         plots
     }
@@ -117,7 +121,12 @@ impl Study<'_> {
     }
 
     fn figure_over_value(&self, name: &str, title: &str, column: &str) -> Option<Plot> {
-        let mut plot = self.over_value(name, (title, self.unit_of(column)?), &[(title, &estimate_of(column))])?;
+        let mut plot = self.over_value(
+            name,
+            (title, self.unit_of(column)?),
+            &[(title, &estimate_of(column))],
+            InconclusiveRuns::Included,
+        )?;
 
         let left_out =
             |point: &PointSummary| Some(runs_left_out(figure(&point.summary, column)?, &point.summary.figures));
@@ -129,7 +138,13 @@ impl Study<'_> {
     }
 
     /// Plots estimates over the numeric dimension with the most values, or else the last one; `None` without a grid.
-    fn over_value(&self, name: &str, y: (&str, Unit), series: &[Series<'_>]) -> Option<Plot> {
+    fn over_value(
+        &self,
+        name: &str,
+        y: (&str, Unit),
+        series: &[Series<'_>],
+        treatment: InconclusiveRuns,
+    ) -> Option<Plot> {
         let Plotted { scenario, points, .. } = self.plotted;
         let mut others = Dimension::all(points);
         let along = (0..others.len()).max_by_key(|&it| {
@@ -157,9 +172,11 @@ impl Study<'_> {
             Chart { has_markers: true, ..Chart::new(scenario, axis, y, curves) }.explained(self.confidence);
         let inconclusive = points.iter().map(|point| inconclusive_runs(&point.summary)).max().unwrap_or(0);
         if inconclusive > 0 {
-            chart.notes.push(match name {
-                HOLDING => "Inconclusive runs count as not holding.".to_owned(),
-                _ => format!("A point has up to {}.", counted(inconclusive, "inconclusive run")),
+            chart.notes.push(match treatment {
+                InconclusiveRuns::NotHolding => "Inconclusive runs count as not holding.".to_owned(),
+                InconclusiveRuns::Included => {
+                    format!("A point has up to {}.", counted(inconclusive, "inconclusive run"))
+                }
             });
         }
         Some(Plot::of_chart(name, chart))

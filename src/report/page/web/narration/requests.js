@@ -162,7 +162,7 @@ function carriedValue(run, operation, { node, peer, start, said }) {
     const wrote = run.operations.wrote[operation];
     if (wrote === null) return '';
     const labels = event.filter((_, i) => from[i] === node && to[i] === peer && sent[i] === start);
-    const isCarried = [...labels].map((end) => splitLabel(run.text(run.events.label[end]))).some(([kind, content]) => kind === said && content.includes(`Int(${run.text(wrote)})`));
+    const isCarried = [...labels].map((end) => messageOfEvent(run, end)).some(([kind, content]) => kind === said && content.includes(`Int(${run.text(wrote)})`));
     return isCarried ? plainValue(run.text(wrote)) : '';
 }
 
@@ -338,7 +338,7 @@ function heardFrom(run, legs, server, event) {
     const heard = legs.filter((leg) => leg.kind === 'message' && !leg.death && leg.peer === server && leg.node !== server).sort((a, b) => a.end - b.end).flatMap(({ node, start, end }) => {
         // Messages of one instant have an order, which only the events tell.
         const delivery = ends.find((delivery, i) => delivery <= event && to[i] === server && from[i] === node && sent[i] === start && ended[i] === end);
-        return delivery === undefined ? [] : [{ node, start, content: splitLabel(run.text(run.events.label[delivery]))[1] }];
+        return delivery === undefined ? [] : [{ node, start, content: messageOfEvent(run, delivery)[1] }];
     });
     return [...new Map(heard.map((message) => [message.node, message])).values()];
 }
