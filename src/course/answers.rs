@@ -208,7 +208,15 @@ fn meets_goals(scenario: &Scenario, task: &Task, seed: u64) -> bool {
 
 /// Returns a goal that a run misses, with its checks. Other checks do not count, such as that of a fault which a setting has made harmless.
 fn first_missed_goal<'a>(task: &'a Task, run: &'a Run) -> Option<(&'a Goal, &'a [Check])> {
-    let checks = run.details().by_expectation(&run.checks).into_iter().chain(std::iter::repeat(&[][..]));
-    let mut goals = task.goals_in_order_of_checks().zip(checks);
-    goals.find(|(_, checks)| checks.is_empty() || checks.iter().any(|check| check.verdict != Verdict::Holds))
+    let mut expectations = run.details().by_expectation(&run.checks);
+    for goal in &task.goals {
+        // The expectations of one phase are in the order of its goals.
+        let place = expectations.iter().position(|expectation| expectation.phase.name() == goal.phase);
+        match place.map(|place| expectations.remove(place)) {
+            Some(expectation) if expectation.holds() => {}
+            Some(expectation) => return Some((goal, expectation.checks)),
+            None => return Some((goal, &[])),
+        }
+    }
+    None
 }

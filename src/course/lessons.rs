@@ -109,7 +109,7 @@ pub(crate) struct Task {
 #[derive(Deserialize)]
 pub(super) struct Goal {
     pub(super) says: String,
-    phase: String,
+    pub(super) phase: String,
     within: Option<String>,
     expect: Value,
 }
@@ -201,12 +201,6 @@ impl Variant {
 }
 
 impl Task {
-    /// Returns the goals in the order in which a run checks them.
-    pub(super) fn goals_in_order_of_checks(&self) -> impl Iterator<Item = &Goal> {
-        let phases = ["before", "during", "after", "always"].into_iter();
-        phases.flat_map(|phase| self.goals.iter().filter(move |goal| goal.phase == phase))
-    }
-
     /// Returns the pointer within the task for a pointer into the hypothesis of its [scenario](Self::variant); `None` for any other.
     pub(super) fn pointer_of_goal(&self, pointer: &str) -> Option<String> {
         let mut tokens = pointer.strip_prefix("/hypothesis")?.split('/').skip(1).peekable();

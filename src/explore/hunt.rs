@@ -122,7 +122,8 @@ impl Hunt {
         let failure = Self::failure_of(run);
         let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
         let is_partial = run.verdict == Verdict::Holds && details.checks_with_decisive_omissions().next().is_some();
-        let judged_under_faults = if details.only_reorders_tasks { 0 } else { details.expectations.iter().sum() };
+        let of_hypothesis = details.expectations.iter().map(|(_, count)| count).sum();
+        let judged_under_faults = if details.only_reorders_tasks { 0 } else { of_hypothesis };
 
         Self {
             runs: 1,

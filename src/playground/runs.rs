@@ -89,10 +89,11 @@ pub(super) fn sweep(
         let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
         let digest = digest(run.digest().value());
         let checks: Vec<_> = run.checks.iter().map(|it| check(&run, it)).collect();
-        let holds = |own: &[Check]| !own.is_empty() && own.iter().all(|it| it.verdict == Verdict::Holds);
-        let holding: Vec<_> = run.details().by_expectation(&run.checks).into_iter().map(holds).collect();
+        let expectations = run.details().by_expectation(&run.checks).into_iter();
+        let expectations: Vec<_> =
+            expectations.map(|it| json!({ "phase": it.phase.name(), "holds": it.holds() })).collect();
         tell(json!({
-            "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks, "expectationsHolding": holding,
+            "seed": seed.to_string(), "verdict": run.verdict.name(), "digest": digest, "checks": checks, "expectations": expectations,
         }));
 
         rows.push(Row::new(index, 0, &run, Detail::default()));

@@ -18,11 +18,8 @@ pub(super) fn verdict_lines(
     label: &str,
 ) -> Part {
     let expectations = run.details().by_expectation(&run.checks);
-    let mut written: Vec<_> = expectations
-        .iter()
-        .filter_map(|checks| checks.iter().map(|check| check.verdict).reduce(Verdict::and))
-        .collect();
-    let checks = run.checks.iter().skip(expectations.iter().map(|checks| checks.len()).sum());
+    let mut written: Vec<_> = expectations.iter().filter_map(|expectation| expectation.verdict()).collect();
+    let checks = run.checks.iter().skip(expectations.iter().map(|expectation| expectation.checks.len()).sum());
 
     // The check of a fault without an effect is not among the expectations that the user wrote.
     let (idle, others): (Vec<_>, Vec<_>) =

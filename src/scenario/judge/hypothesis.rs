@@ -21,8 +21,8 @@ use crate::observe::finished::FinishedRun;
 #[derive(Default)]
 pub(crate) struct Judgement {
     pub(crate) judged: Vec<Judged>,
-    /// The number of findings on each expectation.
-    pub(crate) expectations: Vec<usize>,
+    /// The phase of each expectation, and the number of its findings.
+    pub(crate) expectations: Vec<(Phase, usize)>,
     /// The findings of an audit, which are not among the others.
     pub(crate) audit: Vec<Finding>,
 }
@@ -53,11 +53,12 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
         for Judged { finding, .. } in &mut judged[earlier..] {
             finding.traits = clause.what.traits;
         }
-        expectations.push(judged.len() - earlier);
+        expectations.push((phase, judged.len() - earlier));
     }
 
     expectations.truncate(expectations.len() - scenario.audit_checks);
-    let audit = judged.split_off(expectations.iter().sum()).into_iter().map(|it| it.finding).collect();
+    let of_hypothesis = expectations.iter().map(|(_, count)| count).sum();
+    let audit = judged.split_off(of_hypothesis).into_iter().map(|it| it.finding).collect();
 
     if let Some(finding) = completeness::panic_in_observe(run) {
         return Judgement { judged: vec![finding.into()], ..Judgement::default() };

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::Check;
 use partita_check::finding::Finding;
+use partita_check::{Check, Phase, Verdict};
 use partita_fault::FaultReport;
 use partita_host::{EndpointId, NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Span, Time};
@@ -20,8 +20,8 @@ use crate::observe::outcome::Run;
 pub struct RunDetails {
     /// Each check, paired with the finding from which it was rendered.
     pub(crate) findings: Vec<(Check, ExplainedFinding)>,
-    /// The number of checks of each expectation. One without `of` has a check for each service that it concerns.
-    pub expectations: Vec<usize>,
+    /// The phase of each expectation, and the number of its checks. One without `of` has a check for each service that it concerns.
+    pub expectations: Vec<(Phase, usize)>,
     /// The findings of the checks that an [audit](crate::Scenario::audited) has added.
     pub audit: Vec<Finding>,
     /// The events after the run was sealed, which count against the budgets of searches.
@@ -92,12 +92,35 @@ static NO_DETAILS: RunDetails = RunDetails {
     permanent: BTreeSet::new(),
 };
 
+/// The checks of one expectation.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub struct ExpectationChecks<'c> {
+    pub phase: Phase,
+    pub checks: &'c [Check],
+}
+
+impl ExpectationChecks<'_> {
+    /// Returns the combined verdict, or `None` if the expectation concerns no service.
+    #[must_use]
+    pub fn verdict(&self) -> Option<Verdict> {
+        self.checks.iter().map(|check| check.verdict).reduce(Verdict::and)
+    }
+
+    #[must_use]
+    pub fn holds(&self) -> bool {
+        self.verdict() == Some(Verdict::Holds)
+    }
+}
+
 impl RunDetails {
     /// Divides the checks of a run by their expectations, which are ordered by phase (`before`, `during`, `after`, `always`) and then
     /// as in the file. The list is empty if the run was not judged.
     #[must_use]
-    pub fn by_expectation<'c>(&self, mut checks: &'c [Check]) -> Vec<&'c [Check]> {
-        self.expectations.iter().map_while(|&count| checks.split_off(..count)).collect()
+    pub fn by_expectation<'c>(&self, mut checks: &'c [Check]) -> Vec<ExpectationChecks<'c>> {
+        let next =
+            |&(phase, count): &(Phase, usize)| Some(ExpectationChecks { phase, checks: checks.split_off(..count)? });
+        self.expectations.iter().map_while(next).collect()
     }
 
     /// Returns a scenario of this run's failure in the form in which it is kept. A deep run settles only as long as it has to, but a

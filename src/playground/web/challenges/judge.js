@@ -31,7 +31,7 @@ export const unmetGoals = ({ goals }, checks) => goals.filter((goal) => checkOf(
  * @param {Pick<import('../engine.js').Engine, 'ask'>} engine
  * @param {string} name
  * @param {string} text
- * @param {(run: { seed: string, verdict: string, checks: Checked[], expectationsHolding: boolean[] }) => void} report
+ * @param {(run: { seed: string, verdict: string, checks: Checked[], expectations: { phase: string, holds: boolean }[] }) => void} report
  */
 export async function runSeeds(engine, name, text, report) {
     const reply = await engine.ask({ sweep: { of: { name, text }, first: '1', count: SEEDS } }, report);

@@ -11,9 +11,6 @@ import { seedSquares } from './screens.js';
  * @typedef {import('./syllabus.js').Goal} Goal
  */
 
-/** The order in which a run checks the phases of a hypothesis. */
-const CHECKED_PHASES = ['before', 'during', 'after', 'always'];
-
 /** @param {Task} task */
 function hypothesisOf({ goals }) {
     /** @type {Record<string, any>} */
@@ -30,6 +27,15 @@ export function changesFor(controls, labels) {
     return controls.flatMap(({ name, states }) => states.find(({ label }) => label === labels[name])?.changes ?? []);
 }
 
+/**
+ * Whether a run meets a goal. The expectations of one phase are in the order of its goals.
+ * @param {Task} task @param {Goal} goal @param {{ phase: string, holds: boolean }[]} expectations
+ */
+function isGoalMet({ goals }, goal, expectations) {
+    const place = goals.filter(({ phase }) => phase === goal.phase).indexOf(goal);
+    return expectations.filter(({ phase }) => phase === goal.phase)[place]?.holds === true;
+}
+
 /** Shows for each goal of a task on how many seeds a setting meets it. */
 export class TaskJudge {
     /** @param {import('../engine.js').Engine} engine */
@@ -43,17 +49,16 @@ export class TaskJudge {
      * @param {Task} task @param {string} text the scenario
      */
     async judge(task, text) {
-        const checked = CHECKED_PHASES.flatMap((phase) => task.goals.filter((goal) => goal.phase === phase));
-        /** For each seed that has run, whether each of the checked goals holds. @type {boolean[][]} */
+        /** For each seed that has run, the results of its expectations. @type {{ phase: string, holds: boolean }[][]} */
         const trials = [];
-        const outcomesOf = (/** @type {Goal} */ goal) => trials.map((holding) => holding[checked.indexOf(goal)] === true);
+        const outcomesOf = (/** @type {Goal} */ goal) => trials.map((expectations) => isGoalMet(task, goal, expectations));
         const draw = () => this.element.replaceChildren(...task.goals.map((goal) => goalLine(goal.says, outcomesOf(goal))));
         this.element.setAttribute('aria-busy', 'true');
         draw();
         // A link may hold a scenario with another hypothesis.
         const judged = JSON.stringify({ ...JSON.parse(text), hypothesis: hypothesisOf(task) });
         try {
-            await runSeeds(this.engine, task.scenario, judged, ({ expectationsHolding }) => (trials.push(expectationsHolding), draw()));
+            await runSeeds(this.engine, task.scenario, judged, ({ expectations }) => (trials.push(expectations), draw()));
         } catch (error) {
             if (error instanceof Stopped) return null;
             this.element.replaceChildren(`The seeds cannot run. ${error}`);
