@@ -6,6 +6,7 @@ use serde_json::{Value as Json, json};
 
 use super::generator::surroundings::{Layer, Surroundings};
 use super::{add_fault, duration_millis, each_with, for_all, for_all_from, members, remove, run};
+use crate::support::run_file;
 
 /// Holds up requests shortly before the end of some generated scenarios.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -70,8 +71,10 @@ fn a_longer_settle_reveals_nothing(file: &Json) -> bool {
         return false;
     }
 
+    // A poison message would be retried for ten times that `settle`. A limit leaves such a run inconclusive, unless it shows a violation.
     file["settle"] = json!("70s");
-    for (early, late) in early.checks.iter().zip(&run(&file).checks) {
+    file["limits"] = json!({ "events": 100_000 + 30 * early.events });
+    for (early, late) in early.checks.iter().zip(&run_file(&file, early.seed).checks) {
         assert!(
             early.verdict != Verdict::Holds || late.verdict != Verdict::Refuted(Class::Safety),
             "{}: {}",

@@ -86,6 +86,11 @@ impl Versions {
     }
 
     pub(super) fn merge(&mut self, others: &Self) {
+        // Every read starts with an empty set. Siblings do not supersede each other, and comparing all pairs of them is quadratic.
+        if self.newest.is_empty() {
+            return self.newest.clone_from(&others.newest);
+        }
+
         for version in &others.newest {
             if !self.covers(version) {
                 self.add_uncovered(version.clone());
