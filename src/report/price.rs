@@ -41,6 +41,7 @@ pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
         Guarantee::TotalOrder => "the order of messages across keys",
         Guarantee::Deduplication => "deduplication",
         Guarantee::Fencing => "fencing",
+        Guarantee::Limit => "its limit on the work that it admits",
         Guarantee::NoDoubledWrites => "at-most-once writes",
         Guarantee::SingleValue => "a single value for each read, so that readers have to merge siblings",
         Guarantee::RetriedTimeouts => "retrying a call that has timed out",

@@ -140,7 +140,9 @@ pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
 fn longer_words(LongerRun { faults, holds, .. }: &LongerRun) -> String {
     let verb = if *holds { "holds" } else { "fails" };
     match &faults.lengths[..] {
-        [(name, length)] => format!("{verb} if \"{name}\" lasts {} instead of {length}", length.times(faults.factor)),
+        [(name, Some(length))] => {
+            format!("{verb} if \"{name}\" lasts {} instead of {length}", length.times(faults.factor))
+        }
         _ => format!("{verb} if the faults last {} times as long", faults.factor),
     }
 }

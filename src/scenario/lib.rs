@@ -14,6 +14,8 @@ mod observe;
 mod pipeline;
 mod reader;
 mod run;
+#[doc(hidden)]
+pub mod settings;
 
 pub use reader::input;
 

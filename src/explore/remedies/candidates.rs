@@ -1,20 +1,55 @@
-//! The candidate changes of a scenario, found by walking its services and clients together with the schema.
+//! The candidate changes of a scenario, from the index of its settings.
 //!
-//! The schema says which values a setting can have, and its keyword `$tuning` has the exceptions that the shapes declare. This file
+//! The outline of a setting says which values it can have, which of its fields are absent, and which exceptions it declares. This file
 //! knows no kind of service and no guard. A candidate may be invalid in combination with other settings; the reader rejects it then.
 
 use std::collections::BTreeSet;
+use std::ops::ControlFlow::{self, Break, Continue};
 
 use serde_json::{Value, json};
 
 use partita_kernel::Span;
-use partita_scenario::{duration, escaped};
+use partita_scenario::escaped;
+use partita_scenario::settings::{Domain, FieldOutline, IndexedSetting, Outline, Part, Role, Tuning};
 
 use super::change::{Action, Change, Relevance, Tier, Versions, is_within, kind_of, set};
-use super::validation::family;
+use super::validation::fault_name;
 use super::values::{Step, is_scalar, shifted_ranges, steps, with_times};
 
-const TUNING: &str = "$tuning";
+/// A setting that a file may have, whether or not it does.
+#[derive(Clone, Copy)]
+struct Slot<'a> {
+    outline: &'a Outline,
+    default: Option<&'a Value>,
+    is_required: bool,
+}
+
+impl<'a> Slot<'a> {
+    const fn of_field(field: &'a FieldOutline) -> Self {
+        Self {
+            outline: &field.outline,
+            default: field.default.as_ref(),
+            is_required: field.is_required || field.is_kind,
+        }
+    }
+
+    const fn of_element(outline: &'a Outline) -> Self {
+        Self { outline, default: None, is_required: true }
+    }
+
+    fn declares(self, tuning: Tuning) -> bool {
+        self.outline.tunings.contains(&tuning)
+    }
+
+    const fn is_resource(self) -> bool {
+        matches!(self.outline.role, Some(Role::Limit | Role::Capacity | Role::Replicas | Role::Nodes))
+    }
+
+    /// Whether it is a limit that may also be lowered or removed.
+    fn is_free_limit(self) -> bool {
+        self.outline.role == Some(Role::Limit) && !self.declares(Tuning::OnlyRaised)
+    }
+}
 
 /// The position of the walk.
 #[derive(Clone)]
@@ -46,7 +81,7 @@ impl<'a> Place<'a> {
 }
 
 struct Walk<'a> {
-    schema: &'a Value,
+    index: &'a IndexedSetting<'a>,
     versions: Versions<'a>,
     /// The services whose number of replicas stays.
     pinned: &'a BTreeSet<String>,
@@ -56,18 +91,23 @@ struct Walk<'a> {
 }
 
 /// Returns the candidate changes of the services, the clients, the placement and the rollouts, in the order of the file.
-pub(super) fn candidates(schema: &Value, versions: Versions<'_>, pinned: &BTreeSet<String>) -> Vec<Change> {
-    let members = |name: &str| versions.resolved[name].as_object().into_iter().flatten();
-    let timeouts = members("clients").filter_map(|(_, client)| duration(client["timeout"].as_str()?).ok());
-    let timeout = timeouts.min().unwrap_or(Span::from_secs(1));
-    let mut walk = Walk { schema, versions, pinned, timeout, changes: Vec::new() };
-    for part in ["services", "clients"] {
-        for (owner, value) in members(part) {
-            let place = Place::new(owner, format!("/{part}/{}", escaped(owner)));
-            walk.setting(&schema["properties"][part]["additionalProperties"], Some(value), &place, true);
-        }
+pub(super) fn candidates(
+    index: &IndexedSetting<'_>,
+    versions: Versions<'_>,
+    pinned: &BTreeSet<String>,
+) -> Vec<Change> {
+    let timeouts = index.parts(Part::Client).flat_map(|client| &client.children).filter(|it| it.is(Role::Timeout));
+    let timeout = timeouts.filter_map(IndexedSetting::span).min().unwrap_or(Span::from_secs(1));
+
+    let mut walk = Walk { index, versions, pinned, timeout, changes: Vec::new() };
+    for owner in index.parts(Part::Service).chain(index.parts(Part::Client)) {
+        walk.setting(
+            Slot::of_element(owner.outline),
+            Some(owner.value),
+            &Place::new(owner.name, owner.pointer.clone()),
+        );
     }
-    members("services").for_each(|(name, service)| walk.placement(name, service));
+    index.parts(Part::Service).for_each(|service| walk.placement(service));
     walk.policies();
 
     // A swarm draws these values, so an edit there would be overwritten, or would stop the variation.
@@ -81,135 +121,156 @@ pub(super) fn candidates(schema: &Value, versions: Versions<'_>, pinned: &BTreeS
     walk.changes
 }
 
-fn contains(list: &Value, word: &str) -> bool {
-    list.as_array().is_some_and(|list| list.iter().any(|it| it == word))
+/// Parses a list that a shape declares as JSON.
+fn declared_values(list: &str) -> Vec<Value> {
+    serde_json::from_str(list).expect("declared values are a JSON list")
 }
 
-impl<'a> Walk<'a> {
-    /// Returns the forms that a value of this schema can have.
-    fn forms(&self, schema: &'a Value) -> Vec<&'a Value> {
-        let name = schema["$ref"].as_str().and_then(|path| path.strip_prefix("#/$defs/"));
-        match (name, schema["anyOf"].as_array()) {
-            (Some(name), _) => self.forms(&self.schema["$defs"][name]),
-            (_, Some(forms)) if !is_scalar(schema) => {
-                forms.iter().filter(|form| form[TUNING]["fixed"] != true).flat_map(|form| self.forms(form)).collect()
-            }
-            _ => vec![schema],
-        }
-    }
-
+impl Walk<'_> {
     /// Adds the candidates of a setting and of its parts. `value` is `None` if the setting is left out.
-    fn setting(&mut self, schema: &'a Value, value: Option<&Value>, place: &Place<'_>, is_required: bool) {
-        let tuning = &schema[TUNING];
-        if tuning["fixed"] == true || value.is_some_and(|value| *value == tuning["keeps"]) {
+    fn setting(&mut self, slot: Slot<'_>, value: Option<&Value>, place: &Place<'_>) {
+        let domains = &slot.outline.domains;
+        if domains.is_empty() || self.exceptions(slot, value, place).is_break() {
             return;
-        }
-        if let (None, Some(values)) = (value, tuning["values"].as_array()) {
-            return values.iter().for_each(|it| self.step(schema, None, Step::choice(it.clone()), place));
-        }
-        if tuning["only_removed"] == true {
-            return value.into_iter().for_each(|value| self.reset(schema, value, place));
         }
 
-        for other in tuning["other_kinds"].as_array().into_iter().flatten() {
-            if value.map(kind_of) != Some(kind_of(other)) {
-                self.step(schema, value, Step::choice(other.clone()), place);
-            }
+        let is_object = value.is_some_and(Value::is_object);
+        match short_form_field(slot.outline) {
+            Some(field) if !is_object => return self.short_form(slot, field, value, place),
+            // The long form has the choice in one of its fields.
+            Some(_) => {}
+            None => self.scalar(slot, value, place),
         }
-        if tuning["stack"].is_object() {
-            self.stack(tuning, value, place);
-        }
-        if let (Some(Value::Array(elements)), Some(field)) = (value, tuning["may_drop"].as_str()) {
-            self.drop_calls(elements, field, place);
-        }
-        if let (Some(Value::Array(left_out)), true) = (value, tuning["safeguards"] == true) {
-            for safeguard in left_out {
-                let rest = left_out.iter().filter(|it| *it != safeguard).cloned().collect();
-                self.add(place, Action::Restore(kind_of(safeguard).to_owned()), rest, Tier::Safeguard);
-            }
-            return;
-        }
-        let forms = self.forms(schema);
-        let declared =
-            forms.iter().copied().find(|form| form["properties"].is_object()).zip(tuning["short_for"].as_str());
-        if let Some((long, field)) = declared.or(long_form(&forms)).filter(|_| !value.is_some_and(Value::is_object)) {
-            return self.short_form((long, field), value, place);
-        }
-        // The long form has the choice in one of its fields.
-        let is_long = long_form(&forms).is_some();
-        let scalars: Vec<_> = forms.iter().filter(|form| is_scalar(form) && !is_long).collect();
-        // A bare name in a list of kinds, such as a step, is not a setting with alternatives.
-        let is_element = place.pointer.rsplit('/').next().is_some_and(|token| token.parse::<usize>().is_ok());
-        for form in scalars.iter().filter(|_| !is_element) {
-            for step in steps(form, value, self.timeout) {
-                self.step(schema, value, step, place);
-            }
-        }
-        if let (Some(value), false) =
-            (value, scalars.is_empty() || is_required || value.is_some_and(Value::is_object))
-        {
-            self.reset(schema, value, place);
-        }
-        for form in forms {
-            match (form["type"].as_str(), value) {
-                (Some("object"), Some(object @ Value::Object(_))) => self.object(form, tuning, object, place),
-                (Some("object"), None) if may_be_empty(form) => {
-                    self.step(schema, None, Step::choice(json!({})), place);
+
+        for domain in domains {
+            match (domain, value) {
+                (Domain::Object(_), Some(object)) if is_object => self.object(slot, object, place),
+                (Domain::Object(_), None) if slot.outline.may_be_empty() => {
+                    self.step(slot, None, Step::choice(json!({})), place)
                 }
-                (Some("array"), Some(Value::Array(elements))) => {
-                    let outer = place.setting.rsplit_once('.').map_or("", |(outer, _)| outer);
-                    let context = place.context.clone().or_else(|| Some(outer.to_owned()));
-                    let barred = tuning["never_adds"].as_str().or(place.barred);
-                    let list = Place { setting: String::new(), context, barred, ..place.clone() };
-                    for (index, element) in elements.iter().enumerate() {
-                        let place = list.child(&index.to_string());
-                        self.setting(&form["items"], Some(element), &place, true);
+                (Domain::Map(outline), Some(Value::Object(entries))) => {
+                    for (name, entry) in entries {
+                        self.setting(Slot::of_element(outline), Some(entry), &place.field(name));
                     }
+                }
+                (Domain::List(outline), Some(Value::Array(elements))) => {
+                    self.elements(slot, outline, elements, place)
                 }
                 _ => {}
             }
         }
     }
 
-    /// Adds the candidates of the fields of an object. `outer` has the declarations of the field that holds it.
-    fn object(&mut self, schema: &'a Value, outer: &Value, object: &Value, place: &Place<'_>) {
-        let declared = |keyword: &str| schema[TUNING].get(keyword).or_else(|| outer.get(keyword));
-        let extended_if = declared("extended_if").and_then(Value::as_str);
-        let is_extended = extended_if.is_none_or(|field| object.get(field).is_some());
-        let callee = extended_if.and_then(|field| object[field].as_str()).map(str::to_owned);
-        let place = Place { callee: callee.or_else(|| place.callee.clone()), ..place.clone() };
-        let is_kind =
-            |name: &str| schema["oneOf"].as_array().into_iter().flatten().any(|it| contains(&it["required"], name));
-        for step in shifted_ranges(object) {
-            self.step(schema, Some(object), step, &place);
-        }
-        for (name, field) in schema["properties"].as_object().into_iter().flatten() {
-            let value = object.get(name);
-            let may_change = declared("only").is_none_or(|only| contains(only, name));
-            if may_change && (value.is_some() || is_extended && !is_kind(name)) {
-                // The names of a service's settings omit the service's kind.
-                let is_service = is_kind(name) && place.pointer.matches('/').count() == 2;
-                let place = if is_service { place.child(name) } else { place.field(name) };
-                self.setting(field, value, &place, is_kind(name) || contains(&schema["required"], name));
+    /// Adds the candidates that a setting declares, and breaks if it has no others.
+    fn exceptions(&mut self, slot: Slot<'_>, value: Option<&Value>, place: &Place<'_>) -> ControlFlow<()> {
+        for &tuning in &slot.outline.tunings {
+            match (tuning, value) {
+                (Tuning::Keeps(kept), Some(value)) if value == kept => return Break(()),
+                (Tuning::NeverAdded | Tuning::OnlyRemoved, None) => return Break(()),
+                (Tuning::OnlyRemoved, Some(value)) => {
+                    self.reset(slot, value, place);
+                    return Break(());
+                }
+                (Tuning::Values(values), None) => {
+                    for added in declared_values(values) {
+                        self.step(slot, None, Step::choice(added), place);
+                    }
+                    return Break(());
+                }
+                (Tuning::Safeguards, Some(Value::Array(left_out))) => {
+                    for safeguard in left_out {
+                        let rest = left_out.iter().filter(|it| *it != safeguard).cloned().collect();
+                        self.add(place, Action::Restore(kind_of(safeguard).to_owned()), rest, Tier::Safeguard);
+                    }
+                    return Break(());
+                }
+                (Tuning::OtherKinds(others), _) => {
+                    for other in
+                        declared_values(others).into_iter().filter(|it| value.map(kind_of) != Some(kind_of(it)))
+                    {
+                        self.step(slot, value, Step::choice(other), place);
+                    }
+                }
+                (Tuning::MayDrop(field), Some(Value::Array(elements))) => self.drop_calls(elements, field, place),
+                (Tuning::Stack { order, additions }, _) => self.stack(slot, order, additions, value, place),
+                _ => {}
             }
         }
-        if schema["additionalProperties"].is_object() {
-            for (name, value) in object.as_object().into_iter().flatten().filter(|(name, _)| *name != "note") {
-                self.setting(&schema["additionalProperties"], Some(value), &place.field(name), true);
+        Continue(())
+    }
+
+    /// Adds the other values of a boolean, an enumeration or a quantity.
+    fn scalar(&mut self, slot: Slot<'_>, value: Option<&Value>, place: &Place<'_>) {
+        // A bare name in a list of kinds, such as a step, is not a setting with alternatives.
+        let is_element = place.pointer.rsplit('/').next().is_some_and(|token| token.parse::<usize>().is_ok());
+        if is_element || !slot.outline.domains.iter().any(is_scalar) {
+            return;
+        }
+
+        for domain in &slot.outline.domains {
+            for step in steps(domain, value, self.timeout) {
+                self.step(slot, value, step, place);
+            }
+        }
+        if let Some(value) = value.filter(|value| !slot.is_required && !value.is_object()) {
+            self.reset(slot, value, place);
+        }
+    }
+
+    fn elements(&mut self, list: Slot<'_>, outline: &Outline, elements: &[Value], place: &Place<'_>) {
+        let outer = place.setting.rsplit_once('.').map_or("", |(outer, _)| outer);
+        let context = place.context.clone().or_else(|| Some(outer.to_owned()));
+        let mut place = Place { setting: String::new(), context, ..place.clone() };
+        for tuning in &list.outline.tunings {
+            if let Tuning::NeverAdds(kind) = *tuning {
+                place.barred = Some(kind);
+            }
+        }
+
+        for (index, element) in elements.iter().enumerate() {
+            self.setting(Slot::of_element(outline), Some(element), &place.child(&index.to_string()));
+        }
+    }
+
+    /// Adds the candidates of the fields of an object.
+    fn object(&mut self, slot: Slot<'_>, object: &Value, place: &Place<'_>) {
+        let mut place = place.clone();
+        let mut fields: Vec<_> = slot.outline.fields().iter().collect();
+        let mut is_extended = true;
+        for tuning in &slot.outline.tunings {
+            match *tuning {
+                Tuning::Only(names) => fields.retain(|field| names.contains(&field.name.as_str())),
+                Tuning::ExtendedIf(field) => {
+                    is_extended = object.get(field).is_some();
+                    place.callee = object[field].as_str().map(str::to_owned).or(place.callee);
+                }
+                _ => {}
+            }
+        }
+
+        for step in shifted_ranges(object) {
+            self.step(slot, Some(object), step, &place);
+        }
+        for field in fields {
+            let value = object.get(&field.name);
+            if value.is_some() || is_extended && !field.is_kind {
+                // The names of a service's settings omit the service's kind.
+                let is_service = field.is_kind && slot.outline.part == Some(Part::Service);
+                let place = if is_service { place.child(&field.name) } else { place.field(&field.name) };
+                self.setting(Slot::of_field(field), value, &place);
             }
         }
     }
 
     /// Adds the candidates of a setting that is one word, or left out, and stands for an object with that word in `field`.
-    fn short_form(&mut self, (schema, field): (&'a Value, &str), word: Option<&Value>, place: &Place<'_>) {
-        let long = json!({ field: word.unwrap_or(&schema["properties"][field]["default"]) });
-        let fields = schema["properties"].as_object().into_iter().flatten();
-        let mut with_defaults: Value =
-            fields.filter_map(|(name, it)| Some((name, it.get("default")?.clone()))).collect();
+    fn short_form(&mut self, slot: Slot<'_>, field: &str, word: Option<&Value>, place: &Place<'_>) {
+        let fields = slot.outline.fields().iter();
+        let mut with_defaults: Value = fields.filter_map(|it| Some((&it.name, it.default.clone()?))).collect();
+        let long = json!({ field: word.unwrap_or(&with_defaults[field]) });
         with_defaults[field] = long[field].clone();
 
         let first = self.changes.len();
-        self.object(schema, &Value::Null, &with_defaults, place);
+        self.object(slot, &with_defaults, place);
         for change in &mut self.changes[first..] {
             let Action::Set { to, .. } = &change.action else { continue };
             let mut whole = long.clone();
@@ -220,35 +281,38 @@ impl<'a> Walk<'a> {
     }
 
     /// Adds the change that returns a setting to its default, or leaves it out.
-    fn reset(&mut self, schema: &Value, value: &Value, place: &Place<'_>) {
-        let (default, resource) = (schema.get("default"), &schema[TUNING]["resource"]);
+    fn reset(&mut self, slot: Slot<'_>, value: &Value, place: &Place<'_>) {
+        let default = slot.default;
         let is_listed = |change: &Change| {
             change.target == place.pointer
                 && matches!(&change.action, Action::Set { to, .. } if to.as_ref() == default)
         };
         let is_listed = self.changes.iter().rev().take_while(|it| it.target == place.pointer).any(is_listed);
-        if default != Some(value) && !is_listed && (resource.is_null() || resource == "limit" && default.is_none()) {
+        if default != Some(value) && !is_listed && (!slot.is_resource() || slot.is_free_limit() && default.is_none())
+        {
             let action = Action::Set { from: Some(value.clone()), to: default.cloned() };
             self.add(place, action, default.cloned().unwrap_or_default(), Tier::Number).is_capacity =
-                !resource.is_null();
+                slot.is_resource();
         }
     }
 
     /// Adds another value of a setting, unless the setting's declaration rules it out.
-    fn step(&mut self, schema: &Value, from: Option<&Value>, step: Step, place: &Place<'_>) {
-        let resource = schema[TUNING]["resource"].as_str();
-        let is_allowed = match resource {
-            Some("replicas") => step.is_up && step.tier < Tier::Further && !self.pinned.contains(place.owner),
-            Some("capacity") => step.is_up,
-            _ if schema[TUNING]["copies"] == true => step.value.as_u64() <= self.copies_behind(place.owner),
-            _ => true,
+    fn step(&mut self, slot: Slot<'_>, from: Option<&Value>, step: Step, place: &Place<'_>) {
+        let is_allowed = match slot.outline.role {
+            Some(Role::Replicas | Role::Nodes) => {
+                step.is_up && step.tier < Tier::Further && !self.pinned.contains(place.owner)
+            }
+            Some(Role::Quorum) if is_within(&place.pointer, "/clients") => {
+                step.value.as_u64() <= self.copies_behind(place.owner)
+            }
+            _ => step.is_up || !slot.is_resource() || slot.is_free_limit(),
         };
         if !is_allowed {
             return;
         }
-        let is_capacity = resource.is_some() && step.is_up;
+        let is_capacity = slot.is_resource() && step.is_up;
         let is_default =
-            from.is_some() && from == schema.get("default") && self.versions.file.pointer(&place.pointer).is_none();
+            from.is_some() && from == slot.default && self.versions.file.pointer(&place.pointer).is_none();
         let tier = match step.tier {
             Tier::Structure | Tier::Number if is_capacity => Tier::Number,
             Tier::Number if is_default => Tier::Further,
@@ -257,16 +321,16 @@ impl<'a> Walk<'a> {
         let action = Action::Set { from: from.cloned(), to: Some(step.value.clone()) };
         let change = self.add(place, action, step.value, tier);
         change.is_capacity = is_capacity;
-        change.lowers_limit = resource == Some("limit") && !step.is_up;
-        change.raises_threshold = step.is_up && schema[TUNING]["patience"] == true;
-        change.depends_on_timing = schema[TUNING]["timing"] == true;
+        change.lowers_limit = slot.is_free_limit() && !step.is_up;
+        change.raises_threshold = step.is_up && matches!(slot.outline.role, Some(Role::Attempts | Role::Threshold));
+        change.depends_on_timing = slot.declares(Tuning::Timing);
     }
 
     /// Returns the number of copies of an object at the service that a client calls.
     fn copies_behind(&self, client: &str) -> Option<u64> {
-        let resolved = self.versions.resolved;
-        let service = &resolved["services"][resolved["clients"][client]["calls"].as_str()?];
-        count_of(service, "n").or_else(|| count_of(service, "replicas"))
+        let callee = &self.versions.resolved["clients"][client]["calls"];
+        let service = self.index.parts(Part::Service).find(|service| callee == service.name)?;
+        service.count_for(Role::Copies).or_else(|| service.count_for(Role::Replicas))
     }
 
     /// Adds the change that leaves out the elements of a list in which `field` names a service.
@@ -279,11 +343,12 @@ impl<'a> Walk<'a> {
     }
 
     /// Adds the change that spreads the replicas of a service over more zones. The first replica stays where it is.
-    fn placement(&mut self, name: &str, service: &Value) {
+    fn placement(&mut self, service: &IndexedSetting<'_>) {
+        let name = service.name;
         let hosts = &self.versions.resolved["hosts"];
         let all: Vec<_> =
             hosts["zones"].as_object().into_iter().flat_map(|it| it.keys()).map(|it| json!(it)).collect();
-        let replicas = count_of(service, "replicas").unwrap_or(1) as usize;
+        let replicas = service.count_for(Role::Replicas).unwrap_or(1) as usize;
         let from = hosts["placement"].get(name);
 
         let mut zones = Vec::new();
@@ -302,27 +367,32 @@ impl<'a> Walk<'a> {
 
     /// Adds the changes of the settings of faults that belong to the design.
     fn policies(&mut self) {
-        let shapes = self.forms(&self.schema["properties"]["faults"]["items"]);
-        for (index, fault) in self.versions.resolved["faults"].as_array().into_iter().flatten().enumerate() {
-            let Some(family) = family(fault) else { continue };
-            let place = Place::new(fault["id"].as_str().unwrap_or(family), format!("/faults/{index}/{family}"));
+        for fault in self.index.parts(Part::Fault) {
+            let Some(family) = fault.kind() else { continue };
+            let place = Place::new(fault_name(fault), family.pointer.clone());
 
-            let forms: Vec<_> = shapes.iter().flat_map(|shape| self.forms(&shape["properties"][family])).collect();
-            for (name, field) in forms.into_iter().filter_map(|form| form["properties"].as_object()).flatten() {
-                if field[TUNING]["policy"] == true {
-                    self.setting(field, fault[family].get(name), &place.field(name), true);
+            for field in family.outline.fields() {
+                let slot = Slot { is_required: true, ..Slot::of_field(field) };
+                if slot.declares(Tuning::Policy) {
+                    self.setting(slot, family.value.get(&field.name), &place.field(&field.name));
                 }
             }
         }
     }
 
     /// Adds the changes of a list of guards: one removed, two neighbours swapped, or one added.
-    fn stack(&mut self, tuning: &Value, resolved: Option<&Value>, place: &Place<'_>) {
-        let declared = &tuning["stack"];
+    fn stack(
+        &mut self,
+        slot: Slot<'_>,
+        order: &[&str],
+        additions: &[&str],
+        resolved: Option<&Value>,
+        place: &Place<'_>,
+    ) {
         let written = self.versions.file.pointer(&place.pointer).filter(|it| it.is_array()).or(resolved);
         let list = written.and_then(Value::as_array).cloned().unwrap_or_default();
         let kinds: Vec<_> = resolved.and_then(Value::as_array).into_iter().flatten().map(kind_of).collect();
-        let rank = |kind: &str| declared["order"].as_array().into_iter().flatten().position(|it| it == kind);
+        let rank = |kind: &str| order.iter().position(|&it| it == kind);
         for (index, kind) in kinds.iter().enumerate() {
             let mut changed = list.clone();
             changed.remove(index);
@@ -334,7 +404,7 @@ impl<'a> Walk<'a> {
                 self.add(place, action, changed.into(), Tier::Structure);
             }
         }
-        for added in declared["additions"].as_array().into_iter().flatten().filter_map(Value::as_array) {
+        for added in additions.iter().copied().map(declared_values) {
             if added.iter().any(|guard| kinds.contains(&kind_of(guard)) || place.barred == Some(kind_of(guard))) {
                 continue;
             }
@@ -345,7 +415,7 @@ impl<'a> Walk<'a> {
                 changed.insert(inner.unwrap_or(changed.len()), guard.clone());
             }
             self.add(place, Action::Add(added), changed.into(), Tier::Structure).replaces =
-                tuning["replaces"].as_str().filter(|_| resolved.is_none()).map(str::to_owned);
+                slot.outline.replaces().filter(|_| resolved.is_none()).map(str::to_owned);
         }
     }
 
@@ -370,21 +440,19 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// Returns a count among the settings of a service's kind.
-fn count_of(service: &Value, field: &str) -> Option<u64> {
-    service.as_object()?.values().find_map(|part| part[field].as_u64())
+/// Returns the field of a setting's long form for which its short form stands: the declared one, or one with the same choice.
+fn short_form_field(outline: &Outline) -> Option<&str> {
+    let declared =
+        outline.tunings.iter().find_map(|it| if let Tuning::ShortFor(field) = *it { Some(field) } else { None });
+    declared.or_else(|| {
+        let words = choice(outline)?;
+        outline.fields().iter().find(|field| choice(&field.outline) == Some(words)).map(|field| field.name.as_str())
+    })
 }
 
-/// Whether an object can be added with nothing but its defaults.
-fn may_be_empty(schema: &Value) -> bool {
-    schema["properties"].is_object() && schema.get("required").is_none() && schema.get("oneOf").is_none()
-}
-
-/// If one form is an enumeration and another an object with the same enumeration in a field, returns that object and field.
-fn long_form<'a>(forms: &[&'a Value]) -> Option<(&'a Value, &'a str)> {
-    let words = forms.iter().find_map(|form| form.get("enum"))?;
-    forms.iter().find_map(|&form| {
-        let (name, _) = form["properties"].as_object()?.iter().find(|(_, field)| field["enum"] == *words)?;
-        Some((form, name.as_str()))
+fn choice(outline: &Outline) -> Option<&[String]> {
+    outline.domains.iter().find_map(|domain| match domain {
+        Domain::Choice(words) if !words.is_empty() => Some(&words[..]),
+        _ => None,
     })
 }

@@ -4,10 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::RangeInclusive;
 
-use serde_json::Value;
-
 use partita_check::{Class, Verdict};
 use partita_kernel::Arrange;
+use partita_scenario::settings::DesignGuarantees;
 use partita_scenario::{Document, Guarantee, Run, Scenario};
 
 use super::candidates::candidates;
@@ -85,10 +84,9 @@ enum Step {
 
 /// The candidates that are still to be screened.
 pub(super) struct Plan {
-    schema: Value,
     path: WitnessPath,
     pinned: BTreeSet<String>,
-    guarantees: BTreeSet<(String, Guarantee)>,
+    guarantees: DesignGuarantees,
     is_of_figure: bool,
     steps: VecDeque<Step>,
     /// The near misses that have been tuned.
@@ -100,7 +98,6 @@ pub(super) struct Plan {
 impl Plan {
     pub(super) fn new(original: &Original, scenario: &Scenario, run: &Run) -> Self {
         let mut plan = Self {
-            schema: Scenario::tuning_schema(&original.registry),
             path: WitnessPath::of(scenario, run),
             pinned: pinned_services(scenario, run),
             guarantees: scenario.guarantees(),
@@ -149,7 +146,7 @@ impl Plan {
     /// Returns the candidate changes of a scenario, each with its relevance to the cause.
     fn changes_of(&self, document: &Document, scenario: &Scenario) -> Vec<Change> {
         let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
-        let mut changes = candidates(&self.schema, versions, &self.pinned);
+        let mut changes = candidates(&scenario.indexed(), versions, &self.pinned);
         for change in &mut changes {
             change.relevance = self.path.relevance(change, &scenario.resolved);
         }

@@ -7,6 +7,7 @@ use partita_check::{Class, Concern, Figure, FigureSpec, Quantity, Subject, Verdi
 use partita_host::Request;
 use partita_kernel::{Arrange, Gather, Span};
 use partita_load::{Operation, Outcome};
+use partita_scenario::settings::DesignGuarantees;
 use partita_scenario::{Guarantee, Run, Scenario};
 
 use crate::row::Measure;
@@ -52,7 +53,7 @@ pub(super) struct PriceSheet {
     figures: BTreeMap<(&'static str, Subject), (Concern, Quantity)>,
     /// The names and the services of the refuted checks of the audit, without the counted ones.
     refuted: BTreeSet<(String, String)>,
-    guarantees: BTreeSet<(String, Guarantee)>,
+    guarantees: DesignGuarantees,
 }
 
 impl PriceSheet {
@@ -147,26 +148,46 @@ impl Price {
     }
 }
 
+/// Returns the guarantees that each service and client gives up, as a whole or for one of its calls.
+pub(super) fn lost_guarantees(before: &DesignGuarantees, after: &DesignGuarantees) -> Vec<(String, Guarantee)> {
+    let mut lost = BTreeSet::new();
+    for (guarantor, old) in before {
+        let given_up = match after.get(guarantor) {
+            Some(new) => losses(old, new),
+            None if guarantor.callee.is_none() => losses(old, &BTreeSet::new()),
+            // A call that is gone needs no protection, but the new calls that take its place do.
+            None => {
+                let added =
+                    after.iter().filter(|(other, _)| other.name == guarantor.name && !before.contains_key(other));
+                added.flat_map(|(_, new)| losses(old, new)).collect()
+            }
+        };
+        lost.extend(given_up.into_iter().map(|guarantee| (guarantor.name.clone(), guarantee)));
+    }
+    lost.into_iter().collect()
+}
+
 /// Returns the guarantees that only `before` has, without those that another one of them implies.
-pub(super) fn lost_guarantees(
-    before: &BTreeSet<(String, Guarantee)>,
-    after: &BTreeSet<(String, Guarantee)>,
-) -> Vec<(String, Guarantee)> {
+fn losses(before: &BTreeSet<Guarantee>, after: &BTreeSet<Guarantee>) -> Vec<Guarantee> {
     let mut lost = before - after;
-    for (owner, guarantee) in before.difference(after) {
-        let unsynced =
-            if let Guarantee::SyncedCopies(copies) = *guarantee { Some(Guarantee::Copies(copies)) } else { None };
-        for weaker in guarantee.implied().into_iter().chain(unsynced) {
-            lost.remove(&(owner.clone(), weaker));
+    for guarantee in before.difference(after) {
+        let included = match *guarantee {
+            Guarantee::SyncedCopies(copies) => Some(Guarantee::Copies(copies)),
+            // The limit of a bulkhead goes with that guard.
+            Guarantee::Guard("bulkhead") => Some(Guarantee::Limit),
+            _ => None,
+        };
+        for weaker in guarantee.implied().into_iter().chain(included) {
+            lost.remove(&weaker);
         }
     }
 
-    lost.retain(|(owner, old)| !after.iter().any(|(other, new)| other == owner && new.improves_on(*old)));
-    lost.into_iter().map(|(owner, old)| (owner.clone(), least_loss(&owner, old, after))).collect()
+    lost.retain(|&old| !after.iter().any(|new| new.improves_on(old)));
+    lost.into_iter().map(|old| least_loss(old, after)).collect()
 }
 
 /// Returns the weakest form of a guarantee that is lost. A store that could spare two replicas, and now none, fails with one down.
-fn least_loss(owner: &str, lost: Guarantee, after: &BTreeSet<(String, Guarantee)>) -> Guarantee {
+fn least_loss(lost: Guarantee, after: &BTreeSet<Guarantee>) -> Guarantee {
     // Any design has the trivial count: one copy of a write, and no spare replica.
     let (guarantee_of, trivial): (fn(u32) -> Guarantee, u32) = match lost {
         Guarantee::SpareReplicas(_) => (Guarantee::SpareReplicas, 0),
@@ -176,9 +197,7 @@ fn least_loss(owner: &str, lost: Guarantee, after: &BTreeSet<(String, Guarantee)
     };
 
     let mut weaker = (trivial..).map(|count| guarantee_of(count + 1)).take_while(|&it| it < lost);
-    let first_lost = weaker.find(|&weaker| {
-        !after.iter().any(|(other, kept)| other == owner && (*kept == weaker || kept.improves_on(weaker)))
-    });
+    let first_lost = weaker.find(|&weaker| !after.iter().any(|kept| *kept == weaker || kept.improves_on(weaker)));
     first_lost.unwrap_or(lost)
 }
 

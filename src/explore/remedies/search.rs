@@ -459,7 +459,7 @@ impl RemedySearch {
         }
 
         let (_, changed) = self.original.edited(&edits(changes))?;
-        let longer = LongerFaults::of(&changed.resolved, changes);
+        let longer = LongerFaults::of(&changed, changes);
         self.shortlist.confirmed.push(passed);
         Some(Stage::Validate(longer))
     }

@@ -1,9 +1,10 @@
 //! The test of a remedy under conditions that did not choose it: fresh seeds, and faults that last longer.
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use partita_kernel::Span;
-use partita_scenario::duration;
+use partita_scenario::Scenario;
+use partita_scenario::settings::{IndexedSetting, Part, Role};
 
 use super::change::{Change, Edit};
 
@@ -55,94 +56,83 @@ pub struct LongerRun {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LongerFaults {
     pub factor: u64,
-    /// The name and the original length of each fault or nemesis that lasts longer.
-    pub lengths: Vec<(String, Span)>,
+    /// The name of each fault or nemesis that lasts longer, with its original length if that is one fixed duration.
+    pub lengths: Vec<(String, Option<Span>)>,
     pub edits: Vec<Edit>,
 }
 
-fn span(value: &Value) -> Option<Span> {
-    duration(value.as_str()?).ok()
-}
-
-/// Returns the family of a fault or nemesis, which is its only field that is an object, apart from its budget.
-pub(super) fn family(fault: &Value) -> Option<&str> {
-    let mut fields = fault.as_object()?.iter();
-    fields.find(|(name, value)| value.is_object() && *name != "keep").map(|(name, _)| name.as_str())
-}
-
 impl LongerFaults {
-    /// Lengthens the faults of the resolved scenario that some changes have produced. Surges stay, because they are load.
+    /// Lengthens the faults of the scenario that some changes have produced. Surges stay, because they are load.
     ///
     /// A duration or a threshold that was raised twentyfold would survive three times the fault, so the faults grow at least
     /// as much as it has.
-    pub(super) fn of(resolved: &Value, changes: &[Change]) -> Option<Self> {
+    pub(super) fn of(scenario: &Scenario, changes: &[Change]) -> Option<Self> {
         let factor = changes.iter().filter_map(Change::growth).fold(FACTOR, u64::max).min(LARGEST_FACTOR);
-        let mut longer = Self { factor, lengths: Vec::new(), edits: Vec::new() };
+        let index = scenario.indexed();
+        let most_replicas = scenario.services().map(|(_, kind)| kind.replicas()).max().unwrap_or(1);
 
-        let run = span(&resolved["duration"])?;
-        let added = longer.lengthen_faults(&resolved["faults"], run);
-        let has_nemesis = longer.lengthen_nemeses(&resolved["nemesis"]);
-        let run = if has_nemesis { run.times(factor) } else { run + added };
-        longer.set("/duration", json!(run.to_string()));
-        (!longer.lengths.is_empty()).then_some(longer)
-    }
-
-    fn set(&mut self, pointer: &str, value: Value) {
-        self.edits.push(Edit { pointer: pointer.to_owned(), value });
-    }
-
-    /// Stretches the time in which any fault is active, so that faults keep their order and their gaps. Returns the added time.
-    fn lengthen_faults(&mut self, faults: &Value, run: Span) -> Span {
-        let mut faults = faults.as_array().cloned().unwrap_or_default();
+        // The time in which any fault is active is stretched, so that faults keep their order and their gaps.
+        let mut lengths = Vec::new();
         let mut intervals = Vec::new();
         let mut of_triggered = Span::ZERO;
-
-        for fault in faults.iter_mut().filter(|fault| fault["muted"] != true) {
-            let Some(family) = family(fault).filter(|&it| it != "surge").map(str::to_owned) else { continue };
-            let Some(length) = span(&fault[&family]["for"]) else { continue };
-            self.lengths.push((fault["id"].as_str().unwrap_or(&family).to_owned(), length));
-            fault[&family]["for"] = json!(length.times(self.factor).to_string());
-            match span(&fault[&family]["at"]) {
+        for fault in index.parts(Part::Fault).filter(|fault| can_last_longer(fault)) {
+            lengths.push((fault_name(fault).to_owned(), fault.span_for(Role::FaultLength)));
+            let length = active_time(fault, most_replicas.into());
+            match fault.span_for(Role::Start) {
                 Some(start) => intervals.push((start, start + length)),
                 None => of_triggered = of_triggered + length,
             }
         }
-
         intervals.sort_unstable();
-        for fault in &mut faults {
-            let Some(family) = family(fault).map(str::to_owned) else { continue };
-            if let Some(start) = span(&fault[&family]["at"]) {
-                fault[&family]["at"] = json!((start + covered(&intervals, start).times(self.factor - 1)).to_string());
-            }
+        let moved = |instant: Span| instant + covered(&intervals, instant).times(factor - 1);
+
+        // A nemesis is slowed down as a whole.
+        let mut run = moved(scenario.duration) + of_triggered.times(factor - 1);
+        for nemesis in index.parts(Part::Nemesis).filter(|nemesis| can_last_longer(nemesis)) {
+            lengths.push((nemesis.name.to_owned(), nemesis.span_for(Role::FaultLength)));
+            run = scenario.duration.times(factor);
         }
 
-        if !self.lengths.is_empty() {
-            self.set("/faults", faults.into());
-        }
-        (covered(&intervals, run) + of_triggered).times(self.factor - 1)
+        let longer = index.retime(&|event, setting, old| {
+            Some(match setting.role {
+                Some(Role::Start | Role::Instant) if event.outline.part == Some(Part::Fault) => moved(old),
+                _ if !can_last_longer(event) => old,
+                Some(Role::Instant) if old > scenario.warm_up => old.times(factor),
+                Some(Role::FaultLength | Role::Outage | Role::FaultGap | Role::Offset) => old.times(factor),
+                _ => old,
+            })
+        });
+
+        let changed = index.children.iter().filter(|part| longer[part.name] != *part.value);
+        let mut edits: Vec<_> =
+            changed.map(|part| Edit { pointer: part.pointer.clone(), value: longer[part.name].clone() }).collect();
+        edits.push(Edit { pointer: "/duration".to_owned(), value: Value::from(run.to_string()) });
+        (!lengths.is_empty()).then_some(Self { factor, lengths, edits })
+    }
+}
+
+/// Returns the id of a fault, or else the name of its family.
+pub(super) fn fault_name<'a>(fault: &IndexedSetting<'a>) -> &'a str {
+    fault.value["id"].as_str().or(fault.kind().map(|family| family.name)).unwrap_or_default()
+}
+
+/// Whether an event breaks something for a time that it states.
+fn can_last_longer(event: &IndexedSetting<'_>) -> bool {
+    let mut lengths =
+        event.all().filter(|it| matches!(it.role, Some(Role::FaultLength | Role::Outage | Role::Offset)));
+    lengths.any(|it| it.span() > Some(Span::ZERO)) && event.value["muted"] != true && !event.kind_takes(Role::Load)
+}
+
+/// Returns the time of a fault that grows with it. A rollout that does not list its nodes is taken to hit `most_replicas`.
+fn active_time(fault: &IndexedSetting<'_>, most_replicas: u64) -> Span {
+    let longest = |role| fault.with_role(role).flat_map(IndexedSetting::spans).max();
+    if let Some(length) = longest(Role::FaultLength).or_else(|| longest(Role::Offset)) {
+        return length;
     }
 
-    /// Slows down the nemeses whose period and length are plain durations. Returns whether there is any.
-    fn lengthen_nemeses(&mut self, nemeses: &Value) -> bool {
-        let mut slower = nemeses.clone();
-        for (name, nemesis) in
-            slower.as_object_mut().into_iter().flatten().filter(|(_, it)| it.get("surge").is_none())
-        {
-            let Some((period, length)) = span(&nemesis["every"]).zip(span(&nemesis["for"])) else { continue };
-            self.lengths.push((name.clone(), length));
-            nemesis["every"] = json!(period.times(self.factor).to_string());
-            nemesis["for"] = json!(length.times(self.factor).to_string());
-            if let Some(stop) = span(&nemesis["stop"]) {
-                nemesis["stop"] = json!(stop.times(self.factor).to_string());
-            }
-        }
-
-        let has_changed = slower != *nemeses;
-        if has_changed {
-            self.set("/nemesis", slower);
-        }
-        has_changed
-    }
+    let listed = fault.with_role(Role::Targets).find_map(|targets| targets.value.as_array());
+    let nodes = listed.map_or(most_replicas, |nodes| nodes.len() as u64);
+    longest(Role::Outage).unwrap_or_default().times(if fault.kind_takes(Role::Pace) { nodes } else { 1 })
 }
 
 /// Returns the time before `until` that lies in at least one of some sorted intervals.
@@ -162,20 +152,31 @@ fn covered(intervals: &[(Span, Span)], until: Span) -> Span {
 
 #[cfg(test)]
 mod tests {
+    use partita_scenario::{Document, Registry};
+    use serde_json::json;
+
     use super::*;
 
     #[test]
     fn faults_keep_their_gaps_and_surges_their_length() {
-        let faults = |times: [(&str, &str); 4]| -> Value {
+        let scenario = |times: [(&str, &str); 4]| {
             let families = ["crash", "pause", "surge", "crash"].into_iter().zip(times);
-            families.map(|(family, (at, length))| json!({ family: { "at": at, "for": length } })).collect()
+            let mut faults: Value = families
+                .map(|(family, (at, length))| json!({ family: { "where": ["a"], "at": at, "for": length } }))
+                .collect();
+            faults[2]["surge"]["factor"] = json!(2);
+            let file = json!({
+                "version": 1, "title": "Faults", "duration": "20s", "services": { "db": { "single": {} } }, "faults": faults,
+                "clients": { "a": { "calls": "db", "arrivals": { "constant": "1/s" }, "operations": { "read": 1 } } }
+            });
+            Scenario::read(&Document::without_text(&file), &Registry::standard()).expect("a scenario")
         };
-        let file =
-            json!({ "duration": "20s", "faults": faults([("1s", "2s"), ("2s", "2s"), ("5s", "1s"), ("10s", "1s")]) });
+        let short = scenario([("1s", "2s"), ("2s", "2s"), ("5s", "1s"), ("10s", "1s")]);
+        let long = scenario([("1s", "6s"), ("4s", "6s"), ("11s", "1s"), ("16s", "3s")]);
 
         // Faults are active from 1s to 4s and from 10s to 11s, and each of these seconds becomes three.
-        let edits = LongerFaults::of(&file, &[]).expect("faults with a length").edits;
-        assert_eq!(edits[0].value, faults([("1s", "6s"), ("4s", "6s"), ("11s", "1s"), ("16s", "3s")]));
+        let edits = LongerFaults::of(&short, &[]).expect("faults with a length").edits;
+        assert_eq!(edits[0].value, long.resolved["faults"]);
         assert_eq!(edits[1].value, "28s");
     }
 }

@@ -1,8 +1,9 @@
-//! The values to try for one setting, derived from its schema.
+//! The values to try for one setting, derived from its outline.
 
 use serde_json::{Value, json};
 
 use partita_kernel::Span;
+use partita_scenario::settings::Domain;
 use partita_scenario::{duration, per_second};
 
 use super::change::Tier;
@@ -24,30 +25,28 @@ impl Step {
     }
 }
 
-fn title(schema: &Value) -> &str {
-    schema["title"].as_str().unwrap_or_default()
-}
-
-/// Whether a schema describes a boolean, an enumeration or a quantity.
-pub(super) fn is_scalar(schema: &Value) -> bool {
-    matches!(schema["type"].as_str(), Some("boolean" | "integer" | "number"))
-        || schema["enum"].is_array()
-        || matches!(title(schema), "duration" | "duration above zero" | "ratio" | "rate")
+/// Whether the values are booleans, the words of an enumeration, or quantities with which the search computes.
+pub(super) fn is_scalar(domain: &Domain) -> bool {
+    match domain {
+        Domain::Choice(words) => !words.is_empty(),
+        Domain::MaybeDuration | Domain::Opaque | Domain::List(_) | Domain::Map(_) | Domain::Object(_) => false,
+        _ => true,
+    }
 }
 
 /// Returns the values to try instead of `current`, which is `None` for a setting that is left out. `timeout` is the shortest one of a
 /// client, and gives the scale for a duration that has no value yet.
-pub(super) fn steps(schema: &Value, current: Option<&Value>, timeout: Span) -> Vec<Step> {
-    let mut steps = match (schema["type"].as_str(), title(schema), schema["enum"].as_array()) {
-        (_, _, Some(choices)) => choices.iter().cloned().map(Step::choice).collect(),
-        (Some("boolean"), ..) => vec![Step::choice(json!(current != Some(&json!(true))))],
-        (Some("integer"), ..) => integers(schema, current),
-        (Some("number"), ..) => {
-            let bound = |name, unset| schema[name].as_f64().unwrap_or(unset);
-            let (least, most) = (bound("minimum", f64::MIN), bound("maximum", f64::MAX));
+pub(super) fn steps(domain: &Domain, current: Option<&Value>, timeout: Span) -> Vec<Step> {
+    let mut steps = match domain {
+        Domain::Choice(words) => words.iter().map(|word| Step::choice(json!(word))).collect(),
+        Domain::Boolean => vec![Step::choice(json!(current != Some(&json!(true))))],
+        Domain::Count(range) => integers((*range.start()).into(), (*range.end()).into(), current),
+        Domain::Integer(range) => integers((*range.start()).into(), (*range.end()).into(), current),
+        Domain::Number(range) => {
+            let (least, most) = range.clone().into_inner();
             scaled(current, Value::as_f64, 1.0_f64.clamp(least, most), |number| json!(number.clamp(least, most)))
         }
-        (_, "ratio", _) => scaled(current, ratio, 0.2, |share| {
+        Domain::Share => scaled(current, ratio, 0.2, |share| {
             let parts = (share.min(1.0) * 1e6).round();
             if current.is_some_and(Value::is_string) {
                 json!(format!("{}%", parts / 1e4))
@@ -55,10 +54,10 @@ pub(super) fn steps(schema: &Value, current: Option<&Value>, timeout: Span) -> V
                 json!(parts / 1e6)
             }
         }),
-        (_, "rate", _) if current.is_some() => {
+        Domain::Rate if current.is_some() => {
             scaled(current, |rate| per_second(rate.as_str()?), 1.0, |rate| json!(format!("{rate}/s")))
         }
-        (_, "duration" | "duration above zero", _) => durations(current, timeout),
+        Domain::Duration => durations(current, timeout),
         _ => Vec::new(),
     };
     let mut seen: Vec<_> = current.into_iter().cloned().collect();
@@ -76,10 +75,8 @@ fn ratio(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| Some(value.as_str()?.strip_suffix('%')?.trim().parse::<f64>().ok()? / 100.0))
 }
 
-fn integers(schema: &Value, current: Option<&Value>) -> Vec<Step> {
+fn integers(least: i128, most: i128, current: Option<&Value>) -> Vec<Step> {
     let whole = |value: &Value| value.as_i64().map(i128::from).or_else(|| value.as_u64().map(i128::from));
-    let least = whole(&schema["minimum"]).unwrap_or(i64::MIN.into());
-    let most = whole(&schema["maximum"]).unwrap_or(u64::MAX.into());
     let written = |number: i128| json!(number.clamp(least, most));
     let Some(current) = current else { return vec![Step::choice(written(10))] };
     let Some(now) = whole(current) else { return Vec::new() };

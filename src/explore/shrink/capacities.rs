@@ -5,14 +5,14 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::json;
 
-use super::edit::{limits, with};
+use super::edit::with;
+use super::roles::{Lowerable, limits};
 use super::search::Shrinker;
 
 /// Removes each limit that does not matter, and lowers the others. If the system stays as it is, only batch jobs get smaller.
 pub(super) fn capacities(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    for (pointer, value, least) in limits(&shrinker.best) {
-        let is_of_service = pointer.starts_with("/services/");
-        if is_of_service && (shrinker.preserved.keeps_system || shrinker.reset(&pointer)?) {
+    for Lowerable { pointer, value, least, is_of_system, has_higher_default } in limits(&shrinker.index()) {
+        if is_of_system && (shrinker.preserved.keeps_system || !has_higher_default && shrinker.reset(&pointer)?) {
             continue;
         }
         // A bisection: `least` is the lowest value that has not been tried.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::{Map, Value, json};
 
 use partita_kernel::Span;
-use partita_scenario::{duration as parse_duration, escaped, unescaped};
+use partita_scenario::{duration as parse_duration, unescaped};
 
 use super::task::Size;
 
@@ -117,39 +117,6 @@ pub(super) fn replicas_in_faults(scenario: &Value, service: &str) -> BTreeSet<u6
 /// Returns the number of a node if it is a replica of the service: 2 for `store-2`.
 pub(super) fn replica_number(node: &str, service: &str) -> Option<u64> {
     node.strip_prefix(service)?.strip_prefix('-')?.parse().ok()
-}
-
-/// The settings of a fault that say when it happens and how long it takes.
-pub(super) const LENGTHS: [&str; 5] = ["at", "for", "after", "delay", "duplicate"];
-
-/// The pointers to the kinds of all services: `/services/store/raft`.
-pub(super) fn kinds(scenario: &Value) -> Vec<String> {
-    let of_service = |(name, service): (&String, &Value)| {
-        let kinds = members(service).filter(|(kind, _)| *kind != "host" && *kind != "shards");
-        kinds.map(|(kind, _)| format!("/services/{}/{kind}", escaped(name))).collect::<Vec<_>>()
-    };
-    members(&scenario["services"]).flat_map(of_service).collect()
-}
-
-/// The settings that limit the number of requests at a replica, each with its minimum.
-const LIMITS: [(&str, u64); 2] = [("max_waiting", 0), ("max_concurrent", 1)];
-
-/// Returns the limits and batch sizes that could be lowered, each as pointer, value and minimum.
-pub(super) fn limits(scenario: &Value) -> Vec<(String, u64, u64)> {
-    let of_kind = |kind: String| {
-        LIMITS.into_iter().filter_map(move |(name, least)| {
-            let pointer = format!("{kind}/{name}");
-            let value = scenario.pointer(&pointer)?.as_u64().filter(|&value| value > least)?;
-            Some((pointer, value, least))
-        })
-    };
-    let of_batch = |client: String| {
-        let pointer = format!("/clients/{}/arrivals/batch/items", escaped(&client));
-        let items = scenario.pointer(&pointer)?.as_u64().filter(|&items| items > 1)?;
-        Some((pointer, items, 1))
-    };
-    let batches = names_at(scenario, "/clients").into_iter().filter_map(of_batch);
-    kinds(scenario).into_iter().flat_map(of_kind).chain(batches).collect()
 }
 
 /// The names of the members at a pointer.

@@ -15,7 +15,7 @@ use super::search::Shrinker;
 /// Tries to keep only one group of operations, smallest group first. Each group is tried on the unchanged network,
 /// and then with the fates of its messages frozen.
 pub(super) fn focus(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    let has_chance = has_chance(&shrinker.best);
+    let has_chance = has_chance(&shrinker.index());
     let run = shrinker.traced()?;
     let fates = has_chance.then(|| Fates::of(run));
     let groups = groups(shrinker);

@@ -14,8 +14,9 @@ use serde_json::{Value, json};
 use partita_host::{NodeId, Passage, SentMessage};
 use partita_kernel::{Arrange, Span};
 use partita_scenario::Run;
+use partita_scenario::settings::{IndexedSetting, Part, Role};
 
-use super::chance::{has_chance, is_by_chance};
+use super::chance::has_chance;
 use super::ddmin::ddmin;
 use super::edit::{Scripted, is_of_message, scripts, with_scripts};
 use super::lineage::{Lineage, Place};
@@ -116,7 +117,7 @@ impl Fates {
 
 /// Replaces the network's randomness by faults on the messages that matter, if there are few of them.
 pub(super) fn freeze(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    if has_chance(&shrinker.best) {
+    if has_chance(&shrinker.index()) {
         let fates = Fates::of(shrinker.traced()?);
         let operations = scripts(&shrinker.best);
         shrinker.within(5, |shrinker| freeze_only(shrinker, &fates, &operations))?;
@@ -135,7 +136,7 @@ pub(super) fn freeze_only(
     if unusual.len() > MOST_NAMED {
         return Continue(false);
     }
-    let still = with_scripts(&without_chance(&shrinker.best, fates.usual), operations);
+    let still = with_scripts(&without_chance(&shrinker.index(), fates.usual), operations);
     let with = |chosen: &[(&FrozenFate, u64)], late: Option<Span>| {
         let named = chosen.iter().flat_map(|message| fates.named(message, late)).zip(1u64..);
         let named = named.map(|(mut fault, number)| {
@@ -168,13 +169,15 @@ pub(super) fn freeze_only(
 }
 
 /// Returns the scenario with a constant latency on all links, and no loss, duplication or corruption.
-fn without_chance(scenario: &Value, latency: Span) -> Value {
-    let mut still = scenario.clone();
+fn without_chance(index: &IndexedSetting<'_>, latency: Span) -> Value {
+    let mut still = index.value.clone();
     still["network"] = json!({ "latency": latency.to_string() });
     // The recorded delay or loss of each message already includes the effects of priority scheduling and of single-message faults.
     still.as_object_mut().and_then(|still| still.shift_remove("scheduling"));
     if let Some(faults) = still["faults"].as_array_mut() {
-        faults.retain(|fault| !is_by_chance(fault) && !is_of_message(fault));
+        let kept =
+            index.parts(Part::Fault).filter(|fault| !fault.kind_takes(Role::Chance) && !is_of_message(fault.value));
+        *faults = kept.map(|fault| fault.value.clone()).collect();
     }
     still
 }

@@ -7,9 +7,11 @@ use serde_json::Value;
 
 use partita_kernel::Gather;
 use partita_load::SURGE;
+use partita_scenario::settings::{IndexedSetting, Part};
 use partita_scenario::{duration as parse_duration, escaped};
 
-use super::edit::{Scripted, kinds, limits, members, names_at, scripts, size};
+use super::edit::{Scripted, members, names_at, scripts, size};
+use super::roles::{Lowerable, limits, service_sections};
 use super::task::Size;
 
 /// A part of a scenario that shrinking has removed. `Display` prints it as [`Shrunk::irrelevant`](super::Shrunk::irrelevant) has it.
@@ -35,9 +37,16 @@ impl fmt::Display for IrrelevantPart {
 }
 
 /// Returns the removed parts. `resolved` is the smaller scenario with its defaults.
-pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) -> Vec<IrrelevantPart> {
+pub(super) fn irrelevant(
+    index: &IndexedSetting<'_>,
+    smaller_index: &IndexedSetting<'_>,
+    resolved: &Value,
+) -> Vec<IrrelevantPart> {
+    let original = index.value;
+    let smaller = smaller_index.value;
+
     let mut said = Vec::new();
-    let (mut families, left) = (families(original), families(smaller));
+    let (mut families, left) = (families(index), families(smaller_index));
     // The operations of a surge are in the scripts, so the surge may matter although its fault is gone.
     let is_of_surge = |(_, operation): &Scripted| operation["number"].as_u64().is_some_and(|number| number >= SURGE);
     let has_surge = scripts(smaller).iter().any(is_of_surge) && families.remove("surge");
@@ -48,7 +57,7 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) ->
     }
     let (before, after) = (size(original), size(smaller));
     said.extend(counts(before, if has_surge { Size { faults: before.faults, ..after } } else { after }));
-    for (pointer, limit, _) in limits(original) {
+    for Lowerable { pointer, value: limit, .. } in limits(index) {
         let lower = smaller.pointer(&pointer).and_then(Value::as_u64).filter(|&lower| lower < limit);
         said.extend(lower.map(|lower| format!("the size of {pointer} ({lower} for {limit})")));
     }
@@ -64,7 +73,7 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) ->
     let was_set =
         |name: &&str| original[*name] != smaller[*name] && smaller[*name].is_null() && !is_plain(&original[*name]);
     parts.extend(names.into_iter().filter(was_set).map(IrrelevantPart::Field));
-    match &reset_settings(original, smaller, resolved)[..] {
+    match &reset_settings(index, smaller, resolved)[..] {
         [] => {}
         [only] => parts.push(IrrelevantPart::Other(format!("the setting {only}"))),
         several => parts.push(IrrelevantPart::Other(format!("the settings {}", several.join(", ")))),
@@ -73,11 +82,12 @@ pub(super) fn irrelevant(original: &Value, smaller: &Value, resolved: &Value) ->
 }
 
 /// Returns the pointers of the settings that the remaining parts have lost, and whose defaults differ from the original values.
-fn reset_settings(original: &Value, smaller: &Value, resolved: &Value) -> Vec<String> {
+fn reset_settings(index: &IndexedSetting<'_>, smaller: &Value, resolved: &Value) -> Vec<String> {
+    let original = index.value;
     let below = |pointer: &str| -> Vec<String> {
         names_at(original, pointer).iter().map(|name| format!("{pointer}/{}", escaped(name))).collect()
     };
-    let parts = [below("/services"), kinds(original), below("/clients")].concat();
+    let parts = [below("/services"), service_sections(index), below("/clients")].concat();
     let of_parts = parts.iter().filter(|part| smaller.pointer(part).is_some()).flat_map(|part| below(part));
     let is_reset = |pointer: &String| {
         let [before, after] = [original, resolved].map(|it| it.pointer(pointer).unwrap_or(&Value::Null));
@@ -101,11 +111,8 @@ fn counts(before: Size, after: Size) -> impl Iterator<Item = String> {
 }
 
 /// The families of a scenario's faults.
-fn families(scenario: &Value) -> BTreeSet<String> {
-    let faults = scenario["faults"].as_array().into_iter().flatten();
-    let family =
-        |fault: &Value| members(fault).find(|(_, settings)| settings.is_object()).map(|(family, _)| family.clone());
-    faults.filter_map(family).gather()
+fn families(index: &IndexedSetting<'_>) -> BTreeSet<String> {
+    index.parts(Part::Fault).filter_map(|fault| Some(fault.kind()?.name.to_owned())).gather()
 }
 
 /// Returns the settings of the network that were removed or simplified.

@@ -3,9 +3,11 @@
 use serde_json::Value;
 
 use partita_kernel::Span;
+use partita_scenario::settings::IndexedSetting;
 
 use super::chance::{MOST_LEFT, has_chance};
-use super::edit::{LENGTHS, faults, limits, members, size, span, span_at};
+use super::edit::{members, size, span_at};
+use super::roles::{limits, times};
 
 /// The size of a scenario. Sizes are compared field by field, in declaration order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -35,16 +37,17 @@ pub(super) struct ScenarioSize {
 pub(super) const PLAIN_LATENCY: &str = "1ms";
 
 impl ScenarioSize {
-    pub(super) fn of(scenario: &Value) -> Self {
+    pub(super) fn of(index: &IndexedSetting<'_>) -> Self {
+        let scenario = index.value;
         let size = size(scenario);
-        let chance = if has_chance(scenario) { MOST_LEFT + 1 } else { 0 };
+        let chance = if has_chance(index) { MOST_LEFT + 1 } else { 0 };
         let duration = span_at(scenario, "/duration").unwrap_or(Span::MAX);
-        let times: Vec<u64> = times(scenario).chain([duration]).map(Span::as_nanos).collect();
+        let times: Vec<u64> = times(index).map(|(_, time)| time).chain([duration]).map(Span::as_nanos).collect();
         Self {
             parts: (size.faults + size.messages + size.operations + chance) as u64,
             cast: (size.clients + members(&scenario["services"]).count()) as u64 + size.replicas,
             said: said(scenario),
-            room: limits(scenario).iter().map(|&(_, value, _)| value).sum(),
+            room: limits(index).iter().map(|limit| limit.value).sum(),
             duration: coarse(duration),
             latency: scenario["network"]["latency"] != PLAIN_LATENCY,
             digits: times.iter().map(|&nanos| digits(nanos)).sum(),
@@ -61,15 +64,6 @@ fn said(value: &Value) -> u64 {
         Value::Object(entries) => entries.values().map(said).sum(),
         _ => 0,
     }
-}
-
-/// Returns the start times and durations of faults and operations.
-fn times(scenario: &Value) -> impl Iterator<Item = Span> {
-    let of_fault = |fault| members(fault).flat_map(|(_, settings)| members(settings));
-    let faults = faults(scenario).flat_map(of_fault).filter(|(name, _)| LENGTHS.contains(&name.as_str()));
-    let scripts = members(&scenario["clients"]).flat_map(|(_, client)| client["operations"]["script"].as_array());
-    let operations = scripts.flatten().map(|operation| &operation["at"]);
-    faults.map(|(_, value)| value).chain(operations).filter_map(span)
 }
 
 /// Rounds a duration up to two significant digits.

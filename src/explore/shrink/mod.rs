@@ -23,6 +23,7 @@ mod passes;
 mod pins;
 mod preserved;
 mod races;
+mod roles;
 mod search;
 mod settings;
 mod shards;
@@ -118,13 +119,13 @@ impl Shrinking<'_> {
         let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
         let settle_to_keep = run.details().for_keeping(&Value::Null)["settle"].take();
         let preserved = Preserved::new(&original, &failure, failure.traits(&run).finality, pins);
-        let mut shrinker = Shrinker::new(*self, scenario.cancelled(), failure, preserved, (original.clone(), run));
+        let mut shrinker = Shrinker::new(*self, scenario, failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;
         let is_exhausted = passes::all(&mut shrinker, generators.as_ref()).is_break();
         shrinker.lengthen_settle(settle_to_keep);
         shrinker.replay()?;
-        let parts = irrelevant::irrelevant(&original, &shrinker.best, &shrinker.run.resolved);
+        let parts = irrelevant::irrelevant(&shrinker.index_of(&original), &shrinker.index(), &shrinker.run.resolved);
         let shrunk = Shrunk {
             failure: (self.judge)(&shrinker.run).unwrap_or_else(|| shrinker.target().clone()),
             after: shrinker.size(),

@@ -4,12 +4,11 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
+use partita_scenario::settings::Role;
 use partita_scenario::{escaped, unescaped};
 
 use super::ddmin::ddmin;
-use super::edit::{
-    Scripted, kinds, names_at, replica_number, replicas_in_faults, scripts, with, with_scripts, without,
-};
+use super::edit::{Scripted, names_at, replica_number, replicas_in_faults, scripts, with, with_scripts, without};
 use super::search::Shrinker;
 
 /// A strategy that applies a change to the best scenario and keeps the result if it fails in the same way.
@@ -102,8 +101,13 @@ pub(super) fn contacts(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
 /// Removes replicas, highest number first, down to one. Requests to a removed replica go to another one.
 pub(super) fn replicas(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     super::shards::remove(shrinker)?;
-    for pointer in kinds(&shrinker.best) {
-        let pointer = format!("{pointer}/replicas");
+    let pointers: Vec<_> = shrinker
+        .index()
+        .with_role(Role::Replicas)
+        .filter(|it| it.owner.is_design())
+        .map(|it| it.pointer.clone())
+        .collect();
+    for pointer in pointers {
         let Some(count) = shrinker.best.pointer(&pointer).and_then(Value::as_u64) else { continue };
         let with_fewer =
             |best: &Value, &fewer: &u64| retargeted(&with(best, &pointer, json!(fewer)), &pointer, fewer);

@@ -8,10 +8,11 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Break, Continue};
 
 use partita_kernel::{Draw, Span, SplitMix64};
+use partita_scenario::settings::{IndexedSetting, Role};
 use partita_scenario::{RunOptions, Scenario, scripted};
 use serde_json::{Value, json};
 
-use super::edit::{faults, members, scripts, span, span_at, with, with_scripts};
+use super::edit::{faults, scripts, span_at, with, with_scripts};
 use super::parts::idle_faults;
 use super::search::Shrinker;
 use super::times::end;
@@ -77,7 +78,7 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
         let mut short = original.shortened(permille).for_checks([shrinker.target().check.as_str()]);
         short.settle = span_at(&shrinker.best, "/settle").unwrap_or(short.settle);
         short.resolved["settle"] = json!(short.settle.to_string());
-        if short.duration >= last_start(&shrinker.best) {
+        if short.duration >= last_start(&shrinker.index()) {
             break;
         }
 
@@ -103,10 +104,8 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
 }
 
 /// Returns the start of the last operation or fault.
-fn last_start(scenario: &Value) -> Span {
-    let of_faults = faults(scenario).flat_map(members).filter_map(|(_, settings)| span(&settings["at"]));
-    let of_operations = scripts(scenario).into_iter().filter_map(|(_, operation)| span(&operation["at"]));
-    of_faults.chain(of_operations).max().unwrap_or_default()
+fn last_start(index: &IndexedSetting<'_>) -> Span {
+    index.with_role(Role::Start).filter_map(IndexedSetting::span).max().unwrap_or_default()
 }
 
 fn keep_time_to_recover(shrinker: &Shrinker<'_>, candidate: &mut Value) {
@@ -154,14 +153,15 @@ fn cut_at_random(shrinker: &mut Shrinker<'_>, events: u64) -> ControlFlow<()> {
 impl Move {
     fn applied(self, shrinker: &Shrinker<'_>, draws: &mut SplitMix64) -> Value {
         let best = &shrinker.best;
-        let duration = last_start(best).as_nanos().max(20);
+        let index = shrinker.index();
+        let duration = last_start(&index).as_nanos().max(20);
         let percent = draws.log_uniform(8, 100);
 
         match self {
-            Self::RemovePrefix => without_interval(best, Span::ZERO, Span::from_nanos(draws.below(duration))),
+            Self::RemovePrefix => without_interval(&index, Span::ZERO, Span::from_nanos(draws.below(duration))),
             Self::RemoveInterval => {
                 let length = draws.log_uniform(duration / 20, duration * 3 / 4);
-                without_interval(best, Span::from_nanos(draws.below(duration - length)), Span::from_nanos(length))
+                without_interval(&index, Span::from_nanos(draws.below(duration - length)), Span::from_nanos(length))
             }
             Self::DropFaults => {
                 with(best, "/faults", faults(best).filter(|_| draws.below(150) >= percent).cloned().collect())
@@ -183,28 +183,23 @@ impl Move {
 }
 
 /// Removes an interval of time and closes the gap. A fault that reaches into the interval gets shorter.
-fn without_interval(scenario: &Value, from: Span, length: Span) -> Value {
+fn without_interval(index: &IndexedSetting<'_>, from: Span, length: Span) -> Value {
     let until = from + length;
     let moved = |time: Span| if time < until { time.min(from) } else { time - length };
-    let survives = |settings: &mut Value| {
-        let Some(at) = span(&settings["at"]) else { return true };
-        settings["at"] = json!(moved(at).to_string());
+    let mut cut = index.retime(&|event, setting, time| {
+        let Some(start) = event.span_for(Role::Start) else { return Some(time) };
+        let has_length = event.span_for(Role::FaultLength) > Some(Span::ZERO);
+        match setting.role {
+            Some(Role::Start) => (has_length || !(from..until).contains(&start)).then(|| moved(start)),
+            Some(Role::FaultLength) if has_length => {
+                Some(moved(start + time) - moved(start)).filter(|left| !left.is_zero())
+            }
+            Some(Role::Instant) => Some(moved(time)),
+            _ => Some(time),
+        }
+    });
 
-        let Some(lasts) = span(&settings["for"]) else { return !(from..until).contains(&at) };
-        let left = moved(at + lasts) - moved(at);
-        settings["for"] = json!(left.to_string());
-        !left.is_zero()
-    };
-
-    let mut operations = scripts(scenario);
-    operations.retain_mut(|(_, operation)| survives(operation));
-    let mut cut = with_scripts(scenario, &operations);
-    if let Some(faults) = cut["faults"].as_array_mut() {
-        faults
-            .retain_mut(|fault| fault.as_object_mut().into_iter().flatten().all(|(_, settings)| survives(settings)));
-    }
-
-    let duration = moved(span_at(scenario, "/duration").unwrap_or_default());
+    let duration = moved(span_at(index.value, "/duration").unwrap_or_default());
     cut["duration"] = json!(duration.to_string());
     cut
 }
@@ -223,7 +218,10 @@ mod tests {
         };
         let long = scenario("10s", &["1s", "3s", "7s"], &[("0s", "9s"), ("3s", "1s"), ("4s", "3s"), ("8s", "1s")]);
 
-        let cut = without_interval(&long, Span::from_secs(2), Span::from_secs(3));
+        let any = br#"{ "version": 1, "title": "Any", "duration": "1s", "services": { "db": { "single": {} } } }"#;
+        let any = Scenario::parse("any", any, &partita_scenario::Registry::standard()).expect("a scenario");
+        let cut =
+            without_interval(&IndexedSetting::of(&long, any.file_outline()), Span::from_secs(2), Span::from_secs(3));
         assert_eq!(cut, scenario("7s", &["1s", "4s"], &[("0s", "6s"), ("2s", "2s"), ("5s", "1s")]));
     }
 }

@@ -10,6 +10,7 @@ use serde_json::Value;
 use partita_check::finding::Limit;
 use partita_check::{Class, Phase, Verdict};
 use partita_kernel::stable_hash;
+use partita_scenario::settings::{IndexedSetting, Outline};
 use partita_scenario::{CauseSignature, Document, Run, RunError, RunOptions, Scenario};
 
 use super::super::row::Failure;
@@ -30,6 +31,7 @@ const MOST_SEEDS: u64 = 32;
 /// The state of a shrinking search: the best scenario so far, the failure to preserve, and the budget.
 pub(super) struct Shrinker<'a> {
     settings: Shrinking<'a>,
+    outline: Outline,
     /// The flag that cancels a run in progress.
     cancelled: Option<&'static AtomicBool>,
     target: Failure,
@@ -80,17 +82,20 @@ impl<'a> Shrinker<'a> {
     /// Starts a search from a scenario whose run fails with `target`.
     pub(super) fn new(
         settings: Shrinking<'a>,
-        cancelled: Option<&'static AtomicBool>,
+        scenario: &Scenario,
         target: Failure,
         preserved: Preserved,
         (best, run): (Value, Run),
     ) -> Self {
-        let (measure, size) = (ScenarioSize::of(&best), size(&best));
+        let outline = scenario.file_outline().clone();
+        let measure = ScenarioSize::of(&IndexedSetting::of(&best, &outline));
+        let size = size(&best);
         let clause = refuted_clause(&run).filter(|_| Failure::of_run(&run).as_ref() == Some(&target));
         let (lineage, refused, last) = (None, BTreeSet::new(), settings.budget);
         Self {
             settings,
-            cancelled,
+            outline,
+            cancelled: scenario.cancelled(),
             target,
             cause: largest_cause(&run),
             clause,
@@ -110,6 +115,15 @@ impl<'a> Shrinker<'a> {
             lineage,
             refused,
         }
+    }
+
+    /// Returns the index of the best scenario's settings.
+    pub(super) fn index(&self) -> IndexedSetting<'_> {
+        self.index_of(&self.best)
+    }
+
+    pub(super) fn index_of<'s>(&'s self, scenario: &'s Value) -> IndexedSetting<'s> {
+        IndexedSetting::of(scenario, &self.outline)
     }
 
     pub(super) const fn target(&self) -> &Failure {
@@ -256,7 +270,11 @@ impl<'a> Shrinker<'a> {
             return Break(());
         }
         let candidate = change(&self.best);
-        if ScenarioSize::of(&candidate) >= self.measure { Continue(false) } else { self.fails(candidate) }
+        if ScenarioSize::of(&self.index_of(&candidate)) >= self.measure {
+            Continue(false)
+        } else {
+            self.fails(candidate)
+        }
     }
 
     /// Like [`Self::ask`], for a change that removes operations. It first tries to keep single-message faults on the
@@ -347,7 +365,8 @@ impl<'a> Shrinker<'a> {
         if self.is_over() {
             return Break(());
         }
-        let is_wanted = ScenarioSize::of(candidate) < self.measure && self.preserved.admits(candidate);
+        let is_wanted =
+            ScenarioSize::of(&self.index_of(candidate)) < self.measure && self.preserved.admits(candidate);
         let scenario = is_wanted
             .then(|| self.read(candidate).ok())
             .flatten()
@@ -398,7 +417,7 @@ impl<'a> Shrinker<'a> {
     }
 
     fn adopt_if_smaller(&mut self, candidate: Value, run: Run) {
-        let measure = ScenarioSize::of(&candidate);
+        let measure = ScenarioSize::of(&self.index_of(&candidate));
         if measure < self.measure {
             (self.measure, self.size) = (measure, size(&candidate));
             (self.best, self.run, self.lineage) = (candidate, run, None);

@@ -5,10 +5,12 @@ use std::ops::ControlFlow::{self, Continue};
 use serde_json::{Value, json};
 
 use partita_scenario::escaped;
+use partita_scenario::settings::Role;
 
 use super::ddmin::ddmin;
-use super::edit::{EXPECTATION_LISTS, kinds, names_at, names_check, remove, with, with_scripts, without};
+use super::edit::{EXPECTATION_LISTS, names_at, names_check, remove, with, with_scripts, without};
 use super::measure::PLAIN_LATENCY;
+use super::roles::service_sections;
 use super::search::Shrinker;
 
 /// Removes the expectations that do not fail. They go first, so that the remaining one decides the verdict, whatever else a smaller
@@ -50,8 +52,6 @@ pub(super) fn network(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// The texts of a scenario, which have no effect on its run.
-const TEXTS: [&str; 4] = ["/note", "/story", "/answer", "/question"];
 /// The settings that are part of the property.
 const OF_PROPERTY: [&str; 5] = ["/settle", "/warm_up", "/final_reads", "/heal", "/limits"];
 /// The settings that describe the surroundings of the system.
@@ -76,7 +76,7 @@ fn system_settings(shrinker: &Shrinker<'_>) -> Vec<String> {
     } else {
         &["replicas", "without", "from", "steps", "replies", "wait_for", "deduplicate"]
     };
-    let of_kinds = kinds(best).into_iter().flat_map(|kind| below(best, &kind, kept));
+    let of_kinds = service_sections(&shrinker.index()).into_iter().flat_map(|kind| below(best, &kind, kept));
     let clients = below(best, "/clients", &[]);
     let of_clients = clients.iter().flat_map(|client| below(best, client, &["calls", "endpoints", "operations"]));
     hosts.chain(of_kinds).chain(of_clients).collect()
@@ -114,14 +114,14 @@ fn without_defaults(shrinker: &Shrinker<'_>) -> Value {
     let short = Some(with_scripts(best, [])).filter(|short| shrinker.resolved(short).is_some());
     let read = short.as_ref().unwrap_or(best);
     let resolved = shrinker.resolved(read);
-    let is_text = |pointer: &str| TEXTS.contains(&pointer) || pointer.ends_with("/note");
+    let texts: Vec<_> = shrinker.index().with_role(Role::Text).map(|text| text.pointer.clone()).collect();
     let is_default = |pointer: &str| shrinker.resolved(&without(read, pointer)) == resolved;
-    let top = [&TEXTS[..], &OF_PROPERTY, &OF_ENVIRONMENT, &DISTURBANCES].concat().into_iter().map(str::to_owned);
+    let top = [&OF_PROPERTY[..], &OF_ENVIRONMENT, &DISTURBANCES].concat().into_iter().map(str::to_owned);
     let mut plain = best.clone();
-    for pointer in top.chain(system_settings(shrinker)) {
+    for pointer in texts.iter().cloned().chain(top).chain(system_settings(shrinker)) {
         if best.pointer(&pointer).is_some()
             && !shrinker.preserved.is_pinned(&pointer)
-            && (is_text(&pointer) || is_default(&pointer))
+            && (texts.contains(&pointer) || is_default(&pointer))
         {
             remove(&mut plain, &pointer);
         }
@@ -133,7 +133,8 @@ fn without_defaults(shrinker: &Shrinker<'_>) -> Value {
 /// back to its default. Each one that repairs the original has to repair every smaller scenario.
 pub(super) fn find_repairs(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let (original, mut is_found) = (shrinker.original(), false);
-    for pointer in kinds(&original).into_iter().map(|kind| format!("{kind}/without")) {
+    let sections = service_sections(&shrinker.index_of(&original));
+    for pointer in sections.iter().map(|kind| format!("{kind}/without")) {
         let missing = original.pointer(&pointer).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
         for safeguard in missing {
             let others = missing.iter().filter(|&other| other != safeguard).cloned().collect();
@@ -147,7 +148,7 @@ pub(super) fn find_repairs(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         return Continue(());
     }
     let resolved = shrinker.resolved(&original);
-    for pointer in kinds(&original).iter().flat_map(|kind| below(&original, kind, &[])) {
+    for pointer in sections.iter().flat_map(|kind| below(&original, kind, &[])) {
         if let Some(is_on) = original.pointer(&pointer).and_then(Value::as_bool)
             && shrinker.resolved(&without(&original, &pointer)) != resolved
         {

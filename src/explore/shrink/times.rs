@@ -6,10 +6,11 @@ use serde_json::{Value, json};
 
 use partita_kernel::{Span, Time};
 
-use partita_scenario::escaped;
+use partita_scenario::settings::{IndexedSetting, Role};
 
-use super::edit::{LENGTHS, SHORTEST, faults, members, scripts, span, span_at, with, with_scripts};
+use super::edit::{SHORTEST, span, span_at, with};
 use super::measure::coarse;
+use super::roles::{is_time_of, times};
 use super::search::Shrinker;
 
 /// Ends the load as early as possible while the scenario still fails. Tries just after the operations that the check
@@ -46,20 +47,14 @@ fn end_at(shrinker: &mut Shrinker<'_>, end: Span) -> ControlFlow<(), bool> {
     if shrinker.is_over() {
         return Break(());
     }
-    let ended = ended_at(&shrinker.best, end, shrinker.preserved.shortest);
+    let ended = ended_at(&shrinker.index(), end, shrinker.preserved.shortest);
     Continue(ended == shrinker.best || shrinker.keep(|_| ended.clone())?)
 }
 
 /// Returns a scenario without the operations and faults that start at or after `end`. Its duration is at least `shortest`.
-fn ended_at(scenario: &Value, end: Span, shortest: Span) -> Value {
-    let starts_in_time = |entry: &Value| span(&entry["at"]).is_none_or(|at| at < end);
-    let operations: Vec<_> =
-        scripts(scenario).into_iter().filter(|(_, operation)| starts_in_time(operation)).collect();
-    let mut ended = with_scripts(scenario, &operations);
+fn ended_at(index: &IndexedSetting<'_>, end: Span, shortest: Span) -> Value {
+    let mut ended = index.retime(&|_, setting, time| (!setting.is(Role::Start) || time < end).then_some(time));
     shorten_duration(&mut ended, end.max(shortest));
-    if let Some(faults) = ended["faults"].as_array_mut() {
-        faults.retain(|fault| members(fault).all(|(_, settings)| starts_in_time(settings)));
-    }
     ended
 }
 
@@ -71,27 +66,23 @@ fn shorten_duration(scenario: &mut Value, duration: Span) {
 
 /// Removes idle time at the start, then shortens faults and message delays while the failure stays the same.
 pub(super) fn shorten(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
-    let starts: Vec<_> = times(&shrinker.best).into_iter().filter(|pointer| pointer.ends_with("/at")).collect();
-    let mut idle = starts.iter().filter_map(|pointer| span_at(&shrinker.best, pointer)).min().unwrap_or_default();
+    let mut idle = shrinker.index().with_role(Role::Start).filter_map(IndexedSetting::span).min().unwrap_or_default();
     let shortest = shrinker.preserved.shortest;
     while idle >= Span::from_millis(10) {
-        let earlier = |best: &Value| {
-            let mut earlier = best.clone();
-            for pointer in &starts {
-                if let (Some(at), Some(place)) = (span_at(&earlier, pointer), earlier.pointer_mut(pointer)) {
-                    *place = json!((at - idle).to_string());
-                }
-            }
-            let duration = span_at(best, "/duration").unwrap_or_default();
-            shorten_duration(&mut earlier, (duration - idle).max(shortest));
-            earlier
-        };
-        if shrinker.keep(earlier)? {
+        let mut earlier = shrinker
+            .index()
+            .retime(&|_, setting, time| Some(if setting.is(Role::Start) { time - idle } else { time }));
+        let duration = span_at(&earlier, "/duration").unwrap_or_default();
+        shorten_duration(&mut earlier, (duration - idle).max(shortest));
+        if shrinker.keep(|_| earlier.clone())? {
             break;
         }
         idle = Span::from_nanos(idle.as_nanos() / 2);
     }
-    for pointer in times(&shrinker.best).into_iter().filter(|pointer| !pointer.ends_with("/at")) {
+
+    let lengths: Vec<_> =
+        times(&shrinker.index()).filter(|(it, _)| !it.is(Role::Start)).map(|(it, _)| it.pointer.clone()).collect();
+    for pointer in lengths {
         while let Some(briefer) = span_at(&shrinker.best, &pointer).map(briefer).filter(|&it| it >= SHORTEST) {
             if !shrinker.keep(|best| with(best, &pointer, json!(briefer.to_string())))? {
                 break;
@@ -117,24 +108,20 @@ pub(super) fn round(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
         let duration = span_at(best, "/duration").map_or(Value::Null, |duration| json!(coarse(duration).to_string()));
         with(best, "/duration", duration)
     })?;
-    let pointers = times(&shrinker.best);
+    let pointers: Vec<_> = times(&shrinker.index()).map(|(it, _)| it.pointer.clone()).collect();
     for grain in GRAINS.into_iter().rev() {
-        let all = |best: &Value| {
-            let mut round = best.clone();
-            for pointer in &pointers {
-                if let (Some(rounded), Some(place)) = (rounded(best, pointer, grain), round.pointer_mut(pointer)) {
-                    *place = json!(rounded.to_string());
-                }
-            }
-            round
-        };
-        if !shrinker.keep(all)? {
+        let round = shrinker.index().retime(&|event, setting, time| {
+            Some(rounded(time, grain).filter(|_| is_time_of(event, setting)).unwrap_or(time))
+        });
+        if !shrinker.keep(|_| round.clone())? {
             break;
         }
     }
     for pointer in &pointers {
         for grain in GRAINS {
-            let Some(rounded) = rounded(&shrinker.best, pointer, grain) else { continue };
+            let Some(rounded) = span_at(&shrinker.best, pointer).and_then(|time| rounded(time, grain)) else {
+                continue;
+            };
             if span_at(&shrinker.best, pointer) == Some(rounded)
                 || shrinker.keep(|best| with(best, pointer, json!(rounded.to_string())))?
             {
@@ -145,24 +132,8 @@ pub(super) fn round(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
-/// Returns the duration at a pointer, rounded half up to a multiple of `grain`, or `None` if it is below `grain`.
-fn rounded(scenario: &Value, pointer: &str, grain: Span) -> Option<Span> {
-    let (nanos, grain) = (span_at(scenario, pointer)?.as_nanos(), grain.as_nanos());
+/// Returns a duration, rounded half up to a multiple of `grain`, or `None` if it is below `grain`.
+fn rounded(time: Span, grain: Span) -> Option<Span> {
+    let (nanos, grain) = (time.as_nanos(), grain.as_nanos());
     (nanos >= grain).then(|| Span::from_nanos((nanos + grain / 2) / grain * grain))
-}
-
-/// Returns the pointers to the start times and durations of faults and operations.
-fn times(scenario: &Value) -> Vec<String> {
-    let mut pointers = Vec::new();
-    for (place, fault) in faults(scenario).enumerate() {
-        for (kind, settings) in members(fault) {
-            let names = members(settings).filter(|(name, value)| LENGTHS.contains(&&***name) && value.is_string());
-            pointers.extend(names.map(|(name, _)| format!("/faults/{place}/{kind}/{name}")));
-        }
-    }
-    for (name, client) in members(&scenario["clients"]) {
-        let count = client["operations"]["script"].as_array().map_or(0, Vec::len);
-        pointers.extend((0..count).map(|place| format!("/clients/{}/operations/script/{place}/at", escaped(name))));
-    }
-    pointers
 }

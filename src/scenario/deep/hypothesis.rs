@@ -5,10 +5,10 @@ use partita_store::Promise;
 use serde_json::{Value, json};
 
 use crate::model::deep::SystemProfile;
-use crate::model::defences::resends_writes;
 use crate::model::faults::Heal;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
+use crate::reader::input::Role;
 
 /// The lists of a hypothesis, in the order of its clauses.
 const LISTS: [&str; 4] = ["/before", "/during", "/after/hold", "/always"];
@@ -38,11 +38,9 @@ fn promised(base: &Scenario, index: ServiceIndex) -> Vec<Value> {
 
     // A client can waive a promise: it reads from any replica, asks fewer of them, or repeats a write that is applied again.
     let has_usual_quorums = !clients().any(|client| client.has_own_quorums());
-    let mut written =
-        base.clients.iter().map(|client| &base.resolved["clients"][&client.name]).chain([&base.resolved["services"]]);
     let is_ordered = has_usual_quorums
         && base.clients.iter().all(|client| client.written.reads == ReadPreference::default())
-        && (service.what.applies_once() || !written.any(resends_writes));
+        && (service.what.applies_once() || !resends_writes(base));
 
     let names = promises.into_iter().filter_map(|promise| match promise {
         Promise::Durable => has_usual_quorums.then_some("lost_writes"),
@@ -62,4 +60,9 @@ fn promised(base: &Scenario, index: ServiceIndex) -> Vec<Value> {
         expectations.push(json!({ "of": service.name, "invariants": {} }));
     }
     expectations
+}
+
+/// Whether a client or a service may send a write again that has already taken effect.
+fn resends_writes(base: &Scenario) -> bool {
+    base.indexed().with_role(Role::Resend).any(|setting| setting.owner.is_design() && setting.is_on())
 }

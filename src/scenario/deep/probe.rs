@@ -172,10 +172,7 @@ impl Probe<'_> {
 
         profile.has_failover |= !facts.failovers.is_empty();
         profile.other_scales.extend(facts.timers);
-        for service in &self.base.services {
-            let kind = self.base.kind_of(&service.name).unwrap_or_default();
-            scales::add_durations(&self.base.resolved["services"][&service.name][kind], &mut profile.other_scales);
-        }
+        profile.other_scales.extend(scales::of_settings(self.base));
 
         profile.services_with_leader.extend(facts.services_with_leader);
         facts

@@ -3,12 +3,11 @@
 //! A fault that ends before any timeout tests little, and one that lasts a hundred timeouts wastes events.
 
 use partita_kernel::Span;
-use serde_json::Value;
 
 use crate::deep::dice::{Dice, ratio, share};
 use crate::model::deep::{DeepSearch, SystemProfile};
 use crate::model::scenario::Scenario;
-use crate::reader::units::duration;
+use crate::reader::input::Part;
 
 /// The lengths of runs in time scales, with their weights.
 pub(super) const USUAL_LENGTH: u64 = 24;
@@ -50,14 +49,9 @@ pub(super) fn draw_length(profile: &SystemProfile, scale: Span, dice: &mut Dice)
     scale.times(dice.weighted(&LENGTHS).min(affordable.max(shortest)))
 }
 
-/// Collects the durations among the settings of a service. The probe does not see a timer that never fires, such as a lease.
-pub(super) fn add_durations(settings: &Value, durations: &mut Vec<Span>) {
-    match settings {
-        Value::String(text) => durations.extend(duration(text).ok()),
-        Value::Array(items) => items.iter().for_each(|item| add_durations(item, durations)),
-        Value::Object(fields) => fields.values().for_each(|field| add_durations(field, durations)),
-        _ => {}
-    }
+/// Returns the durations among the settings of all kinds. The probe does not see a timer that never fires, such as a lease.
+pub(super) fn of_settings(base: &Scenario) -> Vec<Span> {
+    base.indexed().parts(Part::Service).filter_map(|service| service.kind()).flat_map(|kind| kind.spans()).collect()
 }
 
 /// Returns the durations that suit as time scales, in descending order, each less than half of the one before.
@@ -70,14 +64,14 @@ pub(super) fn distinct(mut durations: Vec<Span>, hop: Span) -> Vec<Span> {
 
 /// Returns twice the sum of the longest durations among the settings of each consumer and of its source.
 pub(super) fn redelivery(base: &Scenario) -> Span {
+    let index = std::cell::LazyCell::new(|| base.indexed());
     let mut total = Span::ZERO;
     for consumer in &base.services {
         let Some(source) = consumer.what.declaration().takes_from() else { continue };
-        let mut durations = Vec::new();
-        for name in [consumer.name.as_str(), source] {
-            add_durations(&base.resolved["services"][name], &mut durations);
-        }
-        total = total + durations.into_iter().filter(|&duration| duration <= LONGEST).max().unwrap_or_default();
+        let both =
+            index.parts(Part::Service).filter(|service| service.name == consumer.name || service.name == source);
+        let durations = both.flat_map(|service| service.spans());
+        total = total + durations.filter(|&duration| duration <= LONGEST).max().unwrap_or_default();
     }
     total.times(2)
 }

@@ -22,7 +22,7 @@ use crate::lint::operations::{check_comparisons, check_requests};
 use crate::lint::{shards, warnings};
 use crate::model::client::WrittenClient;
 use crate::model::holders::holders;
-use crate::model::registry::{Registry, Services};
+use crate::model::registry::Registry;
 use crate::model::routes::Routes;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 use crate::model::service::WrittenService;
@@ -59,7 +59,7 @@ impl Scenario {
                     resolved.shift_remove(field);
                 }
             }
-            let mut scenario = assemble(reading.value, reading.resolved, registry.kinds(), &mut problems);
+            let mut scenario = assemble(reading.value, reading.resolved, registry, &mut problems);
             unused.into_iter().flatten().for_each(|warning| scenario.warnings.add(warning));
             Base { scenario, grid, vary, controls }
         });
@@ -71,7 +71,7 @@ impl Scenario {
 }
 
 /// Builds the scenario from the parsed file and resolves the names in it.
-fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems: &mut Problems) -> Scenario {
+fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, problems: &mut Problems) -> Scenario {
     let name = |zone: &Spanned<String>| zone.value.clone();
     let zones = written.hosts.as_ref().map(|hosts| hosts.zones.iter().map(name).collect());
     let mut layout = Layout::new(zones, written.duration);
@@ -190,7 +190,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, kinds: Services, problems
         plan,
         nemeses,
         chaos: written.breaks.chaos.chaos.clone(),
-        kinds,
+        kinds: registry.kinds(),
+        outline: file(registry).outline(),
         varied: None,
         deep: None,
         deep_run: None,

@@ -7,7 +7,8 @@ use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::of_balance;
 use crate::reader::input::{
-    Fields, Shape, Tuning, boolean, count, either, named, number, object, one_of, positive_duration, ratio, remarking,
+    Fields, Role, Shape, Tuning, boolean, count, either, named, number, object, one_of, positive_duration, ratio,
+    remarking,
 };
 use crate::reader::problem::Problem;
 
@@ -40,13 +41,13 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
                 "slow_start",
                 "The time over which a replica that has just joined, or returns from an ejection, ramps up from a \
                  tenth to its full share of requests; by default it gets its full share at once.",
-                positive_duration(),
+                positive_duration().role(Role::Reaction),
             );
             let prefers_zone = fields.maybe(
                 "prefer_zone",
                 "Whether the rule chooses among the replicas in the caller's zone, as long as one of them is a candidate; by default \
                  zones do not matter.",
-                boolean(),
+                boolean().role(Role::ZonePreference),
             );
             let redispatch = fields.maybe(
                 "redispatch",
@@ -81,7 +82,7 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Optio
     let consecutive_failures = fields.optional(
         "consecutive_failures",
         "The number of consecutive failures after which a replica is ejected.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Other),
         usual.consecutive_failures,
     );
     let counted_failures = fields.maybe(
@@ -103,13 +104,13 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Optio
     let ejected_for = fields.optional(
         "ejected_for",
         "The length of the first ejection. Each further one without a success between them is longer by the same time.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
         usual.ejected_for.to_string(),
     );
     let ejected_for_at_most = fields.optional(
         "ejected_for_at_most",
         "The longest ejection, unless `ejected_for` is longer.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
         "300s",
     );
     let max_ejected = fields.optional(
@@ -136,12 +137,17 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Optio
 }
 
 fn counted_failures(fields: &mut Fields<'_>) -> Option<(u32, Span)> {
-    let limit = fields.optional("count", "The number of failures that eject a replica.", count(1..=1_000_000), 1);
+    let limit = fields.optional(
+        "count",
+        "The number of failures that eject a replica.",
+        count(1..=1_000_000).role(Role::Other),
+        1,
+    );
     let forgotten_after = fields.optional(
         "forgotten_after",
         "The time after the last failure from which a successful request resets the count. It is no window: failures that follow \
          each other more closely add up for ever.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
         "10s",
     );
     Some((limit?, forgotten_after?))
@@ -152,19 +158,19 @@ fn success_rate(fields: &mut Fields<'_>) -> Option<SuccessRate> {
     let interval = fields.optional(
         "interval",
         "The interval between comparisons; each uses the requests of that interval.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
         usual.interval.to_string(),
     );
     let min_replicas = fields.optional(
         "min_replicas",
         "The smallest number of replicas needed for a comparison.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Other),
         usual.min_replicas,
     );
     let min_requests = fields.optional(
         "min_requests",
         "The smallest number of requests that a replica needs to be compared.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Other),
         usual.min_requests,
     );
     let deviations = fields.optional(

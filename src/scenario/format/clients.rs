@@ -19,7 +19,7 @@ use crate::format::read_preference::read_preference;
 use crate::model::client::{BatchJob, ClientEndpoints};
 use crate::model::client::{Guarded, WrittenClient};
 use crate::reader::input::{
-    Fields, Kind, Shape, Spanned, Tuning, bare, count, integer, kind, list, name, number, object, one_of,
+    Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, count, integer, kind, list, name, number, object, one_of,
     positive_duration, rate, tagged, text,
 };
 use crate::reader::units;
@@ -74,19 +74,19 @@ pub(crate) fn client() -> Shape<WrittenClient> {
         let timeout = fields.optional(
             "timeout",
             "The time after which the outcome of an operation is unknown.",
-            positive_duration(),
+            positive_duration().role(Role::Timeout),
             "1s",
         );
         let patience = fields.maybe(
             "patience",
             "The distribution of the time after which an operation is given up; `timeout` is its upper limit.",
-            distribution(),
+            distribution().role(Role::Load),
         );
         let usual = Policy::default();
         let attempts = fields.optional(
             "attempts",
             "The largest number of attempts of an operation.",
-            count(1..=100).tuned(Tuning::Patience),
+            count(1..=100).role(Role::Attempts),
             usual.attempts,
         );
         let resends_writes = resend_writes(fields, usual.resends_writes);
@@ -108,18 +108,18 @@ pub(crate) fn client() -> Shape<WrittenClient> {
         let attempt_timeout = fields.maybe(
             "attempt_timeout",
             "The wait for the answer to one attempt; by default the whole `timeout`.",
-            positive_duration(),
+            positive_duration().role(Role::AttemptTimeout),
         );
         let backoff = fields.optional(
             "backoff",
             "The wait before an operation asks the same replica again.",
-            crate::reader::input::duration(),
+            crate::reader::input::duration().role(Role::Timer),
             usual.backoff.to_string(),
         );
         let sessions = fields.maybe(
             "sessions",
             "The largest number of concurrent operations, by default unlimited; others wait.",
-            count(1..=1_000_000),
+            count(1..=1_000_000).role(Role::Load),
         );
         let guards = fields.maybe(
             "guards",
@@ -200,7 +200,11 @@ fn guarded(
 
 fn operations(fields: &mut Fields<'_>) -> Option<Operations> {
     let weights = weights(fields);
-    let script = fields.maybe("script", "Instead of weights: the list of all operations.", list(object(scripted)));
+    let script = fields.maybe(
+        "script",
+        "Instead of weights: the list of all operations.",
+        list(object(scripted).part(Part::Operation)),
+    );
     Some((weights?, script?))
 }
 
@@ -298,8 +302,10 @@ fn arrivals() -> Vec<Kind<ArrivalProcess>> {
             "closed",
             "A closed loop: each session thinks, asks, waits for the end of the operation, and thinks again.",
             object(|fields| {
-                let sessions = fields.required("sessions", "The number of sessions.", count(1..=1_000_000));
-                let think = fields.optional("think", "The think time of a session.", distribution(), "0s");
+                let sessions =
+                    fields.required("sessions", "The number of sessions.", count(1..=1_000_000).role(Role::Load));
+                let think =
+                    fields.optional("think", "The think time of a session.", distribution().role(Role::Load), "0s");
                 let sessions = NonZeroU32::new(sessions?)?;
                 Some(ArrivalProcess::Closed(think?, sessions))
             }),
@@ -314,8 +320,9 @@ fn arrivals() -> Vec<Kind<ArrivalProcess>> {
 
 pub(crate) fn keys() -> Vec<Kind<Keys>> {
     let most = 1..=1_000_000_000_000;
-    let how_many =
-        move |fields: &mut Fields<'_>| fields.required("count", "The number of objects.", count(most.clone()));
+    let how_many = move |fields: &mut Fields<'_>| {
+        fields.required("count", "The number of objects.", count(most.clone()).role(Role::Load))
+    };
     let (uniform, zipf, sequential) = (how_many.clone(), how_many.clone(), how_many);
     vec![
         bare("single", "Always object 0.", Keys::Single),
@@ -350,12 +357,12 @@ fn answers(fields: &mut Fields<'_>) -> Option<Answers> {
     let read = fields.maybe(
         "read",
         "The number of replicas that have to answer a read.",
-        count(1..=MOST_ANSWERS).tuned(Tuning::NeverAdded).tuned(Tuning::Copies),
+        count(1..=MOST_ANSWERS).role(Role::Quorum).tuned(Tuning::NeverAdded),
     );
     let write = fields.maybe(
         "write",
         "The number of replicas that have to answer a write.",
-        count(1..=MOST_ANSWERS).tuned(Tuning::NeverAdded).tuned(Tuning::Copies),
+        count(1..=MOST_ANSWERS).role(Role::Quorum).tuned(Tuning::NeverAdded),
     );
     Some(Answers { read: read?, write: write? })
 }
@@ -366,19 +373,23 @@ fn scripted(fields: &mut Fields<'_>) -> Option<Listed> {
         "number",
         "A number that is unique for the client; reports name the operation by the client and this number, as in \
          `shoppers-17`.",
-        count(0..=u64::MAX >> 1),
+        count(0..=u64::MAX >> 1).role(Role::Load),
     );
     let session = fields.maybe(
         "session",
         "The client's session that runs it, counted from 0; by default any free one.",
-        count(0..=u32::MAX),
+        count(0..=u32::MAX).role(Role::Load),
     );
-    let at = fields.required("at", "When it is due, before `duration`.", crate::reader::input::duration());
+    let at = fields.required(
+        "at",
+        "When it is due, before `duration`.",
+        crate::reader::input::duration().role(Role::Start),
+    );
     let request = fields.kind("request", requests());
     let answers = fields.maybe(
         "answers",
         "The number of replicas that have to answer, for services that accept such a request.",
-        count(1..=MOST_ANSWERS),
+        count(1..=MOST_ANSWERS).role(Role::Load),
     );
     let asks = fields.maybe(
         "asks",
@@ -393,7 +404,7 @@ fn scripted(fields: &mut Fields<'_>) -> Option<Listed> {
 
 fn requests() -> Vec<Kind<Request>> {
     let key = |fields: &mut Fields<'_>| {
-        Some(Key(fields.required("key", "The number of the object.", count(0..=u64::MAX >> 1))?))
+        Some(Key(fields.required("key", "The number of the object.", count(0..=u64::MAX >> 1).role(Role::Load))?))
     };
     let others = vec![
         kind(

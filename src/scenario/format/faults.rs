@@ -20,7 +20,9 @@ use crate::format::layout::Layout;
 use crate::format::trigger::Begins;
 use crate::model::registry::Services;
 use crate::reader::document::Document;
-use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, count, either, list, name, object, one_of};
+use crate::reader::input::{
+    Fields, Kind, Part, Role, Shape, Spanned, boolean, count, either, list, name, object, one_of,
+};
 use crate::reader::problem::{Place, Problem, Problems};
 pub(crate) use drain::{check_drain, drain_times};
 pub(crate) use entry::{FamilyEntry, FaultSettings, Harm, Timing};
@@ -106,7 +108,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
             place: place?,
         })
     });
-    list(fault.lenient())
+    list(fault.part(Part::Fault).lenient())
 }
 
 /// Whether this JSON is a valid fault for a scenario file. Its targets are not checked, since they depend on the rest of the file.
@@ -124,7 +126,8 @@ pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
         "keep",
         "A fault budget: the number of replicas of each service that are never down, paused or cut off at once. \
          The fault hits only as many nodes as the budget leaves.",
-        either(one_of([("majority", Keep::Majority)]), count(1..=u32::MAX).map(Keep::Replicas)).spanned(),
+        either(one_of([("majority", Keep::Majority)]), count(1..=u32::MAX).role(Role::Other).map(Keep::Replicas))
+            .spanned(),
     )
 }
 

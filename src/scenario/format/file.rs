@@ -78,11 +78,4 @@ impl Scenario {
     pub fn plain_schema(registry: &Registry) -> Value {
         file(registry).schema("Partita scenario", "Services, clients, faults and expectations.")
     }
-
-    /// [`Self::plain_schema`] with the declarations from which the search for remedies derives its candidates.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn tuning_schema(registry: &Registry) -> Value {
-        file(registry).schema_with_tuning("", "")
-    }
 }

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::model::grid::{Dimension, Grid};
 use crate::reader::input::{
-    Fields, Shape, Spanned, anything, count, either, list, non_empty_list, object, text, titled,
+    Fields, Role, Shape, Spanned, anything, count, either, list, non_empty_list, object, text, titled,
 };
 use crate::reader::range::Range;
 
@@ -31,7 +31,7 @@ pub(crate) fn grid() -> Shape<WrittenGrid> {
         let repeat = fields.optional(
             "repeat",
             "The number of seeds for each combination, from the file's `seed` on.",
-            count(1..=MOST_REPEATS),
+            count(1..=MOST_REPEATS).role(Role::Other),
             1,
         );
         let plotted =

@@ -14,8 +14,8 @@ use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::{of_call, of_gates};
 use crate::reader::input::{
-    Fields, Kind, Shape, Tuning, boolean, count, duration, either, integer, kind, named, non_empty_list, number,
-    object, one_of, positive_duration, rate, ratio, remarking,
+    Fields, Kind, Part, Role, Shape, Tuning, boolean, count, duration, either, integer, kind, named, non_empty_list,
+    number, object, one_of, positive_duration, rate, ratio, remarking,
 };
 
 /// The usual order of guards, outermost first. A remedy adds a guard at its place in this order.
@@ -68,15 +68,19 @@ fn list_of(name: &'static str, kinds: fn() -> Vec<Kind<Guard>>) -> Shape<Arc<[Gu
     crate::reader::input::list(guard).map(Into::into)
 }
 
+fn guard(name: &'static str, doc: &str, settings: Shape<Guard>) -> Kind<Guard> {
+    kind(name, doc, settings.part(Part::Guard(name)))
+}
+
 fn timing_guards() -> Vec<Kind<Guard>> {
     vec![
-        kind(
+        guard(
             "timeout",
             "The longest time for everything within this guard: outside a `retry` for all attempts together, inside for each.",
-            positive_duration().map(Guard::Timeout),
+            positive_duration().role(Role::Timeout).map(Guard::Timeout),
         ),
-        kind("retry", "Retries everything within this guard when it fails.", object(retry).map(Guard::Retry)),
-        kind(
+        guard("retry", "Retries everything within this guard when it fails.", object(retry).map(Guard::Retry)),
+        guard(
             "hedge",
             "Starts another attempt while the first is in flight, and takes the first answer.",
             object(hedge).map(Guard::Hedge),
@@ -86,20 +90,20 @@ fn timing_guards() -> Vec<Kind<Guard>> {
 
 fn gates() -> Vec<Kind<Guard>> {
     vec![
-        kind(
+        guard(
             "circuit_breaker",
             "Refuses all requests for a while after too many have failed.",
             object(circuit_breaker).map(Guard::CircuitBreaker),
         ),
-        kind("bulkhead", "Limits the number of concurrent requests.", object(bulkhead).map(Guard::Bulkhead)),
-        kind(
+        guard("bulkhead", "Limits the number of concurrent requests.", object(bulkhead).map(Guard::Bulkhead)),
+        guard(
             "adaptive_limit",
             "Limits the number of concurrent requests to what the latency of the answers allows. Others are \
              refused.",
             object(adaptive_limit).map(Guard::AdaptiveLimit),
         ),
-        kind("rate_limit", "Limits the request rate.", object(rate_limit).map(Guard::RateLimit)),
-        kind(
+        guard("rate_limit", "Limits the request rate.", object(rate_limit).map(Guard::RateLimit)),
+        guard(
             "throttle",
             "Refuses a growing share of the requests while more of them fail than succeed.",
             object(throttle).map(Guard::Throttle),
@@ -128,7 +132,7 @@ fn retry(fields: &mut Fields<'_>) -> Option<Retry> {
     let attempts = fields.optional(
         "attempts",
         "The largest number of attempts, the first included.",
-        count(1..=100).tuned(Tuning::Patience),
+        count(1..=100).role(Role::Attempts),
         usual.attempts,
     );
     let backoff = fields.optional("backoff", "The wait before the next attempt.", object(backoff), empty());
@@ -140,8 +144,14 @@ fn retry(fields: &mut Fields<'_>) -> Option<Retry> {
 
 fn backoff(fields: &mut Fields<'_>) -> Option<Backoff> {
     let usual = Backoff::default();
-    let initial = fields.optional("initial", "The first wait.", positive_duration(), usual.initial.to_string());
-    let max = fields.optional("max", "The longest wait.", positive_duration(), usual.max.to_string());
+    let initial = fields.optional(
+        "initial",
+        "The first wait.",
+        positive_duration().role(Role::Timer),
+        usual.initial.to_string(),
+    );
+    let max =
+        fields.optional("max", "The longest wait.", positive_duration().role(Role::Timer), usual.max.to_string());
     let growth = fields.optional(
         "multiplier",
         "The factor by which the wait grows after each attempt.",
@@ -175,13 +185,13 @@ fn budget(fields: &mut Fields<'_>) -> Option<Option<RetryBudget>> {
         let at_least = fields.optional(
             "at_least",
             "The number of retries per second that are always allowed.",
-            count(0..=1_000_000),
+            count(0..=1_000_000).role(Role::Other),
             10,
         );
         let over = fields.optional(
             "over",
             "The window over which requests and retries are counted.",
-            positive_duration(),
+            positive_duration().role(Role::Timer),
             "10s",
         );
         Some(RetryBudget::new(share?, at_least?, over?))
@@ -200,12 +210,12 @@ fn hedge(fields: &mut Fields<'_>) -> Option<Hedge> {
         "after",
         "The time before the next attempt starts, such as `50ms`; or a percentile of recent latencies, such as \
          `p95`.",
-        crate::reader::input::hedge_delay(),
+        crate::reader::input::hedge_delay().role(Role::Timer),
     );
     let attempts = fields.optional(
         "attempts",
         "The largest number of attempts, the first included.",
-        count(2..=100),
+        count(2..=100).role(Role::Other),
         usual.attempts,
     );
     let on = on(fields, OF_SERVICE);
@@ -213,7 +223,7 @@ fn hedge(fields: &mut Fields<'_>) -> Option<Hedge> {
     let resends_writes = fields.optional(
         "resend_writes",
         "Whether writes are hedged, too: safe where the service applies an operation once (every attempt has the same idempotency key).",
-        boolean(),
+        boolean().role(Role::Resend),
         usual.resends_writes,
     );
     Some(Hedge { after: after?, attempts: attempts?, on: on?, budget: budget?, resends_writes: resends_writes? })
@@ -226,38 +236,38 @@ fn circuit_breaker(fields: &mut Fields<'_>) -> Option<CircuitBreaker> {
         "window",
         "The sliding window: a number of recent requests, or a duration.",
         either(count(1..=1_000_000).map(BreakerWindow::Calls), positive_duration().map(BreakerWindow::Time))
-            .tuned(Tuning::Patience),
+            .role(Role::Threshold),
         100,
     );
     let min_calls = fields.optional(
         "min_calls",
         "The smallest number of requests needed to compute the failure rate; no more than `window` if that is a \
          number.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Other),
         usual.min_calls,
     );
     let open_for = fields.optional(
         "open_for",
         "The time for which it refuses all requests. After that it is half-open.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
         usual.open_for.to_string(),
     );
     let half_open_calls = fields.optional(
         "half_open_calls",
         "The number of requests that it lets through when it is half-open. When all have ended, `failure_rate` closes or opens it.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Other),
         usual.half_open_calls,
     );
     let half_open_for = fields.optional(
         "half_open_for",
         "The longest time that it is half-open; then it opens again. `0s` means no limit, as in Resilience4j.",
-        duration().map(|limit| Some(limit).filter(|limit| !limit.is_zero())),
+        duration().role(Role::Reaction).map(|limit| Some(limit).filter(|limit| !limit.is_zero())),
         "0s",
     );
     let slow_after = fields.maybe(
         "slow_after",
         "The latency from which an answer counts as a failure; by default none does.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
     );
     let on = on(fields, OF_SERVICE);
     Some(CircuitBreaker {
@@ -277,13 +287,13 @@ fn bulkhead(fields: &mut Fields<'_>) -> Option<Bulkhead> {
     let max_concurrent = fields.optional(
         "max_concurrent",
         "The largest number of concurrent requests.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Limit),
         usual.max_concurrent,
     );
     let max_waiting = fields.optional(
         "max_waiting",
         "The largest number of requests that wait; others are refused.",
-        count(0..=1_000_000),
+        count(0..=1_000_000).role(Role::Limit),
         usual.max_waiting,
     );
     let line = line(fields)?;
@@ -295,7 +305,7 @@ pub(crate) fn line(fields: &mut Fields<'_>) -> Option<Bulkhead> {
     let max_wait = fields.maybe(
         "max_wait",
         "The longest wait, after which a request is refused; by default as long as its caller waits.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
     );
     let adaptive_lifo = fields.optional(
         "order",
@@ -310,11 +320,11 @@ pub(crate) fn line(fields: &mut Fields<'_>) -> Option<Bulkhead> {
          is shorter. By default off.",
         object(|fields| {
             let usual = CoDel::default();
-            let target = fields.optional("target", "The acceptable wait.", positive_duration(), usual.target.to_string());
+            let target = fields.optional("target", "The acceptable wait.", positive_duration().role(Role::Timer), usual.target.to_string());
             let interval = fields.optional(
                 "interval",
                 "The time for which longer waits are acceptable.",
-                positive_duration(),
+                positive_duration().role(Role::Timer),
                 usual.interval.to_string(),
             );
             Some(CoDel { target: target?, interval: interval? })
@@ -332,9 +342,13 @@ fn adaptive_limit(fields: &mut Fields<'_>) -> Option<AdaptiveLimit> {
         one_of([("gradient", Algorithm::Gradient), ("vegas", Algorithm::Vegas), ("aimd", Algorithm::Aimd)]),
         "gradient",
     );
-    let min =
-        fields.optional("min", "The smallest limit, which is also the initial one.", count(1..=1_000_000), usual.min);
-    let max = fields.optional("max", "The largest limit.", count(1..=1_000_000), usual.max);
+    let min = fields.optional(
+        "min",
+        "The smallest limit, which is also the initial one.",
+        count(1..=1_000_000).role(Role::Other),
+        usual.min,
+    );
+    let max = fields.optional("max", "The largest limit.", count(1..=1_000_000).role(Role::Other), usual.max);
     let (min, max) = (min?, max?);
     if min > max {
         fields.refuse("min", format!("the smallest limit ({min}) is above the largest ({max})"));
@@ -349,12 +363,12 @@ fn rate_limit(fields: &mut Fields<'_>) -> Option<RateLimit> {
         "burst",
         "The largest burst of requests after an idle period; by default one second's worth, such as 100 for \
          `100/s`.",
-        count(1..=1_000_000_000),
+        count(1..=1_000_000_000).role(Role::Other),
     );
     let max_wait = fields.optional(
         "max_wait",
         "The longest wait of a request that comes too early; by default it is refused at once.",
-        duration(),
+        duration().role(Role::Timer),
         "0s",
     );
     let (rate, burst, max_wait) = (rate?, burst?, max_wait?);
@@ -377,13 +391,18 @@ fn throttle(fields: &mut Fields<'_>) -> Option<Throttle> {
         number(1.0..=100.0),
         2,
     );
-    let over = fields.optional("over", "The time over which requests are counted.", positive_duration(), "2m");
+    let over = fields.optional(
+        "over",
+        "The time over which requests are counted.",
+        positive_duration().role(Role::Timer),
+        "2m",
+    );
     let on = on(fields, OF_SERVICE);
     Some(Throttle { multiplier: weight_ppb(multiplier?), over: over?, on: on? })
 }
 
 fn fallback() -> Kind<Guard> {
-    kind(
+    guard(
         "fallback",
         "Answers when everything within this guard fails. The answer is degraded: a read counts for availability, and no checker reads its \
          value.",
@@ -408,7 +427,7 @@ pub(crate) fn resend_writes(fields: &mut Fields<'_>, default: bool) -> Option<bo
         "resend_writes",
         "Whether a write that may have taken effect is sent again: safe where the service applies an operation \
          once (every attempt has the same idempotency key).",
-        boolean(),
+        boolean().role(Role::Resend),
         default,
     )
 }

@@ -8,7 +8,7 @@ use crate::format::distribution::distribution;
 use crate::format::network::empty;
 use crate::model::service::Machine;
 use crate::reader::input::{
-    Fields, Shape, Tuning, boolean, count, drift, duration, factor, named, object, positive_duration, size,
+    Fields, Role, Shape, Tuning, boolean, count, drift, duration, factor, named, object, positive_duration, size,
 };
 
 /// The machines that a service runs on.
@@ -19,7 +19,7 @@ pub(crate) fn machine() -> Shape<Machine> {
         let clock_error = fields.optional(
             "clock_error",
             "The error bound that its wall clock reports, besides what follows from `clock_drift` and `clock_sync`.",
-            duration(),
+            duration().role(Role::Environment),
             "0s",
         );
         let clock_drift = fields.optional(
@@ -40,7 +40,7 @@ pub(crate) fn machine() -> Shape<Machine> {
         let restart_after = fields.optional(
             "restart_after",
             "The delay before a process that has exited is restarted.",
-            positive_duration(),
+            positive_duration().role(Role::Reaction),
             "1s",
         );
         let size = size?;
@@ -76,21 +76,21 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
         fields,
         "cores",
         "The number of cores: a replica does the `work` of this many requests at once, and handles this many events.",
-        count(1..=1_024).tuned(Tuning::Capacity),
+        count(1..=1_024).role(Role::Capacity),
         has_defaults.then_some(1),
     );
     let cpu = setting(
         fields,
         "cpu",
         "The processor time of each event, besides what the protocol charges.",
-        duration(),
+        duration().role(Role::Environment),
         has_defaults.then_some("0s"),
     );
     let send_cpu = setting(
         fields,
         "send_cpu",
         "The additional processor time of each message, and of each part of a call, that it sends to another node.",
-        duration(),
+        duration().role(Role::Environment),
         has_defaults.then_some("0s"),
     );
     let slowness_ppb = setting(
@@ -104,7 +104,7 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
         "queue",
         "The number of events that may wait while it is busy, and of requests that may wait for their `work`, by default \
          unlimited; further messages are dropped.",
-        count(1..=u32::MAX),
+        count(1..=u32::MAX).role(Role::Limit),
     );
     let work = fields.maybe(
         "work",
@@ -116,7 +116,7 @@ fn machine_size(fields: &mut Fields<'_>, has_defaults: bool) -> Option<MachineSi
         "max_connections",
         "The number of connections that each replica accepts, by default unlimited; further ones are refused. A request holds \
          one until it is answered, and the `pool` of a call also holds its idle ones.",
-        count(1..=1_000_000).tuned(Tuning::Capacity),
+        count(1..=1_000_000).role(Role::Limit).tuned(Tuning::OnlyRaised),
     );
     let keeps_abandoned_connections = fields.maybe(
         "keeps_abandoned_connections",
@@ -177,7 +177,9 @@ const OPERATIONS: [(&str, &str); 14] = [
 ];
 
 fn request_costs(fields: &mut Fields<'_>) -> Option<RequestCosts> {
-    let costs = OPERATIONS.map(|(name, doc)| fields.maybe(name, doc, distribution()).map(|cost| Some((name, cost?))));
+    let costs = OPERATIONS.map(|(name, doc)| {
+        fields.maybe(name, doc, distribution().role(Role::Environment)).map(|cost| Some((name, cost?)))
+    });
     Some(costs.into_iter().collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
@@ -186,10 +188,11 @@ fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
     let poll = fields.optional(
         "poll",
         "The interval between queries of the time server, on its own clock.",
-        positive_duration(),
+        positive_duration().role(Role::Environment),
         "64s",
     );
-    let error = fields.optional("error", "The largest error of an answer.", duration(), "1ms");
+    let error =
+        fields.optional("error", "The largest error of an answer.", duration().role(Role::Environment), "1ms");
     let above_zero = |drift: Drift| if drift.ppb() > 0 { Ok(drift) } else { Err("it must be above zero".to_owned()) };
     let slew = fields.optional(
         "slew",
@@ -200,14 +203,14 @@ fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
     let step_threshold = fields.optional(
         "step_threshold",
         "A larger difference is corrected by a step of the wall clock.",
-        duration(),
+        duration().role(Role::Environment),
         "128ms",
     );
     let stepout = fields.optional(
         "stepout",
         "How long every answer must show such a difference before the step; until then the clock stays wrong, beyond its \
          reported bound. `systemd-timesyncd` steps at once, `ntpd` after 300s.",
-        duration(),
+        duration().role(Role::Environment),
         "0s",
     );
     let sync = ClockSync { poll: poll?, error: error?, slew: slew?, step_threshold: step_threshold? };
@@ -215,9 +218,24 @@ fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
 }
 
 fn disk(fields: &mut Fields<'_>) -> Option<(DiskTiming, u64)> {
-    let read = fields.optional("read", "The time of a read, or of a listing of files.", distribution(), "100us");
-    let write = fields.optional("write", "The time of a write into the cache.", distribution(), "20us");
-    let sync = fields.optional("sync", "The time of a sync, which makes writes durable.", distribution(), "1ms");
+    let read = fields.optional(
+        "read",
+        "The time of a read, or of a listing of files.",
+        distribution().role(Role::Environment),
+        "100us",
+    );
+    let write = fields.optional(
+        "write",
+        "The time of a write into the cache.",
+        distribution().role(Role::Environment),
+        "20us",
+    );
+    let sync = fields.optional(
+        "sync",
+        "The time of a sync, which makes writes durable.",
+        distribution().role(Role::Environment),
+        "1ms",
+    );
     let capacity = fields.optional("capacity", "The capacity.", size(), "1GiB");
     Some((DiskTiming { read: read?, write: write?, sync: sync? }, capacity?))
 }

@@ -14,7 +14,7 @@ use crate::format::faults::{FaultSettings, Names, Timing, Unresolved, budget, ch
 use crate::format::layout::Layout;
 use crate::model::faults::Generator;
 use crate::model::registry::Services;
-use crate::reader::input::{Fields, Kind, Shape, Spanned, duration, map, object};
+use crate::reader::input::{Fields, Kind, Part, Role, Shape, Spanned, duration, map, object};
 use crate::reader::problem::{Place, Problem, Problems};
 
 /// A nemesis as written, with its names not yet resolved.
@@ -32,29 +32,36 @@ pub(crate) struct WrittenNemesis {
 
 pub(crate) fn nemeses(services: Services) -> Shape<Vec<(Spanned<String>, Option<WrittenNemesis>)>> {
     let families = kinds(Timing::Nemesis, &services);
-    map(object(move |fields| nemesis(fields, &families)).lenient())
+    map(object(move |fields| nemesis(fields, &families)).part(Part::Nemesis).lenient())
 }
 
 fn nemesis(fields: &mut Fields<'_>, families: &[Kind<FaultSettings>]) -> Option<WrittenNemesis> {
     let every = fields.required(
         "every",
         "The time from the start of one fault to the start of the next; also from `start` to the first.",
-        distribution(),
+        distribution().role(Role::FaultGap),
     );
     let lasts = fields.maybe(
         "for",
         "The length of each fault; by default to the end of the run. Not for families that end by themselves.",
-        distribution(),
+        distribution().role(Role::FaultLength),
     );
     let gap = fields.maybe(
         "gap",
         "The shortest time from the end of one fault to the start of the next; by default they may overlap, \
          except surges. Not for rolling families, whose end depends on the nodes they hit.",
-        distribution(),
+        distribution().role(Role::FaultGap),
     );
-    let start =
-        fields.maybe("start", "The earliest start of a fault; by default the end of the warm-up.", duration());
-    let stop = fields.maybe("stop", "No fault starts at or after this time; by default `duration`.", duration());
+    let start = fields.maybe(
+        "start",
+        "The earliest start of a fault; by default the end of the warm-up.",
+        duration().role(Role::Instant),
+    );
+    let stop = fields.maybe(
+        "stop",
+        "No fault starts at or after this time; by default `duration`.",
+        duration().role(Role::Instant),
+    );
     let keep = keep(fields);
     let read = fields.kind_among("fault", families);
     let mut place = None;

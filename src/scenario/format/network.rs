@@ -5,7 +5,7 @@ use partita_kernel::{Sampler, Span};
 
 use crate::format::distribution::distribution;
 use crate::reader::input::{
-    Fields, Shape, Spanned, bandwidth, boolean, duration, list, map, name, non_empty_list, object, ratio,
+    Fields, Role, Shape, Spanned, bandwidth, boolean, duration, list, map, name, non_empty_list, object, ratio,
 };
 
 /// The zones of a scenario, and the placement of services in them.
@@ -76,14 +76,23 @@ impl LinkChanges {
 }
 
 fn changes(fields: &mut Fields<'_>) -> Option<LinkChanges> {
-    let latency = fields.maybe("latency", "The one-way delay of a message; 1 ms unless set.", distribution());
-    let loss = fields.maybe("loss", "The share of the messages that are lost; 0 unless set.", ratio());
+    let latency = fields.maybe(
+        "latency",
+        "The one-way delay of a message; 1 ms unless set.",
+        distribution().role(Role::Latency),
+    );
+    let loss =
+        fields.maybe("loss", "The share of the messages that are lost; 0 unless set.", ratio().role(Role::Chance));
     let duplication = fields.maybe(
         "duplication",
         "The share of the messages that arrive twice, the copy with its own latency; 0 unless set.",
-        ratio(),
+        ratio().role(Role::Chance),
     );
-    let corruption = fields.maybe("corruption", "The share of the messages that are damaged; 0 unless set.", ratio());
+    let corruption = fields.maybe(
+        "corruption",
+        "The share of the messages that are damaged; 0 unless set.",
+        ratio().role(Role::Chance),
+    );
     let checksums = fields.maybe(
         "checksums",
         "Whether damage is detected and the message dropped; true unless set. Otherwise the message arrives \
@@ -106,7 +115,7 @@ fn changes(fields: &mut Fields<'_>) -> Option<LinkChanges> {
     let queue = fields.maybe(
         "queue",
         "The longest wait for bandwidth, beyond which a message is dropped; unlimited unless set.",
-        duration(),
+        duration().role(Role::Environment),
     );
     Some(LinkChanges {
         latency: latency?,

@@ -10,7 +10,7 @@ use partita_store::RarePoint;
 use crate::model::deployable::Deployable;
 use crate::model::points::Switch;
 use crate::model::registry::Registry;
-use crate::reader::input::{Shape, Spanned, boolean, duration, either, named, object, point_names, ratio};
+use crate::reader::input::{Role, Shape, Spanned, boolean, duration, either, named, object, point_names, ratio};
 use crate::reader::problem::{Problem, Problems};
 
 /// The settings of a point as written in a scenario file.
@@ -27,8 +27,12 @@ pub(crate) fn points(known: &[RarePoint]) -> Shape<Vec<(Spanned<String>, Written
     let plain = ratio().map(|ppb| WrittenPoint { ppb, start: Span::ZERO, stop: None, may_miss: false });
     let settings = object(|fields| {
         let ppb = fields.required("ratio", "The share of the passes in which the rare behaviour occurs.", ratio());
-        let start = fields.optional("start", "When it is switched on.", duration(), "0s");
-        let stop = fields.maybe("stop", "When it is switched off; by default at the end of the run.", duration());
+        let start = fields.optional("start", "When it is switched on.", duration().role(Role::Instant), "0s");
+        let stop = fields.maybe(
+            "stop",
+            "When it is switched off; by default at the end of the run.",
+            duration().role(Role::Instant),
+        );
         let may_miss = fields.optional(
             "may_miss",
             "Whether it may stay unused. Otherwise a point that no node passed, or that was never taken, makes the \

@@ -3,7 +3,7 @@
 use crate::format::faults::drain_times;
 use crate::model::deployable::Deployable;
 use crate::model::service::{Machine, ScaleSpec, Target};
-use crate::reader::input::{Fields, Tuning, count, duration, kind, object, positive_duration, ratio, tagged};
+use crate::reader::input::{Fields, Role, Tuning, count, duration, kind, object, positive_duration, ratio, tagged};
 use crate::reader::problem::{Place, Problem, Problems};
 
 impl ScaleSpec {
@@ -58,7 +58,7 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let min = fields.optional(
         "min",
         "The smallest number of replicas, which is also the initial number; `replicas` is the largest.",
-        count(1..=1_001).tuned(Tuning::Replicas),
+        count(1..=1_001).role(Role::Nodes),
         1,
     );
     let targets = vec![
@@ -66,12 +66,12 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
         kind(
             "requests",
             "The number of requests that it serves at a time.",
-            count(1..=1_000_000).map(Target::Requests),
+            count(1..=1_000_000).role(Role::Other).map(Target::Requests),
         ),
         kind(
             "messages",
             "The number of messages in the queue from which it takes its work, or the lag of its consumer group.",
-            count(1..=1_000_000_000).map(Target::Messages),
+            count(1..=1_000_000_000).role(Role::Other).map(Target::Messages),
         ),
     ];
     let target = fields.optional(
@@ -81,8 +81,12 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
             .tuned(Tuning::OtherKinds(r#"[{"requests": 2}, {"requests": 10}, {"messages": 10}]"#)),
         serde_json::json!({ "busy": 0.7 }),
     );
-    let every =
-        fields.optional("every", "The interval between measurements of the load.", positive_duration(), "15s");
+    let every = fields.optional(
+        "every",
+        "The interval between measurements of the load.",
+        positive_duration().role(Role::Reaction),
+        "15s",
+    );
     let tolerance = fields.optional(
         "tolerance",
         "The deviation from the target that causes no scaling, as a share of the target.",
@@ -92,19 +96,19 @@ pub(crate) fn scale(fields: &mut Fields<'_>) -> Option<ScaleSpec> {
     let stabilize_down = fields.optional(
         "stabilize_down",
         "How long fewer replicas must suffice before some are stopped.",
-        duration(),
+        duration().role(Role::Reaction),
         "5m",
     );
     let ready_after = fields.optional(
         "ready_after",
         "The time from a decision until a new replica starts to serve.",
-        duration().tuned(Tuning::Fixed),
+        duration().role(Role::Reaction).tuned(Tuning::Fixed),
         "30s",
     );
     let callers_learn_after = fields.optional(
         "callers_learn_after",
         "The time until callers learn that a replica was added or is being removed.",
-        duration().tuned(Tuning::Fixed),
+        duration().role(Role::Reaction).tuned(Tuning::Fixed),
         "1s",
     );
     let drain = fields.maybe(

@@ -1,13 +1,13 @@
 //! The field `shard` of selectors, triggers and expectations.
 
 use crate::model::shards::WrittenGroup;
-use crate::reader::input::{Fields, Spanned, count, name};
+use crate::reader::input::{Fields, Role, Spanned, count, name};
 
 pub(crate) const MOST_SHARDS: u32 = 1_000;
 
 /// Reads the field `shard` beside `of`.
 pub(crate) fn shard(fields: &mut Fields<'_>, doc: &str) -> Option<Option<Spanned<u32>>> {
-    fields.maybe("shard", doc, count(0..=MOST_SHARDS - 1).spanned())
+    fields.maybe("shard", doc, count(0..=MOST_SHARDS - 1).role(Role::Other).spanned())
 }
 
 impl WrittenGroup {

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::format::shard_names::MOST_SHARDS;
 use crate::model::deployable::Deployable;
-use crate::reader::input::{Fields, Tuning, count, object};
+use crate::reader::input::{Fields, Role, count, object};
 
 /// The largest number of replicas of all shards together.
 const MOST_REPLICAS: u32 = 1_001;
@@ -14,9 +14,7 @@ pub(crate) fn in_shards(fields: &mut Fields<'_>, what: Option<Arc<dyn Deployable
     let shards = fields.maybe(
         "shards",
         "Splits a store into independent groups with `replicas` each. Callers choose the group by a hash of the key.",
-        object(|fields| {
-            fields.required("count", "The number of shards.", count(1..=MOST_SHARDS).tuned(Tuning::Replicas))
-        }),
+        object(|fields| fields.required("count", "The number of shards.", count(1..=MOST_SHARDS).role(Role::Nodes))),
     );
     let what = what?;
     let Some(shards) = shards? else { return Some(what) };

@@ -6,7 +6,7 @@ use partita_kernel::Time;
 
 use crate::format::layout::Layout;
 use crate::model::shards::WrittenGroup;
-use crate::reader::input::{Fields, Kind, Shape, count, duration, either, kind, named, object, text};
+use crate::reader::input::{Fields, Kind, Role, Shape, count, duration, either, kind, named, object, text};
 use crate::reader::problem::Problems;
 
 /// The start of a fault as written, with its names not yet resolved.
@@ -19,7 +19,7 @@ pub(crate) enum Begins {
 /// An instant, or a trigger.
 pub(crate) fn begins() -> Shape<Begins> {
     named("start", || {
-        let instant = duration().map(|at| Begins::At(Time::ZERO + at));
+        let instant = duration().role(Role::Start).map(|at| Begins::At(Time::ZERO + at));
         either(instant, object(|fields| fields.kind("trigger", triggers())))
     })
 }
@@ -79,7 +79,7 @@ fn triggers() -> Vec<Kind<Begins>> {
             object(|fields| {
                 let above = |fields: &mut Fields<'_>| {
                     let gauge = fields.optional("gauge", "The name of the gauge.", text(), "requests");
-                    let value = fields.required("value", "The value.", count(0..=u64::MAX));
+                    let value = fields.required("value", "The value.", count(0..=u64::MAX).role(Role::Other));
                     Some(Sign::Above { gauge: gauge?, value: value? })
                 };
                 at_replica(fields, above)
@@ -89,7 +89,8 @@ fn triggers() -> Vec<Kind<Begins>> {
             "acknowledged",
             "Clients have received a number of answers: yes, or a definite no.",
             object(|fields| {
-                let times = fields.required("operations", "The number of answers.", count(1..=u64::MAX));
+                let times =
+                    fields.required("operations", "The number of answers.", count(1..=u64::MAX).role(Role::Other));
                 Some(Begins::When { sign: Sign::Acknowledgement, of: None, times: times? })
             }),
         ),
@@ -99,7 +100,12 @@ fn triggers() -> Vec<Kind<Begins>> {
 fn at_replica(fields: &mut Fields<'_>, sign: impl FnOnce(&mut Fields<'_>) -> Option<Sign>) -> Option<Begins> {
     let of = WrittenGroup::read(fields);
     let sign = sign(fields);
-    let nth = fields.optional("nth", "Which occurrence starts the fault, counted from 1.", count(1..=u64::MAX), 1);
+    let nth = fields.optional(
+        "nth",
+        "Which occurrence starts the fault, counted from 1.",
+        count(1..=u64::MAX).role(Role::Other),
+        1,
+    );
     Some(Begins::When { sign: sign?, of: Some(of?), times: nth? })
 }
 

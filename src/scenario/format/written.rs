@@ -29,8 +29,8 @@ use crate::model::hypothesis::Hypothesis;
 use crate::model::registry::{Registry, Services};
 use crate::model::service::{OperatingRules, WrittenService};
 use crate::reader::input::{
-    Fields, Shape, Spanned, Tuning, boolean, count, duration, list, map, name, object, one_of, positive_duration,
-    size, text,
+    Fields, Part, Role, Shape, Spanned, Tuning, boolean, count, duration, list, map, name, object, one_of,
+    positive_duration, size, text,
 };
 
 /// The version of the format.
@@ -83,7 +83,8 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let of_services = kinds.clone();
     let service = object(move |fields| {
         let what = fields.kind_among("service", &of_services);
-        let host = fields.optional("host", "The machines of its replicas, all alike.", machine(), empty());
+        let host =
+            fields.optional("host", "The machines of its replicas, all alike.", machine().part(Part::Host), empty());
         let team =
             fields.maybe("team", "The team that runs it; `partita topology` lists the calls between teams.", text());
         let callers = fields.maybe(
@@ -112,26 +113,43 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         ))
     });
     let schema = fields.maybe("$schema", "The location of the JSON Schema, for editors.", text());
-    let version = fields.required("version", "The version of this format.", count(VERSION..=VERSION));
+    let version =
+        fields.required("version", "The version of this format.", count(VERSION..=VERSION).role(Role::Other));
     let title = fields.required("title", "One line about the scenario.", text());
-    let story = fields.optional("story", "Background, and what to expect.", text(), "");
-    let question =
-        fields.optional("question", "What to predict before the run; the report begins with it.", text(), "");
-    let answer = fields.optional("answer", "The answer to `question`, shown when a reader asks for it.", text(), "");
-    let seed =
-        fields.optional("seed", "Determines every random choice; `--seed` overrides it.", count(0..=u64::MAX), 1);
+    let story = fields.optional("story", "Background, and what to expect.", text().role(Role::Text), "");
+    let question = fields.optional(
+        "question",
+        "What to predict before the run; the report begins with it.",
+        text().role(Role::Text),
+        "",
+    );
+    let answer = fields.optional(
+        "answer",
+        "The answer to `question`, shown when a reader asks for it.",
+        text().role(Role::Text),
+        "",
+    );
+    let seed = fields.optional(
+        "seed",
+        "Determines every random choice; `--seed` overrides it.",
+        count(0..=u64::MAX).role(Role::Other),
+        1,
+    );
     let warm_up = fields.optional(
         "warm_up",
         "Operations due before this time are in the history but count in no figure of availability, latency or load; less than `duration`.",
-        duration(),
+        duration().role(Role::Instant),
         "0s",
     );
-    let length =
-        fields.required("duration", "The time during which operations start, warm-up included.", positive_duration());
+    let length = fields.required(
+        "duration",
+        "The time during which operations start, warm-up included.",
+        positive_duration().role(Role::Instant),
+    );
     let settle = fields.optional(
         "settle",
         "How long the run continues after the last operation has ended and faults have healed.",
-        duration(),
+        duration().role(Role::Objective),
         "1s",
     );
     let final_reads = fields.optional(
@@ -146,21 +164,32 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         one_of([("first_in_first_out", false), ("shuffled", true)]),
         "first_in_first_out",
     );
-    let priorities =
-        fields.maybe("scheduling", "Extra delays of messages that make rare schedules likely.", scheduling());
+    let priorities = fields.maybe(
+        "scheduling",
+        "Extra delays of messages that make rare schedules likely.",
+        scheduling().role(Role::Chance),
+    );
     let heal = read_heal(fields);
     let limits = fields.optional("limits", "The limits at which a run is aborted.", object(limits), empty());
     let (limits, memory_limit) = limits.unwrap_or_default();
     let hosts = fields.optional("hosts", "Zones, and the placement of services in them.", hosts(), empty());
     let network = fields.optional("network", "The behaviour of links.", network(), empty());
-    let services = fields.required("services", "The services, by name; at least one.", map(service.lenient()));
-    let clients =
-        fields.optional("clients", "The clients of the services, by name.", map(client().lenient()), empty());
+    let services = fields.required(
+        "services",
+        "The services, by name; at least one.",
+        map(service.part(Part::Service).lenient()),
+    );
+    let clients = fields.optional(
+        "clients",
+        "The clients of the services, by name.",
+        map(client().part(Part::Client).lenient()),
+        empty(),
+    );
     let breaks = breaks(fields, kinds, &points::all(registry.rare_points().map(|(_, points)| points)));
     let hypothesis = fields.optional(
         "hypothesis",
         "The expectations on which the verdict rests.",
-        hypothesis(registry.expectations()),
+        hypothesis(registry.expectations()).role(Role::Objective),
         empty(),
     );
     let only_measures = fields.maybe(
@@ -245,13 +274,13 @@ fn limits(fields: &mut Fields<'_>) -> Option<(Limits, Option<u64>)> {
     let events = fields.optional(
         "events",
         "Events in the whole run; with more it is inconclusive.",
-        count(1..=1 << 36),
+        count(1..=1 << 36).role(Role::Other),
         default.events,
     );
     let at_once = fields.optional(
         "events_at_one_instant",
         "Events at one instant; more are an endless loop, which refutes the run.",
-        count(1..=1 << 36),
+        count(1..=1 << 36).role(Role::Other),
         default.events_at_one_instant,
     );
     let memory = fields.maybe(
@@ -267,7 +296,7 @@ fn tcp_backoff(fields: &mut Fields<'_>) -> Option<Span> {
     let reconnect_after = fields.maybe(
         "reconnect_after",
         "The silence after which a new connection is tried: at once, after 1 s, and then at doubling intervals. By default never.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
     );
     Some(reconnect_after?.unwrap_or(Span::MAX))
 }

@@ -1,13 +1,10 @@
 //! What a design guarantees, and the checks of data that test it whether or not the hypothesis has them. A change of a scenario is
 //! priced by both.
 
-use std::collections::BTreeSet;
-
 use partita_check::{Consistency, Expectation, Guarantees, Phase};
 use partita_host::{Key, NodeId, Request};
 use partita_store::{Promise, QueueOrder, Tolerance};
 
-use crate::model::defences::{defences, detection_bounds, repeats_failed_work, resends_writes};
 use crate::model::deployable::Deployable;
 use crate::model::faults::Heal;
 use crate::model::guarantee::Guarantee;
@@ -42,44 +39,14 @@ impl Scenario {
         self.hypothesis.expectations.extend(checks.into_iter().map(|check| (Phase::Always, check)));
         self
     }
-
-    /// Returns the guarantees of each service and client, with those that they imply.
-    #[must_use]
-    pub fn guarantees(&self) -> BTreeSet<(String, Guarantee)> {
-        let mut declared = Vec::new();
-        for (place, service) in self.services.iter().enumerate() {
-            let settings =
-                self.resolved["services"][&service.name].as_object().into_iter().flat_map(|it| it.values());
-
-            let has_siblings = settings.clone().any(|it| it["versions"] == "version_vectors");
-
-            let own = guarantees_of_kind(&*service.what)
-                .into_iter()
-                .chain((!has_siblings).then_some(Guarantee::SingleValue));
-            let own = own.filter(|&it| !self.is_waived(place, it)).chain(settings.flat_map(detection_bounds));
-            declared.extend(own.map(|guarantee| (&service.name, guarantee)));
-        }
-
-        let services = self.services.iter().enumerate().map(|(place, it)| ("services", &it.name, place));
-        for (part, name, service) in services.chain(self.clients.iter().map(|it| ("clients", &it.name, it.service))) {
-            let settings = &self.resolved[part][name];
-            declared.extend(defences(settings).into_iter().map(|guarantee| (name, guarantee)));
-
-            let repeats_writes = resends_writes(settings) || repeats_failed_work(settings);
-            if !(repeats_writes && self.can_double_writes(service)) {
-                declared.push((name, Guarantee::NoDoubledWrites));
-            }
-        }
-
-        let mut all = BTreeSet::new();
-        for (owner, guarantee) in declared {
-            all.extend(std::iter::successors(Some(guarantee), |it| it.implied()).map(|it| (owner.clone(), it)));
-        }
-        all
-    }
 }
 
 impl Scenario {
+    /// Returns the guarantees that the kind of a service declares, as far as its callers keep them.
+    pub(crate) fn declared_guarantees(&self, service: usize) -> impl Iterator<Item = Guarantee> {
+        guarantees_of_kind(&*self.services[service].what).into_iter().filter(move |&it| !self.is_waived(service, it))
+    }
+
     fn sends(&self, is_wanted: fn(&Request) -> bool) -> bool {
         self.clients.iter().any(|client| client.examples().iter().any(|it| is_wanted(&it.request)))
     }
@@ -90,7 +57,7 @@ impl Scenario {
     }
 
     /// Whether a write that is sent to a service again can take effect twice. Setting a value or inserting an element cannot.
-    fn can_double_writes(&self, service: usize) -> bool {
+    pub(crate) fn can_double_writes(&self, service: usize) -> bool {
         let applies_once = |service: usize| self.services[service].what.declaration().applies_once();
         self.sends(|it| matches!(it, Request::Append { .. } | Request::Add { .. } | Request::Enqueue { .. }))
             && !applies_once(service)

@@ -41,6 +41,8 @@ pub enum Guarantee {
     SingleValue,
     /// A caller or an entry has a guard of this kind.
     Guard(&'static str),
+    /// A service or a call limits the work that it admits.
+    Limit,
     /// A caller makes this many attempts before a call fails.
     Attempts(u64),
     /// A caller also repeats an attempt that has timed out.
@@ -64,6 +66,7 @@ impl Guarantee {
                 | Self::MaxDeliveries(_)
                 | Self::SingleValue
                 | Self::Guard(_)
+                | Self::Limit
                 | Self::Attempts(_)
                 | Self::RetriedTimeouts
                 | Self::CallsAcrossZones

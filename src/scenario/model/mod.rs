@@ -8,7 +8,6 @@ pub(crate) mod connections;
 pub(crate) mod consumers;
 pub(crate) mod controls;
 pub(crate) mod deep;
-pub(crate) mod defences;
 pub(crate) mod deployable;
 pub(crate) mod descriptor;
 pub(crate) mod expected_verdict;

@@ -16,7 +16,7 @@ use partita_store::{Protocol, RarePoint};
 use crate::model::deployable::{Deployable, Extended, deploy};
 use crate::model::descriptor::Descriptor;
 use crate::model::observations::Judge;
-use crate::reader::input::{Fields, Kind, Tuning, count, kind, name_flaw, object};
+use crate::reader::input::{Fields, Kind, Role, count, kind, name_flaw, object};
 
 /// The expectations that were added to a registry.
 pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
@@ -223,7 +223,7 @@ impl Registry {
             let replicas = fields.optional(
                 "replicas",
                 "The number of replicas.",
-                count(replicas.clone()).tuned(Tuning::Replicas),
+                count(replicas.clone()).role(Role::Replicas),
                 default,
             );
             let protocol = read(fields);

@@ -27,6 +27,7 @@ use crate::model::registry::Services;
 use crate::model::routes::Routes;
 use crate::model::service::{Machine, OperatingRules};
 use crate::model::variation::Varied;
+use crate::reader::input::outline::Outline;
 use crate::reader::problem::Problems;
 
 /// A parsed and validated scenario: services, clients, faults and expectations.
@@ -99,6 +100,8 @@ pub struct Scenario {
     pub(crate) chaos: Option<Chaos>,
     /// The kinds of service, which are needed to read the new settings that a fault gives a service.
     pub(crate) kinds: Services,
+    /// The outline of the file, from which the index of settings is built on request.
+    pub(crate) outline: Outline,
     /// The file, if a seed draws some of its values.
     pub(crate) varied: Option<Varied>,
     /// The search from which a seed draws the scenario of its run, under `"swarm": "deep"`.

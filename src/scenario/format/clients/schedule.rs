@@ -3,7 +3,7 @@
 use partita_kernel::Time;
 use partita_load::{RateSchedule, Spacing};
 
-use crate::reader::input::{Fields, duration, non_empty_list, object, one_of, text};
+use crate::reader::input::{Fields, Role, duration, non_empty_list, object, one_of, text};
 use crate::reader::units::rate_or_zero;
 
 pub(super) fn schedule(fields: &mut Fields<'_>) -> Option<(RateSchedule, Spacing)> {
@@ -43,7 +43,7 @@ pub(super) fn schedule(fields: &mut Fields<'_>) -> Option<(RateSchedule, Spacing
 }
 
 fn point(fields: &mut Fields<'_>) -> Option<(Time, f64)> {
-    let at = fields.required("at", "The instant.", duration());
+    let at = fields.required("at", "The instant.", duration().role(Role::Instant));
     let rate =
         fields.required("rate", "The rate, such as \"200/s\" or \"0/s\".", text().try_map(|it| rate_or_zero(&it)));
     Some((Time::ZERO + at?, rate?))

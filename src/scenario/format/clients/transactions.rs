@@ -4,7 +4,7 @@ use partita_check::BILLION;
 use partita_host::{Key, Request, Value};
 use partita_load::{Objects, Transactions};
 
-use crate::reader::input::{Fields, Kind, Shape, count, either, integer, kind, object, one_of, ratio};
+use crate::reader::input::{Fields, Kind, Role, Shape, count, either, integer, kind, object, one_of, ratio};
 
 /// Reads the settings for randomly generated transactions.
 pub(super) fn transactions(fields: &mut Fields<'_>) -> Option<Transactions> {
@@ -12,13 +12,13 @@ pub(super) fn transactions(fields: &mut Fields<'_>) -> Option<Transactions> {
     let least = fields.optional(
         "at_least",
         "The smallest number of operations in a transaction.",
-        count(1..=Transactions::MOST),
+        count(1..=Transactions::MOST).role(Role::Load),
         default.least,
     );
     let most = fields.optional(
         "at_most",
         "The largest number; all between are equally likely.",
-        count(1..=Transactions::MOST),
+        count(1..=Transactions::MOST).role(Role::Load),
         default.most,
     );
     let reads = fields.optional("reads", "The share of the operations that only read.", ratio(), 0.5);
@@ -53,7 +53,7 @@ pub(super) fn transactions(fields: &mut Fields<'_>) -> Option<Transactions> {
 /// The operations of a transaction in a script.
 pub(super) fn parts() -> Vec<Kind<Request>> {
     let key = |fields: &mut Fields<'_>| {
-        Some(Key(fields.required("key", "The number of the object.", count(0..=u64::MAX >> 1))?))
+        Some(Key(fields.required("key", "The number of the object.", count(0..=u64::MAX >> 1).role(Role::Load))?))
     };
     vec![
         kind("read", "Reads an object.", object(move |fields| Some(Request::Read { key: key(fields)? }))),

@@ -3,7 +3,7 @@
 use partita_fault::{Drain, Effect};
 
 use crate::format::layout::Layout;
-use crate::reader::input::{Fields, Shape, Spanned, Tuning, duration, object};
+use crate::reader::input::{Fields, Role, Shape, Spanned, Tuning, duration, object};
 use crate::reader::problem::{Problem, Problems};
 
 pub(super) fn drain() -> Shape<Spanned<Drain>> {
@@ -14,13 +14,13 @@ pub(crate) fn drain_times(fields: &mut Fields<'_>) -> Option<Drain> {
     let delay = fields.optional(
         "delay",
         "How long the replica goes on accepting work while its callers learn that it leaves, as a `preStop` hook that sleeps.",
-        duration(),
+        duration().role(Role::Timer),
         "5s",
     );
     let grace = fields.optional(
         "grace",
         "The time after which the process is killed even if it still has work. Like `terminationGracePeriodSeconds`, it includes `delay`.",
-        duration(),
+        duration().role(Role::Timer),
         "30s",
     );
 

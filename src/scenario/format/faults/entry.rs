@@ -5,7 +5,7 @@ use serde_json::Value;
 use crate::format::intensity::FaultTemplate;
 use crate::format::trigger::{Begins, begins};
 use crate::model::registry::Services;
-use crate::reader::input::{Fields, Kind, Shape, Spanned, boolean, kind, list, object, positive_duration};
+use crate::reader::input::{Fields, Kind, Role, Shape, Spanned, boolean, kind, list, object, positive_duration};
 use partita_fault::{Drain, Effect, Family, LinkEffect, LinkSelector, NodeEffect};
 use partita_host::LinkFault;
 use partita_kernel::{Span, Time};
@@ -142,7 +142,7 @@ impl FaultFields<'_, '_> {
     }
 
     pub(super) fn nodes(&mut self) -> Option<Where> {
-        self.required("where", selector())
+        self.required("where", selector().role(Role::Targets))
     }
 
     pub(super) fn links(&mut self) -> Option<Unresolved<LinkSelector>> {
@@ -151,7 +151,7 @@ impl FaultFields<'_, '_> {
 
     /// The nodes that a fault hits repeatedly or in turn: a selector, or a list of turns.
     pub(super) fn timetable(&mut self, turn: fn(&mut Fields<'_>) -> Option<Turn>) -> Option<Timetable> {
-        let among = self.maybe("where", selector());
+        let among = self.maybe("where", selector().role(Role::Targets));
         let steps = self.maybe("steps", list(object(turn)));
         match (among?, steps?) {
             (Some(among), None) => Some(Timetable::Drawn(among)),
@@ -172,12 +172,14 @@ impl FaultFields<'_, '_> {
     /// The start and the length of a fault that may last to the end of the run.
     pub(super) fn when(&mut self) -> Option<When> {
         let doc = "How long it lasts; by default to the end of the run.";
-        self.lasting(|fields| fields.maybe("for", doc, positive_duration()))
+        self.lasting(|fields| fields.maybe("for", doc, positive_duration().role(Role::FaultLength)))
     }
 
     /// The start and the length of a fault that spreads its steps over its length.
     pub(super) fn limited(&mut self) -> Option<When> {
-        self.lasting(|fields| fields.required("for", "How long it lasts.", positive_duration()).map(Some))
+        self.lasting(|fields| {
+            fields.required("for", "How long it lasts.", positive_duration().role(Role::FaultLength)).map(Some)
+        })
     }
 
     fn lasting(&mut self, read: impl FnOnce(&mut Fields<'_>) -> Option<Option<Span>>) -> Option<When> {

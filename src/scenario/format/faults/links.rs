@@ -6,7 +6,7 @@ use crate::format::distribution::{distribution, weight_ppb};
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, among, messages, partitions, template};
 use crate::format::trigger::Begins;
 use crate::reader::input::{
-    Fields, Shape, Spanned, bandwidth, boolean, count, duration, either, name, number, object, one_of,
+    Fields, Role, Shape, Spanned, bandwidth, boolean, count, duration, either, name, number, object, one_of,
     positive_duration, ratio, text,
 };
 use partita_fault::{Effect, LinkEffect, Swizzle, family};
@@ -65,7 +65,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             fault.on_links(|fault| {
                 let ppb = share(fault);
                 let after = json!({ "exponential": { "mean": "50ms" } });
-                let after = fault.optional("after", distribution(), after);
+                let after = fault.optional("after", distribution().role(Role::Delay), after);
                 Some(LinkFault::Duplication { ppb: ppb?, after: after? })
             })
         },
@@ -83,7 +83,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| {
             fault.on_links(|fault| {
                 let ppb = share(fault);
-                let within = fault.optional("within", positive_duration(), "10ms");
+                let within = fault.optional("within", positive_duration().role(Role::Environment), "10ms");
                 Some(LinkFault::Reordering { ppb: ppb?, within: within? })
             })
         },
@@ -130,7 +130,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| {
             fault.on_links(|fault| {
                 let rate = fault.required("rate", bandwidth());
-                let queue = fault.maybe("queue", duration());
+                let queue = fault.maybe("queue", duration().role(Role::Environment));
                 Some(LinkFault::Bandwidth { rate: rate?, queue: queue?.unwrap_or(Span::MAX) })
             })
         },
@@ -193,7 +193,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
     FamilyEntry {
         family: family("tampering"),
         harm: Harm::Slows,
-        read: |fault| fault.on_links(|fault| Some(LinkFault::Tampering { ppb: share(fault)? })),
+        read: |fault| fault.on_links(|fault| Some(LinkFault::Tampering { ppb: fault.required("share", ratio())? })),
         chaos: &[],
     },
     FamilyEntry {
@@ -229,11 +229,11 @@ const fn of_calls(
 }
 
 fn share(fault: &mut FaultFields<'_, '_>) -> Option<u64> {
-    fault.required("share", ratio())
+    fault.required("share", ratio().role(Role::Chance))
 }
 
 fn burst_loss(fault: &mut FaultFields<'_, '_>) -> Option<LinkFault> {
-    let starts = fault.required("starts", ratio());
+    let starts = fault.required("starts", ratio().role(Role::Chance));
     let ends = fault.required("ends", ratio());
     let within = fault.optional("within", ratio(), 1);
     let between = fault.optional("between", ratio(), 0);
@@ -241,9 +241,9 @@ fn burst_loss(fault: &mut FaultFields<'_, '_>) -> Option<LinkFault> {
 }
 
 fn latency(fault: &mut FaultFields<'_, '_>) -> Option<LinkFault> {
-    let ppb = fault.optional("share", ratio(), 1);
+    let ppb = fault.optional("share", ratio().role(Role::Chance), 1);
     let factor = fault.optional("factor", number(1.0..=10_000.0), 1);
-    let add = fault.optional("add", distribution(), "0s");
+    let add = fault.optional("add", distribution().role(Role::Environment), "0s");
     let (ppb, factor_ppb, add) = (ppb?, weight_ppb(factor?), add?);
     if factor_ppb == weight_ppb(1.0) && add == Sampler::constant(Span::ZERO) {
         return fault.refuse("factor", "this adds no latency: set \"factor\" or \"add\"");
@@ -253,8 +253,8 @@ fn latency(fault: &mut FaultFields<'_, '_>) -> Option<LinkFault> {
 
 fn flapping(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
     let links = fault.links();
-    let down = fault.required("down", positive_duration());
-    let up = fault.required("up", positive_duration());
+    let down = fault.required("down", positive_duration().role(Role::Outage));
+    let up = fault.required("up", positive_duration().role(Role::FaultGap));
     let when = fault.limited();
     let (links, down, up) = (links?, down?, up?);
     let flap =
@@ -277,8 +277,16 @@ fn swizzle(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
 
 fn clogging(fields: &mut Fields<'_>) -> Option<Turn> {
     let node = fields.required("node", "The node.", name().spanned());
-    let from = fields.required("from", "When it is clogged, counted from the start of the fault.", duration());
-    let until = fields.required("until", "When it is released, counted from the start of the fault.", duration());
+    let from = fields.required(
+        "from",
+        "When it is clogged, counted from the start of the fault.",
+        duration().role(Role::Offset),
+    );
+    let until = fields.required(
+        "until",
+        "When it is released, counted from the start of the fault.",
+        duration().role(Role::Offset),
+    );
     let (node, from, until) = (node?, from?, until?);
     if until < from {
         fields.refuse("until", format!("it would end before it begins, at {from}"));
@@ -315,10 +323,10 @@ fn message(fault: &mut FaultFields<'_, '_>) -> Option<Timed> {
     let from = fault.required("from", name().spanned());
     let to = fault.required("to", name().spanned());
     let kind = fault.maybe("kind", text());
-    let nth = fault.required("nth", count(1..=1 << 36));
+    let nth = fault.required("nth", count(1..=1 << 36).role(Role::Other));
     let drop = fault.maybe("drop", one_true());
-    let delay = fault.maybe("delay", positive_duration());
-    let duplicate = fault.maybe("duplicate", duration());
+    let delay = fault.maybe("delay", positive_duration().role(Role::Delay));
+    let duplicate = fault.maybe("duplicate", duration().role(Role::Delay));
     let (from, to, kind, nth) = (from?, to?, kind?, nth?);
     let deed = match (drop?, delay?, duplicate?) {
         (Some(()), None, None) => MessageDeed::Drop,

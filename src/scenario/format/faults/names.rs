@@ -5,7 +5,8 @@ use std::sync::Arc;
 use crate::format::layout::Layout;
 use crate::model::shards::WrittenGroup;
 use crate::reader::input::{
-    Fields, Kind, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio, with_hint_for_name,
+    Fields, Kind, Role, Shape, Spanned, count, either, kind, list, name, named, object, one_of, ratio,
+    with_hint_for_name,
 };
 use crate::reader::problem::{Problem, Problems};
 use partita_fault::{Group, LinkSelector, NodeEffect, Selector, Stage, Targets, Which};
@@ -144,7 +145,7 @@ fn selectors() -> Vec<Kind<Where>> {
             "A number of random replicas.",
             object(|fields| {
                 let of = WrittenGroup::read(fields);
-                let n = fields.required("n", "The number of replicas.", count(1..=u32::MAX));
+                let n = fields.required("n", "The number of replicas.", count(1..=u32::MAX).role(Role::Other));
                 Some(Where::Replicas { of: of?, which: Which::Count(n?) })
             }),
         ),

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, clocks, crashes, damage, pauses, template};
-use crate::reader::input::{Fields, boolean, drift, duration, either, named, object, one_of, signed_duration};
+use crate::reader::input::{Fields, Role, boolean, drift, duration, either, named, object, one_of, signed_duration};
 use partita_fault::{NodeEffect, family};
 use partita_host::{CrashKeeps, CrashSettings};
 use partita_kernel::Time;
@@ -55,7 +55,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             let targets = fault.nodes();
             let how = death(fault);
             let at = fault.at("kills");
-            let after = fault.optional("after", duration(), "0s");
+            let after = fault.optional("after", duration().role(Role::FaultLength), "0s");
             Some((on_nodes(targets?, NodeEffect::Restart { how: how?, after: after? }), (at?, None)))
         },
         chaos: &[
@@ -145,7 +145,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("surge"),
         harm: Harm::Loads,
         read: |fault| {
-            fault.on_nodes(|fault| match fault.required("factor", factor())? {
+            fault.on_nodes(|fault| match fault.required("factor", factor().role(Role::Load))? {
                 NO_LONGER => fault.refuse("factor", "a factor of 1 does not change the load"),
                 factor_ppb => Some(NodeEffect::Surge { factor_ppb }),
             })
@@ -193,7 +193,7 @@ const PPM: u64 = 1_000;
 
 /// Reads the shift of a wall clock, in nanoseconds. A shift of zero is rejected.
 pub(super) fn shift(fault: &mut FaultFields<'_, '_>) -> Option<i64> {
-    match fault.required("by", signed_duration())? {
+    match fault.required("by", signed_duration().role(Role::Environment))? {
         0 => fault.refuse("by", "shifting a clock by zero has no effect"),
         by => Some(by),
     }
@@ -220,7 +220,7 @@ fn backup(fields: &mut Fields<'_>) -> Option<CrashKeeps> {
     let taken = fields.required(
         "backup",
         "The time of the backup. It must be before the start of the fault, so the fault cannot have a trigger.",
-        duration(),
+        duration().role(Role::Instant),
     );
     Some(CrashKeeps::Backup { taken: Time::ZERO + taken? })
 }

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, partitions, template};
 use crate::model::shards::WrittenGroup;
-use crate::reader::input::{Kind, count, kind, list, object, one_of};
+use crate::reader::input::{Kind, Role, count, kind, list, object, one_of};
 use partita_fault::{Effect, PartitionShape, Pattern, family};
 use partita_host::CutAt;
 
@@ -97,7 +97,7 @@ fn patterns() -> Vec<Kind<(WrittenGroup, Pattern)>> {
             "A number of groups of nearly equal size.",
             object(|fields| {
                 let of = WrittenGroup::read(fields);
-                let n = fields.required("n", "The number of groups.", count(2..=u32::MAX));
+                let n = fields.required("n", "The number of groups.", count(2..=u32::MAX).role(Role::Other));
                 Some((of?, Pattern::Groups(n?)))
             }),
         ),

@@ -4,7 +4,9 @@ use serde_json::json;
 
 use crate::format::distribution::weight_ppb;
 use crate::format::intensity::{ChaosTarget, FaultTemplate, Keeps, clocks, crashes, damage, pauses, template};
-use crate::reader::input::{Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size};
+use crate::reader::input::{
+    Role, Shape, boolean, count, duration, name, number, one_of, positive_duration, ratio, size,
+};
 use partita_fault::{NodeEffect, family};
 use partita_host::{DiskAccess, DiskFault, EndpointId, InjectedErrors, MemoryLimit, PanicOn, PlantedPanic, SwitchId};
 use partita_store::{Crashes, Tolerance};
@@ -41,7 +43,9 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         family: family("clock_bound"),
         harm: Harm::Slows,
         read: |fault| {
-            fault.on_nodes(|fault| Some(NodeEffect::ClockBound { bound: fault.required("bound", duration())? }))
+            fault.on_nodes(|fault| {
+                Some(NodeEffect::ClockBound { bound: fault.required("bound", duration().role(Role::Environment))? })
+            })
         },
         chaos: &[FaultTemplate {
             lasts_ms: Some([2_000, 5_000, 10_000]),
@@ -74,7 +78,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| {
             fault.on_nodes(|fault| {
                 let bytes = fault.required("limit", size());
-                let after = fault.optional("after", positive_duration(), "1s");
+                let after = fault.optional("after", positive_duration().role(Role::Outage), "1s");
                 Some(NodeEffect::MemoryLimit(MemoryLimit { bytes: bytes?, after: after? }))
             })
         },
@@ -260,8 +264,8 @@ fn panic(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {
         ("disk", PanicOn::Disk),
     ];
     let on = fault.optional("on", one_of(events), "anything");
-    let nth = fault.optional("nth", count(1..=u32::MAX), 1);
-    let times = fault.optional("times", count(1..=u32::MAX), 1);
-    let after = fault.optional("after", positive_duration(), "1s");
+    let nth = fault.optional("nth", count(1..=u32::MAX).role(Role::Other), 1);
+    let times = fault.optional("times", count(1..=u32::MAX).role(Role::Other), 1);
+    let after = fault.optional("after", positive_duration().role(Role::Outage), "1s");
     Some(NodeEffect::Panic(PlantedPanic { on: on?, nth: nth?, times: times?, after: after? }))
 }

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::format::distribution::distribution;
 use crate::format::intensity::{FaultTemplate, Keeps, clocks, crashes, pauses, template};
-use crate::reader::input::{Fields, Tuning, boolean, duration, name, positive_duration, ratio};
+use crate::reader::input::{Fields, Role, Tuning, boolean, duration, name, positive_duration, ratio};
 use partita_fault::{Effect, Program, Stages, family};
 use partita_kernel::Span;
 
@@ -19,8 +19,8 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         harm: Harm::Halts,
         read: |fault| {
             staged(fault, |fault| {
-                let gap = fault.required("every", distribution());
-                let length = fault.required("length", distribution());
+                let gap = fault.required("every", distribution().role(Role::FaultGap));
+                let length = fault.required("length", distribution().role(Role::Outage));
                 Some(Program::Pauses { gap: gap?, length: length? })
             })
         },
@@ -40,8 +40,8 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| {
             staged(fault, |fault| {
                 let how = death(fault);
-                let up = fault.required("up", distribution());
-                let down = fault.required("down", distribution());
+                let up = fault.required("up", distribution().role(Role::FaultGap));
+                let down = fault.required("down", distribution().role(Role::Outage));
                 Some(Program::CrashLoop { how: how?, up: up?, down: down? })
             })
         },
@@ -58,7 +58,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
             staged(fault, |fault| {
                 let how = death(fault);
                 let likelihood = fault.required("likelihood", ratio());
-                let within = fault.required("within", duration());
+                let within = fault.required("within", duration().role(Role::FaultGap));
                 Some(Program::CorrelatedCrash { how: how?, likelihood_ppb: likelihood?, within: within? })
             })
         },
@@ -79,7 +79,7 @@ pub(super) const ENTRIES: &[FamilyEntry] = &[
         read: |fault| {
             staged(fault, |fault| {
                 let by = shift(fault);
-                let period = fault.required("period", positive_duration());
+                let period = fault.required("period", positive_duration().role(Role::Environment));
                 Some(Program::ClockStrobe { nanos: by?, period: period? })
             })
         },
@@ -171,9 +171,16 @@ impl Timetable {
 
 fn turn(fields: &mut Fields<'_>) -> Option<Turn> {
     let node = fields.required("node", "The node.", name().spanned());
-    let from = fields.required("from", "The start of its turn, counted from the start of the fault.", duration());
-    let until =
-        fields.required("until", "The end of its turn, counted from the start of the fault.", positive_duration());
+    let from = fields.required(
+        "from",
+        "The start of its turn, counted from the start of the fault.",
+        duration().role(Role::Offset),
+    );
+    let until = fields.required(
+        "until",
+        "The end of its turn, counted from the start of the fault.",
+        positive_duration().role(Role::Offset),
+    );
     let (node, from, until) = (node?, from?, until?);
     if until <= from {
         fields.refuse("until", "it must end after it begins");
@@ -184,5 +191,8 @@ fn turn(fields: &mut Fields<'_>) -> Option<Turn> {
 
 /// How long each node is down, and how long all are up before the next one stops.
 fn pace(fault: &mut FaultFields<'_, '_>) -> (Option<Span>, Option<Span>) {
-    (fault.optional("down", duration(), "0s"), fault.optional("every", duration(), "1s"))
+    (
+        fault.optional("down", duration().role(Role::Outage), "0s"),
+        fault.optional("every", duration().role(Role::Pace), "1s"),
+    )
 }

@@ -11,7 +11,7 @@ use crate::format::guards::guards;
 use crate::model::deployable::Extended;
 use crate::model::registry::EitherProtocol;
 use crate::reader::input::{
-    Fields, Tuning, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
+    Fields, Role, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
 };
 
 pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, CacheBeside>> {
@@ -25,7 +25,7 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         "ttl",
         "How long an object is fresh: with `of`, from the time at which it was requested; beside a service, from the time at which \
          it was put in.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
     );
     let ttl_jitter = fields.optional(
         "ttl_jitter",
@@ -38,18 +38,18 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
         "capacity",
         "The largest number of objects that a replica caches, by default unlimited; the least recently used one is \
          evicted first.",
-        count(1..=1_000_000_000).tuned(Tuning::Capacity),
+        count(1..=1_000_000_000).role(Role::Capacity),
     );
     let stale_while_revalidate = fields.optional(
         "stale_while_revalidate",
         "How long after `ttl` the old value is still served, while a new one is fetched.",
-        duration(),
+        duration().role(Role::Timer),
         "0s",
     );
     let stale_if_error = fields.optional(
         "stale_if_error",
         "How long after `ttl` the old value is served if no new one can be fetched.",
-        duration(),
+        duration().role(Role::Timer),
         "0s",
     );
     let coalesces = fields.optional(
@@ -81,7 +81,7 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
                 kind(
                     "behind",
                     "It is acknowledged at once, and forwarded after this time. A crash before that loses it.",
-                    positive_duration().map(CacheWrites::Behind),
+                    positive_duration().role(Role::Timer).map(CacheWrites::Behind),
                 ),
             ],
         ),

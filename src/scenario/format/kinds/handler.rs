@@ -8,19 +8,19 @@ use super::source::{MessageSource, source};
 use super::steps::steps;
 use crate::format::guards::{entry_guards, line};
 use crate::lint::guard_remarks::of_line;
-use crate::reader::input::{Fields, Tuning, count, object, one_of};
+use crate::reader::input::{Fields, Role, Tuning, count, object, one_of};
 use crate::reader::problem::Problem;
 
 pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
     let max_concurrent = fields.maybe(
         "max_concurrent",
         "The largest number of requests that a replica serves at once; by default unlimited. Others wait.",
-        count(1..=1_000_000).tuned(Tuning::Limit),
+        count(1..=1_000_000).role(Role::Limit),
     );
     let max_waiting = fields.maybe(
         "max_waiting",
         "The largest number of requests that wait at a replica; by default unlimited. Others are refused.",
-        count(0..=1_000_000),
+        count(0..=1_000_000).role(Role::Limit),
     );
     let line = line(fields);
     let guards = fields.optional(

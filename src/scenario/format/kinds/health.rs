@@ -5,7 +5,7 @@ use partita_service::{HealthSpec, StepSpec};
 use partita_store::{HealthChecks, ProbeTiming};
 
 use super::steps::steps;
-use crate::reader::input::{Fields, Tuning, boolean, count, duration, object, one_of, positive_duration};
+use crate::reader::input::{Fields, Part, Role, Tuning, boolean, count, duration, object, one_of, positive_duration};
 
 /// The maximum value of a probe's success or failure threshold.
 const MOST_IN_A_ROW: u32 = 1_000;
@@ -22,7 +22,7 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
             let success_threshold = fields.optional(
                 "success_threshold",
                 "The number of successes in a row that make a replica ready.",
-                count(1..=MOST_IN_A_ROW),
+                count(1..=MOST_IN_A_ROW).role(Role::Other),
                 1,
             );
             let survives_restart = fields.maybe(
@@ -35,7 +35,7 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
             let (timing, steps) = probe?;
             let survives_restart = survives_restart?.unwrap_or(false);
             Some((ProbeTiming { success_threshold: success_threshold?, survives_restart, ..timing }, steps))
-        }),
+        }).part(Part::Probe),
     );
     let liveness = fields.maybe(
         "liveness",
@@ -46,11 +46,11 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
                 "backoff",
                 "An additional wait before the second restart. It doubles with each further one, up to 5 minutes, until a \
                  process has run for 10 minutes.",
-                duration(),
+                duration().role(Role::Reaction),
                 "10s",
             );
             Some((probe?, backoff?))
-        }),
+        }).part(Part::Probe),
     );
     let lists_all_if_none = fields.optional(
         "if_none",
@@ -61,7 +61,7 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
     let callers_learn_after = fields.maybe(
         "callers_learn_after",
         "The time until callers learn that a replica is ready or unready; by default 1s. A service with `scale` sets it there.",
-        duration().tuned(Tuning::Fixed),
+        duration().role(Role::Reaction).tuned(Tuning::Fixed),
     );
     let ((readiness, ready_steps), (liveness, backoff)) = (readiness?.unzip(), liveness?.unzip());
     let (liveness, live_steps) = liveness.unzip();
@@ -88,10 +88,15 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     let initial_delay = fields.optional(
         "initial_delay",
         "The time from the start of a process to its first probe.",
-        duration().tuned(Tuning::Fixed),
+        duration().role(Role::Reaction).tuned(Tuning::Fixed),
         "0s",
     );
-    let period = fields.optional("period", "The interval between probes; at least 1ms.", positive_duration(), "10s");
+    let period = fields.optional(
+        "period",
+        "The interval between probes; at least 1ms.",
+        positive_duration().role(Role::Reaction),
+        "10s",
+    );
     let counts_from_end = fields.maybe(
         "period_from",
         "Whether the period counts from the `start` of the previous probe, as in Kubernetes and by default, or from its `end`, as in HAProxy.",
@@ -103,11 +108,16 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
          `random` time, so that a fault meets the probes at another phase under each seed.",
         one_of([("even", false), ("random", true)]).tuned(Tuning::Fixed),
     );
-    let timeout = fields.optional("timeout", "The time after which a probe has failed.", positive_duration(), "1s");
+    let timeout = fields.optional(
+        "timeout",
+        "The time after which a probe has failed.",
+        positive_duration().role(Role::Timeout),
+        "1s",
+    );
     let failure_threshold = fields.optional(
         "failure_threshold",
         "The number of failures in a row after which the host acts.",
-        count(1..=MOST_IN_A_ROW).tuned(Tuning::Patience),
+        count(1..=MOST_IN_A_ROW).role(Role::Threshold),
         3,
     );
     let is_through_entry = fields.maybe(

@@ -3,13 +3,13 @@
 use partita_store::{LockSafeguard, LockService};
 
 use super::without::without;
-use crate::reader::input::{Fields, positive_duration};
+use crate::reader::input::{Fields, Role, positive_duration};
 
 pub(super) fn lock(fields: &mut Fields<'_>) -> Option<LockService> {
     let lease = fields.optional(
         "lease",
         "The time after which a lock that was not released is free again. A new leader starts it anew.",
-        positive_duration(),
+        positive_duration().role(Role::Detector),
         "10s",
     );
     let without = without(

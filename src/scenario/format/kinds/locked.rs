@@ -9,7 +9,7 @@ use partita_service::{CallStep, LockSpec, StepSpec};
 
 use crate::format::guards::guards;
 use crate::reader::input::{
-    Fields, Shape, Tuning, boolean, count, duration, one_of, positive_duration, service_name,
+    Fields, Role, Shape, Tuning, boolean, count, duration, one_of, positive_duration, service_name,
 };
 use crate::reader::problem::{Place, Problem};
 
@@ -20,25 +20,25 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
     let key = fields.maybe(
         "key",
         "The number of one lock for all requests; by default each object has its own.",
-        count(0..=u64::MAX >> 1).map(Key).tuned(Tuning::OnlyRemoved),
+        count(0..=u64::MAX >> 1).role(Role::Other).map(Key).tuned(Tuning::OnlyRemoved),
     );
     let retry_every = fields.optional(
         "retry_every",
         "The mean time between attempts while the lock is held; each wait is from half to one and a half times that.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
         "20ms",
     );
     let max_wait = fields.optional(
         "max_wait",
         "The time after which a request gives up if the lock is still held.",
-        duration(),
+        duration().role(Role::Timer),
         "10s",
     );
     let renew_every = fields.maybe(
         "renew_every",
         "The interval at which the holder renews its lease; at least 1ms. It stops its steps, and the request fails, if a renewal is refused or \
          none has succeeded for a whole lease. By default it never renews, and never learns that the lease has ended.",
-        positive_duration().tuned(Tuning::Values(r#"["100ms"]"#)).tuned(Tuning::Timing),
+        positive_duration().role(Role::Timer).tuned(Tuning::Values(r#"["100ms"]"#)).tuned(Tuning::Timing),
     );
     let guards = fields.maybe(
         "guards",

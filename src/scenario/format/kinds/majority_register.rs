@@ -3,20 +3,20 @@
 use partita_store::{MajorityRegister, MajorityRegisterSafeguard};
 
 use super::without::without;
-use crate::reader::input::{Fields, positive_duration};
+use crate::reader::input::{Fields, Role, positive_duration};
 
 pub(super) fn majority_register(fields: &mut Fields<'_>) -> Option<MajorityRegister> {
     let default = MajorityRegister::default();
     let resend_after = fields.optional(
         "resend_after",
         "The wait before a coordinator repeats its request to the replicas that have not answered.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
         default.resend_after.to_string(),
     );
     let timeout = fields.optional(
         "timeout",
         "The time after which a coordinator gives up an operation.",
-        positive_duration(),
+        positive_duration().role(Role::Timeout),
         default.timeout.to_string(),
     );
     let without = without(

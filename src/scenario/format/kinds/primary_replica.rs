@@ -11,7 +11,7 @@ use partita_store::{
 use super::without::without_or_tombstones;
 use crate::format::distribution::distribution;
 use crate::model::deployable::{Deployable, Extended};
-use crate::reader::input::{Fields, Tuning, boolean, count, object, one_of, positive_duration, ratio};
+use crate::reader::input::{Fields, Role, Tuning, boolean, count, object, one_of, positive_duration, ratio};
 
 pub(super) const REPLICAS: RangeInclusive<u32> = 1..=50;
 pub(super) const USUAL_REPLICAS: u32 = 3;
@@ -25,7 +25,7 @@ pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica>
         "apply",
         "The core time that a replica needs for one entry of the log. It applies one entry at a time, so it falls behind \
          if writes come faster.",
-        distribution(),
+        distribution().role(Role::Environment),
     );
     let wait_for = fields.maybe(
         "wait_for",
@@ -41,7 +41,7 @@ pub(super) fn primary_replica(fields: &mut Fields<'_>) -> Option<PrimaryReplica>
         "heartbeat",
         "The time between the primary's heartbeats, which also detect lost messages. By default 100ms, or a fifth of \
          `failover.after` or of the lease if that is less.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
     );
     let deduplicate = fields.optional(
         "deduplicate",
@@ -93,7 +93,7 @@ fn wait_for(fields: &mut Fields<'_>) -> Option<ReplicationWait> {
     let replicas = fields.optional(
         "replicas",
         "The number of replicas, besides the primary, that have to confirm a write. Any of them count.",
-        count(1..=*REPLICAS.end() - 1),
+        count(1..=*REPLICAS.end() - 1).role(Role::Quorum),
         1,
     );
     let until = fields.optional(
@@ -110,7 +110,7 @@ fn wait_for(fields: &mut Fields<'_>) -> Option<ReplicationWait> {
         "else_after",
         "The wait after which replication becomes asynchronous, until the replicas have caught up. By default a write waits \
          without limit.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
     );
     Some(ReplicationWait { replicas: replicas?, until: until?, else_after: else_after? })
 }
@@ -122,13 +122,13 @@ fn failover(fields: &mut Fields<'_>) -> Option<(FailoverRule, [Option<Sampler>; 
     let after = fields.optional(
         "after",
         "The time for which a majority of the voters must not have heard the primary; at least 1ms.",
-        positive_duration(),
+        positive_duration().role(Role::Detector),
         "5s",
     );
     let witnesses = fields.optional(
         "witnesses",
         "The number of further nodes that vote and hold no data. They are numbered after the replicas.",
-        count(0..=*REPLICAS.end()).tuned(Tuning::Replicas),
+        count(0..=*REPLICAS.end()).role(Role::Nodes),
         0,
     );
     let only_witnesses_vote = fields.maybe(
@@ -140,13 +140,13 @@ fn failover(fields: &mut Fields<'_>) -> Option<(FailoverRule, [Option<Sampler>; 
     let promote_after = fields.maybe(
         "promote_after",
         "The time from the decision of a failover until the new primary answers; by default none.",
-        distribution(),
+        distribution().role(Role::Reaction),
     );
     let demote_after = fields.maybe(
         "demote_after",
         "The time from the old primary's first contact with a newer epoch until it steps down; by default none. Until then it \
          takes writes, which are lost. With `fence` it renews no lease, and sends callers to the new primary.",
-        distribution(),
+        distribution().role(Role::Reaction),
     );
     let fence = fields.optional(
         "fence",

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_store::{Protocol, Queue, QueueOrder, QueueReplies, Raft, ReplicatedQueue};
 
 use crate::model::deployable::{Deployable, Extended};
-use crate::reader::input::{Fields, Tuning, boolean, count, duration, one_of, positive_duration, service_name};
+use crate::reader::input::{Fields, Role, Tuning, boolean, count, duration, one_of, positive_duration, service_name};
 
 /// The settings of a queue, with those for which [`Queue`] has no field.
 #[derive(Clone)]
@@ -43,7 +43,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let visibility_timeout = fields.optional(
         "visibility_timeout",
         "The time within which a worker must acknowledge a message; after that the message becomes visible again.",
-        positive_duration(),
+        positive_duration().role(Role::Detector),
         usual.visibility_timeout.to_string(),
     );
     let redelivers_on_disconnect = fields.maybe(
@@ -61,7 +61,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let max_receives = fields.maybe(
         "max_receives",
         "The largest number of deliveries of a message, by default unlimited; after that it becomes a dead letter.",
-        count(1..=1_000_000).tuned(Tuning::Patience),
+        count(1..=1_000_000).role(Role::Threshold),
     );
     let dead_letters_to = fields.maybe(
         "dead_letters_to",
@@ -71,7 +71,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let capacity = fields.maybe(
         "capacity",
         "The largest number of messages, by default unlimited; further ones are refused.",
-        count(1..=1_000_000_000).tuned(Tuning::Limit),
+        count(1..=1_000_000_000).role(Role::Limit),
     );
     let order = fields.optional(
         "order",
@@ -83,7 +83,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
     let deduplicate_for = fields.optional(
         "deduplicate_for",
         "How long a message is recognised by its idempotency key if it is sent twice; by default not at all.",
-        duration(),
+        duration().role(Role::Timer),
         "0s",
     );
     let replies = fields.optional(

@@ -5,26 +5,26 @@ use partita_kernel::Span;
 use partita_store::{Quorum, QuorumSafeguard, TooFew, Versioning};
 
 use super::without::without;
-use crate::reader::input::{Fields, boolean, count, one_of, positive_duration};
+use crate::reader::input::{Fields, Role, boolean, count, one_of, positive_duration};
 
 pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
     let default = Quorum::default();
     let n = fields.optional(
         "n",
         "The number of replicas that hold an object (its preference list); at most `replicas`.",
-        count(1..=100),
+        count(1..=100).role(Role::Copies),
         default.n,
     );
     let r = fields.optional(
         "r",
         "The number of them that have to answer a read; at most `n`.",
-        count(1..=100),
+        count(1..=100).role(Role::Quorum),
         default.r,
     );
     let w = fields.optional(
         "w",
         "The number of them that have to store a write; at most `n`.",
-        count(1..=100),
+        count(1..=100).role(Role::Quorum),
         default.w,
     );
     let versions = fields.optional(
@@ -32,7 +32,9 @@ pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
         "How versions are ordered. With version vectors a write replaces what its client had seen, and concurrent \
          values remain as siblings, which a read returns together. With `last_writer_wins` the coordinators' wall \
          clocks decide, and the older write is lost.",
-        one_of([("version_vectors", Versioning::VersionVectors), ("last_writer_wins", Versioning::LastWriterWins)]),
+        one_of([("version_vectors", Versioning::VersionVectors), ("last_writer_wins", Versioning::LastWriterWins)])
+            .role(Role::Siblings)
+            .on_if("version_vectors"),
         "version_vectors",
     );
     let sloppy = fields.optional(
@@ -54,30 +56,36 @@ pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
     let virtual_nodes = fields.optional(
         "virtual_nodes",
         "The number of positions of a replica on the ring.",
-        count(1..=1_000),
+        count(1..=1_000).role(Role::Other),
         default.virtual_nodes,
     );
-    let mut span =
-        |name: &str, doc: &str, usual: Span| fields.optional(name, doc, positive_duration(), usual.to_string());
+    let mut span = |name: &str, role: Role, doc: &str, usual: Span| {
+        fields.optional(name, doc, positive_duration().role(role), usual.to_string())
+    };
     let ask_again_after = span(
         "ask_again_after",
+        Role::Timer,
         "The wait before a coordinator repeats its request to the replicas that have not answered, and asks others \
          to stand in.",
         default.ask_again_after,
     );
-    let timeout = span("timeout", "The time after which a coordinator gives up an operation.", default.timeout);
+    let timeout =
+        span("timeout", Role::Timeout, "The time after which a coordinator gives up an operation.", default.timeout);
     let suspect_after = span(
         "suspect_after",
+        Role::Reaction,
         "The time without an answer after which a replica is suspected to have failed, until it is heard again.",
         default.suspect_after,
     );
     let hand_off_every = span(
         "hand_off_every",
+        Role::Timer,
         "The interval at which a replica hands off the writes that it keeps for others.",
         default.hand_off_every,
     );
     let anti_entropy_every = span(
         "anti_entropy_every",
+        Role::Timer,
         "The interval at which a replica compares its objects with another one. After faults and load have ended, \
          all replicas agree after one interval for each other replica.",
         default.anti_entropy_every,
@@ -86,7 +94,7 @@ pub(super) fn quorum(fields: &mut Fields<'_>) -> Option<Quorum> {
         "tombstones_for",
         "The time that a tombstone is kept, by wall clocks; by default forever. A replica that missed the deletion \
          for longer brings the object back.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
     );
     let without = without(
         fields,

@@ -8,7 +8,7 @@ use partita_store::{FenceRules, Protocol, Raft, RaftReads, RaftSafeguard};
 use super::without::without_or_tombstones;
 use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{
-    Fields, Kind, Tuning, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
+    Fields, Kind, Role, Tuning, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
 };
 
 /// The settings, whether the store keeps tombstones, and how it fences.
@@ -49,19 +49,20 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
                 return None;
             }
             Some((min, max))
-        }),
+        })
+        .role(Role::Detector),
         serde_json::json!({}),
     );
     let heartbeat = fields.optional(
         "heartbeat",
         "The longest silence of a leader; less than the shortest election timeout.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
         default.heartbeat.to_string(),
     );
     let entries_per_append = fields.optional(
         "entries_per_append",
         "The largest number of log entries in a message.",
-        count(1..=1_000_000),
+        count(1..=1_000_000).role(Role::Other),
         default.entries_per_append,
     );
     let reads = fields.optional("reads", "How reads are answered.", tagged("read mode", raft_reads()), "log");
@@ -69,26 +70,26 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
         "session_limit",
         "The number of client sessions that are remembered, so that repeated operations are applied once; the \
          least recently used is forgotten first.",
-        count(1..=1_000_000_000),
+        count(1..=1_000_000_000).role(Role::Other),
         default.session_limit,
     );
     let snapshot_after = fields.optional(
         "snapshot_after",
         "The number of log entries after which a snapshot replaces them.",
-        either(one_of([("never", None)]), count(1..=u32::MAX).map(Some)),
+        either(one_of([("never", None)]), count(1..=u32::MAX).role(Role::Other).map(Some)),
         default.snapshot_after,
     );
     let snapshot_chunk_bytes = fields.optional(
         "snapshot_chunk_bytes",
         "The largest part of a snapshot in a message, in bytes.",
-        count(1..=1 << 30),
+        count(1..=1 << 30).role(Role::Other),
         default.snapshot_chunk_bytes,
     );
     let members = fields.maybe(
         "members",
         "The number of initial members, those with the lowest numbers; by default all replicas. The others wait to \
          be added.",
-        count(1..=1_001).tuned(Tuning::Fixed),
+        count(1..=1_001).role(Role::Other).tuned(Tuning::Fixed),
     );
     let pre_vote = fields.optional(
         "pre_vote",

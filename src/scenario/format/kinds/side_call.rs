@@ -6,7 +6,7 @@ use partita_load::Keys;
 use partita_service::{GeneratedKind, KeyChoice, SideCall};
 
 use crate::format::clients::keys;
-use crate::reader::input::{Fields, Shape, boolean, count, either, object, one_of, tagged};
+use crate::reader::input::{Fields, Role, Shape, boolean, count, either, object, one_of, tagged};
 use crate::reader::problem::Problem;
 
 /// The largest number of requests for one side call.
@@ -39,7 +39,7 @@ pub(super) fn side_call(fields: &mut Fields<'_>) -> Option<WrittenSideCall> {
     let at_once = fields.maybe(
         "at_once",
         "How many of the `times` of a `call` run in parallel; by default one.",
-        count(1..=MOST_TIMES),
+        count(1..=MOST_TIMES).role(Role::Other),
     );
     let is_optional = fields.maybe(
         "optional",
@@ -75,8 +75,12 @@ fn key_choice(keys: Keys) -> KeyChoice {
 
 fn times() -> Shape<RangeInclusive<u32>> {
     let range = object(|fields| {
-        let from = fields.required("from", "The smallest number.", count(0..=MOST_TIMES));
-        let to = fields.required("to", "The largest number; all are equally likely.", count(1..=MOST_TIMES));
+        let from = fields.required("from", "The smallest number.", count(0..=MOST_TIMES).role(Role::Load));
+        let to = fields.required(
+            "to",
+            "The largest number; all are equally likely.",
+            count(1..=MOST_TIMES).role(Role::Load),
+        );
         let (from, to) = (from?, to?);
         if from > to {
             fields.refuse("to", format!("the range is empty: \"to\" must be at least {from}"));
@@ -84,5 +88,5 @@ fn times() -> Shape<RangeInclusive<u32>> {
         }
         Some(from..=to)
     });
-    either(count(1..=MOST_TIMES).map(|times| times..=times), range)
+    either(count(1..=MOST_TIMES).role(Role::Load).map(|times| times..=times), range)
 }

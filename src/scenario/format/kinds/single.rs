@@ -3,7 +3,7 @@
 use partita_store::{Single, SingleSafeguard, SyncPolicy};
 
 use super::without::without_or_tombstones;
-use crate::reader::input::{Fields, bare, kind, positive_duration, tagged};
+use crate::reader::input::{Fields, Role, bare, kind, positive_duration, tagged};
 
 /// Returns the settings, and whether the store keeps tombstones.
 pub(super) fn single(fields: &mut Fields<'_>) -> Option<(Single, bool)> {
@@ -12,7 +12,7 @@ pub(super) fn single(fields: &mut Fields<'_>) -> Option<(Single, bool)> {
         kind(
             "interval",
             "At most this long after a write was acknowledged; a crash loses the writes since the last sync.",
-            positive_duration().map(SyncPolicy::Interval),
+            positive_duration().role(Role::Timer).map(SyncPolicy::Interval),
         ),
         bare("never", "Never; a crash may lose every write.", SyncPolicy::Never),
     ];

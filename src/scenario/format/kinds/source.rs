@@ -4,7 +4,8 @@ use partita_kernel::Span;
 use partita_service::{ConsumerSpec, HeartbeatSpec, Work};
 
 use crate::reader::input::{
-    Fields, Shape, Tuning, anything, count, duration, either, name, object, one_of, positive_duration, service_name,
+    Fields, Role, Shape, Tuning, anything, count, duration, either, name, object, one_of, positive_duration,
+    service_name,
 };
 use crate::reader::problem::Problem;
 
@@ -37,7 +38,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
         "at_once",
         "The number of messages that a replica holds at once. Those beyond `max_concurrent` are prefetched: \
          they wait there while their `visibility_timeout` runs. Of a topic it processes one message per partition at most.",
-        count(1..=10_000).tuned(Tuning::Limit),
+        count(1..=10_000).role(Role::Limit),
         1,
     );
     let acknowledges_before = fields.optional(
@@ -51,7 +52,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
         "remember_for",
         "How long a replica remembers processed messages: a redelivered message is acknowledged at once. A crash \
          clears this memory.",
-        positive_duration().tuned(Tuning::Timing),
+        positive_duration().role(Role::Timer).tuned(Tuning::Timing),
     );
     // A queue worker does not read the consumer group fields, so that their defaults stay out of its resolved scenario.
     let follows_changes = matches!(changes, Some(Some(_)));
@@ -85,7 +86,7 @@ fn heartbeat(fields: &mut Fields<'_>, acknowledges_before: Option<bool>) -> Opti
         "For a queue: the interval at which a replica restarts the `visibility_timeout` of each message that it holds; by \
          default never.",
         either(
-            positive_duration().map(|every| HeartbeatSpec { every, for_at_most: LONGEST_JOB }),
+            positive_duration().role(Role::Timer).map(|every| HeartbeatSpec { every, for_at_most: LONGEST_JOB }),
             object(limited_heartbeat),
         ).tuned(Tuning::Values(r#"["1m", "10s", "2s", "250ms"]"#)),
     );
@@ -97,11 +98,11 @@ fn heartbeat(fields: &mut Fields<'_>, acknowledges_before: Option<bool>) -> Opti
 }
 
 fn limited_heartbeat(fields: &mut Fields<'_>) -> Option<HeartbeatSpec> {
-    let every = fields.required("every", "The interval between heartbeats.", positive_duration());
+    let every = fields.required("every", "The interval between heartbeats.", positive_duration().role(Role::Timer));
     let for_at_most = fields.optional(
         "for_at_most",
         "The time from a delivery after which the heartbeats end, so that the message of a job that hangs comes back.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
         "12h",
     );
     Some(HeartbeatSpec { every: every?, for_at_most: for_at_most? })
@@ -128,32 +129,36 @@ fn consumer(fields: &mut Fields<'_>, commits_first: Option<bool>, follows_change
         "The consumer group; it is required with `topic`, and `changes` by default with `changes`. Every group gets every message, and its members share the partitions.",
         name(),
     );
-    let batch =
-        fields.optional("batch", "For a group: the largest number of messages in one fetch.", count(1..=10_000), 500);
+    let batch = fields.optional(
+        "batch",
+        "For a group: the largest number of messages in one fetch.",
+        count(1..=10_000).role(Role::Other),
+        500,
+    );
     let usual_commits = if follows_changes { Span::ZERO } else { Span::from_secs(5) };
     let commit_every = fields.optional(
         "commit_every",
         "For a group: the time between commits, which happen only between batches; `0s` commits after each batch, and is the \
          default with `changes`.",
-        duration(),
+        duration().role(Role::Timer),
         usual_commits.to_string(),
     );
     let max_poll = fields.optional(
         "max_poll",
         "For a group: the time for one batch. A member that takes longer leaves the group, and its commit is refused.",
-        positive_duration(),
+        positive_duration().role(Role::Reaction),
         "5m",
     );
     let session_timeout = fields.optional(
         "session_timeout",
         "For a group: the time after which a silent member is removed; at least 500ms.",
-        positive_duration(),
+        positive_duration().role(Role::Detector),
         "45s",
     );
     let skips_failures = fields.optional(
         "on_failure",
         "For a group: whether a message that fails blocks its partition until it succeeds (`retry`), or is given up (`skip`).",
-        one_of([("retry", false), ("skip", true)]),
+        one_of([("retry", false), ("skip", true)]).role(Role::Rework).on_if("retry"),
         "retry",
     );
     let (commit_every, session_timeout) = (commit_every?, session_timeout?);

@@ -16,8 +16,8 @@ use crate::format::distribution::distribution;
 use crate::format::guards::guards;
 use crate::format::read_preference::read_preference;
 use crate::reader::input::{
-    Fields, Kind, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name, named, non_empty_list,
-    object, positive_duration, ratio, service_name, untagged,
+    Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name, named,
+    non_empty_list, object, positive_duration, ratio, service_name, untagged,
 };
 
 /// The default timeout for a look-aside cache, which is the same as mcrouter's.
@@ -46,14 +46,15 @@ fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
     let timeout = fields.optional(
         "timeout",
         "The time after which the call proceeds without the cache.",
-        positive_duration(),
+        positive_duration().role(Role::Timeout),
         ASIDE.to_string(),
     );
     Some(Aside { service: service?, timeout: timeout? })
 }
 
 pub(super) fn steps() -> Shape<Vec<StepSpec>> {
-    let in_full = || object(step).tuned(Tuning::Only(TUNED)).tuned(Tuning::ExtendedIf("call"));
+    let in_full =
+        || object(step).part(Part::Call("call")).tuned(Tuning::Only(TUNED)).tuned(Tuning::ExtendedIf("call"));
     list(named("step", move || either(untagged("step", kinds()), in_full()))).try_map(with_pivot_last)
 }
 
@@ -64,7 +65,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
     let each = fields.maybe(
         "per_request",
         "An additional `wait` for each request that the replica serves at that time, such as for a shared lock.",
-        positive_duration(),
+        positive_duration().role(Role::Load),
     );
     let is_required = fields.maybe(
         "required",
@@ -76,7 +77,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "version",
         "The request format version that a `call` uses; by default that of the incoming request, initially 0. See \
          `understands`.",
-        count(0..=1_000),
+        count(0..=1_000).role(Role::Other),
     );
     let cache = fields.maybe(
         "cache",
@@ -95,7 +96,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "pool",
         "The size of a pool of connections for a `call`. Each replica opens them with its first call and keeps them, \
          which counts against the callee's `max_connections`; an attempt waits until one is free.",
-        count(1..=100_000).map(Guard::Pool).tuned(Tuning::Limit),
+        count(1..=100_000).role(Role::Limit).map(Guard::Pool),
     );
     let reads = read_preference(fields, "the reads of a `call`", "as the incoming request says");
     let side = side_call(fields);
@@ -176,11 +177,15 @@ fn by_endpoint(Spanned { value, place }: Spanned<Vec<(Spanned<String>, Vec<StepS
 
 fn kinds() -> Vec<Kind<StepSpec>> {
     vec![
-        kind("work", "A core of the machine is busy for this long.", distribution().map(StepSpec::Work)),
+        kind(
+            "work",
+            "A core of the machine is busy for this long.",
+            distribution().role(Role::Load).map(StepSpec::Work),
+        ),
         kind(
             "wait",
             "Time passes without using a core.",
-            distribution().map(|span| StepSpec::Wait(span, Span::ZERO)),
+            distribution().role(Role::Load).map(|span| StepSpec::Wait(span, Span::ZERO)),
         ),
         kind(
             "call",
@@ -191,7 +196,7 @@ fn kinds() -> Vec<Kind<StepSpec>> {
             "understands",
             "The newest request version that this code understands; with a later one, such as during a rolling \
              upgrade, the request fails here.",
-            count(0..=1_000).map(StepSpec::Understands),
+            count(0..=1_000).role(Role::Other).map(StepSpec::Understands),
         ),
         kind(
             "all",
@@ -239,7 +244,7 @@ fn kinds() -> Vec<Kind<StepSpec>> {
         kind(
             "locked",
             "Steps that run under a lock, which is released when they have ended or failed.",
-            object(|fields| locked(fields, steps())),
+            object(|fields| locked(fields, steps())).part(Part::Call("by")),
         ),
         bare("fail", "The request fails here.", StepSpec::Fail),
     ]

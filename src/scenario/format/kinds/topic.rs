@@ -3,25 +3,25 @@
 use partita_store::{TopicSafeguard, TopicSpec};
 
 use super::without::without;
-use crate::reader::input::{Fields, Tuning, count, duration, positive_duration};
+use crate::reader::input::{Fields, Role, count, duration, positive_duration};
 
 pub(super) fn topic(fields: &mut Fields<'_>) -> Option<TopicSpec> {
     let partitions = fields.optional(
         "partitions",
         "The number of partitions. The key of a message chooses one, and each is read by one member of a group.",
-        count(1..=1_000).tuned(Tuning::Capacity),
+        count(1..=1_000).role(Role::Capacity),
         1,
     );
     let keep_for = fields.optional(
         "keep_for",
         "The age at which a message is deleted, even if a group has not read it.",
-        positive_duration().tuned(Tuning::Capacity),
+        positive_duration().role(Role::Capacity),
         "168h",
     );
     let deduplicate_for = fields.optional(
         "deduplicate_for",
         "How long a message is recognised by its idempotency key if it is sent twice; `0s` for not at all.",
-        duration(),
+        duration().role(Role::Timer),
         "2m",
     );
     let without = without(

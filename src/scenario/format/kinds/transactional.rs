@@ -3,7 +3,7 @@
 use partita_store::{Isolation, Transactional, TransactionalSafeguard};
 
 use super::without::without;
-use crate::reader::input::{Fields, bare, positive_duration, tagged};
+use crate::reader::input::{Fields, Role, bare, positive_duration, tagged};
 
 pub(super) fn transactional(fields: &mut Fields<'_>) -> Option<Transactional> {
     let default = Transactional::default();
@@ -30,13 +30,13 @@ pub(super) fn transactional(fields: &mut Fields<'_>) -> Option<Transactional> {
     let resend_after = fields.optional(
         "resend_after",
         "The wait before an unanswered request is repeated.",
-        positive_duration(),
+        positive_duration().role(Role::Timer),
         default.resend_after.to_string(),
     );
     let timeout = fields.optional(
         "timeout",
         "The time after which a coordinator gives up a transaction.",
-        positive_duration(),
+        positive_duration().role(Role::Timeout),
         default.timeout.to_string(),
     );
     let without = without(

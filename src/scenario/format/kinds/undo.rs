@@ -4,13 +4,13 @@ use partita_call::Guard;
 use partita_service::{StepSpec, UndoSpec};
 
 use crate::format::guards::guards;
-use crate::reader::input::{Fields, boolean, object, positive_duration};
+use crate::reader::input::{Fields, Part, Role, boolean, object, positive_duration};
 
 pub(super) fn undo(fields: &mut Fields<'_>) -> Option<Option<UndoSpec>> {
     fields.maybe(
         "undo",
         "The compensation of a `call` that appends, inserts or adds. If the request fails, its calls are compensated in reverse order.",
-        object(settings),
+        object(settings).part(Part::Compensation),
     )
 }
 
@@ -18,7 +18,7 @@ fn settings(fields: &mut Fields<'_>) -> Option<UndoSpec> {
     let timeout = fields.optional(
         "timeout",
         "The time for the compensation with all its attempts; the deadline of the request does not apply.",
-        positive_duration(),
+        positive_duration().role(Role::Timeout),
         "10s",
     );
     let guards = fields.maybe("guards", "The guards of the compensation, the outermost first.", guards());

@@ -4,6 +4,7 @@ use std::sync::LazyLock;
 
 use serde_json::{Map, Value, json};
 
+use super::outline::{Deferred, Domain, Outline};
 use super::scalars::{NAME_PATTERN, name, name_flaw};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Spanned, Types};
 use super::short_forms::{ShortForm, quoted_value};
@@ -54,7 +55,7 @@ struct List<T> {
     at_least: usize,
 }
 
-impl<T> Form<Vec<T>> for List<T> {
+impl<T: 'static> Form<Vec<T>> for List<T> {
     fn read(&self, mut input: Input<'_>) -> Option<Reading<Vec<T>>> {
         let TreeValue::List(items) = &input.tree.node else {
             input.unexpected(&self.expects(), None);
@@ -83,6 +84,11 @@ impl<T> Form<Vec<T>> for List<T> {
             schema["minItems"] = json!(self.at_least);
         }
         schema
+    }
+
+    fn outline(&self) -> Outline {
+        let shape = self.shape.clone();
+        Outline::new(vec![Domain::List(Deferred::new(Box::new(move || shape.outline())))])
     }
 
     fn types(&self) -> Types {
@@ -185,7 +191,7 @@ fn pointer_flaw(text: &str) -> Option<&'static str> {
 
 type Entries<T> = Vec<(Spanned<String>, T)>;
 
-impl<T> Form<Entries<T>> for Entrywise<T> {
+impl<T: 'static> Form<Entries<T>> for Entrywise<T> {
     fn read(&self, mut input: Input<'_>) -> Option<Reading<Entries<T>>> {
         let TreeValue::Object(members) = &input.tree.node else {
             let help = ShortForm::of(&input).map(|mut short_form| {
@@ -222,6 +228,11 @@ impl<T> Form<Entries<T>> for Entrywise<T> {
             schema["properties"][name]["description"] = json!(doc);
         }
         schema
+    }
+
+    fn outline(&self) -> Outline {
+        let shape = self.shape.clone();
+        Outline::new(vec![Domain::Map(Deferred::new(Box::new(move || shape.outline())))])
     }
 
     fn types(&self) -> Types {
@@ -291,6 +302,10 @@ impl<T> Form<T> for EitherForm<T> {
         json!({ "anyOf": [self.one.0.describe(definitions), self.other.0.describe(definitions)] })
     }
 
+    fn outline(&self) -> Outline {
+        self.one.0.outline().or(self.other.0.outline())
+    }
+
     fn types(&self) -> Types {
         self.one.0.types().and(self.other.0.types())
     }
@@ -328,6 +343,10 @@ impl<T: 'static, B: Fn() -> Shape<T> + Send + Sync> Form<T> for Definition<T, B>
         json!({ "$ref": format!("#/$defs/{}", self.name) })
     }
 
+    fn outline(&self) -> Outline {
+        self.shape.0.outline()
+    }
+
     fn types(&self) -> Types {
         self.shape.0.types()
     }
@@ -360,6 +379,10 @@ impl<T, U, F: Fn(T) -> Result<U, String> + Send + Sync> Form<U> for TryMap<T, F>
         self.shape.0.describe(definitions)
     }
 
+    fn outline(&self) -> Outline {
+        self.shape.0.outline()
+    }
+
     fn types(&self) -> Types {
         self.shape.0.types()
     }
@@ -381,6 +404,10 @@ impl<T> Form<Spanned<T>> for WithPlace<T> {
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         self.0.0.describe(definitions)
+    }
+
+    fn outline(&self) -> Outline {
+        self.0.0.outline()
     }
 
     fn types(&self) -> Types {
@@ -410,6 +437,10 @@ impl Form<String> for ServiceName {
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         self.0.0.describe(definitions)
+    }
+
+    fn outline(&self) -> Outline {
+        self.0.0.outline()
     }
 
     fn types(&self) -> Types {
@@ -444,6 +475,10 @@ impl<T: 'static, F: Fn(&T) -> Vec<(&'static str, &'static str)> + Send + Sync> F
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         self.0.0.describe(definitions)
+    }
+
+    fn outline(&self) -> Outline {
+        self.0.0.outline()
     }
 
     fn types(&self) -> Types {
@@ -481,6 +516,10 @@ impl<T> Form<T> for HintForName<T> {
         self.shape.0.describe(definitions)
     }
 
+    fn outline(&self) -> Outline {
+        self.shape.0.outline()
+    }
+
     fn types(&self) -> Types {
         self.shape.0.types()
     }
@@ -504,6 +543,10 @@ impl<T> Form<Option<T>> for Lenient<T> {
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         self.0.0.describe(definitions)
+    }
+
+    fn outline(&self) -> Outline {
+        self.0.0.outline()
     }
 
     fn types(&self) -> Types {

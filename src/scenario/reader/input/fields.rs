@@ -1,7 +1,11 @@
 //! Object shapes. One reader function both parses an object's fields and describes them for the schema.
 
+use std::sync::Arc;
+
 use serde_json::{Map, Value, json};
 
+use super::outline::{Deferred, Domain, FieldOutline, Outline};
+use super::role::Role;
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
 use super::short_forms::ShortForm;
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
@@ -16,13 +20,13 @@ const NOTE: &str = "note";
 /// uses any (`?` comes last).
 #[must_use]
 pub fn object<T: 'static>(read: impl Fn(&mut Fields<'_>) -> Option<T> + Send + Sync + 'static) -> Shape<T> {
-    Shape::new(ObjectShape(Box::new(read)))
+    Shape::new(ObjectShape(Arc::new(read)))
 }
 
 type Reader<T> = dyn Fn(&mut Fields<'_>) -> Option<T> + Send + Sync;
 
 /// There are hundreds of readers and fields, so the code that is generic over their types is kept short.
-struct ObjectShape<T>(Box<Reader<T>>);
+struct ObjectShape<T>(Arc<Reader<T>>);
 
 /// Collects the schema of the fields that a reader asks for.
 fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitions) -> Describing<'a> {
@@ -37,8 +41,24 @@ fn description<'a>(ask: &dyn Fn(&mut Fields<'_>), definitions: &'a mut Definitio
     ask(&mut fields);
     match fields.0 {
         Mode::Describing(describing) => describing,
-        Mode::Reading(_) | Mode::Trying(_) => unreachable!("a mode never changes"),
+        _ => unreachable!("a mode never changes"),
     }
+}
+
+/// Collects the outlines of the fields that a reader asks for.
+fn field_outlines(ask: &dyn Fn(&mut Fields<'_>)) -> Vec<FieldOutline> {
+    let mut fields = Fields(Mode::Outlining(Vec::new()));
+    ask(&mut fields);
+    let _ = fields.maybe(NOTE, "", super::text().role(Role::Text));
+
+    let Mode::Outlining(outlines) = fields.0 else { unreachable!("a mode never changes") };
+    outlines
+}
+
+fn field_outline(name: &str, outline: Outline, absence: Absence) -> FieldOutline {
+    let is_required = matches!(absence, Absence::Refused);
+    let default = if let Absence::Filled(default) = absence { Some(default) } else { None };
+    FieldOutline { name: name.to_owned(), outline, default, is_required, is_kind: false }
 }
 
 /// Tries a value that is not an object in each of the reader's fields, to guess what the user meant.
@@ -83,7 +103,7 @@ impl<T> ObjectShape<T> {
     }
 }
 
-impl<T> Form<T> for ObjectShape<T> {
+impl<T: 'static> Form<T> for ObjectShape<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         let mut value = None;
         let resolved = read_object(input, &mut |fields| value = (self.0)(fields), &self.asking())?;
@@ -92,6 +112,11 @@ impl<T> Form<T> for ObjectShape<T> {
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         description(&self.asking(), definitions).into_schema()
+    }
+
+    fn outline(&self) -> Outline {
+        let shape = Self(Arc::clone(&self.0));
+        Outline::new(vec![Domain::Object(Deferred::new(Box::new(move || field_outlines(&shape.asking()))))])
     }
 
     fn types(&self) -> Types {
@@ -116,6 +141,7 @@ pub struct Fields<'a>(Mode<'a>);
 enum Mode<'a> {
     Reading(Members<'a>),
     Describing(Describing<'a>),
+    Outlining(Vec<FieldOutline>),
     Trying(ShortForm<'a>),
 }
 
@@ -153,6 +179,10 @@ impl Fields<'_> {
     fn ask(&mut self, name: &str, doc: &str, field: &mut dyn AnyField, absence: Absence) -> bool {
         let members = match &mut self.0 {
             Mode::Reading(members) => members,
+            Mode::Outlining(outlines) => {
+                outlines.push(field_outline(name, field.outline(), absence));
+                return false;
+            }
             Mode::Describing(describing) => {
                 describing.property(name, doc, field, absence);
                 return false;
@@ -185,6 +215,13 @@ impl Fields<'_> {
     pub(crate) fn kind_among<T: 'static>(&mut self, noun: &str, kinds: &[Kind<T>]) -> Option<T> {
         match &mut self.0 {
             Mode::Reading(members) => members.ask_kind(noun, kinds),
+            Mode::Outlining(outlines) => {
+                for kind in kinds {
+                    let field = field_outline(&kind.name, kind.settings.outline(), Absence::Allowed);
+                    outlines.push(FieldOutline { is_kind: true, ..field });
+                }
+                None
+            }
             Mode::Describing(describing) => {
                 for kind in kinds {
                     describing.property(&kind.name, &kind.doc, &Field::of(&kind.settings), Absence::Allowed);
@@ -203,6 +240,10 @@ impl Fields<'_> {
     pub(crate) fn describe_as_alternatives<const N: usize>(&mut self, names: [&str; N]) {
         if let Mode::Describing(describing) = &mut self.0 {
             describing.kinds.extend(names.map(str::to_owned));
+        } else if let Mode::Outlining(outlines) = &mut self.0 {
+            for field in outlines {
+                field.is_kind |= names.contains(&field.name.as_str());
+            }
         }
     }
 
@@ -223,7 +264,7 @@ impl Fields<'_> {
                 describing.kindless_with = Some(other.to_owned());
                 None
             }
-            Mode::Trying(_) => None,
+            Mode::Outlining(_) | Mode::Trying(_) => None,
         }
     }
 
@@ -273,6 +314,7 @@ trait AnyField {
     /// Reads without keeping the value.
     fn accepts(&self, input: Input<'_>) -> bool;
     fn describe(&self, definitions: &mut Definitions) -> Value;
+    fn outline(&self) -> Outline;
     fn expects(&self) -> String;
 }
 
@@ -289,6 +331,10 @@ impl<T> AnyField for Field<'_, T> {
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
         self.shape.0.describe(definitions)
+    }
+
+    fn outline(&self) -> Outline {
+        self.shape.0.outline()
     }
 
     fn expects(&self) -> String {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde_json::{Map, Value, json};
 
 use super::fields::object;
+use super::outline::{Deferred, Domain, Outline};
 use super::shape::{Definitions, Form, Input, Kind, Reading, Shape, Types};
 use super::short_forms::ShortForm;
 use crate::reader::problem::{Problem, listed, quoted};
@@ -52,6 +53,10 @@ impl<T: 'static> Form<T> for Untagged<T> {
         json!({ "type": "string", "enum": self.0.bare_names(definitions) })
     }
 
+    fn outline(&self) -> Outline {
+        self.0.bare_outline()
+    }
+
     fn types(&self) -> Types {
         Types::TEXT
     }
@@ -79,6 +84,15 @@ impl<T: 'static> TaggedForm<T> {
             accepts_nothing(&settings, definitions)
         };
         self.kinds.iter().filter(may_be_bare).map(|kind| kind.name.as_str()).collect()
+    }
+
+    /// Returns the choice among the kinds that may be written without settings.
+    fn bare_outline(&self) -> Outline {
+        let kinds = self.kinds.clone();
+        let names = Deferred::new(Box::new(move || {
+            kinds.iter().filter(|kind| kind.settings.outline().may_be_empty()).map(|kind| kind.name.clone()).collect()
+        }));
+        Outline::new(vec![Domain::Choice(names)])
     }
 
     /// Returns a hint if a value that is not an object fits the settings of a kind.
@@ -129,6 +143,10 @@ impl<T: 'static> Form<T> for TaggedForm<T> {
         let full = self.full().0.describe(definitions);
         let bare = self.bare_names(definitions);
         if bare.is_empty() { full } else { json!({ "anyOf": [{ "type": "string", "enum": bare }, full] }) }
+    }
+
+    fn outline(&self) -> Outline {
+        self.bare_outline().or(self.full().outline())
     }
 
     fn types(&self) -> Types {

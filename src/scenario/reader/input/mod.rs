@@ -58,12 +58,18 @@
 
 mod amount;
 mod compound;
+mod declared;
 mod fields;
 mod kinds;
+#[doc(hidden)]
+pub(crate) mod outline;
+#[doc(hidden)]
+pub(crate) mod role;
 mod scalars;
 mod shape;
 mod short_forms;
-mod tuning;
+#[doc(hidden)]
+pub(crate) mod tuning;
 
 pub(crate) use amount::{Amount, amount, factor};
 #[doc(hidden)]
@@ -73,6 +79,7 @@ pub(crate) use compound::{point_names, remarking, with_hint_for_name};
 pub use fields::{Fields, object};
 pub(crate) use kinds::untagged;
 pub use kinds::{bare, kind, tagged};
+pub(crate) use role::{Part, Role};
 pub use scalars::{
     anything, bandwidth, boolean, count, drift, duration, integer, name, number, one_of, positive_duration, rate,
     ratio, signed_duration, size, text,

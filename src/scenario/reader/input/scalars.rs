@@ -4,6 +4,7 @@ use std::ops::RangeInclusive;
 
 use serde_json::{Value, json};
 
+use super::outline::{Deferred, Domain, Outline};
 use super::shape::{Definitions, Form, Input, Reading, Shape, Types};
 use crate::reader::problem::{closest, quoted};
 use crate::reader::tree::TreeValue;
@@ -17,6 +18,9 @@ pub(super) trait Scalar<T>: Send + Sync {
     /// Converts the value. The error may give a short reason, if there is more to say than what was expected.
     fn value(&self, node: &TreeValue) -> Result<T, Option<String>>;
     fn schema(&self) -> Value;
+    fn domain(&self) -> Domain {
+        Domain::Opaque
+    }
     fn types(&self) -> Types;
     fn expects(&self) -> String;
 }
@@ -37,6 +41,10 @@ impl<T, S: Scalar<T>> Form<T> for ScalarForm<S> {
 
     fn describe(&self, _: &mut Definitions) -> Value {
         self.0.schema()
+    }
+
+    fn outline(&self) -> Outline {
+        Outline::new(vec![self.0.domain()])
     }
 
     fn types(&self) -> Types {
@@ -68,6 +76,10 @@ impl Scalar<bool> for Boolean {
         json!({ "type": "boolean" })
     }
 
+    fn domain(&self) -> Domain {
+        Domain::Boolean
+    }
+
     fn types(&self) -> Types {
         Types::BOOL
     }
@@ -93,6 +105,14 @@ impl Form<Value> for Anything {
 
     fn describe(&self, _: &mut Definitions) -> Value {
         json!({})
+    }
+
+    fn outline(&self) -> Outline {
+        let within = Deferred::new(Box::new(|| Self.outline()));
+        Outline {
+            fixed_domains: vec![Domain::MaybeDuration, Domain::List(within.clone()), Domain::Map(within)],
+            ..Outline::EMPTY
+        }
     }
 
     fn types(&self) -> Types {
@@ -214,6 +234,10 @@ impl Scalar<u64> for CountForm {
         schema
     }
 
+    fn domain(&self) -> Domain {
+        Domain::Count(self.0.clone())
+    }
+
     fn types(&self) -> Types {
         Types::NUMBER
     }
@@ -245,6 +269,10 @@ impl Scalar<i64> for Integer {
         json!({ "type": "integer", "minimum": self.0.start(), "maximum": self.0.end() })
     }
 
+    fn domain(&self) -> Domain {
+        Domain::Integer(self.0.clone())
+    }
+
     fn types(&self) -> Types {
         Types::NUMBER
     }
@@ -270,6 +298,10 @@ impl Scalar<f64> for Number {
 
     fn schema(&self) -> Value {
         json!({ "type": "number", "minimum": self.0.start(), "maximum": self.0.end() })
+    }
+
+    fn domain(&self) -> Domain {
+        Domain::Number(self.0.clone())
     }
 
     fn types(&self) -> Types {
@@ -312,6 +344,11 @@ impl<T: Clone + Send + Sync> Scalar<T> for OneOf<T> {
         json!({ "type": "string", "enum": self.words().collect::<Vec<_>>() })
     }
 
+    fn domain(&self) -> Domain {
+        let words = self.words().map(str::to_owned).collect();
+        Domain::Choice(Deferred::new(Box::new(move || words)))
+    }
+
     fn types(&self) -> Types {
         Types::TEXT
     }
@@ -350,6 +387,15 @@ impl<T> Scalar<T> for WithUnit<T> {
             schema["not"] = json!({ "pattern": units::ZERO_PATTERN });
         }
         schema
+    }
+
+    fn domain(&self) -> Domain {
+        match self.quantity {
+            UnitKind::Duration | UnitKind::PositiveDuration => Domain::Duration,
+            UnitKind::SignedDuration | UnitKind::DurationOrPercentile => Domain::MaybeDuration,
+            UnitKind::Rate => Domain::Rate,
+            _ => Domain::Opaque,
+        }
     }
 
     fn types(&self) -> Types {
@@ -452,6 +498,10 @@ impl Scalar<u64> for Ratio {
             { "type": "number", "minimum": 0, "maximum": 1 },
             { "type": "string", "pattern": PERCENTAGE_PATTERN },
         ], "examples": [0.2, "20%"] })
+    }
+
+    fn domain(&self) -> Domain {
+        Domain::Share
     }
 
     fn types(&self) -> Types {

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use serde_json::{Map, Value, json};
 
+use super::outline::Outline;
 use crate::reader::document::Document;
 use crate::reader::problem::{Place, Problem, Problems, quoted};
 use crate::reader::tree::{Tree, TreeValue};
@@ -43,6 +44,9 @@ pub(super) trait Form<T>: Send + Sync {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>>;
     /// Returns the JSON Schema of the accepted values.
     fn describe(&self, definitions: &mut Definitions) -> Value;
+    /// Returns the accepted values and the declarations, for the index of settings.
+    fn outline(&self) -> Outline;
+
     /// Returns the accepted JSON types.
     fn types(&self) -> Types;
     /// Describes the accepted values in words: `a duration such as "250ms"`.
@@ -106,16 +110,13 @@ impl<T: 'static> Shape<T> {
         self.0.read(Input { tree, place, problems })
     }
 
+    pub(crate) fn outline(&self) -> Outline {
+        self.0.outline()
+    }
+
     /// The JSON Schema (draft 2020-12) of documents of this shape.
     #[must_use]
     pub fn schema(&self, title: &str, description: &str) -> Value {
-        let mut schema = self.schema_with_tuning(title, description);
-        remove_tuning(&mut schema);
-        schema
-    }
-
-    /// Like [`Self::schema`], with the keyword [`TUNING`] wherever a shape declares how it may be changed.
-    pub(crate) fn schema_with_tuning(&self, title: &str, description: &str) -> Value {
         let mut definitions = Definitions::default();
         let body = self.0.describe(&mut definitions);
         let mut schema = Map::new();
@@ -130,20 +131,6 @@ impl<T: 'static> Shape<T> {
             schema.insert("$defs".into(), Value::Object(definitions.0));
         }
         Value::Object(schema)
-    }
-}
-
-/// The keyword of the declarations for the search for remedies.
-pub(super) const TUNING: &str = "$tuning";
-
-fn remove_tuning(schema: &mut Value) {
-    match schema {
-        Value::Object(keywords) => {
-            keywords.shift_remove(TUNING);
-            keywords.values_mut().for_each(remove_tuning);
-        }
-        Value::Array(schemas) => schemas.iter_mut().for_each(remove_tuning),
-        _ => {}
     }
 }
 

@@ -1,0 +1,96 @@
+//! What each service, client and call guarantees, by the roles of its settings and the declaration of its kind.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::callers::{Caller, Guarantor, callers};
+use crate::model::guarantee::Guarantee;
+use crate::model::scenario::Scenario;
+use crate::reader::input::role::{Part, Role};
+
+/// The guarantees of each service, client and call, with those that they imply.
+pub type DesignGuarantees = BTreeMap<Guarantor, BTreeSet<Guarantee>>;
+
+impl Scenario {
+    /// Returns what the design guarantees without a run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn guarantees(&self) -> DesignGuarantees {
+        let index = self.indexed();
+        let services = index.parts(Part::Service).zip(0..);
+        let clients = index.parts(Part::Client).zip(self.clients.iter().map(|client| client.service));
+
+        let mut all = DesignGuarantees::new();
+        for (whole, service) in services.chain(clients) {
+            let callers = callers(whole);
+            for (place, caller) in callers.iter().enumerate() {
+                let mut own = caller.defences();
+                if place == 0 && whole.owner.part == Some(Part::Service) {
+                    own.extend(self.declared_guarantees(service));
+                    own.extend((!caller.has_on(Role::Siblings)).then_some(Guarantee::SingleValue));
+                }
+
+                // The whole has these only if all its calls do, so that a new call without them has a price.
+                let covered = if place == 0 { &callers[..] } else { std::slice::from_ref(caller) };
+                if !covered.iter().any(|it| self.may_double(it, service)) {
+                    own.push(Guarantee::NoDoubledWrites);
+                }
+                if !covered.iter().any(|it| it.has_on(Role::ZonePreference)) {
+                    own.push(Guarantee::CallsAcrossZones);
+                }
+
+                let implied = own.into_iter().flat_map(|it| std::iter::successors(Some(it), |it| it.implied()));
+                all.entry(caller.guarantor.clone()).or_default().extend(implied);
+            }
+        }
+        all
+    }
+
+    /// Whether a caller repeats writes that are applied again. If it is no single call, its writes go to `service`.
+    fn may_double(&self, caller: &Caller<'_>, service: usize) -> bool {
+        let Guarantor { callee, probe, is_compensation, .. } = &caller.guarantor;
+        let callee = self.services.iter().position(|it| Some(&it.name) == callee.as_ref());
+
+        // A probe only reads, and a store applies a compensation once.
+        let is_safe = probe.is_some() || *is_compensation;
+        let repeats = caller.has_on(Role::Resend) || caller.has_on(Role::Rework);
+        repeats && !is_safe && self.can_double_writes(callee.unwrap_or(service))
+    }
+}
+
+impl Caller<'_> {
+    fn has_on(&self, role: Role) -> bool {
+        self.settings.iter().any(|setting| setting.is(role) && setting.is_on())
+    }
+
+    /// Returns the protections against failures that this scenario may not have.
+    fn defences(&self) -> Vec<Guarantee> {
+        let mut defences = Vec::new();
+        for (place, setting) in self.settings.iter().enumerate().filter(|(_, it)| !it.inherits_role) {
+            match (setting.outline.part, setting.role) {
+                // A retry is priced by its attempts.
+                (Some(Part::Guard(kind)), _) if setting.count_for(Role::Attempts).is_none() => {
+                    defences.push(Guarantee::Guard(kind));
+                }
+                (_, Some(Role::AttemptTimeout)) => defences.push(Guarantee::Guard("timeout")),
+                (_, Some(Role::Limit)) => defences.push(Guarantee::Limit),
+                (_, Some(Role::Attempts)) => {
+                    let Some(attempts @ 2..) = setting.value.as_u64() else { continue };
+                    defences.push(Guarantee::Attempts(attempts));
+                    defences.extend(self.times_out_within(place).then_some(Guarantee::RetriedTimeouts));
+                }
+                (_, Some(Role::Detector)) => {
+                    defences.extend(setting.spans().min().map(Guarantee::ToleratedSilence));
+                    defences.extend(setting.spans().max().map(Guarantee::Takeover));
+                }
+                _ => {}
+            }
+        }
+        defences
+    }
+
+    /// Whether each of the attempts at this place has a timeout. The first guard of a list is the outermost.
+    fn times_out_within(&self, place: usize) -> bool {
+        self.settings[place..].iter().any(|it| it.is(Role::Timeout) && it.owner.guard.is_some())
+            || self.settings.iter().any(|it| it.is(Role::AttemptTimeout))
+    }
+}
