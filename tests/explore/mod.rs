@@ -6,4 +6,5 @@ mod hunting;
 mod intervals;
 mod needed_faults;
 mod priorities;
+mod roles;
 mod shrink;

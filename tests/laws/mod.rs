@@ -32,6 +32,7 @@ mod scaling;
 mod shards;
 mod shrinking;
 mod slowdowns;
+mod spellings;
 
 use partita::check::{Figure, Quantity};
 use partita::scenario::Run;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use partita::scenario::Scenario;
+use partita::scenario::{Scenario, duration};
 use serde_json::{Value as Json, json};
 
 use super::harms::{self, Harm};
@@ -14,7 +14,7 @@ use crate::support::{self, by_tier, scratch};
 const ONE_IN: usize = 10;
 
 /// Runs a printed command with JSON output.
-fn output_of(command: &str) -> Json {
+pub(super) fn output_of(command: &str) -> Json {
     let (mut words, mut quote) = (vec![String::new()], None);
     for c in command.chars() {
         match (quote, c) {
@@ -108,15 +108,36 @@ fn check_remedy(file: &Json, search: &Json, remedy: &Json) {
     let fresh = (seeds.end..).take(remedy["fresh_seeds"]["count"].as_u64().expect("a count") as usize);
     assert_eq!(fresh.filter(|&seed| is_refuted(&changed, seed)).collect::<Json>(), remedy["fresh_seeds"]["failing"]);
     if let Some(holds) = remedy["longer_faults"]["holds"].as_bool() {
-        assert_eq!(is_refuted(&edited(&changed, &remedy["longer_faults"]["edits"]), first), !holds, "{remedy}");
+        let longer = edited(&changed, &remedy["longer_faults"]["edits"]);
+        assert_eq!(is_refuted(&longer, first), !holds, "{remedy}");
+
+        let [before, after] = [&changed, &longer].map(|file| time_out_of_order(file, first));
+        assert!(after > before || before == 0, "{before}ns -> {after}ns with {remedy}");
     }
+}
+
+/// Returns the nanoseconds for which the faults of a run hit their targets. Of a fault that takes turns, only those count.
+fn time_out_of_order(file: &Json, seed: u64) -> u64 {
+    let nanos = |time: &Json| time.as_str().and_then(|it| duration(it).ok()).unwrap_or_default().as_nanos();
+    let run = support::run(&read(file), seed);
+
+    let mut total = 0;
+    for settings in
+        rows(&run.resolved["faults"]).iter().flat_map(|fault| fault.as_object().expect("a fault").values())
+    {
+        total += match settings["steps"].as_array() {
+            Some(turns) => turns.iter().map(|turn| nanos(&turn["until"]) - nanos(&turn["from"])).sum(),
+            None => nanos(&settings["for"]) + nanos(&settings["after"]),
+        };
+    }
+    total
 }
 
 fn read(file: &Json) -> Scenario {
     Scenario::read(&support::document(file), &harms::registry()).expect("a scenario")
 }
 
-fn edited(file: &Json, edits: &Json) -> Json {
+pub(super) fn edited(file: &Json, edits: &Json) -> Json {
     let mut document = support::document(file);
     for edit in rows(edits) {
         document =

@@ -288,11 +288,12 @@ impl Walk<'_> {
                 && matches!(&change.action, Action::Set { to, .. } if to.as_ref() == default)
         };
         let is_listed = self.changes.iter().rev().take_while(|it| it.target == place.pointer).any(is_listed);
-        if default != Some(value) && !is_listed && (!slot.is_resource() || slot.is_free_limit() && default.is_none())
-        {
+        if default != Some(value) && !is_listed && (!slot.is_resource() || slot.is_free_limit()) {
             let action = Action::Set { from: Some(value.clone()), to: default.cloned() };
-            self.add(place, action, default.cloned().unwrap_or_default(), Tier::Number).is_capacity =
-                slot.is_resource();
+            let is_up = default.is_none_or(|default| default.as_u64() > value.as_u64());
+            let change = self.add(place, action, default.cloned().unwrap_or_default(), Tier::Number);
+            change.is_capacity = slot.is_resource() && is_up;
+            change.lowers_limit = slot.is_resource() && !is_up;
         }
     }
 

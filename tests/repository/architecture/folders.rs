@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::{source, sources};
 
-const FOLDERS: [&str; 10] =
-    ["reader", "model", "lint", "format", "run", "observe", "judge", "explain", "deep", "pipeline"];
+const FOLDERS: [&str; 11] =
+    ["reader", "model", "lint", "format", "settings", "run", "observe", "judge", "explain", "deep", "pipeline"];
 
 /// A source file: its path in the crate, such as `["scenario", "run", "active"]`, and its code.
 type File<'a> = (&'a [String], &'a str);
