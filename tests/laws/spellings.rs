@@ -93,6 +93,8 @@ fn two_operations_fill_a_limit_however_it_is_written() {
             partita::explore::shrink(&support::read(&file), 1, &Registry::standard(), 2_000).expect("a failure");
         assert_eq!((shrunk.after.operations, shrunk.scenario.pointer(&pointer)), (2, Some(&json!(1))), "{limit}");
 
+        // A link that names the replica keeps the search from adding others.
+        file["network"] = json!({ "links": [{ "from": "app", "to": "api-0", "latency": "1ms" }] });
         let search = output("limit", "why", &file, "--jobs 1")["search"].take();
         let rows = search["remedies"].as_array().unwrap();
         let mut raised = rows.iter().filter(|row| row["edits"][0]["pointer"] == *pointer).peekable();

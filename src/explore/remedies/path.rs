@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use partita_check::finding::{Piece, Text};
+use partita_scenario::settings::{IndexedSetting, Part, Role};
 use partita_scenario::{NamedSetting, Run, Scenario};
 
 use super::change::{Change, Relevance, Tier, is_within};
@@ -115,29 +116,25 @@ fn mentioned(text: &Text, run: &Run, names: &mut BTreeSet<String>) {
 /// Returns the services of which a fault or a link names single replicas. Further replicas would escape that fault or link.
 /// The crash of one machine does not count, because escaping it is the purpose of another replica.
 pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String> {
+    let index = scenario.indexed();
     let mut texts = BTreeSet::new();
-    let mut open: Vec<_> = ["faults", "nemesis", "network", "swarm"].map(|part| &scenario.resolved[part]).into();
-    while let Some(value) = open.pop() {
-        match value {
-            Value::String(text) => _ = texts.insert(text),
-            Value::Array(elements) => open.extend(elements),
-            Value::Object(_) if is_crash_of_one_copy(value, scenario, run) => {}
-            Value::Object(fields) => open.extend(fields.iter().filter(|(name, _)| *name != "id").map(|(_, it)| it)),
-            _ => {}
+    let mut open: Vec<_> =
+        index.children.iter().filter(|part| ["faults", "nemesis", "network", "swarm"].contains(&part.name)).collect();
+    while let Some(setting) = open.pop() {
+        if !setting.is(Role::Text) && setting.name != "id" && !is_crash_of_one_copy(setting.value, &index, run) {
+            texts.extend(setting.value.as_str());
+            open.extend(&setting.children);
         }
     }
-    let named = run.names.iter().zip(&run.homes).filter(|(name, _)| texts.contains(name));
-    let has_count = |service: &String| {
-        let mut parts = scenario.resolved["services"][service].as_object().into_iter().flatten();
-        parts.any(|(_, part)| part.get("replicas").is_some() || part.get("count").is_some())
-    };
-    named.filter_map(|(_, home)| home.service.clone()).filter(has_count).collect()
+
+    let named = run.names.iter().zip(&run.homes).filter(|(name, _)| texts.contains(name.as_str()));
+    named.filter_map(|(_, home)| home.service.clone()).collect()
 }
 
 /// Whether a fault crashes one machine of a service whose replicas all have the same objects. If only `n` of them have each object,
 /// more replicas would merely move the objects to other machines.
-fn is_crash_of_one_copy(fault: &Value, scenario: &Scenario, run: &Run) -> bool {
+fn is_crash_of_one_copy(fault: &Value, index: &IndexedSetting<'_>, run: &Run) -> bool {
     let Some([Value::String(node)]) = fault["crash"]["where"].as_array().map(Vec::as_slice) else { return false };
-    let service = service_of(run, node).and_then(|name| scenario.resolved["services"][name].as_object());
-    service.into_iter().flatten().all(|(_, settings)| settings.get("n").is_none())
+    let service = service_of(run, node).and_then(|name| index.parts(Part::Service).find(|it| it.name == name));
+    service.is_none_or(|service| service.count_for(Role::Copies).is_none())
 }

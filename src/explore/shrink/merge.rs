@@ -5,11 +5,10 @@ use std::ops::ControlFlow::{self, Continue};
 use serde_json::{Value, json};
 
 use partita_kernel::{Arrange, Span};
-use partita_scenario::duration as parse_duration;
-
 use partita_scenario::escaped;
+use partita_scenario::settings::{IndexedSetting, Part, Role};
 
-use super::edit::{members, names_at, scripts, span, with, with_scripts, without};
+use super::edit::{names_at, scripts, span, with, with_scripts, without};
 use super::search::Shrinker;
 
 /// The most faults or clients for which every pair is tried.
@@ -18,13 +17,16 @@ const MOST: usize = 8;
 /// Removes a fault by extending another fault of the same family over its time, even if their targets differ.
 pub(super) fn merge_faults(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     while let Some(faults) = shrinker.best["faults"].as_array().filter(|faults| faults.len() <= MOST).cloned() {
+        let index = shrinker.index();
+        let indexed: Vec<_> = index.parts(Part::Fault).collect();
         let merged = pairs(faults.len()).filter_map(|(one, other)| {
-            let both = spanning(&faults[one], &faults[other])?;
+            let both = spanning(indexed[one], indexed[other])?;
             let mut fewer = faults.clone();
             fewer[one] = both;
             fewer.remove(other);
             Some(Value::from(fewer))
         });
+        let merged: Vec<_> = merged.collect();
         if !shrinker.keep_first(merged, |best, fewer| with(best, "/faults", fewer.clone()))? {
             break;
         }
@@ -79,36 +81,42 @@ fn taken_over(scenario: &Value, client: &str, other: &str) -> Value {
 }
 
 /// Returns `fault`, extended to cover the time of `other` too. Returns `None` if their families differ.
-fn spanning(fault: &Value, other: &Value) -> Option<Value> {
+fn spanning(fault: &IndexedSetting<'_>, other: &IndexedSetting<'_>) -> Option<Value> {
     let (family, from, until) = extent(fault)?;
     let (of_other, other_from, other_until) = extent(other)?;
     if family != of_other {
         return None;
     }
     let (from, until) = (from.min(other_from), until.max(other_until));
-    let mut spanning = fault.clone();
-    spanning[family]["at"] = json!(Span::from_nanos(from).to_string());
-    spanning[family]["for"] = json!(Span::from_nanos(until - from).to_string());
-    Some(spanning)
+    Some(fault.retime(&|_, setting, time| match setting.role {
+        Some(Role::Start) => Some(from),
+        Some(Role::FaultLength) => Some(until - from),
+        _ => Some(time),
+    }))
 }
 
 /// Returns a fault's family, start and end, if the fault specifies them.
-fn extent(fault: &Value) -> Option<(&str, u64, u64)> {
-    let (family, settings) = members(fault).find(|(_, settings)| settings.is_object())?;
-    let nanos = |name: &str| settings[name].as_str().and_then(|text| parse_duration(text).ok()).map(Span::as_nanos);
-    let (from, length) = (nanos("at")?, nanos("for")?);
-    Some((family, from, from.checked_add(length)?))
+fn extent<'a>(fault: &IndexedSetting<'a>) -> Option<(&'a str, Span, Span)> {
+    let start = fault.span_for(Role::Start)?;
+    Some((fault.kind()?.name, start, start + fault.span_for(Role::FaultLength)?))
 }
 
 #[cfg(test)]
 mod tests {
+    use super::super::tests::standard_outline;
     use super::*;
 
     #[test]
     fn a_fault_takes_over_the_time_of_another_of_its_family() {
         let fault = |family: &str, target: &str, at: &str, length: &str| json!({ "id": target, family: { "where": [target], "at": at, "for": length } });
         let pause = fault("pause", "a", "200ms", "100ms");
-        let check = |other, expected: Option<Value>| assert_eq!(spanning(&pause, &other), expected);
+        let outline = standard_outline();
+        let check = |other: Value, expected: Option<Value>| {
+            let file = json!({ "faults": [pause, other] });
+            let index = IndexedSetting::of(&file, &outline);
+            let faults: Vec<_> = index.parts(Part::Fault).collect();
+            assert_eq!(spanning(faults[0], faults[1]), expected);
+        };
         check(fault("pause", "b", "250ms", "1s"), Some(fault("pause", "a", "200ms", "1.05s")));
         check(fault("pause", "b", "50ms", "10ms"), Some(fault("pause", "a", "50ms", "250ms")));
         check(fault("pause", "b", "210ms", "10ms"), Some(pause.clone()));

@@ -28,6 +28,8 @@ mod search;
 mod settings;
 mod shards;
 mod task;
+#[cfg(test)]
+mod tests;
 mod times;
 
 use serde_json::Value;
@@ -118,7 +120,8 @@ impl Shrinking<'_> {
         // A pin may name a fault or an operation, which another run does not have.
         let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
         let settle_to_keep = run.details().for_keeping(&Value::Null)["settle"].take();
-        let preserved = Preserved::new(&original, &failure, failure.traits(&run).finality, pins);
+        let preserved =
+            Preserved::new(&original, scenario.file_outline(), &failure, failure.traits(&run).finality, pins);
         let mut shrinker = Shrinker::new(*self, scenario, failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;

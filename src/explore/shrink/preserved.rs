@@ -5,11 +5,13 @@ use serde_json::Value;
 use partita_check::Class;
 use partita_check::finding::Finality;
 use partita_kernel::Span;
+use partita_scenario::settings::{IndexedSetting, Outline, Part};
 
 use super::super::row::Failure;
-use super::edit::{EXPECTATION_LISTS, SHORTEST, faults, is_of_message, members, names_check, span, span_at};
+use super::edit::{EXPECTATION_LISTS, SHORTEST, is_of_message, names_check, span_at};
 use super::measure::coarse;
 use super::pins::Pin;
+use super::roles::times;
 
 /// The parts of the original scenario that every smaller one keeps.
 pub(super) struct Preserved {
@@ -25,7 +27,13 @@ pub(super) struct Preserved {
 }
 
 impl Preserved {
-    pub(super) fn new(original: &Value, failure: &Failure, finality: Finality, mut pins: Vec<Pin>) -> Self {
+    pub(super) fn new(
+        original: &Value,
+        outline: &Outline,
+        failure: &Failure,
+        finality: Finality,
+        mut pins: Vec<Pin>,
+    ) -> Self {
         let keeps_system = [Class::Crash, Class::Safety, Class::Liveness].iter().any(|it| it.name() == failure.class);
         let needs_recovery = keeps_system && finality != Finality::Irrevocable;
         if needs_recovery {
@@ -35,7 +43,7 @@ impl Preserved {
         let keeps_duration = needs_recovery || pins.iter().any(|pin| pin.overlaps("/duration"));
         let shortest = if keeps_duration { Span::MAX } else { coarse(span_of("/warm_up") + SHORTEST) };
         let latest = needs_recovery.then(|| {
-            let timing = Timing::of(original);
+            let timing = Timing::of(original, outline);
             // Single messages take the place of random latencies, so the original may have none.
             let half_of_settle = Span::from_nanos(span_of("/settle").as_nanos() / 2);
             let latency = timing.latency.or(Some(Span::MAX));
@@ -56,9 +64,9 @@ impl Preserved {
         self.pins.iter().any(|pin| pin.overlaps(pointer))
     }
 
-    pub(super) fn admits(&self, candidate: &Value) -> bool {
+    pub(super) fn admits(&self, candidate: &Value, outline: &Outline) -> bool {
         self.pins.iter().all(|pin| pin.is_in(candidate))
-            && self.latest.as_ref().is_none_or(|latest| Timing::of(candidate).is_within(latest))
+            && self.latest.as_ref().is_none_or(|latest| Timing::of(candidate, outline).is_within(latest))
     }
 }
 
@@ -85,19 +93,16 @@ struct Timing {
 }
 
 impl Timing {
-    fn of(scenario: &Value) -> Self {
-        let longest_sum = |of_messages: bool, names: &[&str]| {
-            let chosen = faults(scenario).filter(|fault| is_of_message(fault) == of_messages).flat_map(members);
-            let sum = |settings: &Value| {
-                names.iter().filter_map(|name| span(&settings[name])).fold(Span::ZERO, |sum, part| sum + part)
-            };
-            chosen.map(|(_, settings)| sum(settings)).max().unwrap_or_default()
+    fn of(scenario: &Value, outline: &Outline) -> Self {
+        let index = IndexedSetting::of(scenario, outline);
+        let latest_end = |part: Part, of_messages: bool| {
+            let events = index.parts(part).filter(|event| is_of_message(event.value) == of_messages);
+            events.map(|event| times(event).fold(Span::ZERO, |sum, (_, time)| sum + time)).max().unwrap_or_default()
         };
-        let scripts = members(&scenario["clients"]).filter_map(|(_, it)| it["operations"]["script"].as_array());
         Self {
-            fault: longest_sum(false, &["at", "for", "after"]),
-            operation: scripts.flatten().filter_map(|operation| span(&operation["at"])).max().unwrap_or_default(),
-            delay: longest_sum(true, &["delay", "duplicate"]),
+            fault: latest_end(Part::Fault, false),
+            operation: latest_end(Part::Operation, false),
+            delay: latest_end(Part::Fault, true),
             latency: span_at(scenario, "/network/latency"),
         }
     }
@@ -115,6 +120,7 @@ mod tests {
     use serde_json::json;
 
     use super::super::edit::with;
+    use super::super::tests::standard_outline;
     use super::*;
 
     #[test]
@@ -125,9 +131,10 @@ mod tests {
             "faults": [{ "pause": { "at": "1s", "for": "1500ms" } }, { "message": { "delay": "100ms" } }],
             "hypothesis": { "always": ["convergence", { "liveness": { "within": "5s" } }] },
         });
+        let outline = standard_outline();
         let preserved = |check: &str, finality| {
             let failure = Failure { check: check.into(), service: None, class: "safety".into(), anomaly: None };
-            Preserved::new(&original, &failure, finality, Vec::new())
+            Preserved::new(&original, &outline, &failure, finality, Vec::new())
         };
         let eventual = preserved("convergence", Finality::Revocable);
         let irrevocable = preserved("linearizable", Finality::Irrevocable);
@@ -140,8 +147,8 @@ mod tests {
             ("/hypothesis/always", json!([original["hypothesis"]["always"][1]]), json!(["convergence"])),
         ] {
             let [harmless, harmful] = [harmless, harmful].map(|value| with(&original, pointer, value));
-            assert!(eventual.admits(&harmless) && !eventual.admits(&harmful), "{pointer}");
-            assert!(irrevocable.admits(&harmful), "{pointer}");
+            assert!(eventual.admits(&harmless, &outline) && !eventual.admits(&harmful, &outline), "{pointer}");
+            assert!(irrevocable.admits(&harmful, &outline), "{pointer}");
         }
     }
 }

@@ -206,6 +206,7 @@ fn without_interval(index: &IndexedSetting<'_>, from: Span, length: Span) -> Val
 
 #[cfg(test)]
 mod tests {
+    use super::super::tests::standard_outline;
     use super::*;
 
     #[test]
@@ -218,10 +219,8 @@ mod tests {
         };
         let long = scenario("10s", &["1s", "3s", "7s"], &[("0s", "9s"), ("3s", "1s"), ("4s", "3s"), ("8s", "1s")]);
 
-        let any = br#"{ "version": 1, "title": "Any", "duration": "1s", "services": { "db": { "single": {} } } }"#;
-        let any = Scenario::parse("any", any, &partita_scenario::Registry::standard()).expect("a scenario");
         let cut =
-            without_interval(&IndexedSetting::of(&long, any.file_outline()), Span::from_secs(2), Span::from_secs(3));
+            without_interval(&IndexedSetting::of(&long, &standard_outline()), Span::from_secs(2), Span::from_secs(3));
         assert_eq!(cut, scenario("7s", &["1s", "4s"], &[("0s", "6s"), ("2s", "2s"), ("5s", "1s")]));
     }
 }

@@ -345,7 +345,7 @@ impl<'a> Shrinker<'a> {
             return Break(());
         }
         let hash = stable_hash(candidate);
-        if self.refused.contains(&hash) || !self.preserved.admits(candidate) {
+        if self.refused.contains(&hash) || !self.preserved.admits(candidate, &self.outline) {
             return Continue(None);
         }
         let run = self.try_candidate(candidate);
@@ -365,8 +365,8 @@ impl<'a> Shrinker<'a> {
         if self.is_over() {
             return Break(());
         }
-        let is_wanted =
-            ScenarioSize::of(&self.index_of(candidate)) < self.measure && self.preserved.admits(candidate);
+        let is_wanted = ScenarioSize::of(&self.index_of(candidate)) < self.measure
+            && self.preserved.admits(candidate, &self.outline);
         let scenario = is_wanted
             .then(|| self.read(candidate).ok())
             .flatten()
