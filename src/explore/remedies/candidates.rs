@@ -41,8 +41,14 @@ impl<'a> Slot<'a> {
         self.outline.tunings.contains(&tuning)
     }
 
-    const fn is_resource(self) -> bool {
-        matches!(self.outline.role, Some(Role::Limit | Role::Capacity | Role::Replicas | Role::Nodes))
+    /// Whether more of it is more capacity. A limit that may be zero, such as that of a waiting line, serves no request.
+    fn is_resource(self) -> bool {
+        let may_be_zero =
+            self.outline.domains.iter().any(|it| matches!(it, Domain::Count(range) if range.contains(&0)));
+        match self.outline.role {
+            Some(Role::Limit) => !may_be_zero,
+            role => matches!(role, Some(Role::Capacity | Role::Replicas | Role::Nodes)),
+        }
     }
 
     /// Whether it is a limit that may also be lowered or removed.
@@ -293,7 +299,7 @@ impl Walk<'_> {
             let is_up = default.is_none_or(|default| default.as_u64() > value.as_u64());
             let change = self.add(place, action, default.cloned().unwrap_or_default(), Tier::Number);
             change.is_capacity = slot.is_resource() && is_up;
-            change.lowers_limit = slot.is_resource() && !is_up;
+            change.lowers_limit = slot.is_free_limit() && !is_up;
         }
     }
 

@@ -34,7 +34,7 @@ pub enum Role {
     /// Any other duration of the design. This is the role of a duration that declares none.
     Timer,
 
-    /// A limit on the work that is admitted. Raising it counts as more capacity.
+    /// A limit on the work that is admitted. Raising it counts as more capacity, unless it may be zero, as a waiting line may.
     Limit,
     /// The amount of a resource, which a remedy only raises.
     Capacity,
