@@ -170,3 +170,71 @@ fn a_note_changes_no_run_of_a_hunt() {
     };
     assert_eq!(digests("30s"), digests("a"));
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_call_keeps_its_price_when_others_move() {
+    let plain = json!({ "call": "db", "guards": [] });
+    let guarded = json!({ "call": "db", "guards": [{ "timeout": "1s" }] });
+    let read = json!({ "call": "db", "as": "read", "guards": [] });
+    let resent_read = json!({ "call": "db", "as": "read", "guards": [{ "retry": { "resend_writes": true } }] });
+    let fenced = |other: bool| json!([{ "locked": { "by": "locks", "steps": [{ "call": "db", "fencing": other }, { "call": "raft", "fencing": true }] } }]);
+    let endpoints = json!([{ "by_endpoint": { "a": [guarded], "b": [plain] } }]);
+
+    let timeout = &["the protection of its `timeout`"][..];
+    let changes = [
+        (json!([guarded, plain]), json!([plain, guarded]), &[][..]),
+        (json!([guarded]), json!([read, guarded]), &[]),
+        (json!([read, plain]), json!([resent_read, plain]), &[]),
+        (json!([read, guarded]), json!([plain]), timeout),
+        (endpoints.clone(), json!([plain]), timeout),
+        (json!([guarded]), endpoints.clone(), timeout),
+        (endpoints.clone(), json!([guarded]), &[]),
+        (endpoints.clone(), json!([{ "by_endpoint": { "b": [plain], "a": [guarded] } }]), &[]),
+        (endpoints, json!([{ "by_endpoint": { "b": [guarded], "a": [plain] } }]), timeout),
+        (fenced(true), fenced(false), &["fencing"]),
+    ];
+
+    for (before, after, lost) in changes {
+        let api = json!({ "handler": { "steps": before } });
+        let mut file = system(
+            "1s",
+            json!({ "api": api, "db": { "primary_replica": {} }, "raft": { "raft": {} }, "locks": { "lock": {} } }),
+        );
+        super::remove(&mut file["clients"]["app"], &["operations"]);
+        file["clients"]["app"]["endpoints"] = json!({ "a": { "append": 1 }, "b": { "append": 1 } });
+        assert_eq!(
+            given_up("moves", &file, &format!("/services/api/handler/steps={after}")),
+            lost,
+            "{before} to {after}"
+        );
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_new_retry_and_the_default_of_attempts_only_outlast_an_outage() {
+    let mut guarded = system("2s", json!({ "api": { "single": {} } }));
+    guarded["clients"]["app"]["arrivals"]["constant"] = json!("100/s");
+    guarded["hypothesis"]["always"][0]["availability"]["at_least"] = json!("99.5%");
+    guarded["faults"] = json!([{ "crash": { "where": ["api-0"], "at": "990ms", "for": "40ms" } }]);
+
+    // The default of five attempts, 100 ms apart, just bridges 400 ms.
+    let mut plain = guarded.clone();
+    super::remove(&mut plain["clients"]["app"], &["guards"]);
+    plain["clients"]["app"]["attempts"] = json!(2);
+    plain["clients"]["app"]["backoff"] = json!("100ms");
+    plain["faults"][0]["crash"]["for"] = json!("400ms");
+
+    for (file, setting) in [(guarded, "retry"), (plain, "/attempts")] {
+        let search = output("retry", "why", &file, "--jobs 1 --runs 400")["search"].take();
+        let rows =
+            search["remedies"].as_array().unwrap().iter().filter(|row| row["edits"].to_string().contains(setting));
+        let outlasting: Vec<_> = rows.filter(|row| row["longer_faults"]["holds"] == false).collect();
+        assert!(!outlasting.is_empty(), "{search}");
+        assert!(
+            outlasting.iter().all(|row| row["harms"].as_array().unwrap().contains(&json!("outlasts_fault"))),
+            "{search}"
+        );
+    }
+}

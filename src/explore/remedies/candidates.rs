@@ -55,6 +55,10 @@ impl<'a> Slot<'a> {
     fn is_free_limit(self) -> bool {
         self.outline.role == Some(Role::Limit) && !self.declares(Tuning::OnlyRaised)
     }
+
+    const fn is_threshold(self) -> bool {
+        matches!(self.outline.role, Some(Role::Attempts | Role::Threshold))
+    }
 }
 
 /// The position of the walk.
@@ -300,6 +304,7 @@ impl Walk<'_> {
             let change = self.add(place, action, default.cloned().unwrap_or_default(), Tier::Number);
             change.is_capacity = slot.is_resource() && is_up;
             change.lowers_limit = slot.is_free_limit() && !is_up;
+            change.raises_threshold = slot.is_threshold() && is_up && default.is_some();
         }
     }
 
@@ -329,7 +334,7 @@ impl Walk<'_> {
         let change = self.add(place, action, step.value, tier);
         change.is_capacity = is_capacity;
         change.lowers_limit = slot.is_free_limit() && !step.is_up;
-        change.raises_threshold = step.is_up && matches!(slot.outline.role, Some(Role::Attempts | Role::Threshold));
+        change.raises_threshold = step.is_up && slot.is_threshold();
         change.depends_on_timing = slot.declares(Tuning::Timing);
     }
 
@@ -421,8 +426,16 @@ impl Walk<'_> {
                 let inner = changed.iter().position(|other| rank(kind_of(other)) > rank(kind_of(guard)));
                 changed.insert(inner.unwrap_or(changed.len()), guard.clone());
             }
-            self.add(place, Action::Add(added), changed.into(), Tier::Structure).replaces =
-                slot.outline.replaces().filter(|_| resolved.is_none()).map(str::to_owned);
+
+            // A new retry raises the attempts from one.
+            let guards: Value = added.iter().map(|guard| json!({ kind_of(guard): {} })).collect();
+            let adds_attempts = IndexedSetting::of(&guards, slot.outline)
+                .children
+                .iter()
+                .any(|guard| guard.kind_takes(Role::Attempts));
+            let change = self.add(place, Action::Add(added), changed.into(), Tier::Structure);
+            change.raises_threshold = adds_attempts;
+            change.replaces = slot.outline.replaces().filter(|_| resolved.is_none()).map(str::to_owned);
         }
     }
 

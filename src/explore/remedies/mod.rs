@@ -13,6 +13,7 @@ mod candidates;
 mod change;
 mod closest;
 mod merit;
+mod pairing;
 mod parallel;
 mod path;
 mod plan;

@@ -10,6 +10,7 @@ use partita_load::{Operation, Outcome};
 use partita_scenario::settings::DesignGuarantees;
 use partita_scenario::{Guarantee, Run, Scenario};
 
+use super::pairing::paired_guarantees;
 use crate::row::Measure;
 
 /// The smallest difference of two shares that counts for clients and for data, and the smallest for other concerns.
@@ -151,18 +152,8 @@ impl Price {
 /// Returns the guarantees that each service and client gives up, as a whole or for one of its calls.
 pub(super) fn lost_guarantees(before: &DesignGuarantees, after: &DesignGuarantees) -> Vec<(String, Guarantee)> {
     let mut lost = BTreeSet::new();
-    for (guarantor, old) in before {
-        let given_up = match after.get(guarantor) {
-            Some(new) => losses(old, new),
-            None if guarantor.callee.is_none() => losses(old, &BTreeSet::new()),
-            // A call that is gone needs no protection, but the new calls that take its place do.
-            None => {
-                let added =
-                    after.iter().filter(|(other, _)| other.name == guarantor.name && !before.contains_key(other));
-                added.flat_map(|(_, new)| losses(old, new)).collect()
-            }
-        };
-        lost.extend(given_up.into_iter().map(|guarantee| (guarantor.name.clone(), guarantee)));
+    for (name, had, has) in paired_guarantees(before, after) {
+        lost.extend(losses(had, has).into_iter().map(|guarantee| (name.to_owned(), guarantee)));
     }
     lost.into_iter().collect()
 }

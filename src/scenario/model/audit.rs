@@ -3,6 +3,7 @@
 
 use partita_check::{Consistency, Expectation, Guarantees, Phase};
 use partita_host::{Key, NodeId, Request};
+use partita_load::OperationKind;
 use partita_store::{Promise, QueueOrder, Tolerance};
 
 use crate::model::deployable::Deployable;
@@ -57,9 +58,11 @@ impl Scenario {
     }
 
     /// Whether a write that is sent to a service again can take effect twice. Setting a value or inserting an element cannot.
-    pub(crate) fn can_double_writes(&self, service: usize) -> bool {
+    pub(crate) fn can_double_writes(&self, service: usize, generated: Option<OperationKind>) -> bool {
         let applies_once = |service: usize| self.services[service].what.declaration().applies_once();
-        self.sends(|it| matches!(it, Request::Append { .. } | Request::Add { .. } | Request::Enqueue { .. }))
+        let adds_up =
+            |it: &Request| matches!(it, Request::Append { .. } | Request::Add { .. } | Request::Enqueue { .. });
+        generated.map_or_else(|| self.sends(adds_up), |kind| adds_up(&kind.example()))
             && !applies_once(service)
             && !self.routes.stores(service).into_iter().all(applies_once)
     }

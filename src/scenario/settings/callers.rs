@@ -1,10 +1,12 @@
 //! The division of a service or a client into its calls, each with its own settings.
 
+use partita_load::OperationKind;
+
 use super::index::IndexedSetting;
-use crate::reader::input::role::Part;
+use crate::reader::input::role::{Part, Role};
 
 /// A service, a client or one of their calls. It has no pointer, so that a call stays the same if other steps are added.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct Guarantor {
     /// The service or the client.
@@ -13,8 +15,27 @@ pub struct Guarantor {
     pub callee: Option<String>,
     pub probe: Option<String>,
     pub is_compensation: bool,
-    /// The number of earlier calls that are alike in all of the above.
-    ordinal: usize,
+    /// The names on the path to the call, such as that of its endpoint.
+    branch: Vec<String>,
+    /// The operation that the call generates.
+    pub(super) operation: Option<OperationKind>,
+}
+
+impl Guarantor {
+    /// Whether the other call makes the same operation, in a branch within this one's.
+    #[must_use]
+    pub fn encloses(&self, other: &Self) -> bool {
+        self.operation == other.operation && other.branch.starts_with(&self.branch)
+    }
+
+    /// Whether the two differ at most in their branch and their operation.
+    #[must_use]
+    pub fn is_alike(&self, other: &Self) -> bool {
+        self.name == other.name
+            && self.callee == other.callee
+            && self.probe == other.probe
+            && self.is_compensation == other.is_compensation
+    }
 }
 
 /// A guarantor with its settings, in the order of the file and without those of the calls within it.
@@ -27,16 +48,21 @@ pub(super) struct Caller<'a> {
 pub(super) fn callers<'a>(whole: &'a IndexedSetting<'a>) -> Vec<Caller<'a>> {
     let mut callers: Vec<Caller<'a>> = Vec::new();
     for root in std::iter::once(whole).chain(whole.all().filter(|setting| is_call(setting))) {
-        let mut guarantor = Guarantor {
+        let operation = root.children.iter().find(|setting| setting.is(Role::Operation));
+        let guarantor = Guarantor {
             name: root.owner.name.to_owned(),
             callee: root.owner.callee.map(str::to_owned),
             probe: root.owner.probe.map(str::to_owned),
             is_compensation: root.owner.is_compensation,
-            ordinal: 0,
+            branch: root
+                .pointer
+                .split('/')
+                .filter(|token| token.parse::<usize>().is_err())
+                .map(str::to_owned)
+                .collect(),
+            operation: operation
+                .and_then(|setting| OperationKind::ALL.into_iter().find(|kind| setting.value == kind.name())),
         };
-        for earlier in &callers {
-            guarantor.ordinal += usize::from(earlier.guarantor == guarantor);
-        }
 
         let mut settings = Vec::new();
         add_own_settings(root, &mut settings);

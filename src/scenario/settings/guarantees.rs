@@ -1,6 +1,6 @@
 //! What each service, client and call guarantees, by the roles of its settings and the declaration of its kind.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use super::callers::{Caller, Guarantor, callers};
 use crate::model::guarantee::Guarantee;
@@ -8,7 +8,7 @@ use crate::model::scenario::Scenario;
 use crate::reader::input::role::{Part, Role};
 
 /// The guarantees of each service, client and call, with those that they imply.
-pub type DesignGuarantees = BTreeMap<Guarantor, BTreeSet<Guarantee>>;
+pub type DesignGuarantees = Vec<(Guarantor, BTreeSet<Guarantee>)>;
 
 impl Scenario {
     /// Returns what the design guarantees without a run.
@@ -39,7 +39,7 @@ impl Scenario {
                 }
 
                 let implied = own.into_iter().flat_map(|it| std::iter::successors(Some(it), |it| it.implied()));
-                all.entry(caller.guarantor.clone()).or_default().extend(implied);
+                all.push((caller.guarantor.clone(), implied.collect()));
             }
         }
         all
@@ -47,13 +47,13 @@ impl Scenario {
 
     /// Whether a caller repeats writes that are applied again. If it is no single call, its writes go to `service`.
     fn may_double(&self, caller: &Caller<'_>, service: usize) -> bool {
-        let Guarantor { callee, probe, is_compensation, .. } = &caller.guarantor;
+        let Guarantor { callee, probe, is_compensation, operation, .. } = &caller.guarantor;
         let callee = self.services.iter().position(|it| Some(&it.name) == callee.as_ref());
 
         // A probe only reads, and a store applies a compensation once.
         let is_safe = probe.is_some() || *is_compensation;
         let repeats = caller.has_on(Role::Resend) || caller.has_on(Role::Rework);
-        repeats && !is_safe && self.can_double_writes(callee.unwrap_or(service))
+        repeats && !is_safe && self.can_double_writes(callee.unwrap_or(service), *operation)
     }
 }
 
@@ -72,6 +72,7 @@ impl Caller<'_> {
                     defences.push(Guarantee::Guard(kind));
                 }
                 (_, Some(Role::AttemptTimeout)) => defences.push(Guarantee::Guard("timeout")),
+                (_, Some(Role::Fencing)) if setting.is_on() => defences.push(Guarantee::Fencing),
                 (_, Some(Role::Limit)) => defences.push(Guarantee::Limit),
                 (_, Some(Role::Attempts)) => {
                     let Some(attempts @ 2..) = setting.value.as_u64() else { continue };

@@ -69,7 +69,7 @@ pub(super) fn critical_section(fields: &mut Fields<'_>) -> Option<(Option<bool>,
     let fencing = fields.maybe(
         "fencing",
         "Whether a `call` within `locked` sends the token of the lock, so that the store refuses it once a later holder has been there.",
-        boolean(),
+        boolean().role(Role::Fencing),
     );
     Some((inserts?, fencing?))
 }

@@ -28,7 +28,8 @@ pub(super) fn side_call(fields: &mut Fields<'_>) -> Option<WrittenSideCall> {
             ("append", GeneratedKind::Append),
             ("insert", GeneratedKind::Insert),
             ("add", GeneratedKind::Add),
-        ]),
+        ])
+        .role(Role::Operation),
     );
     let key = fields.maybe(
         "key",

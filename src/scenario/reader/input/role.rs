@@ -59,6 +59,10 @@ pub enum Role {
     Siblings,
     /// If it is on, a caller prefers the replicas in its own zone.
     ZonePreference,
+    /// If it is on, a call sends the token of its lock.
+    Fencing,
+    /// The kind of operation that a call generates.
+    Operation,
 
     /// It decides the fate of single messages at random.
     Chance,
