@@ -427,14 +427,13 @@ impl Walk<'_> {
                 changed.insert(inner.unwrap_or(changed.len()), guard.clone());
             }
 
-            // A new retry raises the attempts from one.
             let guards: Value = added.iter().map(|guard| json!({ kind_of(guard): {} })).collect();
             let adds_attempts = IndexedSetting::of(&guards, slot.outline)
                 .children
                 .iter()
                 .any(|guard| guard.kind_takes(Role::Attempts));
             let change = self.add(place, Action::Add(added), changed.into(), Tier::Structure);
-            change.raises_threshold = adds_attempts;
+            change.adds_attempts = adds_attempts;
             change.replaces = slot.outline.replaces().filter(|_| resolved.is_none()).map(str::to_owned);
         }
     }
@@ -449,6 +448,7 @@ impl Walk<'_> {
             is_capacity: false,
             replaces: None,
             raises_threshold: false,
+            adds_attempts: false,
             lowers_limit: false,
             depends_on_timing: false,
             relevance: Relevance::Unnamed,

@@ -71,6 +71,11 @@ impl Passed {
             harms.extend(self.validation.failing_seeds.first().map(|_| Harm::PassesByChance));
         }
 
+        // A new retry is the right answer to random loss even if a rare seed fails, but it can only wait out an outage.
+        if self.candidate.changes.iter().any(|change| change.adds_attempts) {
+            harms.extend(self.validation.fails_longer_faults().then_some(Harm::OutlastsFault));
+        }
+
         harms.sort_unstable_by(|one, other| other.cmp(one));
         harms.dedup();
         harms
