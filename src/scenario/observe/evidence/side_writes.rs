@@ -13,6 +13,9 @@ use crate::observe::evidence::part_roles::{Exemption, PartRole};
 use crate::observe::hops;
 use crate::observe::write_ids::WriteId;
 
+/// How far a write is traced back to a request that may repeat it. If writes cause each other in a cycle, their chains grow with the run.
+const MOST_ANCESTORS: usize = 100;
+
 /// One write of a side call. A retry of the call or of its request repeats its key.
 struct SideWrite {
     origin: CallOrigin,
@@ -143,6 +146,8 @@ impl<'a> ServiceEvidence<'a> {
     /// Returns the ids of the requests that led to a write of a side call.
     pub(super) fn generating_requests(&self, write: usize) -> impl Iterator<Item = WriteId> {
         let key = (self.role == PartRole::SideCalls).then(|| self.key_of(write)).flatten();
-        key.into_iter().flat_map(|key| self.ancestry().chain(key).skip(1)).map(|key| self.ids.of_key(key))
+        key.into_iter()
+            .flat_map(|key| self.ancestry().chain(key).skip(1).take(MOST_ANCESTORS))
+            .map(|key| self.ids.of_key(key))
     }
 }
