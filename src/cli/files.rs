@@ -94,10 +94,14 @@ impl<'a> ChangedFile<'a> {
             let help = format!("name one of its scenarios as {name}#NAME, or use the command `learn`");
             return Err(CommandError::usage(format!("error: {name} is a course; {help}")));
         }
+        Self::of(name, &written, changes)
+    }
 
+    /// Applies the changes to a document that comes from the file `name`.
+    pub(super) fn of(name: &'a str, written: &Document, changes: &[String]) -> Result<Self, CommandError> {
         let wrong = |says| CommandError::Override(format!("--set {says}"));
         let changes = changes.iter().map(|change| parts(change)).collect::<Result<Vec<_>, _>>().map_err(wrong)?;
-        check_parameters(&written, "--set", &changes)?;
+        check_parameters(written, "--set", &changes)?;
         let document = written.set_all(changes.iter().map(|(pointer, json)| (&**pointer, &**json))).map_err(wrong)?;
         Ok(Self { name, changes, document })
     }

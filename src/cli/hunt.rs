@@ -10,6 +10,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
 use crate::check::{Verdict, counted};
+use crate::explore::origin::{FoundBy, Origin};
 use crate::explore::{CorpusEntry, Hunt, Shrunk, check_determinism};
 use crate::kernel::Span;
 use crate::report::{HuntReport, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap};
@@ -21,7 +22,7 @@ use super::many::{self, Jobs};
 use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;
-use super::{corpus, files, shrink, writing};
+use super::{corpus, design, files, shrink, writing};
 
 /// The number of seeds, unless `--seeds` or `--time` sets the budget.
 const SEEDS: u64 = 2_000;
@@ -45,7 +46,10 @@ pub(super) struct HuntArguments {
     /// Overrides a value of the scenario, such as '/network/loss="5%"', or a parameter, such as rate=80/s. May be repeated.
     #[arg(long = "set", value_name = "/POINTER=JSON")]
     changes: Vec<String>,
-    /// Writes the failure as a scenario file, which `run` repeats.
+    /// Searches the design in which a kept failure was found, instead of that failure. --set then changes the design.
+    #[arg(long)]
+    design: bool,
+    /// Writes the failure as a scenario file, which `run` repeats and `why` repairs.
     #[arg(long, value_name = "BUG.json")]
     out: Option<PathBuf>,
     /// Adds the failure to this corpus, as it was found and as it was shrunk.
@@ -66,11 +70,12 @@ struct Catch {
     original: Run,
     original_file: Value,
     shrunk: Option<Shrunk>,
+    origin: Origin,
 }
 
 impl Catch {
-    fn file(&self) -> &Value {
-        self.shrunk.as_ref().map_or(&self.original_file, |shrunk| &shrunk.scenario)
+    fn file(&self) -> Value {
+        self.origin.written_into(self.shrunk.as_ref().map_or(&self.original_file, |shrunk| &shrunk.scenario))
     }
 
     fn other_run_note(&self) -> Option<&'static str> {
@@ -90,7 +95,9 @@ pub(super) fn hunt(
     arguments: &HuntArguments,
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
-    let scenario = files::scenario(registry, &arguments.scenario, &arguments.changes)?.under_deep_search(registry);
+    let (document, scenario) =
+        design::searched(registry, &arguments.scenario, &arguments.changes, arguments.design, output)?;
+    let scenario = scenario.under_deep_search(registry);
     output.warn(&scenario.warnings);
     arguments.check_destinations()?;
 
@@ -126,7 +133,7 @@ pub(super) fn hunt(
             return Ok(nondeterminism::report(runs, None, arguments.format, output));
         }
         Some(Ok((run, ..))) if hunt.found.is_some() => {
-            outcome.catch = Some(keep(registry, &scenario, run, arguments, output)?)
+            outcome.catch = Some(keep(registry, &document, &scenario, run, arguments, output)?)
         }
         Some(Ok((run, ..))) => outcome.doubt = hunt.is_inconclusive().then_some(run),
         None | Some(Err(RunError::Cancelled)) => {}
@@ -162,7 +169,8 @@ impl HuntArguments {
     fn command(&self, program: &str, seeds: &Range<u64>) -> String {
         let seeds = format!("{}..{}", seeds.start, seeds.end);
         let changes = self.changes.iter().flat_map(|change| ["--set", change]);
-        let words = [program, "hunt", &self.scenario].into_iter().chain(changes).chain(["--seeds", &seeds]);
+        let options = self.design.then_some("--design").into_iter().chain(changes);
+        let words = [program, "hunt", &self.scenario].into_iter().chain(options).chain(["--seeds", &seeds]);
         words.map(shell_word).collect::<Vec<_>>().join(" ")
     }
 }
@@ -193,6 +201,7 @@ fn search(scenario: &Scenario, arguments: &HuntArguments) -> Result<(Hunt, Durat
 /// Shrinks a failure, and writes it wherever the user wants it.
 fn keep(
     registry: &Registry,
+    design: &Document,
     scenario: &Scenario,
     original: Run,
     arguments: &HuntArguments,
@@ -205,8 +214,9 @@ fn keep(
         );
         return Err(CommandError::usage(says));
     }
+    let origin = Origin::new(design, FoundBy::seeds_of(scenario), original.seed);
     let mut catch =
-        Catch { original_file: original.details().for_keeping(&original.resolved), original, shrunk: None };
+        Catch { original_file: original.details().for_keeping(&original.resolved), original, shrunk: None, origin };
 
     if !arguments.no_shrink && !interrupted().load(Ordering::Relaxed) {
         // A second interrupt ends the process at once, so the failure is saved before it is shrunk.

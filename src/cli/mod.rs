@@ -10,6 +10,7 @@ mod compare;
 mod corpus;
 mod courses;
 mod crashes;
+mod design;
 mod destinations;
 mod diagnostics;
 mod diff;

@@ -10,6 +10,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
 use crate::check::{Verdict, by_number, counted};
+use crate::explore::origin::Origin;
 use crate::explore::{self, FailureGroup, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
 use crate::kernel::Span;
 use crate::report::{integer, other_run_note, shell_word, shrunk_story};
@@ -80,7 +81,9 @@ pub(super) fn run(
     arguments: &ShrinkArguments,
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
-    let (scenario, seed) = arguments.chosen.read(registry)?;
+    let Chosen { scenario: name, seed, changes } = &arguments.chosen;
+    let (document, scenario) = files::with_document(registry, name, changes, &[])?;
+    let seed = seed.unwrap_or(scenario.seed);
     Destination::scenario("--out", &arguments.out).check()?;
     let (runs, limit) = match arguments.budget {
         ShrinkLimits::Runs(runs) => (runs, None),
@@ -100,7 +103,7 @@ pub(super) fn run(
     let shrinking = Shrinking { judge: &judge, is_over: &is_over, watch: &watch, ..Shrinking::new(registry, runs) };
     let outcome = shrinking.shrink_pinned(&scenario, seed, &arguments.pins);
     progress.finish_and_clear();
-    let (name, is_interrupted) = (&arguments.chosen.scenario, interrupted().load(Ordering::Relaxed));
+    let is_interrupted = interrupted().load(Ordering::Relaxed);
     if let (Err(ShrinkError::Run(RunError::Cancelled)), true) = (&outcome, is_interrupted) {
         output.hint(&format!("interrupted before the first run of {name} ended: nothing was written"));
         return Ok(INTERRUPTED);
@@ -121,7 +124,8 @@ pub(super) fn run(
     })?;
     let shrunk = shrunk.map_err(|says| CommandError::usage(format!("error: --pin {says}")))?;
     output.say(&format!("{}{}\n", shrunk_story(&shrunk), other_run_note(&shrunk, seed).unwrap_or_default()));
-    writing::write(&arguments.out, format!("{:#}\n", shrunk.scenario).as_bytes())?;
+    let kept = Origin::of_shrunk(&document, &scenario, seed).written_into(&shrunk.scenario);
+    writing::write(&arguments.out, format!("{kept:#}\n").as_bytes())?;
     let out = files::operand(&arguments.out.display().to_string());
     output.say(&format!("again:    {} run {}\n", shell_word(&output.program), shell_word(&out)));
     if is_interrupted {

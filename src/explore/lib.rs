@@ -14,6 +14,8 @@ mod hunt;
 mod latencies;
 #[doc(hidden)]
 pub mod needed_faults;
+#[doc(hidden)]
+pub mod origin;
 mod over_time;
 mod paired;
 mod pool;

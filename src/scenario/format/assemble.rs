@@ -53,9 +53,9 @@ impl Scenario {
             let grid = reading.value.grid.take();
             let vary = std::mem::take(&mut reading.value.breaks.chaos.vary);
             let controls = std::mem::take(&mut reading.value.controls);
-            // A resolved scenario describes a single run, so it has no parameters, sweep or controls.
+            // A resolved scenario describes a single run, so it has no parameters, sweep, controls or origin.
             if let Some(resolved) = reading.resolved.as_object_mut() {
-                for field in parameters::FIELDS.into_iter().chain(["sweep", "controls"]) {
+                for field in parameters::FIELDS.into_iter().chain(["sweep", "controls", "found_in"]) {
                     resolved.shift_remove(field);
                 }
             }

@@ -11,6 +11,7 @@ pub(crate) mod expectations;
 pub(crate) mod expected_verdict;
 pub(crate) mod faults;
 pub(crate) mod file;
+mod found_in;
 pub(crate) mod grid;
 pub(crate) mod guards;
 pub(crate) mod heal;

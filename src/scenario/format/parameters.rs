@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde_json::Value;
+
 use crate::reader::document::Document;
 use crate::reader::input::{Fields, anything, text, titled};
 use crate::reader::problem::{Place, Problem, Problems, listed, quoted};
@@ -14,8 +16,8 @@ use crate::reader::tree::{Member, Tree, TreeValue};
 pub(crate) const FIELDS: [&str; 3] = ["parameters", "variants", "variant"];
 
 /// The other top-level fields in which parameters are not substituted.
-pub(crate) const VERBATIM: [&str; 8] =
-    ["$schema", "title", "story", "question", "answer", "note", "sweep", "controls"];
+pub(crate) const VERBATIM: [&str; 9] =
+    ["$schema", "title", "story", "question", "answer", "note", "sweep", "controls", "found_in"];
 
 /// The most values that parameters may add to a file.
 const MOST_VALUES: usize = 2_000_000;
@@ -264,6 +266,31 @@ impl Document {
         } else {
             Ok(())
         }
+    }
+
+    /// Returns the file with its included schedules written out, so that it needs no other file. Its parameters stay.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn self_contained(&self) -> Value {
+        let mut file = self.tree().to_value();
+        let expansion = expand(self, &mut self.problems()).filter(|_| !self.included().is_empty());
+        let Some((expanded, _)) = expansion else { return file };
+
+        for client in members(expanded.get("clients")) {
+            let mut pointer = place_of("/clients", client).pointer + "/arrivals/schedule";
+            if expanded.pointer(&pointer).is_none() || file.pointer(&format!("{pointer}/rates")).is_some() {
+                continue;
+            }
+
+            // If a parameter stands for the whole client or its arrivals, that reference is replaced.
+            while file.pointer(&pointer).is_none() {
+                pointer.truncate(pointer.rfind('/').unwrap_or_default());
+            }
+            if let (Some(written), Some(whole)) = (file.pointer_mut(&pointer), expanded.pointer(&pointer)) {
+                *written = whole.to_value();
+            }
+        }
+        file
     }
 
     /// Returns the names of the files that the document's rate schedules refer to, and of the CSV files that its sweep,

@@ -21,7 +21,7 @@ use crate::format::points::WrittenPoint;
 use crate::format::scale::scale;
 use crate::format::scheduling::scheduling;
 use crate::format::shards::in_shards;
-use crate::format::{parameters, points};
+use crate::format::{found_in, parameters, points};
 use crate::model::client::WrittenClient;
 use crate::model::expected_verdict::ExpectedVerdict;
 use crate::model::faults::Heal;
@@ -206,6 +206,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let grid = fields.maybe("sweep", "The values and seeds of `partita sweep`; `partita run` ignores them.", grid());
     let controls =
         fields.maybe("controls", "The controls that a reader can adjust, by title; a run ignores them.", controls());
+    found_in::declare(fields);
     if let (Some(warm_up), Some(length)) = (warm_up, length)
         && warm_up >= length
     {

@@ -10,6 +10,7 @@ use partita_check::Budget;
 use partita_fault::{Drain, Fault, Plan};
 use partita_host::{Limits, Link, MachineUpgrade, NodeId, PrioritySettings, ZoneId};
 use partita_kernel::{Gather, Span, Time};
+use partita_load::Workload;
 use partita_store::{Declaration, HealthChecks};
 
 use crate::model::client::WrittenClient;
@@ -246,6 +247,13 @@ impl Scenario {
     #[must_use]
     pub const fn has_parameters(&self) -> bool {
         self.has_parameters
+    }
+
+    /// Whether it has clients and all of them follow a script, as in a shrunk failure. Every seed then has the same operations.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_only_scripts(&self) -> bool {
+        !self.clients.is_empty() && self.clients.iter().all(|it| matches!(it.written.workload, Workload::Scripted(_)))
     }
 
     /// Returns the columns of the figures that the file wants plotted.

@@ -1,0 +1,174 @@
+//! The origin of a kept failure: the design and the search that found it, as the field `found_in` stores them.
+//!
+//! The design is embedded, because a path would go stale. The failing run is not, because its seed draws it again.
+#![allow(
+    clippy::exhaustive_enums,
+    clippy::exhaustive_structs,
+    reason = "only Partita's own packages use this module"
+)]
+
+use serde_json::{Value, json};
+
+use partita_kernel::{Arrange, stable_hash_str};
+use partita_scenario::{Document, Problems, Registry, Scenario};
+
+const FIELD: &str = "found_in";
+
+/// The fields of a file that its embedded copy lacks. They affect no run, and may name other files.
+const NOT_EMBEDDED: [&str; 4] = [FIELD, "$schema", "sweep", "controls"];
+
+/// The other fields that a user may edit without changing the failure.
+const DESCRIPTIONS: [&str; 5] = ["title", "story", "question", "answer", "expected_verdict"];
+
+/// The search that has found a failure.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FoundBy {
+    Hunt {
+        edition: u64,
+    },
+    /// `finding` is the id of the weakness, such as `isolation:ledger.hang`.
+    Weaknesses {
+        finding: String,
+    },
+    /// A run under the design's own faults, which count as hand-written.
+    Run,
+}
+
+impl FoundBy {
+    /// Returns the search that the seeds of a scenario make.
+    #[must_use]
+    pub fn seeds_of(scenario: &Scenario) -> Self {
+        if scenario.expectations_set_aside().is_some() { Self::Hunt { edition: 1 } } else { Self::Run }
+    }
+
+    /// Returns the name of the command.
+    #[must_use]
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Self::Hunt { .. } => "hunt",
+            Self::Weaknesses { .. } => "weaknesses",
+            Self::Run => "run",
+        }
+    }
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Origin {
+    /// The file that was searched. It keeps its parameters, so that an edit of it also fits the user's own file.
+    pub design: Value,
+    pub search: FoundBy,
+    pub seed: u64,
+}
+
+/// The origin that a file states.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StatedOrigin {
+    pub origin: Origin,
+    /// Whether the file has changed since it was written, so that it may no longer be a failure of that design.
+    pub is_edited: bool,
+}
+
+impl Origin {
+    /// `design` is the searched file, with the changes of `--set` and the included schedules.
+    #[must_use]
+    pub fn new(design: &Document, search: FoundBy, seed: u64) -> Self {
+        Self { design: without(design.self_contained(), &NOT_EMBEDDED), search, seed }
+    }
+
+    /// Reads the origin of a file; `None` if it has no valid one.
+    #[must_use]
+    pub fn stated_in(file: &Document) -> Option<StatedOrigin> {
+        let mut field = file.tree().get(FIELD)?.to_value();
+        let search = match field["search"].as_str()? {
+            "hunt" => FoundBy::Hunt { edition: field["edition"].as_u64().unwrap_or(1) },
+            "weaknesses" => FoundBy::Weaknesses { finding: field["finding"].as_str()?.to_owned() },
+            "run" => FoundBy::Run,
+            _ => return None,
+        };
+
+        let origin = Self { design: field.get_mut("design")?.take(), search, seed: field["seed"].as_u64()? };
+        Some(StatedOrigin { origin, is_edited: field["fingerprint"] != fingerprint(&file.tree().to_value()) })
+    }
+
+    /// Returns the origin of a file, unless the file was edited.
+    #[must_use]
+    pub fn of_unedited(file: &Document) -> Option<Self> {
+        Self::stated_in(file).filter(|stated| !stated.is_edited).map(|stated| stated.origin)
+    }
+
+    /// Returns the origin of the failure that is shrunk from a run of a file: the file's own origin, or else the file itself.
+    #[must_use]
+    pub fn of_shrunk(file: &Document, scenario: &Scenario, seed: u64) -> Self {
+        Self::of_unedited(file).unwrap_or_else(|| Self::new(file, FoundBy::seeds_of(scenario), seed))
+    }
+
+    /// Returns the file of a failure with this origin. Any later change of the file counts as an edit.
+    #[must_use]
+    pub fn written_into(&self, failure: &Value) -> Value {
+        let mut field = json!({ "search": self.search.name(), "seed": self.seed });
+        match &self.search {
+            FoundBy::Hunt { edition } => field["edition"] = json!(edition),
+            FoundBy::Weaknesses { finding } => field["finding"] = json!(finding),
+            FoundBy::Run => {}
+        }
+        field["fingerprint"] = fingerprint(failure).into();
+        field["design"] = self.design.clone();
+
+        let mut file = failure.clone();
+        file[FIELD] = field;
+        file
+    }
+
+    /// Returns the design as a file. `name` is that of the kept failure, for error messages.
+    ///
+    /// # Errors
+    /// If the design is nested too deeply.
+    pub fn document(&self, name: &str) -> Result<Document, Problems> {
+        Document::from_value(format!("the design in {name}"), &self.design)
+    }
+
+    /// Reads the design.
+    ///
+    /// # Errors
+    /// If it is no valid scenario with these kinds.
+    pub fn read(&self, name: &str, registry: &Registry) -> Result<(Document, Scenario), Problems> {
+        let document = self.document(name)?;
+        let scenario = Scenario::read(&document, registry)?;
+        Ok((document, scenario))
+    }
+
+    /// Whether a file is this design, apart from its prose and its layout.
+    #[must_use]
+    pub fn has_design(&self, file: &Document) -> bool {
+        fingerprint(&self.design) == fingerprint(&file.self_contained())
+    }
+}
+
+fn without(mut file: Value, names: &[&str]) -> Value {
+    if let Some(fields) = file.as_object_mut() {
+        fields.retain(|name, _| !names.contains(&name.as_str()));
+    }
+    file
+}
+
+/// Hashes the part of a file that decides its run. Stored files have this hash, so it must never change.
+fn fingerprint(file: &Value) -> String {
+    let essential = without(without(file.clone(), &NOT_EMBEDDED), &DESCRIPTIONS);
+    format!("{:016x}", stable_hash_str(&canonical(&essential)))
+}
+
+/// Prints a value without its notes, and so that a formatter that sorts keys or writes `1.0` as `1` changes nothing.
+fn canonical(value: &Value) -> String {
+    match value {
+        Value::Object(fields) => {
+            let kept = fields.iter().filter(|(name, value)| *name != "note" || !value.is_string());
+            let mut members: Vec<_> =
+                kept.map(|(name, value)| format!("{}:{}", json!(name), canonical(value))).collect();
+            members.arrange();
+            format!("{{{}}}", members.join(","))
+        }
+        Value::Array(elements) => format!("[{}]", elements.iter().map(canonical).collect::<Vec<_>>().join(",")),
+        Value::Number(number) if number.is_f64() => number.as_f64().unwrap_or_default().to_string(),
+        _ => value.to_string(),
+    }
+}
