@@ -4,6 +4,8 @@ use std::fmt;
 
 use partita_kernel::{Arrange, Span, Time};
 
+use crate::finding::{Text, text};
+
 /// The part of a run to which an expectation applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
@@ -88,6 +90,8 @@ pub struct Windows {
     during: Vec<Interval>,
     after: Vec<Interval>,
     always: Vec<Interval>,
+    /// The time at the start of each faulty period that `during` leaves out.
+    reaction: Span,
 }
 
 impl Windows {
@@ -95,15 +99,44 @@ impl Windows {
     /// faults the whole run is `before`.
     #[must_use]
     pub fn new(warm_up: Time, duration: Time, faults: &[Interval], within: Span) -> Self {
+        Self::with_reaction(warm_up, duration, faults, within, Span::ZERO)
+    }
+
+    /// Computes windows whose `during` starts `reaction` after the start of each faulty period. Faults that overlap or touch form one
+    /// period, which may start in the warm-up.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_reaction(warm_up: Time, duration: Time, faults: &[Interval], within: Span, reaction: Span) -> Self {
         let run = Interval { start: warm_up, end: duration + Span::from_nanos(1) };
         let first = faults.iter().map(|fault| fault.start).min().unwrap_or(Time::MAX);
         let last = faults.iter().map(|fault| fault.end).max().unwrap_or(Time::MAX);
         let clip = |interval: Interval| Some(interval.clip(run)).filter(|part| !part.is_empty());
+
+        let periods = union(faults.iter().copied().filter(|fault| !fault.is_empty()).collect());
+        let judged = periods.into_iter().map(|period| Interval { start: period.start + reaction, ..period });
         Self {
             before: clip(Interval { start: Time::ZERO, end: first }).into_iter().collect(),
-            during: union(faults.iter().filter_map(|&fault| clip(fault)).collect()),
+            during: judged.filter_map(clip).collect(),
             after: clip(Interval { start: last + within, end: Time::MAX }).into_iter().collect(),
             always: clip(run).into_iter().collect(),
+            reaction,
+        }
+    }
+
+    /// Returns the time at the start of each faulty period that a phase leaves out, if there is any.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reaction_in(&self, phase: Phase) -> Option<Span> {
+        (phase == Phase::During && !self.reaction.is_zero()).then_some(self.reaction)
+    }
+
+    /// The window in a sentence: "operations due ...".
+    #[doc(hidden)]
+    #[must_use]
+    pub fn words(&self, phase: Phase) -> Text {
+        match self.reaction_in(phase) {
+            Some(reaction) => text!("from {} into the faults", reaction),
+            None => phase.words().into(),
         }
     }
 

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::course::bundled::{Bundled, SCENARIOS};
 use crate::course::topics::TOPICS;
-use crate::scenario::Registry;
+use crate::scenario::{Registry, Scenario};
 
 /// A bundled scenario in the catalogue.
 pub(super) struct CatalogueEntry {
@@ -53,8 +53,8 @@ impl CatalogueEntry {
 
     /// Returns the names of its expectations.
     fn expectations(&self) -> Vec<&str> {
-        let phases = self.file["hypothesis"].as_object().into_iter().flat_map(|phases| phases.values());
-        phases.filter_map(Value::as_array).flatten().flat_map(tags).collect()
+        let lists = Scenario::EXPECTATION_LISTS.into_iter().filter_map(|list| self.file.pointer(list)?.as_array());
+        lists.flatten().flat_map(tags).collect()
     }
 
     /// Whether the stem of every word occurs in its name, title, story, question, kinds, guards, faults or expectations.

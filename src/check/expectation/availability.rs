@@ -81,7 +81,8 @@ impl Evidence<'_> {
             text!("{}: {}.", label, self.reasons(&bad, demand.never_started)).then(first)
         });
         let (due, were) = (Text::count(invoked, "operation"), by_number(answered, "was", "were"));
-        let story = text!("Of {} due {}, {} {} answered.", due, phase.words(), answered, were).then(others);
+        let story =
+            text!("Of {} due {}, {} {} answered.", due, self.windows.words(phase), answered, were).then(others);
         let degraded = self.operations_in(phase).filter(|&index| operation(index).is_degraded()).count() as u64;
         let observed = text!(
             "{} ({} of {}{})",
@@ -162,7 +163,7 @@ impl Evidence<'_> {
         let story = text!(
             "Of {} due {}, {} took longer than {} or {} never answered{}.",
             Text::count(invoked, "operation"),
-            phase.words(),
+            self.windows.words(phase),
             slow,
             at_most,
             by_number(slow, "was", "were"),
@@ -178,9 +179,9 @@ impl Evidence<'_> {
     /// Returns an inconclusive finding if the phase has no operations.
     fn nothing_to_measure(&self, phase: Phase, metrics: &Metrics) -> Option<Finding> {
         let why = if self.windows.of(phase).is_empty() {
-            text!("The window \"{}\" is empty: the run has no time {}.", phase.name(), phase.words())
+            text!("The window \"{}\" is empty: the run has no time {}.", phase.name(), self.windows.words(phase))
         } else if metrics.invoked == 0 {
-            text!("The window \"{}\" is empty: no operation was due {}.", phase.name(), phase.words())
+            text!("The window \"{}\" is empty: no operation was due {}.", phase.name(), self.windows.words(phase))
         } else {
             return None;
         };

@@ -73,7 +73,7 @@ impl Evidence<'_> {
         let is_degraded = |&index: &usize| matches!(operation(index).outcome, Outcome::No(_));
         let degraded: Vec<usize> = reads.iter().copied().filter(is_degraded).collect();
         if reads.is_empty() {
-            let why = text!("No read that was due {} was answered.", phase.words());
+            let why = text!("No read that was due {} was answered.", self.windows.words(phase));
             return Finding::inconclusive("nothing", why).judging(0);
         }
         let (part, whole) = (degraded.len() as u64, reads.len() as u64);
@@ -81,7 +81,7 @@ impl Evidence<'_> {
         let story = text!(
             "Of {} to reads due {}, {} {} degraded{}.",
             Text::count(whole, "answer"),
-            phase.words(),
+            self.windows.words(phase),
             part,
             by_number(part, "was", "were"),
             first

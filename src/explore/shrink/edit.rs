@@ -15,10 +15,6 @@ pub(super) type Scripted = (String, Value);
 /// The shortest duration that shrinking produces. Anything below a millisecond is hard to read.
 pub(super) const SHORTEST: Span = Span::from_millis(1);
 
-/// The pointers to the expectations of each phase.
-pub(super) const EXPECTATION_LISTS: [&str; 4] =
-    ["/hypothesis/before", "/hypothesis/during", "/hypothesis/after/hold", "/hypothesis/always"];
-
 /// Whether an expectation of the hypothesis refers to the named check.
 pub(super) fn names_check(expectation: &Value, check: &str) -> bool {
     expectation.as_str() == Some(check) || expectation.get(check).is_some()

@@ -29,7 +29,7 @@ impl PathStep {
         match pointer.split('/').skip(1).collect::<Vec<_>>()[..] {
             ["faults"] => Self::ItemWith("id", item["id"].clone()),
             ["clients", _, "operations", "script"] => Self::ItemWith("number", item["number"].clone()),
-            ["hypothesis", _] | ["hypothesis", "after", "hold"] => Self::Item(item.clone()),
+            ["hypothesis", _] | ["hypothesis", _, "hold"] => Self::Item(item.clone()),
             _ => Self::Index(index),
         }
     }

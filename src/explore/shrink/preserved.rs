@@ -5,10 +5,11 @@ use serde_json::Value;
 use partita_check::Class;
 use partita_check::finding::Finality;
 use partita_kernel::Span;
+use partita_scenario::Scenario;
 use partita_scenario::settings::{IndexedSetting, Outline, Part};
 
 use super::super::row::Failure;
-use super::edit::{EXPECTATION_LISTS, SHORTEST, is_of_message, names_check, span_at};
+use super::edit::{SHORTEST, is_of_message, names_check, span_at};
 use super::measure::coarse;
 use super::pins::Pin;
 use super::roles::times;
@@ -77,7 +78,7 @@ fn liveness_expectations(scenario: &Value) -> Vec<Pin> {
         let of_liveness = expectations.filter(|(_, expectation)| names_check(expectation, "liveness"));
         of_liveness.filter_map(move |(index, _)| Pin::new(&format!("{list}/{index}"), scenario, scenario).ok())
     };
-    EXPECTATION_LISTS.into_iter().flat_map(of_list).collect()
+    Scenario::EXPECTATION_LISTS.into_iter().flat_map(of_list).collect()
 }
 
 /// The times of a scenario that decide how long its system has to recover.

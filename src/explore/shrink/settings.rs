@@ -4,11 +4,12 @@ use std::ops::ControlFlow::{self, Continue};
 
 use serde_json::{Value, json};
 
+use partita_scenario::Scenario;
 use partita_scenario::escaped;
 use partita_scenario::settings::Role;
 
 use super::ddmin::ddmin;
-use super::edit::{EXPECTATION_LISTS, names_at, names_check, remove, with, with_scripts, without};
+use super::edit::{names_at, names_check, remove, with, with_scripts, without};
 use super::measure::PLAIN_LATENCY;
 use super::roles::service_sections;
 use super::search::Shrinker;
@@ -19,7 +20,7 @@ pub(super) fn expectations(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     let check = shrinker.target().check.clone();
     let only_failing = |best: &Value| {
         let mut fewer = best.clone();
-        for list in EXPECTATION_LISTS {
+        for list in Scenario::EXPECTATION_LISTS {
             let Some(expectations) = fewer.pointer_mut(list).and_then(Value::as_array_mut) else { continue };
             expectations.retain(|expectation| names_check(expectation, &check));
             if expectations.is_empty() {
@@ -31,8 +32,8 @@ pub(super) fn expectations(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     if shrinker.keep(only_failing)? {
         return Continue(());
     }
-    for pointer in EXPECTATION_LISTS {
-        let list = shrinker.best.pointer(pointer).and_then(Value::as_array).cloned().unwrap_or_default();
+    for pointer in Scenario::EXPECTATION_LISTS {
+        let Some(list) = shrinker.best.pointer(pointer).and_then(Value::as_array).cloned() else { continue };
         ddmin(list.len(), |part| {
             shrinker.ask(&|best| with(best, pointer, part.iter().map(|&place| list[place].clone()).collect()))
         })?;

@@ -10,7 +10,7 @@ const DEPENDENT = [
     [/^\/faults\/\d+\/.*\/(where|groups\/\d+)\/\d+(?=$|\/)/, NAME],
     [/^\/faults\/\d+/, 'fault'],
     [/^\/nemesis\/[^/]+/, 'nemesis'],
-    [/^\/hypothesis\/(before|during|always|after\/hold)\/\d+/, 'expectation'],
+    [/^\/hypothesis\/(before|during|always|(during|after)\/hold)\/\d+/, 'expectation'],
     [/^\/hypothesis\/after/, 'expectation'],
     [/^\/network\/links\/\d+/, 'link'],
     [/^\/hosts\/placement\/[^/]+/, 'placement'],

@@ -10,15 +10,11 @@ use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::reader::input::Role;
 
-/// The lists of a hypothesis, in the order of its clauses.
-const LISTS: [&str; 4] = ["/before", "/during", "/after/hold", "/always"];
-
 /// Returns the file's expectations that hold under any load and any tolerated faults; without any, the promises of its kinds.
 pub(super) fn judged(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {
-    let lists = LISTS.into_iter().filter_map(|list| base.resolved["hypothesis"].pointer(list)?.as_array());
     let mut judged = Vec::new();
-    for (written, clause) in lists.flatten().zip(base.hypothesis.clauses()) {
-        if clause.is_judged_under_deep() && !judged.contains(written) {
+    for (written, clause) in base.written_expectations() {
+        if clause.is_judged_under_deep(&base.hypothesis) && !judged.contains(written) {
             judged.push(written.clone());
         }
     }

@@ -52,13 +52,19 @@ pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
             fields.optional(name, doc, expectations.clone(), serde_json::json!([]))
         };
         let before = listed(fields, "before", "What holds before the first fault: the steady state.");
-        let during = listed(fields, "during", "What holds while at least one fault lasts.");
+        let during = fields.optional(
+            "during",
+            "What holds while at least one fault lasts.",
+            during(expectations.clone()),
+            serde_json::json!([]),
+        );
         let after = fields.maybe("after", "What holds again after the last fault.", after(expectations.clone()));
         let always = listed(fields, "always", "What holds over the whole run.");
+        let (within_faults, during) = during?;
         let (within, after) = after?.unwrap_or_default();
         let phases =
-            [(Phase::Before, before?), (Phase::During, during?), (Phase::After, after), (Phase::Always, always?)];
-        let mut hypothesis = Hypothesis { within, ..Hypothesis::default() };
+            [(Phase::Before, before?), (Phase::During, during), (Phase::After, after), (Phase::Always, always?)];
+        let mut hypothesis = Hypothesis { within, within_faults, ..Hypothesis::default() };
         for (phase, written) in phases {
             for Spanned { value, place } in written {
                 if let (WrittenExpectation::Described(what), _) = &value
@@ -76,14 +82,20 @@ pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
     })
 }
 
+fn during<T: 'static>(expectations: Shape<T>) -> Shape<(Span, T)> {
+    let at_once = expectations.clone().map(|hold| (Span::ZERO, hold));
+    let doc = "The time allowed for a reaction after the start of a fault. Faults that overlap count from the first.";
+    either(at_once, delayed(expectations, doc))
+}
+
 fn after<T: 'static>(expectations: Shape<T>) -> Shape<(Span, T)> {
+    delayed(expectations, "The time allowed for recovery after the end of the last fault.")
+}
+
+/// The expectations that apply once the time `within` has passed.
+fn delayed<T: 'static>(expectations: Shape<T>, doc_of_within: &'static str) -> Shape<(Span, T)> {
     object(move |fields| {
-        let within = fields.optional(
-            "within",
-            "The time allowed for recovery after the end of the last fault.",
-            duration(),
-            "0s",
-        );
+        let within = fields.optional("within", doc_of_within, duration(), "0s");
         let hold = fields.required("hold", "What holds from then on.", expectations.clone());
         Some((within?, hold?))
     })

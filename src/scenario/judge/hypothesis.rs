@@ -1,6 +1,6 @@
 //! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
 
-use partita_check::finding::{Finding, UnservedDemand};
+use partita_check::finding::{Finding, UnservedDemand, text};
 use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::History;
@@ -52,6 +52,9 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
 
         for Judged { finding, .. } in &mut judged[earlier..] {
             finding.traits = clause.what.traits;
+            if clause.is_judged_in_window() && run.windows.reaction_in(phase).is_some() {
+                finding.expected = text!("{}, {}", &finding.expected, run.windows.words(phase));
+            }
         }
         expectations.push((phase, judged.len() - earlier));
     }
@@ -90,7 +93,8 @@ fn judge_services<'a>(
 
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
 fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clause) -> Judged {
-    let FinishedRun { scenario, recording, windows, recovery, simulation, .. } = run;
+    let FinishedRun { scenario, recording, recovery, simulation, .. } = run;
+    let windows = if clause.is_judged_in_window() { &run.windows } else { &run.reported_windows };
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     let (finding, lead) = if expectation.is_of_strain() {
         judge_load(run, (expectation, clause), callers.loaded())

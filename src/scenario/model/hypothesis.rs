@@ -14,6 +14,8 @@ pub struct Hypothesis {
     pub expectations: Vec<(Phase, Expectation)>,
     /// The time from the end of the last fault to the start of the phase "after".
     pub within: Span,
+    /// The time from the start of each faulty period until the expectations of "during" apply.
+    pub(crate) within_faults: Span,
     /// The roles that expectations name.
     pub(crate) roles: Vec<Spanned<String>>,
     /// For each of `expectations`: the client or service and the endpoint that it names.
@@ -37,11 +39,23 @@ pub(crate) struct Clause {
 pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
 
 impl Clause {
+    /// Whether the phase selects what is judged. Invariants and checks of the healed system are the same in any phase.
+    pub(crate) fn is_judged_in_window(&self) -> bool {
+        !matches!(
+            self.what.judged_by,
+            JudgedBy::Callers(Expectation::Liveness { .. })
+                | JudgedBy::EachService(Expectation::Invariants | Expectation::Convergence)
+        )
+    }
+
     /// A deep run has faults throughout. A file that expects no stale read before or after its faults may well accept one during them.
-    pub(crate) fn is_judged_under_deep(&self) -> bool {
+    /// The same goes for the start of a fault, if the hypothesis allows time for a reaction.
+    pub(crate) fn is_judged_under_deep(&self, hypothesis: &Hypothesis) -> bool {
         let is_of_end =
             self.what.needs.healing || matches!(self.what.judged_by, JudgedBy::EachService(Expectation::Invariants));
-        !self.what.depends_on_load && (is_of_end || matches!(self.phase, Phase::Always | Phase::During))
+        let covers_faults =
+            self.phase == Phase::Always || self.phase == Phase::During && hypothesis.within_faults.is_zero();
+        !self.what.depends_on_load && (is_of_end || covers_faults)
     }
 
     /// Returns the subject as it appears after the colon in the name of the check, such as `shoppers/checkout`.
@@ -73,7 +87,7 @@ impl Hypothesis {
     /// Returns the names of the expectations that the deep search does not judge.
     pub(crate) fn set_aside_under_deep(&self) -> Vec<String> {
         let mut names = Vec::new();
-        for clause in self.clauses().iter().filter(|clause| !clause.is_judged_under_deep()) {
+        for clause in self.clauses().iter().filter(|clause| !clause.is_judged_under_deep(self)) {
             let subject = clause.subject_name().map(|subject| format!(":{subject}")).unwrap_or_default();
             let phase =
                 if clause.what.depends_on_load { String::new() } else { format!(" ({})", clause.phase.name()) };
@@ -86,7 +100,7 @@ impl Hypothesis {
     }
 
     pub(crate) fn has_any_for_deep(&self) -> bool {
-        self.clauses().iter().any(Clause::is_judged_under_deep)
+        self.clauses().iter().any(|clause| clause.is_judged_under_deep(self))
     }
 
     /// Returns the evidence that a run has to gather.

@@ -170,6 +170,16 @@ pub struct Home {
 }
 
 impl Scenario {
+    /// The places at which a file may have a list of expectations, in the order of their checks. `during` has two forms.
+    #[doc(hidden)]
+    pub const EXPECTATION_LISTS: [&str; 5] = [
+        "/hypothesis/before",
+        "/hypothesis/during",
+        "/hypothesis/during/hold",
+        "/hypothesis/after/hold",
+        "/hypothesis/always",
+    ];
+
     /// Returns this scenario with a cancellation flag. Soon after the flag is set, runs in progress end with
     /// [`RunError::Cancelled`](crate::RunError::Cancelled). The flag does not affect runs that finish.
     #[must_use]
@@ -183,6 +193,12 @@ impl Scenario {
     #[must_use]
     pub fn with_cleared_faults(self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
         Self { cleared_faults, ..self }
+    }
+
+    /// Returns each expectation as the resolved scenario has it, with its clause.
+    pub(crate) fn written_expectations(&self) -> Vec<(&Value, Clause)> {
+        let lists = Self::EXPECTATION_LISTS.into_iter().filter_map(|list| self.resolved.pointer(list)?.as_array());
+        lists.flatten().zip(self.hypothesis.clauses()).collect()
     }
 
     /// Returns this scenario for a search that looks only at the checks with these names. Its runs skip the epilogue if that cannot

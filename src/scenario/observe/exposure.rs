@@ -41,8 +41,9 @@ impl Exposure {
         let answered = run.history().operations.iter().filter(|operation| operation.outcome.is_answered());
         Self {
             faults: run.faults.iter().filter(|fault| fault.touched > 0).count() as u64,
-            answered_under_faults: answered.filter(|it| run.windows.contains(Phase::During, it.completed)).count()
-                as u64,
+            answered_under_faults: answered
+                .filter(|it| run.reported_windows.contains(Phase::During, it.completed))
+                .count() as u64,
             leader_changes: leader_changes(run),
             restarts: run.simulation.restarted_processes(),
             starved_runs: is_starved.into(),

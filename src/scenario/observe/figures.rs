@@ -14,7 +14,7 @@ impl FinishedRun<'_> {
 
     /// Computes all figures. Their order is the column order of a sweep, so a new source of figures must be added last.
     fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
-        let Self { scenario, simulation, recording, windows, metrics, .. } = self;
+        let Self { scenario, simulation, recording, reported_windows: windows, metrics, .. } = self;
         let (history, now) = (self.history(), simulation.now());
         let mut figures = load_figures_from(
             metrics,

@@ -61,7 +61,10 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) recovery: Option<Recovery>,
     /// The comparisons of the replicas after the load; `None` if the run ended before it could settle.
     pub(crate) settling: Option<Box<Settling>>,
+    /// The windows that expectations judge. `during` leaves out the time that the hypothesis allows for a reaction.
     pub(crate) windows: Windows,
+    /// The windows of figures and reports, whose `during` has the faults from their start.
+    pub(crate) reported_windows: Windows,
     pub(crate) metrics: Metrics,
     /// For each operation: whether the faults made an answer impossible.
     pub(crate) unavailable_by_design: Vec<bool>,
@@ -91,7 +94,8 @@ impl<'a> FinishedRun<'a> {
 
         let final_reads = &recording.history.operations[load_operations..];
         let faults = injector.report(&simulation);
-        let windows = windows(scenario, &faults);
+        let reported_windows = windows(scenario, &faults, Span::ZERO);
+        let windows = windows(scenario, &faults, scenario.hypothesis.within_faults);
         let overdue = demand::overdue(scenario, &recording).map(|it| (it.client, it.planned.at));
 
         let lost_machines = lost_machines(scenario, &faults);
@@ -126,6 +130,7 @@ impl<'a> FinishedRun<'a> {
             reach,
             settling,
             windows,
+            reported_windows,
             guards,
         }
     }
@@ -156,9 +161,15 @@ pub(crate) fn start_of_recovery(scenario: &Scenario, fault: &FaultReport) -> Tim
 }
 
 /// The phases of a run, from the times at which its faults were active.
-fn windows(scenario: &Scenario, faults: &[FaultReport]) -> Windows {
+fn windows(scenario: &Scenario, faults: &[FaultReport], reaction: Span) -> Windows {
     let interval =
         |fault: &FaultReport| Some(Interval { start: fault.start?, end: start_of_recovery(scenario, fault) });
     let active: Vec<_> = faults.iter().filter_map(interval).collect();
-    Windows::new(Time::ZERO + scenario.warm_up, Time::ZERO + scenario.duration, &active, scenario.hypothesis.within)
+    Windows::with_reaction(
+        Time::ZERO + scenario.warm_up,
+        Time::ZERO + scenario.duration,
+        &active,
+        scenario.hypothesis.within,
+        reaction,
+    )
 }

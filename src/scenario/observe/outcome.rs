@@ -32,7 +32,7 @@ pub struct Run {
     pub final_reads: usize,
     /// For each operation of the history: whether it was not answered, and the faults made an answer impossible at some instant.
     pub unavailable_by_design: Vec<bool>,
-    /// The time windows of the phases "before", "during" and "after".
+    /// The time windows of the phases "before", "during" and "after". "during" includes the time that its `within` exempts from checks.
     pub windows: Windows,
     /// The outcomes and exact latencies of all operations after the warm-up: the source of the `figures` of all clients.
     pub metrics: Metrics,

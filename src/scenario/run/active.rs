@@ -190,7 +190,7 @@ impl<'a> ActiveRun<'a> {
 
         let end = Time::ZERO + scenario.duration;
         let window_ends = [Time::ZERO + scenario.warm_up, end, end + Span::from_nanos(1)];
-        simulation.plan_periods(&window_ends, scenario.hypothesis.within);
+        simulation.plan_periods(&window_ends, [scenario.hypothesis.within_faults, scenario.hypothesis.within]);
         let notifying = (0..scenario.services.len()).filter(|&service| scenario.notifies(service));
         let notifying = notifying.flat_map(|service| simulation.replicas(&scenario.services[service].name)).collect();
         simulation.measure_calls(notifying);

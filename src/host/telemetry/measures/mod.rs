@@ -39,8 +39,8 @@ use crate::{CallId, NodeId, Simulation};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Accumulators {
     periods: Periods,
-    /// How long after a fault the next period starts.
-    grace: Span,
+    /// How long after the start or end of a fault further periods start.
+    graces: [Span; 2],
     /// How many faults of single messages have started their periods.
     message_faults: usize,
     /// By node; a node that has measured nothing has none.
@@ -126,7 +126,9 @@ impl Accumulators {
 
     fn split_at_fault(&mut self, at: Time) {
         self.periods.split(at);
-        self.periods.split(at + self.grace);
+        for grace in self.graces {
+            self.periods.split(at + grace);
+        }
     }
 
     pub(crate) const fn unfinished(&self) -> u64 {
@@ -197,14 +199,14 @@ impl Core {
 }
 
 impl Simulation {
-    /// Starts periods at these instants, and sets the time after a fault at which another one starts.
+    /// Starts periods at these instants, and sets the delays after the start or end of a fault at which further ones start.
     #[doc(hidden)]
-    pub fn plan_periods(&mut self, starts: &[Time], grace: Span) {
-        self.core.measures.grace = grace;
+    pub fn plan_periods(&mut self, starts: &[Time], graces: [Span; 2]) {
+        self.core.measures.graces = graces;
         starts.iter().for_each(|&at| self.core.measures.periods.split(at));
     }
 
-    /// Starts a period now, because a fault starts or ends, and another one when the grace time is over.
+    /// Starts a period now, because a fault starts or ends, and another one after each grace time.
     #[doc(hidden)]
     pub fn split_period(&mut self) {
         self.core.measures.split_at_fault(self.core.agenda.now());
