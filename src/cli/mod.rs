@@ -62,6 +62,7 @@ mod topology;
 mod trace;
 mod validate;
 mod versions;
+mod weaknesses;
 mod why;
 mod writing;
 
@@ -99,6 +100,7 @@ struct Arguments {
 #[derive(Subcommand)]
 enum Command {
     Run(run::RunArguments),
+    Weaknesses(weaknesses::WeaknessesArguments),
     Hunt(hunt::HuntArguments),
     Why(why::WhyArguments),
     Suite(suite::SuiteArguments),
@@ -224,6 +226,7 @@ fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> R
     match command {
         Command::Run(arguments) => run::run(registry, &arguments, output),
         Command::Hunt(arguments) => hunt::hunt(registry, &arguments, output),
+        Command::Weaknesses(arguments) => weaknesses::weaknesses(registry, &arguments, output),
         Command::Why(arguments) => why::why(registry, &arguments, output),
         Command::Suite(arguments) => suite::suite(registry, &arguments, output),
         Command::Compare(arguments) => compare::compare(registry, &arguments, output),

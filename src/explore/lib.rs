@@ -29,6 +29,8 @@ mod statistics;
 mod summary;
 mod sweep;
 mod tolerance;
+#[doc(hidden)]
+pub mod weaknesses;
 
 pub use corpus::{CorpusEntry, Replay, ReplayOutcome, merge};
 pub use coverage::{Coverage, Plateau, Sight};

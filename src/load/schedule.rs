@@ -57,6 +57,14 @@ impl RateSchedule {
         self.0.iter().find(|segment| segment.rate > 0.0 || segment.slope > 0.0).map(|segment| segment.start)
     }
 
+    /// Returns the first of the instants before `end` that have the highest rate.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn peak_before(&self, end: Time) -> Time {
+        let begun = self.0.iter().rev().filter(|segment| segment.start < end);
+        begun.max_by(|one, other| one.rate.total_cmp(&other.rate)).map_or(Time::ZERO, |segment| segment.start)
+    }
+
     /// Returns the last instant by which the given number of arrivals is expected, or [`Time::MAX`].
     pub(super) fn instant_of(&self, arrivals: f64) -> Time {
         let reached = &self.0[..self.0.partition_point(|segment| segment.before <= arrivals)];

@@ -49,6 +49,8 @@ mod value_names;
 mod values;
 mod visible;
 #[cfg(feature = "cli")]
+mod weaknesses;
+#[cfg(feature = "cli")]
 mod why;
 
 pub use audience::Audience;
@@ -103,6 +105,8 @@ pub(crate) use values::digest;
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
+#[cfg(feature = "cli")]
+pub(crate) use weaknesses::{ReviewText, finding_file, review_document};
 #[cfg(feature = "cli")]
 pub(crate) use why::{why_document, why_head, why_remedies};
 #[doc(hidden)]

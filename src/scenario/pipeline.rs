@@ -39,6 +39,8 @@ use crate::run::error::RunError;
 enum Detail {
     /// The verdict and the figures, which are all that a row of a sweep needs.
     Figures,
+    /// Also the trees of the requests.
+    Requests,
     /// Also the causes, the notes, the resolved scenario and the hash of the final state.
     Full,
 }
@@ -58,6 +60,12 @@ impl Scenario {
     #[doc(hidden)]
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
         self.complete_run(RunOptions { seed, keep_trace: false }, Detail::Figures)
+    }
+
+    /// [`Self::measure`] with the trees of the requests among the details.
+    #[doc(hidden)]
+    pub fn measure_with_requests(&self, seed: u64) -> Result<Run, RunError> {
+        self.complete_run(RunOptions { seed, keep_trace: false }, Detail::Requests)
     }
 
     /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
@@ -95,7 +103,7 @@ impl Scenario {
 
     fn complete_run(&self, options: RunOptions, detail: Detail) -> Result<Run, RunError> {
         let run = self.with_active_run(options, |mut active| {
-            active.simulation.keep_spans(detail == Detail::Full);
+            active.simulation.keep_spans(detail != Detail::Figures);
             active.simulation.keep_misuse(detail == Detail::Full);
             if detail == Detail::Figures {
                 active.load.omit_details();
@@ -226,7 +234,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let replica_loads = load.loads(&load.nodes(None));
     drop(services);
 
-    let spans = finished.spans.take().filter(|_| has_trace(&finished));
+    let spans = finished.spans.take().filter(|_| has_trace(&finished) || detail == Detail::Requests);
     let (mut endpoint_names, mut endpoints_of_calls) = (BTreeMap::new(), Vec::new());
     if has_trace(&finished) {
         endpoint_names
@@ -290,7 +298,7 @@ fn public_run(mut run: FinishedRun<'_>, checks: Vec<Check>, notes: Vec<String>, 
     let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
     let (resolved, final_state) = match detail {
         Detail::Full => (resolved(&run, &names), simulation.final_state()),
-        Detail::Figures => Default::default(),
+        Detail::Figures | Detail::Requests => Default::default(),
     };
     let covered = Covered::by(run.scenario, simulation, &run.homes, &run.faults);
     let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();

@@ -33,6 +33,11 @@ pub enum CallSelection {
     NeededAtFirst,
     /// The calls whose reply may be passed on as the service's own.
     Answering,
+    /// The calls whose failure may leave a request without an answer, on any branch.
+    Essential {
+        /// Whether a degraded answer counts as one.
+        may_degrade: bool,
+    },
 }
 
 /// One call for a request.

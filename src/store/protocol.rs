@@ -195,7 +195,9 @@ pub trait Protocol: Send + Sync + 'static {
         let services = match selection {
             CallSelection::Possible => [names(self.needs_at_first(&asked.request)), self.answers_from()].concat(),
             CallSelection::Needed => names(self.needs(&asked.request)),
-            CallSelection::NeededAtFirst => names(self.needs_at_first(&asked.request)),
+            CallSelection::NeededAtFirst | CallSelection::Essential { .. } => {
+                names(self.needs_at_first(&asked.request))
+            }
             CallSelection::Answering => self.answers_from(),
         };
         OnwardCalls::unchanged(asked, services)

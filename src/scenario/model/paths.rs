@@ -99,7 +99,11 @@ impl Scenario {
                     }));
                 }
             }
-            if matches!(selection, CallSelection::Possible | CallSelection::Answering)
+            let declaration = spec.what.declaration();
+            let awaits_workers = matches!(selection, CallSelection::Essential { .. })
+                && declaration.reports_completion()
+                && !declaration.notifies();
+            if (awaits_workers || matches!(selection, CallSelection::Possible | CallSelection::Answering))
                 && !self.routes.is_store(visit.service)
             {
                 next.extend(

@@ -34,7 +34,7 @@ pub(crate) fn keeps_messages(kind: &dyn Deployable) -> bool {
 }
 
 /// Returns the services that are reachable from `start` along `edges`, including `start`.
-fn reachable(edges: &[Vec<usize>], start: usize) -> BTreeSet<usize> {
+pub(crate) fn reachable(edges: &[Vec<usize>], start: usize) -> BTreeSet<usize> {
     let (mut found, mut open) = (BTreeSet::from([start]), vec![start]);
     while let Some(service) = open.pop() {
         open.extend(edges[service].iter().filter(|&&next| found.insert(next)));

@@ -213,6 +213,14 @@ impl Scenario {
         Self { skips_epilogue, ..self }
     }
 
+    /// Returns this scenario with a limit of events that is at most this one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_event_limit(mut self, events: u64) -> Self {
+        self.limits.events = self.limits.events.min(events);
+        self
+    }
+
     /// The flag that cancels the scenario's runs, if there is one.
     #[doc(hidden)]
     pub const fn cancelled(&self) -> Option<&'static AtomicBool> {

@@ -244,7 +244,8 @@ impl Scenario {
         clients.chain(services).collect()
     }
 
-    fn connections(&self) -> Vec<Connection> {
+    /// Returns the call of each client, followed by the calls of the services.
+    pub(crate) fn connections(&self) -> Vec<Connection> {
         let connection = |from: &str, to: &str, attempts: u64, (longest, attempt): (Option<Span>, Option<Span>)| {
             let is_refused = self.services.iter().any(|service| service.name == to && refuses(service, from));
             Connection { from: from.to_owned(), to: to.to_owned(), attempts, longest, attempt, is_refused }

@@ -32,7 +32,7 @@ pub struct RunDetails {
     pub exposure: Exposure,
     /// The `settle` that a repair may need, if a deep run with consumers has violated safety.
     pub(crate) ample_settle: Option<Span>,
-    /// The span trees of the requests, if the run kept its trace.
+    /// The span trees of the requests, if the run kept its trace or was asked for them.
     pub spans: Option<SpanTrees>,
     /// The note that says where the slowest requests spent their time. Short reports leave it out.
     pub latency_note: Option<String>,

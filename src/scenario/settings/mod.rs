@@ -2,6 +2,7 @@
 //! name means.
 
 mod callers;
+pub mod design;
 pub(crate) mod guarantees;
 pub(crate) mod index;
 mod retime;

@@ -168,7 +168,7 @@ impl<'s> CallSearch<'s> {
         let is_possible = self.selection == CallSelection::Possible;
         match (step, self.asked) {
             // The first branch provides the answer. If another branch fails, the answer is only degraded.
-            (StepSpec::All { branches, .. }, _) if !is_possible => {
+            (StepSpec::All { branches, .. }, _) if !is_possible && self.may_degrade() => {
                 branches.iter().take(1).map(Vec::as_slice).collect()
             }
             (StepSpec::ByKind { reads, writes }, Some(asked)) => {
@@ -214,7 +214,7 @@ impl<'s> CallSearch<'s> {
                 _ => {
                     // A request does not need what a switch or chance may leave out.
                     let branches = self.branches(step);
-                    if is_possible || branches.len() == 1 {
+                    if is_possible || self.is_essential() || branches.len() == 1 {
                         branches.into_iter().for_each(|branch| self.add(branch, asked));
                     }
                 }
@@ -231,7 +231,19 @@ impl<'s> CallSearch<'s> {
         let is_cached = is_read && call.cache.is_some() && self.selection == CallSelection::Needed;
         let may_be_left_out =
             call.side.as_ref().is_some_and(|side| side.is_optional || *side.repetitions().start() == 0);
+
+        if self.is_essential() {
+            return !(call.is_optional() || self.may_degrade() && call.guards.iter().any(covers));
+        }
         !(is_cached || may_be_left_out || call.guards.iter().any(covers))
+    }
+
+    const fn is_essential(&self) -> bool {
+        matches!(self.selection, CallSelection::Essential { .. })
+    }
+
+    fn may_degrade(&self) -> bool {
+        self.selection != CallSelection::Essential { may_degrade: false }
     }
 }
 

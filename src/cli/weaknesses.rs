@@ -1,0 +1,155 @@
+//! `partita weaknesses`: the review of a design.
+
+use std::path::{Path, PathBuf};
+use std::sync::atomic::Ordering;
+
+use clap::Args;
+use indicatif::{ProgressBar, ProgressStyle};
+
+use crate::explore::Pool;
+use crate::explore::weaknesses::{DEFAULT_EVENTS, Review, WeaknessSearch};
+use crate::report::{Audience, ReviewText, finding_file, review_document};
+use crate::scenario::{Document, Registry, Scenario, closest};
+
+use super::ending::{INTERRUPTED, interrupted};
+use super::files::Chosen;
+use super::many::Jobs;
+use super::output::{CommandError, Output, OutputFormat};
+use super::timed::quietly;
+use super::{design, writing};
+
+/// Breaks each part of a design in each way, and reports the harm that should not happen.
+///
+/// The file needs no faults. Each experiment has one fault, at the file's own load, and asks four questions: is data kept, does the
+/// harm end with the fault, does it stay as small as the fault, and can the design lose a machine or a zone? Exit code: 1 for a
+/// weakness that is not accepted; else 3 if something is unclear or was left out; else 0; 130 if interrupted, with the findings so far.
+#[derive(Args)]
+pub(super) struct WeaknessesArguments {
+    #[command(flatten)]
+    chosen: Chosen,
+    /// Writes a scenario file for each finding into this folder, for `run` and `why`.
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
+    /// A known risk that does not fail the command, such as redundancy:db.single. May be repeated.
+    #[arg(long = "accept", value_name = "ID")]
+    accepted: Vec<String>,
+    /// For the file of a finding or a kept failure: reviews the design in which it was found.
+    #[arg(long)]
+    design: bool,
+    /// The budget of simulated events. Experiments whose forecast exceeds it are left out.
+    #[arg(long, value_name = "N", default_value_t = DEFAULT_EVENTS, value_parser = clap::value_parser!(u64).range(1..))]
+    events: u64,
+    #[command(flatten)]
+    parallel: Jobs,
+    /// The output format.
+    #[arg(long, value_enum, default_value = "human")]
+    format: OutputFormat,
+}
+
+pub(super) fn weaknesses(
+    registry: &Registry,
+    arguments: &WeaknessesArguments,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    let Chosen { scenario: name, changes, .. } = &arguments.chosen;
+    let (document, scenario) = design::searched(registry, name, changes, arguments.design, output)?;
+    output.warn(&scenario.warnings);
+    arguments.out.iter().try_for_each(|folder| writing::create_folder(folder))?;
+
+    let (review, elapsed) = quietly(|| Ok(review(registry, &document, &scenario, arguments, output)))?;
+    if let Some(folder) = &arguments.out {
+        output.written(write_scenarios(&review, folder));
+    }
+
+    if arguments.format == OutputFormat::Json {
+        output.say(&format!("{:#}\n", review_document(&review, name)));
+    } else {
+        let program = output.program.clone();
+        let options = arguments.repeated_options();
+        let options: Vec<_> = options.iter().map(String::as_str).collect();
+        let audience = Audience {
+            program: &program,
+            scenario: name,
+            width: output.width,
+            colour: output.colour,
+            options: &options,
+        };
+        output.say_in_colour(
+            &ReviewText { review: &review, audience: &audience, folder: arguments.out.as_deref(), elapsed }.render(),
+        );
+    }
+
+    if interrupted().load(Ordering::Relaxed) {
+        output.hint("interrupted: these are the findings so far");
+        return Ok(INTERRUPTED);
+    }
+    warn_of_absent_ids(&review, &arguments.accepted, output);
+    Ok(review.exit_code())
+}
+
+impl WeaknessesArguments {
+    /// Returns the options under which a suggested command makes the same review.
+    fn repeated_options(&self) -> Vec<String> {
+        let changes = self.chosen.changes.iter().map(|change| ("--set", change.clone()));
+        let accepted = self.accepted.iter().map(|id| ("--accept", id.clone()));
+        let seed = self.chosen.seed.map(|seed| ("--seed", seed.to_string()));
+        let events = (self.events != DEFAULT_EVENTS).then(|| ("--events", self.events.to_string()));
+
+        let pairs = changes.chain(accepted).chain(seed).chain(events);
+        self.design
+            .then(|| "--design".to_owned())
+            .into_iter()
+            .chain(pairs.flat_map(|(flag, value)| [flag.to_owned(), value]))
+            .collect()
+    }
+}
+
+fn review(
+    registry: &Registry,
+    document: &Document,
+    scenario: &Scenario,
+    arguments: &WeaknessesArguments,
+    output: &mut Output<'_>,
+) -> Review {
+    let interrupted = interrupted();
+    let seed = arguments.chosen.seed.unwrap_or(scenario.seed);
+    let search = WeaknessSearch::new(document, registry, scenario, seed, arguments.events);
+
+    let (affordable, planned) = search.affordable();
+    if affordable < planned {
+        output.hint(&format!(
+            "warning: the budget allows {affordable} of the {planned} experiments of this design; all need --events {}",
+            search.events_needed()
+        ));
+    }
+
+    // The bar draws nothing unless the standard error is a terminal.
+    let style = ProgressStyle::with_template("{bar:30} {pos}/{len} {msg}").expect("the template is right");
+    let bar = ProgressBar::new(affordable as u64).with_style(style).with_message("experiments");
+    bar.tick();
+
+    let pool =
+        Pool::new(arguments.parallel.count(), &search.longest_scenario(), || interrupted.load(Ordering::Relaxed));
+    let review = search.run(&pool, &arguments.accepted, |progress| {
+        bar.set_length(progress.total as u64);
+        bar.set_position(progress.done as u64);
+        bar.set_message(if progress.is_confirming { "findings checked" } else { "experiments" });
+    });
+    bar.finish_and_clear();
+    review
+}
+
+fn write_scenarios(review: &Review, folder: &Path) -> Result<(), CommandError> {
+    review.findings.iter().try_for_each(|finding| {
+        writing::write(&folder.join(finding_file(&finding.id)), format!("{:#}\n", finding.scenario).as_bytes())
+    })
+}
+
+fn warn_of_absent_ids(review: &Review, accepted: &[String], output: &mut Output<'_>) {
+    let found: Vec<_> = review.findings.iter().map(|finding| finding.id.to_string()).collect();
+    for id in accepted.iter().filter(|id| !found.contains(id)) {
+        let similar = closest(id, found.iter().filter(|other| !accepted.contains(other)).map(String::as_str));
+        let help = similar.map(|similar| format!("; the closest is {similar}")).unwrap_or_default();
+        output.hint(&format!("warning: --accept {id} names no finding of this review{help}"));
+    }
+}

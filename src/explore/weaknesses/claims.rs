@@ -1,0 +1,215 @@
+//! What a design should still do while a fault lasts: the questions of isolation and redundancy, as goals for each experiment.
+
+use partita_check::Phase;
+use partita_scenario::settings::design::{Concern, Pacing, Replication, ServiceFacts};
+use serde_json::json;
+
+use super::control::Control;
+use super::experiment::{Experiment, Mode, Place, RESET_SHARE, Strength, Target};
+use super::goal::{Basis, Goal, Level, Purpose, Scope, ShareGoal};
+use super::objectives::{DEFAULT_LIMIT, backlog_goals};
+use super::result::{Mechanism, Question};
+use super::table::{LAG, is_single_point, nodes_of_shard};
+
+/// A partial fault may fail this many times the requests that it hits.
+const FAIR_FACTOR: f64 = 1.5;
+/// Under more load, at least this part of the usual rate of answers has to remain.
+const KEPT_THROUGHPUT: f64 = 0.5;
+/// A delay of each answer may add this many times as much to a request.
+const LAG_FACTOR: u64 = 4;
+
+pub(super) struct Claim {
+    pub(super) question: Question,
+    pub(super) mechanism: Mechanism,
+    pub(super) goals: Vec<Goal>,
+}
+
+pub(super) fn claims(control: &Control, experiment: &Experiment) -> Vec<Claim> {
+    let claims = [
+        (Question::Isolation, isolation(control, experiment)),
+        (Question::Redundancy, redundancy(control, experiment)),
+    ];
+    let made = claims.into_iter().filter_map(|(question, claim)| {
+        let (mechanism, goals) = claim.filter(|(_, goals)| !goals.is_empty())?;
+        Some(Claim { question, mechanism, goals })
+    });
+    made.collect()
+}
+
+fn isolation(control: &Control, experiment: &Experiment) -> Option<(Mechanism, Vec<Goal>)> {
+    let (mechanism, mut goals) = match (experiment.mode, experiment.place) {
+        (Mode::Hang, Place::Service(it)) => (Mechanism::Hang, containment(control, experiment, it)),
+        (Mode::Down, Place::Service(it)) => (Mechanism::Down, containment(control, experiment, it)),
+        (Mode::Slow, Place::Service(it)) => (Mechanism::Slow, containment(control, experiment, it)),
+        (Mode::Resets, Place::Service(it)) => (Mechanism::Resets, containment(control, experiment, it)),
+        (Mode::ShardHang, Place::Service(it)) => (Mechanism::Shard, containment(control, experiment, it)),
+        (Mode::ReplicaHang | Mode::ReplicaErrors | Mode::ReplicaSlow, Place::Service(index)) => {
+            let service = &control.facts().services[index];
+            if service.is_store || is_defended(service, experiment.mode) {
+                return None;
+            }
+            (Mechanism::Replica, fair_shares(control, experiment, index))
+        }
+        (Mode::Lag, _) => (Mechanism::Lag, tolerance_of_lag(control)),
+        (Mode::Surge, Place::Client(client)) => (Mechanism::Surge, neighbours(control, client)),
+        (Mode::Surge, _) => (Mechanism::Surge, throughput(control, experiment, Level::Weakness)),
+        (Mode::Spike, _) => return Some((Mechanism::Spike, throughput(control, experiment, Level::Note))),
+        _ => return None,
+    };
+
+    goals.extend(restraint_of_probes(control, experiment));
+    Some((mechanism, goals))
+}
+
+fn redundancy(control: &Control, experiment: &Experiment) -> Option<(Mechanism, Vec<Goal>)> {
+    let facts = control.facts();
+    let service = experiment.service().map(|index| &facts.services[index]);
+    let mechanism = match (experiment.mode, service) {
+        (Mode::Down, Some(service)) if service.nodes.len() == 1 => Mechanism::Single,
+        (Mode::ReplicaDown, Some(service)) if is_single_point(service, 0) => Mechanism::Single,
+        (Mode::ReplicaDown, _) => Mechanism::Down,
+        (Mode::ReplicaHang, Some(service)) if is_defended(service, Mode::ReplicaHang) => Mechanism::Hang,
+        (Mode::ReplicaCut, Some(service)) if is_defended(service, Mode::ReplicaCut) => Mechanism::Cut,
+        (Mode::ReplicaHang | Mode::ReplicaCut | Mode::ReplicaErrors | Mode::ReplicaSlow | Mode::FollowerHang, _) => {
+            Mechanism::BadReplica
+        }
+        (Mode::FollowerDown, _) => Mechanism::Follower,
+        (Mode::ZoneDown, _) => Mechanism::Zone,
+        (Mode::Growth, _) => Mechanism::Growth,
+        _ => return None,
+    };
+
+    // A design that has nothing against a fault does not claim to mask it, unless its objectives do.
+    let is_claimed = !matches!(mechanism, Mechanism::Single | Mechanism::BadReplica);
+    let defaults = (0..facts.flows.len()).flat_map(|flow| control.default_goals(Phase::During, flow, Level::Note));
+    let mut goals = control.objectives(Phase::During);
+    goals.extend(defaults.map(|goal| goal.at_most(if is_claimed { Level::Weakness } else { Level::Note })));
+
+    // The harm of a lone machine to requests that do not need it is a matter of isolation.
+    if let Some(index) = experiment.service().filter(|_| mechanism == Mechanism::Single) {
+        let is_in_need =
+            |share: &ShareGoal| share.scope.flows.iter().any(|&it| facts.flows[it].needs.contains(&index));
+        goals.retain(|goal| goal.share().is_none_or(is_in_need));
+        goals.extend(backlog_goals(facts, &control.run).into_iter().map(|goal| goal.at_most(Level::Note)));
+    }
+    Some((mechanism, goals))
+}
+
+/// Whether the service has a failover or a probe that should mask this fault of a replica.
+fn is_defended(service: &ServiceFacts, mode: Mode) -> bool {
+    service.replication != Replication::Peers || mode == Mode::ReplicaHang && !service.probe_time.is_zero()
+}
+
+/// Returns the goals that a fault of a service harms only the requests that meet it.
+fn containment(control: &Control, experiment: &Experiment, service: usize) -> Vec<Goal> {
+    let flows = &control.facts().flows;
+    let bystanders = (0..flows.len()).filter(|&flow| !flows[flow].needs.contains(&service));
+    let goals = bystanders.flat_map(|flow| goals_of_flow(control, flow, |_| Level::Weakness));
+    goals.chain(fair_shares(control, experiment, service)).collect()
+}
+
+/// Returns the objectives that cover a flow, each for this flow alone, and its default goals.
+fn goals_of_flow(control: &Control, flow: usize, level_of: impl Fn(&ShareGoal) -> Level) -> Vec<Goal> {
+    let stated = control.stated_for(Phase::During, flow).filter_map(|share| {
+        control
+            .measurable(ShareGoal { scope: Scope::of_flow(control.facts(), flow), ..share.clone() }, level_of(share))
+    });
+    stated.chain(control.default_goals(Phase::During, flow, Level::Note)).collect()
+}
+
+/// Returns a limit for each flow that needs a service, from the share of its requests that meet the fault.
+fn fair_shares(control: &Control, experiment: &Experiment, index: usize) -> Vec<Goal> {
+    let facts = control.facts();
+    let service = &facts.services[index];
+
+    // The control run says little about the calls behind a cache, which grow as its entries expire.
+    let mut upstream = service.upstream.iter().map(|&it| &facts.services[it].declaration);
+    let is_cached = upstream.any(|it| it.is_cache() || !it.caches().is_empty());
+
+    let mut goals = Vec::new();
+    for flow in (0..facts.flows.len()).filter(|&flow| facts.flows[flow].needs.contains(&index)) {
+        let hit = |nodes, probability| control.contacts.share_hit(flow, &nodes, probability);
+        let calling = hit(service.nodes.clone(), 1.0);
+        if calling == 0.0 || is_cached && calling < 1.0 {
+            continue;
+        }
+
+        let fair = match experiment.target {
+            Target::Shard(shard) => hit(nodes_of_shard(service, shard), 1.0),
+            Target::Replica(replica) => {
+                let node = service.nodes.start + replica;
+                hit(node..node + 1, 1.0).max(hit(service.nodes.clone(), 1.0 / service.running as f64))
+            }
+            _ if experiment.mode == Mode::Resets => hit(service.nodes.clone(), RESET_SHARE),
+            _ => calling,
+        };
+        let noise = control.run.timeline.tally(&[flow], None, &control.window).bad_share();
+        let allowed = (100.0 * (FAIR_FACTOR * fair + DEFAULT_LIMIT + noise)).ceil() / 100.0;
+        let share =
+            ShareGoal { scope: Scope::of_flow(facts, flow), latency: None, allowed, basis: Basis::FairShare(fair) };
+        goals.extend(control.measurable(share, Level::Weakness));
+    }
+    goals
+}
+
+/// Returns the goals that a small delay fails no requests, and is not multiplied by many calls in a row.
+fn tolerance_of_lag(control: &Control) -> Vec<Goal> {
+    let stated = control.goals_in(Phase::During).filter_map(Goal::share).filter_map(|share| {
+        let latency = share.latency.map(|limit| limit + LAG.times(LAG_FACTOR));
+        control.measurable(ShareGoal { latency, ..share.clone() }, Level::Weakness)
+    });
+    let defaults =
+        (0..control.facts().flows.len()).flat_map(|flow| control.default_goals(Phase::During, flow, Level::Note));
+    stated.chain(defaults.map(|goal| goal.at_most(Level::Note))).collect()
+}
+
+/// Returns the goals of the other clients. Only an objective that singles out some requests claims to protect them from the rest.
+fn neighbours(control: &Control, noisy: usize) -> Vec<Goal> {
+    let flows = &control.facts().flows;
+    let level_of = |share: &ShareGoal| match share.scope.flows.iter().any(|&flow| flows[flow].client == noisy) {
+        true => Level::Note,
+        false => Level::Weakness,
+    };
+
+    let others = (0..flows.len()).filter(|&flow| flows[flow].client != noisy);
+    let goals = others.flat_map(|flow| goals_of_flow(control, flow, level_of));
+    goals.map(|goal| if goal.is_stated() { goal } else { goal.at_most(Level::Note) }).collect()
+}
+
+/// Returns the goals that more load does not mean far fewer answers.
+fn throughput(control: &Control, experiment: &Experiment, level: Level) -> Vec<Goal> {
+    let facts = control.facts();
+    let Strength::Factor(factor) = experiment.strength else { return Vec::new() };
+
+    let open = (0..facts.clients.len()).filter(|&client| facts.clients[client].pacing == Pacing::Open);
+    let goals = open.filter_map(|client| {
+        let scope = Scope::of_client(facts, client);
+        let answered = 1.0 - control.run.timeline.tally(&scope.flows, None, &control.window).bad_share();
+        let basis = Basis::Throughput(answered * control.rate(&scope.flows));
+        control.measurable(
+            ShareGoal { scope, latency: None, allowed: 1.0 - KEPT_THROUGHPUT * answered / factor, basis },
+            level,
+        )
+    });
+    goals.collect()
+}
+
+/// Returns the goals that probes kill no process that has no fault, and that load alone does not make all replicas unready.
+fn restraint_of_probes(control: &Control, experiment: &Experiment) -> Vec<Goal> {
+    let mut goals = Vec::new();
+    for (index, service) in control.facts().services.iter().enumerate() {
+        let is_bystander = service.is_used && experiment.service() != Some(index);
+        let Some(health) = service.declaration.health().filter(|_| is_bystander) else { continue };
+        let name = &service.name;
+
+        if health.liveness.is_some() && control.run.count(name, "restarts") == 0 {
+            let written = json!({ "of": name, "figure": { "name": "restarts", "at_most": 0 } });
+            goals.push(Goal::check(written, Concern::Figure, Purpose::NoKills(index)));
+        }
+        if health.readiness.is_some() && !health.lists_all_if_none && experiment.place == Place::Load {
+            let written = json!({ "of": name, "figure": { "name": "fewest_ready_replicas", "at_least": 1 } });
+            goals.push(Goal::check(written, Concern::Figure, Purpose::SomeReady(index)));
+        }
+    }
+    goals
+}

@@ -1,0 +1,146 @@
+//! Confirms a candidate with the ordinary checks: its scenario is refuted, holds with the fault muted, and is refuted under another
+//! seed too. Damage to data needs no second seed, because once is enough.
+
+use partita_check::{Phase, Verdict};
+use partita_kernel::Span;
+
+use super::candidate::Candidate;
+use super::control::Control;
+use super::experiment::{Experiment, Mode, Strength};
+use super::goal::{Goal, Level};
+use super::recovery;
+use super::result::{Doubt, Harm, Mechanism, Obstacle, Question};
+use super::runner::Observation;
+use super::setup::Setup;
+use super::timeline::Curve;
+
+const FRESH_SEEDS: u64 = 2;
+const SHORTEST_DELAY: Span = Span::from_millis(10);
+
+impl From<Obstacle> for Doubt {
+    fn from(obstacle: Obstacle) -> Self {
+        Self::Obstacle(obstacle)
+    }
+}
+
+/// Confirms the first possible of the candidates with one id, which are in the order of rank. A weakness that cannot be confirmed
+/// is returned as unclear. Only a finding that `is_told` in full gets its cause and its smallest trigger.
+pub(super) fn confirm(control: &Control, candidates: &[Candidate], is_told: bool) -> Option<Candidate> {
+    let best = candidates.first()?;
+    if best.finding.doubt.is_some() || best.finding.id.mechanism == Mechanism::Transition {
+        return Some(best.clone());
+    }
+
+    let mut first_doubt = None;
+    for candidate in candidates.iter().filter(|it| it.finding.level == best.finding.level) {
+        match confirmed(control, candidate, is_told && best.finding.level == Level::Weakness) {
+            Ok(candidate) => return Some(candidate),
+            Err(doubt) => first_doubt = first_doubt.or(Some(doubt)),
+        }
+    }
+    first_doubt.map(|doubt| doubted(best, doubt))
+}
+
+pub(super) fn doubted(candidate: &Candidate, doubt: Doubt) -> Candidate {
+    let mut candidate = candidate.clone();
+    candidate.finding.level = candidate.finding.level.max(Level::Unclear);
+    candidate.finding.doubt = Some(doubt);
+    candidate
+}
+
+/// Whether a run shows the finding of a candidate.
+fn shows(run: &Observation, candidate: &Candidate) -> bool {
+    match (&candidate.goal, &candidate.finding.harm) {
+        (None, _) => run.breakdown.is_some(),
+        (Some(goal), Harm::Check { finding, .. }) if goal.is_of_data() => {
+            run.verdict(candidate.phase, goal) == finding.verdict
+        }
+        (Some(goal), _) => run.misses(candidate.phase, goal),
+    }
+}
+
+fn confirmed(control: &Control, candidate: &Candidate, is_told: bool) -> Result<Candidate, Doubt> {
+    let runner = &control.runner;
+    let Candidate { phase, goal, .. } = candidate;
+    let mut result = candidate.clone();
+    if *phase == Phase::After {
+        (result.setup, result.finding.lasts) = recovery::followed(control, candidate)?;
+    }
+
+    let run = if is_told { runner.explain(result.setup.clone()) } else { runner.measure(result.setup.clone()) }?;
+    if !shows(&run, candidate) {
+        return Err(Doubt::NotRefuted);
+    }
+
+    let muted = run
+        .setup
+        .experiment
+        .as_ref()
+        .map(|_| runner.measure(Setup { is_muted: true, ..run.setup.clone() }))
+        .transpose()?;
+    if let Some(muted) = &muted {
+        let holds = |goal: &Goal| muted.verdict(*phase, goal) == Verdict::Holds;
+        if muted.breakdown.is_some() || !goal.iter().all(holds) {
+            return Err(Doubt::FailsWithoutFault);
+        }
+        result.setup.goals.retain(|(_, goal)| holds(goal));
+    }
+
+    let finding = &mut result.finding;
+    if finding.level == Level::Weakness && finding.id.question > Question::Data && !recurs(control, candidate)? {
+        return Err(Doubt::OnlyThisSeed);
+    }
+
+    // The figures of a finding are those of its scenario.
+    if let Some(harm) = goal.as_ref().and_then(|goal| run.harm(*phase, goal))
+        && !matches!(finding.harm, Harm::DeadLetters { .. })
+    {
+        finding.harm = harm;
+    }
+    let judged = finding.curve.judged.as_ref().map(|_| run.setup.window(*phase));
+    finding.curve = Curve { judged, ..control.curve(&run, muted.as_ref(), goal.as_ref().and_then(Goal::share)) };
+
+    if is_told {
+        finding.explained = goal.as_ref().map_or(run.breakdown.as_ref(), |goal| run.explained(*phase, goal)).cloned();
+        finding.smallest_trigger = smallest_trigger(control, candidate);
+    }
+    Ok(result)
+}
+
+fn recurs(control: &Control, candidate: &Candidate) -> Result<bool, Obstacle> {
+    for step in 1..=FRESH_SEEDS {
+        let setup = Setup { seed: candidate.setup.seed.wrapping_add(step), ..candidate.setup.clone() };
+        if shows(&control.runner.measure(setup)?, candidate) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Halves the trigger for as long as the finding remains. The scenario keeps the full trigger, which a repair has to survive.
+fn smallest_trigger(control: &Control, candidate: &Candidate) -> Option<Experiment> {
+    let smaller = std::iter::successors(halved(&candidate.setup), halved);
+    let sufficient =
+        smaller.take_while(|setup| control.runner.measure(setup.clone()).is_ok_and(|run| shows(&run, candidate)));
+    sufficient.last()?.experiment
+}
+
+fn halved(setup: &Setup) -> Option<Setup> {
+    let mut smaller = setup.clone();
+    let experiment = smaller.experiment.as_mut()?;
+
+    match (experiment.mode, experiment.strength) {
+        (Mode::Slow | Mode::Lag, Strength::Time(delay)) if setup.stays => {
+            let half = Span::from_millis(delay.as_nanos() / 2_000_000);
+            experiment.strength = Strength::Time(Some(half).filter(|&half| half >= SHORTEST_DELAY)?);
+        }
+        (Mode::CrashLoop | Mode::Pauses, _) => return None,
+        _ if setup.stays || experiment.length < Span::from_secs(2) => return None,
+        _ => {
+            let half = Span::from_secs(experiment.length.as_nanos() / 2_000_000_000);
+            smaller.duration = setup.duration - (experiment.length - half);
+            experiment.length = half;
+        }
+    }
+    Some(smaller)
+}

@@ -1,0 +1,206 @@
+//! An experiment: one part of a design fails in one way.
+
+use partita_kernel::Span;
+use partita_scenario::settings::design::DesignFacts;
+use serde_json::{Value, json};
+
+/// The share of the calls that [`Mode::Resets`] breaks.
+pub(super) const RESET_SHARE: f64 = 0.2;
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct Experiment {
+    /// The name of the service, zone or client; `load` for all clients.
+    pub part: String,
+    pub place: Place,
+    pub mode: Mode,
+    pub target: Target,
+    pub strength: Strength,
+    /// How long the fault lasts, unless it stays on.
+    pub length: Span,
+    /// The time that the design's own timers need to react to the fault.
+    pub reaction: Span,
+    /// The time after the fault in which requests have to recover.
+    pub deadline: Span,
+    /// The time after the fault in which a backlog has to clear.
+    pub backlog_deadline: Span,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Place {
+    Service(usize),
+    Client(usize),
+    Zone,
+    Load,
+}
+
+/// The ways to fail, in the order in which a small budget tries them.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Mode {
+    Hang,
+    Down,
+    Empty,
+    ReplicaDown,
+    Surge,
+    Slow,
+    Resets,
+    ZoneDown,
+    ShardHang,
+    ReplicaHang,
+    ReplicaCut,
+    ReplicaErrors,
+    ReplicaSlow,
+    FollowerDown,
+    FollowerHang,
+    FollowerCut,
+    CrashLoop,
+    Pauses,
+    LongOutage,
+    ZoneCut,
+    Lag,
+    Growth,
+    Spike,
+}
+
+/// The nodes of a part that an experiment hits.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Target {
+    Whole,
+    /// A replica, by its number in the service.
+    Replica(usize),
+    Leader {
+        shard: Option<usize>,
+    },
+    Shard(usize),
+    /// The machines of a zone, without its single points of failure, or the clients of a surge.
+    Nodes {
+        hit: Vec<String>,
+        spared: Vec<String>,
+    },
+}
+
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Strength {
+    Full,
+    /// The delay of each answer, or the length of each pause.
+    Time(Span),
+    Factor(f64),
+}
+
+impl Mode {
+    /// Returns the name in JSON.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Hang => "hang",
+            Self::Down => "down",
+            Self::Empty => "empty",
+            Self::ReplicaDown => "replica_down",
+            Self::Surge => "surge",
+            Self::Slow => "slow",
+            Self::Resets => "resets",
+            Self::ZoneDown => "zone_down",
+            Self::ShardHang => "shard_hang",
+            Self::ReplicaHang => "replica_hang",
+            Self::ReplicaCut => "replica_cut",
+            Self::ReplicaErrors => "replica_errors",
+            Self::ReplicaSlow => "replica_slow",
+            Self::FollowerDown => "follower_down",
+            Self::FollowerHang => "follower_hang",
+            Self::FollowerCut => "follower_cut",
+            Self::CrashLoop => "crash_loop",
+            Self::Pauses => "pauses",
+            Self::LongOutage => "long_outage",
+            Self::ZoneCut => "zone_cut",
+            Self::Lag => "lag",
+            Self::Growth => "growth",
+            Self::Spike => "spike",
+        }
+    }
+
+    /// Returns the family of its fault.
+    pub(super) const fn family(self) -> &'static str {
+        match self {
+            Self::Hang | Self::ShardHang | Self::ReplicaHang | Self::FollowerHang => "pause",
+            Self::Down | Self::Empty | Self::LongOutage | Self::ReplicaDown | Self::FollowerDown | Self::ZoneDown => {
+                "crash"
+            }
+            Self::Surge | Self::Growth | Self::Spike => "surge",
+            Self::Slow | Self::Lag => "latency",
+            Self::Resets => "connections",
+            Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut => "partition",
+            Self::ReplicaErrors => "errors",
+            Self::ReplicaSlow => "slow",
+            Self::CrashLoop => "crash_loop",
+            Self::Pauses => "pauses",
+        }
+    }
+
+    /// Whether it exists only to catch a write at a bad moment. No design is expected to mask it, or to recover quickly.
+    pub(super) const fn only_tests_data(self) -> bool {
+        matches!(self, Self::CrashLoop | Self::Pauses | Self::LongOutage)
+    }
+
+    pub(super) const fn adds_load(self) -> bool {
+        matches!(self, Self::Surge | Self::Growth | Self::Spike)
+    }
+
+    pub(super) const fn pauses_nodes(self) -> bool {
+        matches!(self, Self::Hang | Self::ShardHang | Self::ReplicaHang | Self::FollowerHang | Self::Pauses)
+    }
+}
+
+impl Experiment {
+    #[must_use]
+    pub const fn service(&self) -> Option<usize> {
+        if let Place::Service(service) = self.place { Some(service) } else { None }
+    }
+
+    /// Returns the settings of its fault, without the times.
+    pub(super) fn fault_settings(&self, facts: &DesignFacts) -> Value {
+        let nodes = self.selector();
+        let strength = match self.strength {
+            Strength::Full => Value::Null,
+            Strength::Time(time) => json!(time.to_string()),
+            Strength::Factor(factor) => json!(factor),
+        };
+        let running = json!({ "uniform": { "low": "100ms", "high": "900ms" } });
+
+        match self.mode {
+            Mode::Surge | Mode::Growth | Mode::Spike => json!({ "where": nodes, "factor": strength }),
+            Mode::Slow | Mode::Lag => {
+                let callers = self.service().into_iter().flat_map(|service| &facts.services[service].callers);
+                let links =
+                    callers.map(|&it| json!({ "from": nodes, "to": { "all": { "of": facts.services[it].name } } }));
+                json!({ "links": Value::from_iter(links), "add": strength })
+            }
+            Mode::Resets => json!({ "links": { "to": nodes }, "how": "reset", "share": RESET_SHARE }),
+            Mode::ReplicaCut | Mode::FollowerCut => json!({ "groups": [nodes, "rest"] }),
+            Mode::ZoneCut => {
+                let others = facts.zones.iter().filter(|&zone| *zone != self.part && is_occupied(facts, zone));
+                let links = others.map(|zone| json!({ "between": [nodes, { "zone": zone }] }));
+                json!({ "links": Value::from_iter(links) })
+            }
+            Mode::ReplicaSlow => json!({ "where": nodes, "cpu": strength }),
+            Mode::CrashLoop => json!({ "where": nodes, "up": running, "down": "100ms" }),
+            Mode::Pauses => json!({ "where": nodes, "every": running, "length": strength }),
+            _ => json!({ "where": nodes }),
+        }
+    }
+
+    fn selector(&self) -> Value {
+        let part = &self.part;
+        match &self.target {
+            Target::Whole if self.place == Place::Zone => json!({ "zone": part }),
+            Target::Whole => json!({ "all": { "of": part } }),
+            Target::Replica(number) => json!([format!("{part}-{number}")]),
+            Target::Leader { shard: None } => json!({ "leader": { "of": part } }),
+            Target::Leader { shard: Some(shard) } => json!({ "leader": { "of": part, "shard": shard } }),
+            Target::Shard(shard) => json!({ "all": { "of": part, "shard": shard } }),
+            Target::Nodes { hit, .. } => json!(hit),
+        }
+    }
+}
+
+fn is_occupied(facts: &DesignFacts, zone: &String) -> bool {
+    facts.services.iter().any(|it| it.zones.contains(zone)) || facts.clients.iter().any(|it| it.zone == *zone)
+}

@@ -1,0 +1,197 @@
+//! Judges a claim while its fault stays on, after the design has had its time to react.
+//!
+//! A share of the whole run would depend on `duration`: over 30s, no failover reaches 99.9%. So the transition is only a note.
+
+use partita_check::Phase;
+use partita_kernel::Span;
+use partita_scenario::settings::design::Concern;
+
+use super::candidate::{Candidate, missed};
+use super::claims::Claim;
+use super::control::{Control, LONGEST_WINDOW, has_endless_load};
+use super::experiment::{Experiment, Mode, Target};
+use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
+use super::objectives::allowed_shares;
+use super::result::{Harm, Mechanism, Obstacle, Question, WeaknessId};
+use super::runner::Observation;
+use super::setup::Setup;
+use super::suspicion::{is_clear_miss, is_deteriorating, is_suspect};
+use super::timeline::seconds;
+
+/// A close case is judged for at least this long, which covers the return of an ejected replica.
+const LONG_WINDOW: Span = Span::from_secs(30);
+const MONTH: Span = Span::from_secs(30 * 24 * 3_600);
+/// A shorter outage is not worth a note.
+const SHORTEST_TRANSITION: f64 = 0.5;
+
+/// The runs of an experiment in which its fault stays on. The claims of the experiment share them.
+pub(super) struct HeldRuns<'a> {
+    control: &'a Control,
+    experiment: &'a Experiment,
+    claims: &'a [Claim],
+    runs: Vec<(Span, Observation)>,
+}
+
+impl<'a> HeldRuns<'a> {
+    pub(super) const fn new(control: &'a Control, experiment: &'a Experiment, claims: &'a [Claim]) -> Self {
+        Self { control, experiment, claims, runs: Vec::new() }
+    }
+
+    /// Returns a run in which a window of this length follows the design's reaction. If the file states a shorter time to mask a
+    /// fault, the judged time begins earlier.
+    fn setup(&self, window: Span) -> Setup {
+        let usual = self.control.setup(self.experiment);
+        let duration = usual.start + usual.time_to_mask.max(self.experiment.reaction) + window;
+        Setup { stays: true, duration, ..usual }
+    }
+
+    fn run(&mut self, window: Span) -> Result<&Observation, Obstacle> {
+        if let Some(place) = self.runs.iter().position(|(known, _)| *known >= window) {
+            return Ok(&self.runs[place].1);
+        }
+
+        let runner = &self.control.runner;
+        let mut setup = self.setup(window).checking(Phase::During, self.claims.iter().flat_map(|claim| &claim.goals));
+        if setup.goals.iter().any(|(_, goal)| matches!(goal.concern(), Some(Concern::Completion(_)))) {
+            setup.duration = setup.duration.max(self.control.run.setup.duration);
+        }
+        self.runs.push((window, runner.until_jobs_end(runner.measure(setup)?)?));
+        Ok(&self.runs[self.runs.len() - 1].1)
+    }
+
+    /// Judges a claim with as few runs as decide it. In the `first` run of the experiment the fault has ended.
+    pub(super) fn candidate(&mut self, first: &Observation, claim: &Claim) -> Result<Option<Candidate>, Obstacle> {
+        let control = self.control;
+        let experiment = self.experiment;
+        let seen = first.setup.window(Phase::During);
+        let gravest = claim.goals.iter().map(|goal| goal.level).min();
+        let is_decisive = |run: &Observation, goal: &Goal| Some(goal.level) == gravest && is_clear_miss(run, goal);
+
+        let worst = missed(first, Phase::During, &claim.goals).first().copied();
+        if let Some(goal) = worst.filter(|goal| goal.share().is_some() && is_decisive(first, goal)) {
+            // The confirmation makes the run in which the fault stays, so it is needed here only if its window is much longer.
+            let window = control.window_for(goal);
+            if window <= (seen.end - seen.start).times(2) {
+                return Ok(describe(control, experiment, first, claim, goal, self.setup(window)));
+            }
+        }
+
+        let mut open: Vec<_> = claim.goals.iter().filter(|goal| is_open(control, first, claim, goal)).collect();
+        let mut window =
+            worst.map(|goal| control.window_for(goal)).or(open.iter().map(|it| control.window_for(it)).min());
+        while let Some(length) = window {
+            let run = self.run(length)?;
+            let is_judged = |goal: &&Goal| control.window_for(goal) <= length;
+            let worst = missed(run, Phase::During, claim.goals.iter().filter(is_judged)).first().copied();
+
+            // A clear miss leaves open only the goals that would make a graver finding.
+            let settled = worst.filter(|goal| is_clear_miss(run, goal)).map(|goal| goal.level);
+            open.retain(|goal| settled.is_none_or(|level| goal.level < level));
+            let wanted = open.iter().map(|goal| wanted_window(control, run, claim, goal));
+            window = wanted.filter(|&wanted| wanted > length).min();
+
+            if let Some(goal) = worst.filter(|_| window.is_none()) {
+                return Ok(describe(control, experiment, run, claim, goal, run.setup.without_goals()));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// Whether the first run leaves a goal undecided.
+fn is_open(control: &Control, first: &Observation, claim: &Claim, goal: &Goal) -> bool {
+    let seen = first.setup.window(Phase::During);
+    let requests = |flows: &[usize]| first.timeline.tally(flows, None, &seen).due as f64;
+    let is_thin = requests(&Scope::all(control.facts()).flows) < 0.75 * super::control::JUDGED_REQUESTS
+        || goal.share().is_some_and(|share| requests(&share.scope.flows) < 5.0);
+
+    is_thin && has_endless_load(control.facts())
+        || matches!(goal.concern(), Some(Concern::Completion(_)))
+        || grows_with_time(claim, goal)
+        || is_suspect(control, first, Phase::During, goal)
+        || is_deteriorating(control, first, goal)
+}
+
+/// Whether a goal limits a backlog or an age that may grow for as long as a lone machine is down.
+fn grows_with_time(claim: &Claim, goal: &Goal) -> bool {
+    claim.mechanism == Mechanism::Single && goal.is_stated() && goal.share().is_none()
+}
+
+fn wanted_window(control: &Control, run: &Observation, claim: &Claim, goal: &Goal) -> Span {
+    let usual = control.window_for(goal);
+    let is_close = is_suspect(control, run, Phase::During, goal) && !is_clear_miss(run, goal);
+    if grows_with_time(claim, goal) {
+        usual.max(LONG_WINDOW.times(3))
+    } else if is_close || is_deteriorating(control, run, goal) {
+        // The sessions of a stalled closed loop show their failures only when they time out.
+        let patience = control.facts().clients.iter().map(|client| client.timeout).max().unwrap_or_default();
+        usual.times(3).max(patience.times(3)).clamp(LONG_WINDOW, LONGEST_WINDOW)
+    } else {
+        usual
+    }
+}
+
+fn describe(
+    control: &Control,
+    experiment: &Experiment,
+    run: &Observation,
+    claim: &Claim,
+    goal: &Goal,
+    mut setup: Setup,
+) -> Option<Candidate> {
+    // The scenario names the machine, so that a second replica repairs it.
+    if claim.mechanism == Mechanism::Single && experiment.mode == Mode::Down {
+        setup.experiment = Some(Experiment { target: Target::Replica(0), ..experiment.clone() });
+    }
+
+    // A repair has to keep the other objectives of the same requests.
+    let scope = goal.share().map(|share| &share.scope);
+    let others =
+        claim.goals.iter().filter(|it| it.is_stated() && it.share().is_some_and(|it| Some(&it.scope) == scope));
+
+    let id = WeaknessId { question: claim.question, part: experiment.part.clone(), mechanism: claim.mechanism };
+    let mut candidate = Candidate::new(control, id, run, Phase::During, goal)?;
+    candidate.setup = setup.judging(Phase::During, [goal].into_iter().chain(others));
+    candidate.finding.fault_stays = true;
+    Some(candidate)
+}
+
+/// Returns a note on the requests that failed before the fault was masked.
+pub(super) fn transition(control: &Control, experiment: &Experiment, first: &Observation) -> Option<Candidate> {
+    let facts = control.facts();
+    let scope = Scope::all(facts);
+    let setup = &first.setup;
+    let noise = control.run.timeline.tally(&scope.flows, None, &control.window).bad_share();
+    let failed = first.timeline.tally(&scope.flows, None, &(setup.start..setup.fault_end())).bad_share() - noise;
+    let outage = failed * seconds(experiment.length);
+    if outage < SHORTEST_TRANSITION {
+        return None;
+    }
+
+    let is_overall = |it: &&partita_scenario::settings::design::StatedExpectation| {
+        let covers_all = it.endpoint.is_none()
+            && (it.subject.is_none() || facts.clients.iter().all(|client| Some(&client.name) == it.subject.as_ref()));
+        covers_all && it.phase == Phase::Always && matches!(it.concern, Concern::Answers { within: None, .. })
+    };
+    let allowed = facts.expectations.iter().filter(is_overall).filter_map(|it| allowed_shares(it.concern));
+    let budget = allowed.map(|(stated, _)| Span::from_millis((1e3 * stated * seconds(MONTH)).round() as u64)).min();
+
+    let share = ShareGoal { scope, latency: None, allowed: noise + failed / 2.0, basis: Basis::Default };
+    let goal = Goal { kind: GoalKind::Share(share), level: Level::Note };
+    let id = WeaknessId {
+        question: Question::Redundancy,
+        part: experiment.part.clone(),
+        mechanism: Mechanism::Transition,
+    };
+    let mut candidate = Candidate::new(control, id, first, Phase::During, &goal)?;
+
+    candidate.setup.time_to_mask = Span::ZERO;
+    candidate.extent = outage;
+    candidate.finding.curve.judged = None;
+    candidate.finding.harmed = control.harmed_flows(first, &candidate.setup.window(Phase::During));
+    candidate.finding.harm = Harm::Transition {
+        outage: Span::from_millis(100 * (10.0 * outage).round() as u64),
+        budget: budget.filter(|budget| !budget.is_zero()),
+    };
+    Some(candidate)
+}

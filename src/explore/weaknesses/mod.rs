@@ -1,0 +1,46 @@
+//! The search for weaknesses: it breaks each part of a healthy design in each way, and reports the harm that the design itself says
+//! should not happen.
+//!
+//! 1. `control` runs the design without a fault, and `objectives` turns its hypothesis into goals that a short window can judge.
+//! 2. `table` lists the experiments, with the times from `timing`.
+//! 3. `conduct` runs one. `data`, `recovery` and `masking` each ask their questions of that run, and run on only if it leaves doubt.
+//! 4. `confirm` makes a scenario of each candidate, and has the ordinary checks refute it. `merge` ranks and groups the findings.
+//!
+//! The screening counts requests itself, because one run has to answer for many windows and flows. It decides no weakness alone.
+#![allow(
+    clippy::exhaustive_enums,
+    clippy::exhaustive_structs,
+    reason = "only Partita's own packages use this module"
+)]
+
+mod candidate;
+mod claims;
+mod conduct;
+mod confirm;
+mod contacts;
+mod control;
+mod data;
+mod experiment;
+mod goal;
+mod health;
+mod masking;
+mod merge;
+mod objectives;
+mod recovery;
+mod remarks;
+mod result;
+mod runner;
+mod search;
+mod setup;
+mod suspicion;
+mod table;
+mod timeline;
+mod timing;
+
+pub use experiment::{Experiment, Mode, Place, Strength, Target};
+pub use goal::{Basis, Level, Purpose, Scope, ShareGoal};
+pub use result::{
+    Answer, Doubt, ExperimentReport, Grade, Harm, Mechanism, Obstacle, Question, Remark, Review, Weakness, WeaknessId,
+};
+pub use search::{DEFAULT_EVENTS, Progress, WeaknessSearch};
+pub use timeline::{Curve, Tally};

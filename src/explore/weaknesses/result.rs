@@ -1,0 +1,353 @@
+//! The result of the search for weaknesses. It is typed, and `report` has its sentences.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use partita_check::finding::Finding;
+use partita_kernel::Span;
+use partita_scenario::ExplainedFinding;
+use partita_scenario::settings::design::DesignFacts;
+use serde_json::Value;
+
+use super::experiment::Experiment;
+use super::goal::{Level, Purpose, ShareGoal};
+use super::timeline::{Curve, Tally};
+
+#[derive(Clone, Debug)]
+pub struct Review {
+    pub seed: u64,
+    pub facts: DesignFacts,
+    /// In the order of rank. Merged findings follow the one that they are merged into.
+    pub findings: Vec<Weakness>,
+    pub experiments: Vec<ExperimentReport>,
+    pub remarks: Vec<Remark>,
+    /// The budget under which all experiments are made.
+    pub events_needed: u64,
+    pub runs: u64,
+    pub events: u64,
+}
+
+/// In the order of rank.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Question {
+    /// The precondition of the others: whether the design works without a fault.
+    Health,
+    Data,
+    Recovery,
+    Isolation,
+    Redundancy,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Answer {
+    Yes,
+    No,
+    /// There is harm, but only of the level of a note.
+    Partly,
+    /// A finding is unclear, or experiments are missing.
+    Unclear,
+    NotTested,
+}
+
+/// The last part of an id. Within a question, findings rank in this order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Mechanism {
+    NoFault,
+    Panic,
+    Lost,
+    Doubled,
+    Inconsistent,
+    DeadLetters,
+    Overload,
+    Outage,
+    Backlog,
+    Stale,
+    Down,
+    Hang,
+    Slow,
+    Cut,
+    Follower,
+    Shard,
+    Replica,
+    Resets,
+    Surge,
+    Spike,
+    Lag,
+    Zone,
+    Growth,
+    Single,
+    BadReplica,
+    Transition,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct WeaknessId {
+    pub question: Question,
+    pub part: String,
+    pub mechanism: Mechanism,
+}
+
+/// A finding of any level.
+#[derive(Clone, Debug)]
+pub struct Weakness {
+    pub id: WeaknessId,
+    pub level: Level,
+    pub is_accepted: bool,
+    /// The finding of higher rank that has the same cause.
+    pub merged_into: Option<WeaknessId>,
+    /// The indices of the experiments that show it. The first is that of its scenario. Without a fault there is none.
+    pub triggers: Vec<usize>,
+    /// A shorter or weaker form of the first trigger that already suffices.
+    pub smallest_trigger: Option<Experiment>,
+    /// Whether the fault stays on while the harm is measured.
+    pub fault_stays: bool,
+    /// The time before the harm is measured: from the start of a fault that stays on, or else from its end.
+    pub wait: Span,
+    pub harm: Harm,
+    /// The flows that suffer.
+    pub harmed: Vec<usize>,
+    /// For failures after a fault: for how long they were seen, and whether they had ended then.
+    pub lasts: Option<(Span, bool)>,
+    /// The refuted check of the scenario, with its causes. Merged findings and notes have none.
+    pub explained: Option<ExplainedFinding>,
+    pub doubt: Option<Doubt>,
+    pub curve: Curve,
+    pub scenario: Value,
+}
+
+#[derive(Clone, Debug)]
+pub enum Harm {
+    Requests {
+        goal: ShareGoal,
+        tally: Tally,
+        window: Span,
+    },
+    Check {
+        finding: Box<Finding>,
+        purpose: Purpose,
+    },
+    DeadLetters {
+        count: u64,
+    },
+    /// The fault is masked, after as many requests have failed as in a full outage of this length. `budget` is the outage that the
+    /// stated availability allows in 30 days.
+    Transition {
+        outage: Span,
+        budget: Option<Span>,
+    },
+}
+
+/// Why a finding is unclear.
+#[derive(Clone, Debug)]
+pub enum Doubt {
+    /// The check could not decide.
+    Undecided,
+    /// Its scenario is not refuted.
+    NotRefuted,
+    /// Its scenario does not hold without the fault either.
+    FailsWithoutFault,
+    /// Other seeds do not show it.
+    OnlyThisSeed,
+    Obstacle(Obstacle),
+}
+
+/// Why a run has no result.
+#[derive(Clone, Debug)]
+pub enum Obstacle {
+    Budget,
+    Interrupted,
+    NoRequests,
+    /// The fault touched nothing.
+    NoEffect,
+    /// The run has reached a limit, as this finding says.
+    Incomplete(Box<Finding>),
+    Invalid(String),
+}
+
+#[derive(Clone, Debug)]
+pub struct ExperimentReport {
+    pub experiment: Experiment,
+    pub grade: Grade,
+    /// Why it was not tested.
+    pub obstacle: Option<Obstacle>,
+    /// The questions that it has tested.
+    pub questions: BTreeSet<Question>,
+    /// The flows that suffered while the fault lasted, after the design had reacted.
+    pub harmed: Vec<usize>,
+    pub curve: Curve,
+    pub scenario: Value,
+}
+
+/// The result of an experiment.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Grade {
+    Masked,
+    /// Requests suffered, but the design does not say that they should not.
+    Expected,
+    Finding(Level),
+    NotTested,
+}
+
+/// Something that a reader has to know about how the design was judged.
+#[derive(Clone, Debug)]
+pub enum Remark {
+    /// The control run has no result, so nothing was tested.
+    NoControl(Obstacle),
+    FaultsLeftOut,
+    NoObjectives,
+    /// Objectives are judged as at most 99% and p95.
+    Capped,
+    /// These checks could not be judged in the control run.
+    SetAside(Vec<String>),
+    /// No request reaches these services.
+    Idle(Vec<String>),
+    /// These flows have too few requests to be judged by themselves.
+    RareFlows(Vec<usize>),
+    /// The timers that react to faults of these parts are longer than the longest wait.
+    LongTimers(Vec<String>, Span),
+    /// No client has an open loop, so the load cannot be raised.
+    NoSurge,
+}
+
+impl Question {
+    /// The questions that every report answers.
+    pub const ALL: [Self; 4] = [Self::Data, Self::Recovery, Self::Isolation, Self::Redundancy];
+
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Health => "health",
+            Self::Data => "data",
+            Self::Recovery => "recovery",
+            Self::Isolation => "isolation",
+            Self::Redundancy => "redundancy",
+        }
+    }
+}
+
+impl Answer {
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Yes => "yes",
+            Self::No => "no",
+            Self::Partly => "partly",
+            Self::Unclear => "unclear",
+            Self::NotTested => "not_tested",
+        }
+    }
+}
+
+impl Grade {
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Masked => "masked",
+            Self::Expected => "expected",
+            Self::Finding(level) => level.name(),
+            Self::NotTested => "not_tested",
+        }
+    }
+}
+
+impl Mechanism {
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::NoFault => "no_fault",
+            Self::Panic => "panic",
+            Self::Lost => "lost",
+            Self::Doubled => "doubled",
+            Self::Inconsistent => "inconsistent",
+            Self::DeadLetters => "dead_letters",
+            Self::Overload => "overload",
+            Self::Outage => "outage",
+            Self::Backlog => "backlog",
+            Self::Stale => "stale",
+            Self::Down => "down",
+            Self::Hang => "hang",
+            Self::Slow => "slow",
+            Self::Cut => "cut",
+            Self::Follower => "follower",
+            Self::Shard => "shard",
+            Self::Replica => "replica",
+            Self::Resets => "resets",
+            Self::Surge => "surge",
+            Self::Spike => "spike",
+            Self::Lag => "lag",
+            Self::Zone => "zone",
+            Self::Growth => "growth",
+            Self::Single => "single",
+            Self::BadReplica => "bad_replica",
+            Self::Transition => "transition",
+        }
+    }
+}
+
+impl fmt::Display for WeaknessId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}:{}.{}", self.question.name(), self.part, self.mechanism.name())
+    }
+}
+
+impl Weakness {
+    /// Whether it fails the review.
+    #[must_use]
+    pub fn is_open(&self) -> bool {
+        self.level == Level::Weakness && !self.is_accepted
+    }
+}
+
+impl ExperimentReport {
+    /// Whether it might have shown a weakness if it had been made.
+    #[must_use]
+    pub const fn is_missing(&self) -> bool {
+        !matches!(self.obstacle, None | Some(Obstacle::NoEffect))
+    }
+}
+
+impl Review {
+    /// Returns the experiment of a finding's scenario.
+    #[must_use]
+    pub fn trigger_of(&self, finding: &Weakness) -> Option<&Experiment> {
+        finding.triggers.first().map(|&index| &self.experiments[index].experiment)
+    }
+
+    /// Returns the findings that are merged into this one.
+    pub fn merged_with<'a>(&'a self, finding: &'a Weakness) -> impl Iterator<Item = &'a Weakness> {
+        self.findings.iter().filter(|other| other.merged_into.as_ref() == Some(&finding.id))
+    }
+
+    #[must_use]
+    pub fn answer(&self, question: Question) -> Answer {
+        let findings = self.findings.iter().filter(|finding| finding.id.question == question);
+        let gravest = findings.filter(|it| it.id.mechanism != Mechanism::Transition).map(|it| it.level).min();
+
+        match gravest {
+            Some(Level::Weakness) => Answer::No,
+            Some(Level::Unclear) => Answer::Unclear,
+            _ if self.experiments.iter().all(|it| !it.questions.contains(&question)) => Answer::NotTested,
+            _ if self.experiments.iter().any(ExperimentReport::is_missing) => Answer::Unclear,
+            Some(Level::Note) => Answer::Partly,
+            None => Answer::Yes,
+        }
+    }
+
+    /// Whether all experiments were made, and no finding is unclear unless it is accepted.
+    #[must_use]
+    pub fn is_conclusive(&self) -> bool {
+        self.experiments.iter().any(|experiment| !experiment.questions.is_empty())
+            && !self.experiments.iter().any(ExperimentReport::is_missing)
+            && self.findings.iter().all(|finding| finding.level != Level::Unclear || finding.is_accepted)
+    }
+
+    /// Returns 1 for a weakness that is not accepted, else 3 if the review is inconclusive, and else 0.
+    #[must_use]
+    pub fn exit_code(&self) -> u8 {
+        match self.findings.iter().any(Weakness::is_open) {
+            true => 1,
+            false if self.is_conclusive() => 0,
+            false => 3,
+        }
+    }
+}

@@ -1,0 +1,210 @@
+//! Makes the runs of the search, and keeps the part of each that its questions read.
+
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+use partita_check::finding::Finding;
+use partita_check::{Check, Class, Figure, Phase, Quantity, Subject, Verdict};
+use partita_host::ReplicaLoad;
+use partita_kernel::Span;
+use partita_scenario::settings::design::{Concern, DesignFacts};
+use partita_scenario::{Document, ExplainedFinding, Registry, Run, RunError, RunOptions, Scenario};
+use serde_json::Value;
+
+use super::goal::{Goal, GoalKind};
+use super::result::{Harm, Obstacle};
+use super::setup::{DesignFile, Setup};
+use super::timeline::Timeline;
+
+pub(super) struct Runner {
+    pub(super) facts: DesignFacts,
+    design: DesignFile,
+    registry: Registry,
+    cancelled: Option<&'static AtomicBool>,
+    /// The events after which a run is given up, so that a busy loop of retries cannot stall the search.
+    pub(super) event_limit: u64,
+    runs: AtomicU64,
+    events: AtomicU64,
+}
+
+pub(super) struct Observation {
+    pub(super) setup: Setup,
+    pub(super) timeline: Timeline,
+    /// The worst finding of each goal of the setup.
+    findings: Vec<Option<ExplainedFinding>>,
+    /// The finding if a node has panicked, or time has stood still.
+    pub(super) breakdown: Option<ExplainedFinding>,
+    pub(super) had_effect: bool,
+    pub(super) loads: Vec<ReplicaLoad>,
+    figures: Vec<Figure>,
+    pub(super) events: u64,
+}
+
+impl Runner {
+    pub(super) fn new(document: &Document, registry: &Registry, scenario: &Scenario, event_limit: u64) -> Self {
+        let facts = scenario.design_facts();
+        Self {
+            design: DesignFile::new(document, scenario, &facts),
+            facts,
+            registry: registry.clone(),
+            cancelled: scenario.cancelled(),
+            event_limit,
+            runs: AtomicU64::new(0),
+            events: AtomicU64::new(0),
+        }
+    }
+
+    /// Returns the numbers of the runs and of the events so far.
+    pub(super) fn spent(&self) -> (u64, u64) {
+        (self.runs.load(Ordering::Relaxed), self.events.load(Ordering::Relaxed))
+    }
+
+    pub(super) fn file(&self, setup: &Setup) -> Value {
+        self.design.with(&self.with_whole_load(setup.clone()), &self.facts)
+    }
+
+    /// A script or a job must not start after the end of the run.
+    fn with_whole_load(&self, setup: Setup) -> Setup {
+        let last = self.facts.clients.iter().map(|client| client.last_instant).max().unwrap_or_default();
+        Setup { duration: setup.duration.max(last + Span::from_secs(1)), ..setup }
+    }
+
+    pub(super) fn scenario(&self, setup: &Setup) -> Result<Scenario, Obstacle> {
+        let read = Scenario::read(&Document::without_text(&self.file(setup)), &self.registry);
+        let scenario =
+            read.map_err(|problems| Obstacle::Invalid(problems.to_string()))?.with_event_limit(self.event_limit);
+        Ok(self.cancelled.into_iter().fold(scenario, Scenario::cancelled_by))
+    }
+
+    pub(super) fn measure(&self, setup: Setup) -> Result<Observation, Obstacle> {
+        self.observe(setup, Scenario::measure).map(|(observation, _)| observation)
+    }
+
+    pub(super) fn explain(&self, setup: Setup) -> Result<Observation, Obstacle> {
+        let explained = |scenario: &Scenario, seed| scenario.run(RunOptions { seed, keep_trace: false });
+        self.observe(setup, explained).map(|(observation, _)| observation)
+    }
+
+    /// Repeats a run with longer durations until each job with a deadline has ended or has missed it.
+    pub(super) fn until_jobs_end(&self, mut observation: Observation) -> Result<Observation, Obstacle> {
+        let last_start = self.facts.clients.iter().map(|client| client.last_instant).max().unwrap_or_default();
+        loop {
+            let setup = &observation.setup;
+            let open =
+                setup.goals.iter().filter(|(phase, goal)| observation.verdict(*phase, goal) == Verdict::Inconclusive);
+            let deadlines = open.filter_map(|(_, goal)| match goal.concern() {
+                Some(Concern::Completion(limit)) => Some(last_start + limit + Span::from_secs(1)),
+                _ => None,
+            });
+
+            let Some(deadline) = deadlines.max().filter(|&it| it > setup.duration) else { return Ok(observation) };
+            observation =
+                self.measure(Setup { duration: deadline.min(setup.duration.times(3)), ..observation.setup })?;
+        }
+    }
+
+    pub(super) fn observe(
+        &self,
+        setup: Setup,
+        simulate: impl FnOnce(&Scenario, u64) -> Result<Run, RunError>,
+    ) -> Result<(Observation, Run), Obstacle> {
+        let setup = self.with_whole_load(setup);
+        let scenario = self.scenario(&setup)?;
+        let mut run = match catch_unwind(AssertUnwindSafe(|| simulate(&scenario, setup.seed))) {
+            Ok(Ok(run)) => run,
+            Ok(Err(RunError::Cancelled)) => return Err(Obstacle::Interrupted),
+            Ok(Err(error)) => return Err(Obstacle::Invalid(error.to_string())),
+            Err(_) => return Err(Obstacle::Invalid("a panic has ended the run".to_owned())),
+        };
+
+        let figures = std::mem::take(&mut run.figures);
+        let details = run.details();
+        let events = run.events + details.epilogue_events;
+        self.runs.fetch_add(1, Ordering::Relaxed);
+        self.events.fetch_add(events, Ordering::Relaxed);
+
+        // The checks that Partita adds by itself follow those of the goals.
+        let of_goals = details.by_expectation(&run.checks);
+        let automatic = &run.checks[of_goals.iter().map(|it| it.checks.len()).sum()..];
+        let finding = |check: &Check| details.finding(check).into_owned();
+        let breakdown = automatic.iter().find(|check| check.verdict.class().is_some()).map(finding);
+        if let Some(check) = automatic.first().filter(|_| breakdown.is_none() && run.ended_early.is_some()) {
+            return Err(Obstacle::Incomplete(Box::new(finding(check).finding)));
+        }
+
+        let observation = Observation {
+            setup,
+            timeline: Timeline::of(&self.facts, &run),
+            findings: of_goals.iter().map(|it| it.checks.iter().min_by_key(|it| gravity(it)).map(finding)).collect(),
+            breakdown,
+            had_effect: run.faults.iter().all(|fault| fault.touched > 0),
+            loads: run.replica_loads().to_vec(),
+            figures,
+            events,
+        };
+        Ok((observation, run))
+    }
+}
+
+/// Orders checks from the worst verdict to the best.
+const fn gravity(check: &Check) -> u8 {
+    match check.verdict {
+        Verdict::Refuted(Class::Safety) => 0,
+        Verdict::Refuted(_) => 1,
+        Verdict::Holds => 3,
+        _ => 2,
+    }
+}
+
+impl Observation {
+    /// Returns the result of a goal's checker; `None` if the run has not checked that goal.
+    pub(super) fn explained(&self, phase: Phase, goal: &Goal) -> Option<&ExplainedFinding> {
+        let is_meant =
+            |(of, other): &(Phase, Goal)| other.kind == goal.kind && (*of == phase || goal.is_of_whole_run());
+        self.findings.get(self.setup.goals.iter().position(is_meant)?)?.as_ref()
+    }
+
+    pub(super) fn finding(&self, phase: Phase, goal: &Goal) -> Option<&Finding> {
+        self.explained(phase, goal).map(|explained| &explained.finding)
+    }
+
+    pub(super) fn verdict(&self, phase: Phase, goal: &Goal) -> Verdict {
+        self.finding(phase, goal).map_or(Verdict::Inconclusive, |finding| finding.verdict)
+    }
+
+    /// Whether the run has missed a goal: by its checker, or by the timeline if the goal was not checked.
+    pub(super) fn misses(&self, phase: Phase, goal: &Goal) -> bool {
+        match (self.finding(phase, goal), goal.share()) {
+            (Some(finding), _) => finding.is_refuted(),
+            (None, Some(share)) => {
+                // However few requests there are, the checks allow one failure, or ten late answers.
+                let tally = self.timeline.tally_for(share, &self.setup.window(phase));
+                tally.bad_share() > share.allowed && tally.bad() > if share.latency.is_some() { 10 } else { 1 }
+            }
+            (None, None) => false,
+        }
+    }
+
+    pub(super) fn harm(&self, phase: Phase, goal: &Goal) -> Option<Harm> {
+        let window = self.setup.window(phase);
+        Some(match &goal.kind {
+            GoalKind::Share(share) => Harm::Requests {
+                goal: share.clone(),
+                tally: self.timeline.tally_for(share, &window),
+                window: window.end - window.start,
+            },
+            GoalKind::Check { purpose, .. } => {
+                Harm::Check { finding: Box::new(self.finding(phase, goal)?.clone()), purpose: *purpose }
+            }
+        })
+    }
+
+    /// Returns a count among the figures of a service.
+    pub(super) fn count(&self, service: &str, name: &str) -> u64 {
+        let is_meant = |it: &&Figure| it.name == name && matches!(&it.subject, Subject::Service(of) if of == service);
+        match self.figures.iter().find(is_meant).map(|figure| figure.quantity) {
+            Some(Quantity::Count(count)) => count,
+            _ => 0,
+        }
+    }
+}

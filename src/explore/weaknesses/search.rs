@@ -1,0 +1,244 @@
+//! The course of a review: the control run, the experiments that the budget allows, and the confirmation of what they find.
+
+use std::collections::BTreeMap;
+use std::ops::ControlFlow;
+
+use partita_scenario::settings::design::DesignFacts;
+use partita_scenario::{Document, Registry, Scenario};
+
+use crate::origin::{FoundBy, Origin};
+use crate::pool::Pool;
+
+use super::candidate::Candidate;
+use super::conduct::{Conducted, conduct, first_setup, untested};
+use super::confirm::{confirm, doubted};
+use super::control::Control;
+use super::experiment::{Experiment, Strength};
+use super::merge::{merged, rank};
+use super::remarks::remarks;
+use super::result::{Doubt, Grade, Obstacle, Remark, Review, Weakness, WeaknessId};
+use super::runner::Runner;
+use super::timeline::seconds;
+use super::{health, table};
+
+/// About two minutes of one core.
+pub const DEFAULT_EVENTS: u64 = 300_000_000;
+
+/// An experiment costs about this many times its first run, with the longer runs and the confirmations.
+const FOLLOW_UP_FACTOR: f64 = 2.5;
+
+#[derive(Clone, Copy, Debug)]
+pub struct Progress {
+    pub done: usize,
+    pub total: usize,
+    /// Whether the experiments have ended, and the numbers count findings.
+    pub is_confirming: bool,
+}
+
+/// A design whose control run is made, and whose experiments are planned.
+pub struct WeaknessSearch {
+    origin: Origin,
+    facts: DesignFacts,
+    pub(super) control: Result<Control, Obstacle>,
+    unhealthy: Option<Candidate>,
+    pub(super) experiments: Vec<Experiment>,
+    /// The budget is charged with forecasts. So it is known at the start which experiments fit, on any number of threads.
+    budget: u64,
+}
+
+impl WeaknessSearch {
+    /// Makes the control run of a design. `scenario` is the one that `document` describes.
+    #[must_use]
+    pub fn new(document: &Document, registry: &Registry, scenario: &Scenario, seed: u64, budget: u64) -> Self {
+        let runner = Runner::new(document, registry, scenario, budget.max(DEFAULT_EVENTS) / 4);
+        let mut search = Self {
+            origin: Origin::new(document, FoundBy::Run, seed),
+            facts: runner.facts.clone(),
+            control: Control::new(runner, scenario, seed),
+            unhealthy: None,
+            experiments: Vec::new(),
+            budget,
+        };
+
+        if let Ok(control) = &search.control {
+            match health::candidate(control) {
+                Ok(None) => search.experiments = table::experiments(control),
+                Ok(unhealthy) => search.unhealthy = unhealthy,
+                Err(obstacle) => search.control = Err(obstacle),
+            }
+        }
+        search
+    }
+
+    /// Returns the forecast of the events of each experiment, together with all before it.
+    fn cumulative_costs(&self) -> Vec<u64> {
+        let Ok(control) = &self.control else { return Vec::new() };
+        let events_per_second = control.run.events as f64 / seconds(control.run.setup.duration);
+
+        let costs = self.experiments.iter().scan(0.0, |sum, experiment| {
+            let added_load = match experiment.strength {
+                Strength::Factor(factor) if experiment.mode.adds_load() => {
+                    (factor - 1.0) * seconds(experiment.length)
+                }
+                _ => 0.0,
+            };
+            *sum += FOLLOW_UP_FACTOR
+                * events_per_second
+                * (seconds(first_setup(control, experiment).duration) + added_load);
+            Some(*sum as u64)
+        });
+        costs.collect()
+    }
+
+    /// Returns a round budget under which all experiments are made.
+    #[must_use]
+    pub fn events_needed(&self) -> u64 {
+        let exact = self.cumulative_costs().pop().unwrap_or(0);
+        let unit = 10_u64.pow(exact.max(10).ilog10() - 1);
+        exact.div_ceil(unit).saturating_mul(unit)
+    }
+
+    /// Returns the number of the experiments that the budget allows, and of all.
+    #[must_use]
+    pub fn affordable(&self) -> (usize, usize) {
+        (self.cumulative_costs().partition_point(|&cost| cost <= self.budget), self.experiments.len())
+    }
+
+    /// Returns the scenario of the longest experiment, by whose memory a pool has to be sized.
+    #[must_use]
+    pub fn longest_scenario(&self) -> Option<Scenario> {
+        let control = self.control.as_ref().ok()?;
+        let longest = self.experiments.iter().max_by_key(|it| it.length + it.backlog_deadline)?;
+        let mut setup = first_setup(control, longest);
+        setup.duration = setup.duration + longest.backlog_deadline;
+        control.runner.scenario(&setup).ok()
+    }
+
+    /// Makes the experiments. After a cancellation, the findings so far are returned, as unclear unless they were confirmed.
+    #[must_use]
+    pub fn run(&self, pool: &Pool<'_>, accepted: &[String], mut watch: impl FnMut(Progress)) -> Review {
+        let mut review = Review {
+            seed: self.origin.seed,
+            facts: self.facts.clone(),
+            findings: Vec::new(),
+            experiments: Vec::new(),
+            remarks: Vec::new(),
+            events_needed: self.events_needed(),
+            runs: 0,
+            events: 0,
+        };
+        let control = match &self.control {
+            Ok(control) => control,
+            Err(obstacle) => return Review { remarks: vec![Remark::NoControl(obstacle.clone())], ..review },
+        };
+
+        let mut candidates = Vec::from_iter(self.unhealthy.clone());
+        for (index, mut conducted) in self.conduct_all(control, pool, &mut watch).into_iter().enumerate() {
+            conducted.candidates.iter_mut().for_each(|candidate| candidate.finding.triggers = vec![index]);
+            candidates.extend(conducted.candidates);
+            review.experiments.push(conducted.report);
+        }
+        for candidate in &mut candidates {
+            candidate.finding.is_accepted = accepted.contains(&candidate.finding.id.to_string());
+        }
+
+        let confirmed = confirm_all(control, by_id(candidates), pool, &mut watch);
+        review.findings =
+            merged(&self.facts, confirmed).into_iter().map(|it| self.with_scenario(control, it)).collect();
+        for finding in review.findings.iter().rev() {
+            finding
+                .triggers
+                .iter()
+                .for_each(|&index| review.experiments[index].grade = Grade::Finding(finding.level));
+        }
+
+        (review.runs, review.events) = control.runner.spent();
+        review.remarks = remarks(control, &self.experiments);
+        review
+    }
+
+    fn conduct_all(&self, control: &Control, pool: &Pool<'_>, watch: &mut impl FnMut(Progress)) -> Vec<Conducted> {
+        let (total, _) = self.affordable();
+        let mut all = Vec::new();
+        pool.run_in_order(
+            self.experiments[..total].iter(),
+            |experiment| conduct(control, experiment),
+            |conducted| {
+                all.push(conducted);
+                watch(Progress { done: all.len(), total, is_confirming: false });
+                ControlFlow::Continue(())
+            },
+        );
+
+        for (index, experiment) in self.experiments.iter().enumerate().skip(all.len()) {
+            all.push(untested(
+                control,
+                experiment,
+                if index < total { Obstacle::Interrupted } else { Obstacle::Budget },
+            ));
+        }
+        all
+    }
+
+    fn with_scenario(&self, control: &Control, candidate: Candidate) -> Weakness {
+        let id = candidate.finding.id.to_string();
+        let mut file = control.runner.file(&candidate.setup);
+        file["title"] = format!("{id} in: {}", file["title"].as_str().unwrap_or_default()).into();
+
+        let origin = Origin { search: FoundBy::Weaknesses { finding: id }, ..self.origin.clone() };
+        Weakness { scenario: origin.written_into(&file), ..candidate.finding }
+    }
+}
+
+/// Groups candidates by their ids, in the order of rank. Each also gets the triggers of the others of its level.
+fn by_id(mut candidates: Vec<Candidate>) -> Vec<Vec<Candidate>> {
+    candidates.sort_by_key(rank);
+
+    let mut places: BTreeMap<WeaknessId, usize> = BTreeMap::new();
+    let mut groups: Vec<Vec<Candidate>> = Vec::new();
+    for candidate in candidates {
+        let place = *places.entry(candidate.finding.id.clone()).or_insert(groups.len());
+        match groups.get_mut(place) {
+            Some(group) if group[0].finding.level == candidate.finding.level => group.push(candidate),
+            Some(_) => {}
+            None => groups.push(vec![candidate]),
+        }
+    }
+
+    for group in &mut groups {
+        let mut all: Vec<_> = group.iter().flat_map(|candidate| candidate.finding.triggers.clone()).collect();
+        all.sort_unstable();
+        all.dedup();
+        for Candidate { finding, .. } in group {
+            let own = finding.triggers.first().copied();
+            finding.triggers.extend(all.iter().filter(|&&other| Some(other) != own));
+        }
+    }
+    groups
+}
+
+fn confirm_all(
+    control: &Control,
+    groups: Vec<Vec<Candidate>>,
+    pool: &Pool<'_>,
+    watch: &mut impl FnMut(Progress),
+) -> Vec<Candidate> {
+    let expected = merged(control.facts(), groups.iter().map(|group| group[0].clone()).collect());
+    let is_told =
+        |id: &WeaknessId| expected.iter().any(|it| it.finding.id == *id && it.finding.merged_into.is_none());
+
+    let mut confirmed = Vec::new();
+    pool.run_in_order(
+        groups.iter(),
+        |group| confirm(control, group, is_told(&group[0].finding.id)),
+        |candidate| {
+            confirmed.extend(candidate);
+            watch(Progress { done: confirmed.len(), total: groups.len(), is_confirming: true });
+            ControlFlow::Continue(())
+        },
+    );
+
+    let skipped = groups.iter().skip(confirmed.len());
+    confirmed.extend(skipped.map(|group| doubted(&group[0], Doubt::Obstacle(Obstacle::Interrupted))));
+    confirmed
+}

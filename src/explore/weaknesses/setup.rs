@@ -1,0 +1,201 @@
+//! The description of one run of the search, and its scenario file.
+
+use std::ops::Range;
+
+use partita_check::Phase;
+use partita_kernel::Span;
+use partita_scenario::settings::design::{DesignFacts, FlowSelector};
+use partita_scenario::{Document, Scenario};
+use serde_json::{Value, json};
+
+use super::experiment::Experiment;
+use super::goal::{Goal, READS, WRITES};
+
+/// The fields of a file that describe the design. All others belong to the file's own experiment.
+const DESIGN_FIELDS: [&str; 12] = [
+    "version",
+    "title",
+    "parameters",
+    "variants",
+    "variant",
+    "ties",
+    "scheduling",
+    "limits",
+    "hosts",
+    "network",
+    "services",
+    "clients",
+];
+
+/// The longest time for which a run settles for the sake of messages that are delivered again.
+const LONGEST_SETTLE: Span = Span::from_secs(120);
+
+#[derive(Clone, Debug)]
+pub(super) struct Setup {
+    pub(super) seed: u64,
+    pub(super) experiment: Option<Experiment>,
+    /// Whether the fault lasts until the last request has ended.
+    pub(super) stays: bool,
+    pub(super) is_muted: bool,
+    pub(super) warm_up: Span,
+    /// The start of the fault.
+    pub(super) start: Span,
+    /// The `within` of `during`.
+    pub(super) time_to_mask: Span,
+    /// The `within` of `after`.
+    pub(super) time_to_recover: Span,
+    pub(super) duration: Span,
+    /// In the order of their phases, as the checks of a run are.
+    pub(super) goals: Vec<(Phase, Goal)>,
+}
+
+impl Setup {
+    /// Returns a run without a fault and without goals.
+    pub(super) const fn healthy(seed: u64, window: Range<Span>) -> Self {
+        Self {
+            seed,
+            experiment: None,
+            stays: false,
+            is_muted: false,
+            warm_up: window.start,
+            start: window.start,
+            time_to_mask: Span::ZERO,
+            time_to_recover: Span::ZERO,
+            duration: window.end,
+            goals: Vec::new(),
+        }
+    }
+
+    pub(super) fn judging<'g>(mut self, phase: Phase, goals: impl IntoIterator<Item = &'g Goal>) -> Self {
+        for goal in goals {
+            let clause = (if goal.is_of_whole_run() { Phase::Always } else { phase }, goal.clone());
+            if !self.goals.contains(&clause) {
+                self.goals.push(clause);
+            }
+        }
+        self.goals.sort_by_key(|(phase, _)| *phase);
+        self
+    }
+
+    /// Adds the goals that the timeline of the run cannot judge.
+    pub(super) fn checking<'g>(self, phase: Phase, goals: impl IntoIterator<Item = &'g Goal>) -> Self {
+        self.judging(phase, goals.into_iter().filter(|goal| goal.share().is_none()))
+    }
+
+    pub(super) fn without_goals(&self) -> Self {
+        Self { goals: Vec::new(), ..self.clone() }
+    }
+
+    pub(super) fn fault_end(&self) -> Span {
+        self.experiment.as_ref().filter(|_| !self.stays).map_or(self.duration, |it| self.start + it.length)
+    }
+
+    pub(super) fn window(&self, phase: Phase) -> Range<Span> {
+        match phase {
+            Phase::Before => self.warm_up..self.start,
+            Phase::During => self.start + self.time_to_mask..self.fault_end(),
+            Phase::After => self.fault_end() + self.time_to_recover..self.duration,
+            Phase::Always => self.warm_up..self.duration,
+        }
+    }
+
+    fn hypothesis(&self) -> Value {
+        let mut hypothesis = json!({});
+        for clauses in self.goals.chunk_by(|one, other| one.0 == other.0) {
+            let phase = clauses[0].0;
+            let written = Value::from_iter(clauses.iter().map(|(_, goal)| goal.written()));
+            hypothesis[phase.name()] = match phase {
+                Phase::During => json!({ "within": self.time_to_mask.to_string(), "hold": written }),
+                Phase::After => json!({ "within": self.time_to_recover.to_string(), "hold": written }),
+                Phase::Before | Phase::Always => written,
+            };
+        }
+        hypothesis
+    }
+
+    fn fault(&self, experiment: &Experiment, facts: &DesignFacts) -> Value {
+        let mut settings = experiment.fault_settings(facts);
+        settings["at"] = json!(self.start.to_string());
+        if !self.stays {
+            settings["for"] = json!(experiment.length.to_string());
+        }
+
+        let mut fault = json!({ "id": experiment.mode.name(), experiment.mode.family(): settings });
+        if self.is_muted {
+            fault["muted"] = json!(true);
+        }
+        fault
+    }
+}
+
+/// The design as its author wrote it, so that a change of a finding's scenario also fits the author's file.
+pub(super) struct DesignFile {
+    fields: Value,
+    resolved_clients: Value,
+    settle: Span,
+    final_reads: bool,
+}
+
+impl DesignFile {
+    pub(super) fn new(document: &Document, scenario: &Scenario, facts: &DesignFacts) -> Self {
+        let mut fields = document.self_contained();
+        if let Some(fields) = fields.as_object_mut() {
+            fields.retain(|name, _| DESIGN_FIELDS.contains(&name.as_str()));
+        }
+
+        let used = facts.services.iter().filter(|service| service.is_used);
+        let redelivery = used.map(|it| it.redelivery.max(it.declaration.session_timeout())).max().unwrap_or_default();
+        Self {
+            fields,
+            resolved_clients: scenario.resolved["clients"].clone(),
+            settle: scenario.settle.max(redelivery.min(LONGEST_SETTLE) + Span::from_secs(3)),
+            // Only a read shows the sum of a counter.
+            final_reads: scenario.final_reads
+                || facts.implied_checks.iter().any(|it| it.get("counter_bounds").is_some()),
+        }
+    }
+
+    pub(super) fn with(&self, setup: &Setup, facts: &DesignFacts) -> Value {
+        let mut file = self.fields.clone();
+        file["seed"] = json!(setup.seed);
+        file["warm_up"] = json!(setup.warm_up.to_string());
+        file["duration"] = json!(setup.duration.to_string());
+        if setup.goals.iter().any(|(_, goal)| goal.is_of_data()) {
+            file["settle"] = json!(self.settle.to_string());
+            file["final_reads"] = json!(self.final_reads);
+        }
+
+        if let Some(experiment) = &setup.experiment {
+            file["faults"] = json!([setup.fault(experiment, facts)]);
+        }
+        if setup.goals.is_empty() {
+            file["only_measures"] = json!(true);
+        } else {
+            file["hypothesis"] = setup.hypothesis();
+        }
+
+        for share in setup.goals.iter().filter_map(|(_, goal)| goal.share()) {
+            if let (Some(client), FlowSelector::Reads | FlowSelector::Writes) =
+                (&share.scope.client, &share.scope.selector)
+            {
+                self.add_endpoints(&mut file, client);
+            }
+        }
+        file
+    }
+
+    /// Gives the reads and the writes of a client an endpoint each.
+    fn add_endpoints(&self, file: &mut Value, name: &str) {
+        // The client, or all clients, may be a parameter.
+        if !file["clients"][name].is_object() {
+            file["clients"] = self.resolved_clients.clone();
+        }
+
+        let mut writes = self.resolved_clients[name]["operations"].as_object().cloned().unwrap_or_default();
+        let reads = json!({ "read": writes.shift_remove("read") });
+        if let Some(client) = file["clients"][name].as_object_mut() {
+            client.shift_remove("operations");
+            client.insert("endpoints".to_owned(), json!({ READS: reads, WRITES: writes }));
+        }
+    }
+}

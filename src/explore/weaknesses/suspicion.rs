@@ -1,0 +1,64 @@
+//! Decides whether a short run settles a goal, or whether a longer one has to.
+
+use std::ops::Range;
+
+use partita_check::Phase;
+use partita_kernel::Span;
+use partita_scenario::settings::design::Pacing;
+
+use super::control::Control;
+use super::goal::{Goal, ShareGoal};
+use super::runner::Observation;
+use super::timeline::seconds;
+
+/// A share of bad requests above this part of its limit may exceed the limit in another window.
+const NEAR_LIMIT: f64 = 0.7;
+/// A share of bad requests that exceeds its limit by this much is no accident of one window.
+const CLEAR_MARGIN: f64 = 0.1;
+
+/// Whether a goal may be missed if the run went on.
+pub(super) fn is_suspect(control: &Control, run: &Observation, phase: Phase, goal: &Goal) -> bool {
+    let Some(share) = goal.share() else { return run.misses(phase, goal) };
+    let window = run.setup.window(phase);
+
+    // The end of a fault releases waiting requests that would otherwise have failed.
+    let late = share.scope.flows.iter().map(|&flow| control.late[flow]).max();
+    let limit = share.latency.or(late.filter(|_| phase == Phase::During && !run.setup.stays));
+    let bad_share = run.timeline.tally(&share.scope.flows, limit, &window).bad_share();
+
+    bad_share > (NEAR_LIMIT * share.allowed).max(share.allowed - CLEAR_MARGIN)
+        || has_stalled(control, run, share, &window)
+}
+
+pub(super) fn is_clear_miss(run: &Observation, goal: &Goal) -> bool {
+    let window = run.setup.window(Phase::During);
+    let is_clear =
+        |share: &ShareGoal| run.timeline.tally_for(share, &window).bad_share() >= share.allowed + CLEAR_MARGIN;
+    run.misses(Phase::During, goal) && goal.share().is_none_or(is_clear)
+}
+
+/// Whether a closed loop sends far less than usual, because its sessions wait.
+fn has_stalled(control: &Control, run: &Observation, share: &ShareGoal, window: &Range<Span>) -> bool {
+    let facts = control.facts();
+    share.scope.flows.iter().any(|&flow| {
+        let usual = control.rate(&[flow]) * seconds(window.end - window.start);
+        let due = run.timeline.tally(&[flow], None, window).due;
+        facts.clients[facts.flows[flow].client].pacing == Pacing::Closed && (due as f64) < usual / 4.0
+    })
+}
+
+/// Whether the latency of a goal's requests is still growing, as it does for a long time under a slight overload.
+pub(super) fn is_deteriorating(control: &Control, run: &Observation, goal: &Goal) -> bool {
+    let Some(share) = goal.share() else { return false };
+    let flows = &share.scope.flows;
+    let setup = &run.setup;
+
+    // The last quarter is left out, because the end of the fault or of the load shortens its waits.
+    let quarter = Span::from_nanos((setup.fault_end() - setup.start).as_nanos() / 4);
+    let latency = |index| {
+        let from = setup.start + quarter.times(index);
+        seconds(run.timeline.latency(flows, 0.9, &(from..from + quarter)))
+    };
+    let healthy = seconds(control.run.timeline.latency(flows, 0.9, &control.window));
+    latency(2) > (1.2 * latency(1)).max(1.5 * latency(0)).max(3.0 * healthy)
+}

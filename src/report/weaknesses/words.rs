@@ -1,0 +1,388 @@
+//! The sentences of a review.
+
+use crate::check::finding::{Finding, Text};
+use crate::check::{by_number, counted};
+use crate::explore::weaknesses::{
+    Answer, Basis, Doubt, Experiment, Harm, Level, Mechanism, Mode, Obstacle, Place, Purpose, Question, Remark,
+    Review, Scope, ShareGoal, Strength, Tally, Target, Weakness,
+};
+use crate::kernel::Span;
+use crate::report::findings::Printer;
+use crate::scenario::settings::design::FlowSelector;
+
+/// A finding shows this many sentences of its cause, and `partita why` the rest.
+const CAUSE_SENTENCES: usize = 2;
+
+pub(super) const fn question(question: Question) -> &'static str {
+    match question {
+        Question::Health => "Does it work without a fault?",
+        Question::Data => "Is acknowledged work kept, and done once?",
+        Question::Recovery => "Does the harm end with its cause?",
+        Question::Isolation => "Does the harm stay as small as its cause?",
+        Question::Redundancy => "Can it lose one machine or zone?",
+    }
+}
+
+/// Returns the heading of a mode's column in the matrix.
+pub(super) const fn mode(mode: Mode) -> &'static str {
+    match mode {
+        Mode::Hang => "hangs",
+        Mode::Down | Mode::ZoneDown => "down",
+        Mode::Empty => "restarts empty",
+        Mode::ReplicaDown => "one replica down",
+        Mode::Surge => "surge",
+        Mode::Slow => "slow",
+        Mode::Resets => "resets calls",
+        Mode::ShardHang => "one shard hangs",
+        Mode::ReplicaHang => "one replica hangs",
+        Mode::ReplicaCut => "one replica cut off",
+        Mode::ReplicaErrors => "one replica fails",
+        Mode::ReplicaSlow => "one replica slow",
+        Mode::FollowerDown => "follower down",
+        Mode::FollowerHang => "follower hangs",
+        Mode::FollowerCut => "follower cut off",
+        Mode::CrashLoop => "crash loop",
+        Mode::Pauses => "pauses",
+        Mode::LongOutage => "long outage",
+        Mode::ZoneCut => "cut off",
+        Mode::Lag => "lags",
+        Mode::Growth => "growth",
+        Mode::Spike => "spike",
+    }
+}
+
+fn list(items: impl IntoIterator<Item = String>) -> String {
+    Text::list(items, 6).to_string()
+}
+
+fn quoted(names: &[String]) -> String {
+    list(names.iter().map(|name| format!("\"{name}\"")))
+}
+
+/// Prints a share in whole percent, or with a decimal near 0 and 100.
+fn percent(share: f64) -> String {
+    match 100.0 * share {
+        0.0 => "0%".to_owned(),
+        100.0 => "100%".to_owned(),
+        ..0.1 => "less than 0.1%".to_owned(),
+        value @ (..10.0 | 99.0..100.0) => format!("{}%", ((10.0 * value).round() / 10.0).min(99.9)),
+        value => format!("{value:.0}%"),
+    }
+}
+
+/// Describes a fault as a clause, such as `"db" hangs`.
+pub(super) fn fault(experiment: &Experiment) -> String {
+    let part = &experiment.part;
+    let subject = match &experiment.target {
+        Target::Nodes { spared, .. } if !spared.is_empty() => {
+            format!("the zone \"{part}\" (except for {})", list(spared.clone()))
+        }
+        _ if experiment.place == Place::Zone => format!("the zone \"{part}\""),
+        Target::Replica(number) => format!("{part}-{number}"),
+        Target::Leader { shard: None } => format!("the leader of \"{part}\""),
+        Target::Leader { shard: Some(shard) } => format!("the leader of shard {shard} of \"{part}\""),
+        Target::Shard(shard) => format!("shard {shard} of \"{part}\""),
+        Target::Whole | Target::Nodes { .. } => format!("\"{part}\""),
+    };
+    let strength = match experiment.strength {
+        Strength::Full => String::new(),
+        Strength::Time(time) => time.to_string(),
+        Strength::Factor(factor) => factor.to_string(),
+    };
+
+    match experiment.mode {
+        Mode::Hang | Mode::ShardHang | Mode::ReplicaHang => format!("{subject} hangs"),
+        Mode::Down | Mode::ReplicaDown | Mode::ZoneDown | Mode::LongOutage => format!("{subject} is down"),
+        Mode::Empty => format!("{subject} restarts empty"),
+        Mode::Slow | Mode::Lag => format!("{subject} answers {strength} later than usual"),
+        Mode::Resets => format!("a fifth of the calls to {subject} are reset"),
+        Mode::ReplicaCut => format!("{subject} is cut off from its peers"),
+        Mode::ReplicaErrors => format!("{subject} answers with errors"),
+        Mode::ReplicaSlow => format!("{subject} is {strength} times slower"),
+        Mode::FollowerDown => format!("the follower {subject} is down"),
+        Mode::FollowerHang => format!("the follower {subject} hangs"),
+        Mode::FollowerCut => format!("the follower {subject} is cut off from its peers"),
+        Mode::CrashLoop => format!("{subject} keeps crashing"),
+        Mode::Pauses => format!("{subject} has pauses of {strength}"),
+        Mode::ZoneCut => format!("{subject} is cut off"),
+        Mode::Surge if experiment.place != Place::Load => {
+            format!("the load of {subject} is {strength} times as high")
+        }
+        Mode::Surge | Mode::Growth | Mode::Spike => format!("the load is {strength} times as high"),
+    }
+}
+
+/// Describes a fault with its length, unless it stays on.
+pub(super) fn trigger(experiment: &Experiment, stays: bool) -> String {
+    if stays || experiment.mode == Mode::Empty {
+        fault(experiment)
+    } else {
+        format!("{} for {}", fault(experiment), experiment.length)
+    }
+}
+
+/// Names some requests, such as `the reads of "users"`.
+pub(super) fn requests(scope: &Scope) -> String {
+    let noun = match &scope.selector {
+        FlowSelector::All => "requests".to_owned(),
+        FlowSelector::Endpoint(name, _) => format!("\"{name}\" requests"),
+        FlowSelector::Reads => "reads".to_owned(),
+        FlowSelector::Writes => "writes".to_owned(),
+    };
+    scope.client.as_ref().map_or_else(|| format!("all {noun}"), |client| format!("the {noun} of \"{client}\""))
+}
+
+/// Returns the short name of a flow, such as `users/checkout`.
+pub(super) fn flow(review: &Review, index: usize) -> String {
+    let scope = Scope::of_flow(&review.facts, index);
+    scope.client.as_deref().into_iter().chain(scope.endpoint()).collect::<Vec<_>>().join("/")
+}
+
+/// Describes a finding in one or two sentences: the fault and the harm.
+pub(super) fn description(review: &Review, finding: &Weakness) -> String {
+    let condition = match review.trigger_of(finding) {
+        None => "Without any fault".to_owned(),
+        Some(it) if finding.id.mechanism == Mechanism::Single && it.target == Target::Whole => {
+            format!("If the only machine of \"{}\" is down", it.part)
+        }
+        Some(it) => {
+            format!("If {}", trigger(it, finding.fault_stays || finding.id.mechanism == Mechanism::Transition))
+        }
+    };
+
+    let wait = finding.wait;
+    let when = match finding.id.question {
+        Question::Recovery => format!(" {wait} after its end"),
+        Question::Redundancy
+            if finding.id.mechanism != Mechanism::Single && finding.curve.judged.is_some() && !wait.is_zero() =>
+        {
+            format!(" {wait} later")
+        }
+        _ => String::new(),
+    };
+
+    let harm = match &finding.harm {
+        Harm::Requests { goal, tally, window } => harm_to_requests(review, finding, (goal, *tally, *window), &when),
+        Harm::Check { finding, purpose } => refuted_check(review, finding, *purpose, &when),
+        Harm::DeadLetters { count } => {
+            format!(
+                "{} {} in a dead-letter queue.",
+                counted(*count, "message"),
+                by_number(*count, "ends up", "end up")
+            )
+        }
+        Harm::Transition { outage, budget } => {
+            let share = budget.map(|budget| percent(outage.as_nanos() as f64 / budget.as_nanos() as f64));
+            let share = share.map(|share| format!(", which is {share} of a month's error budget"));
+            format!("the design masks that at the cost of {outage} of full outage{}.", share.unwrap_or_default())
+        }
+    };
+
+    let lasts = match finding.lasts {
+        Some((time, true)) => format!(" Recovery takes {time}."),
+        Some((time, false)) => format!(" There is no recovery in {time}."),
+        None => String::new(),
+    };
+    format!("{condition}, {harm}{lasts}")
+}
+
+fn harm_to_requests(
+    review: &Review,
+    finding: &Weakness,
+    (goal, tally, window): (&ShareGoal, Tally, Span),
+    when: &str,
+) -> String {
+    let who = requests(&goal.scope);
+    if let Basis::Throughput(usual) = goal.basis {
+        let now = (tally.due - tally.failed) as f64 * 1e9 / window.as_nanos() as f64;
+        let digits = usize::from(usual < 10.0);
+        return format!("the answers to {who} fall from {usual:.digits$} to {now:.digits$} a second.");
+    }
+
+    let suffer = match goal.latency {
+        Some(limit) if tally.failed == 0 => format!("take longer than {limit}"),
+        Some(limit) if tally.late > 0 => format!("fail or take longer than {limit}"),
+        _ => "fail".to_owned(),
+    };
+    let still = if when.is_empty() { "" } else { "still " };
+
+    let flows = || goal.scope.flows.iter().map(|&index| &review.facts.flows[index]);
+    let faulty = review
+        .trigger_of(finding)
+        .and_then(Experiment::service)
+        .filter(|_| finding.id.question == Question::Isolation);
+    let although = match (goal.basis, faulty) {
+        (Basis::FairShare(share), _) => {
+            format!(", although the fault itself hits only about {} of them", percent(share))
+        }
+        (_, Some(service)) if flows().all(|flow| !flow.reaches.contains(&service)) => {
+            ", although they never call it".to_owned()
+        }
+        (_, Some(service)) if flows().all(|flow| !flow.needs.contains(&service)) => {
+            ", although they can do without it".to_owned()
+        }
+        _ if tally.bad_share() < goal.allowed + 0.1 => format!("; the limit is {}", percent(goal.allowed)),
+        _ => String::new(),
+    };
+    format!("{} of {who} {still}{suffer}{when}{although}.", percent(tally.bad_share()))
+}
+
+fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &str) -> String {
+    let printer = Printer::short(finding);
+    let name = |service: usize| &review.facts.services[service].name;
+    match purpose {
+        Purpose::Backlog(service) => {
+            format!("\"{}\" has a backlog of {} messages{when}.", name(service), printer.measured())
+        }
+        Purpose::NoKills(service) => {
+            format!("the liveness probe of \"{}\" kills processes that have no fault themselves.", name(service))
+        }
+        Purpose::SomeReady(service) => {
+            format!("the probes of \"{}\" take all its replicas out of service.", name(service))
+        }
+        Purpose::Stated | Purpose::Implied => {
+            let subject = finding.subject.name.as_ref().map(|name| format!(" of \"{name}\"")).unwrap_or_default();
+            let verdict = if finding.is_refuted() { "refuted" } else { "inconclusive" };
+            let is_rule = finding.states_expected
+                || finding.verdict.class() == Some(crate::check::Class::Safety)
+                || !finding.is_refuted();
+            let expected = if is_rule { String::new() } else { format!("; expected {}", printer.expected()) };
+            format!("`{}`{subject} is {verdict}{when}: {}{expected}.", finding.check, printer.observed())
+        }
+    }
+}
+
+/// Returns the first sentences of the cause of a finding.
+pub(super) fn cause(finding: &Weakness) -> Option<String> {
+    let explained = finding.explained.as_ref()?;
+    let sentences = Printer::short(&explained.finding).without_asides().sentences(&explained.cause());
+    let first: String = sentences.into_iter().take(CAUSE_SENTENCES).collect();
+    Some(first.trim_end().to_owned()).filter(|first| !first.is_empty())
+}
+
+pub(super) fn doubt(doubt: &Doubt) -> String {
+    match doubt {
+        Doubt::Undecided => "The check could not decide; a run of the scenario says why.".to_owned(),
+        Doubt::NotRefuted => "A second run with the ordinary checks did not confirm this.".to_owned(),
+        Doubt::FailsWithoutFault => "The scenario does not hold without the fault either.".to_owned(),
+        Doubt::OnlyThisSeed => "Two other seeds did not show this, so it is rare or close to the limit.".to_owned(),
+        Doubt::Obstacle(it) => format!("This is not confirmed: {}.", obstacle(it)),
+    }
+}
+
+/// Says in a clause why a run has no result.
+pub(super) fn obstacle(obstacle: &Obstacle) -> String {
+    match obstacle {
+        Obstacle::Budget => "the budget of events is too small".to_owned(),
+        Obstacle::Interrupted => "the search was interrupted".to_owned(),
+        Obstacle::NoRequests => "no client sends requests".to_owned(),
+        Obstacle::NoEffect => "the fault touched nothing".to_owned(),
+        Obstacle::Incomplete(finding) => Printer::short(finding).observed(),
+        Obstacle::Invalid(problem) => format!("the scenario cannot run: {problem}"),
+    }
+}
+
+pub(super) fn remark(review: &Review, remark: &Remark) -> String {
+    match remark {
+        Remark::NoControl(it @ Obstacle::Incomplete(finding)) => format!(
+            "Nothing was tested, because the run without a fault did not end: {}. {}",
+            obstacle(it),
+            Printer::short(finding).print(&finding.explanation)
+        ),
+        Remark::NoControl(it) => format!("Nothing was tested, because {}.", obstacle(it)),
+        Remark::FaultsLeftOut => "The file's own faults were left out.".to_owned(),
+        Remark::NoObjectives => "The file states no availability or latency under `always` or `during`, so 5% of bad requests is the limit.".to_owned(),
+        Remark::Capped => "Objectives were judged as at most 99% and p95, because a window has only about 300 requests.".to_owned(),
+        Remark::SetAside(checks) => {
+            let names = list(checks.iter().map(|check| format!("`{check}`")));
+            format!("Not judged, because the run without a fault does not show that it holds: {names}.")
+        }
+        Remark::Idle(services) => format!("Not tested, because no request reaches it: {}.", quoted(services)),
+        Remark::RareFlows(flows) => {
+            format!("Too few answered requests to be judged by themselves: {}.", list(flows.iter().map(|&it| flow(review, it))))
+        }
+        Remark::LongTimers(services, wait) => {
+            format!("The timers of {} need more than the {wait} that a fault is given; `during.within` sets another time.", quoted(services))
+        }
+        Remark::NoSurge => "More load was not tested, because no client has a rate of arrivals.".to_owned(),
+    }
+}
+
+/// Says in one sentence which outages harm the requests that need the service.
+pub(super) fn expected_outages(review: &Review) -> Option<String> {
+    let outages = review.experiments.iter().filter(|report| report.experiment.mode == Mode::Down);
+    let harmful = outages.filter(|report| {
+        let needs_it = |&flow: &usize| {
+            report.experiment.service().is_some_and(|it| review.facts.flows[flow].needs.contains(&it))
+        };
+        report.harmed.iter().any(needs_it)
+    });
+
+    let names: Vec<_> = harmful.map(|report| report.experiment.part.clone()).collect();
+    (!names.is_empty())
+        .then(|| format!("As expected, requests suffer while a service that they need is down: {}.", quoted(&names)))
+}
+
+pub(super) fn weaknesses(count: usize) -> String {
+    format!("{count} {}", by_number(count, "weakness", "weaknesses"))
+}
+
+/// Says in a few words what an answer rests on.
+pub(super) fn summary(review: &Review, question: Question) -> String {
+    let findings = |level| review.findings.iter().filter(move |it| it.id.question == question && it.level == level);
+    let experiments = review.experiments.iter().filter(|report| report.questions.contains(&question)).count();
+    let missing = review.experiments.iter().filter(|report| report.is_missing()).count();
+
+    match review.answer(question) {
+        Answer::No => {
+            let own: Vec<_> = findings(Level::Weakness).filter(|it| it.merged_into.is_none()).collect();
+            let cause = findings(Level::Weakness).find_map(|it| it.merged_into.as_ref()).filter(|_| own.is_empty());
+            match (cause, own.iter().filter(|it| it.is_accepted).count()) {
+                (Some(cause), _) => format!("together with {cause}"),
+                (None, 0) => weaknesses(own.len()),
+                (None, accepted) => format!("{}, {accepted} accepted", weaknesses(own.len())),
+            }
+        }
+        Answer::Unclear if findings(Level::Unclear).next().is_none() => {
+            format!("no weakness so far, with {} missing", counted(missing, "experiment"))
+        }
+        Answer::Unclear => format!("{} could not be confirmed", counted(findings(Level::Unclear).count(), "finding")),
+        Answer::Partly => "there is harm that the file's hypothesis does not forbid; see the notes".to_owned(),
+        Answer::Yes => format!(
+            "{} in {}{}",
+            passed(question),
+            counted(experiments, "experiment"),
+            longest_transition(review, question)
+        ),
+        Answer::NotTested => not_tested(review, question, missing).to_owned(),
+    }
+}
+
+const fn passed(question: Question) -> &'static str {
+    match question {
+        Question::Health | Question::Data => "the checks of data held",
+        Question::Recovery => "it recovered in time",
+        Question::Isolation => "no harm spread",
+        Question::Redundancy => "it met its objectives",
+    }
+}
+
+fn longest_transition(review: &Review, question: Question) -> String {
+    let transitions = review.findings.iter().filter_map(|finding| match finding.harm {
+        Harm::Transition { outage, .. } if finding.id.question == question => Some(outage),
+        _ => None,
+    });
+    transitions.max().map(|outage| format!(", after up to {outage} of outage")).unwrap_or_default()
+}
+
+fn not_tested(review: &Review, question: Question, missing: usize) -> &'static str {
+    match question {
+        _ if review.findings.iter().any(|finding| finding.id.question == Question::Health) => {
+            "the design fails without any fault"
+        }
+        _ if review.experiments.is_empty() || missing > 0 => "no experiment for it was made",
+        Question::Health | Question::Data => "no check of data applies to these requests",
+        Question::Recovery => "no load goes on after a fault",
+        Question::Isolation | Question::Redundancy => "no experiment has requests by which to judge it",
+    }
+}

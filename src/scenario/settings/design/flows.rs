@@ -1,0 +1,148 @@
+//! The division of the load into flows of requests, each with the services that it needs.
+
+use std::collections::BTreeSet;
+
+use partita_host::{EndpointId, Request};
+use partita_kernel::{Span, Time};
+use partita_load::{Arrivals, Workload};
+use partita_store::{CallSelection, RoutedRequest};
+
+use crate::model::paths::FollowedSettings;
+use crate::model::scenario::{ClientSpec, Scenario};
+
+/// The peak of a schedule is looked for until `duration`, but at least for this long.
+const PEAK_HORIZON: Span = Span::from_secs(600);
+
+#[derive(Clone, Debug)]
+pub struct ClientFacts {
+    pub name: String,
+    pub zone: String,
+    pub service: usize,
+    pub pacing: Pacing,
+    pub timeout: Span,
+    /// When its load is at its height: the peak of a schedule, or the start of a job.
+    pub peak: Span,
+    /// The last instant that it names, which the `duration` of a run has to exceed.
+    pub last_instant: Span,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Pacing {
+    Open,
+    Closed,
+    /// A batch job or a script.
+    Finite,
+}
+
+/// The requests of one client that take the same path.
+#[derive(Clone, Debug)]
+pub struct Flow {
+    pub client: usize,
+    pub selector: FlowSelector,
+    /// The services without which a request may get no answer, not even a degraded one.
+    pub needs: BTreeSet<usize>,
+    /// The services that a request may reach, also through queues.
+    pub reaches: BTreeSet<usize>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FlowSelector {
+    All,
+    Endpoint(String, EndpointId),
+    /// The plain reads of a client without endpoints.
+    Reads,
+    /// All other operations of such a client.
+    Writes,
+}
+
+impl FlowSelector {
+    #[must_use]
+    pub fn selects(&self, request: &Request, endpoint: Option<EndpointId>) -> bool {
+        match self {
+            Self::All => true,
+            Self::Endpoint(_, id) => endpoint == Some(*id),
+            Self::Reads => matches!(request, Request::Read { .. }),
+            Self::Writes => !matches!(request, Request::Read { .. }),
+        }
+    }
+}
+
+pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFacts {
+    let written = &client.written;
+    let horizon = Time::ZERO + scenario.duration.max(PEAK_HORIZON);
+    let peak = written.schedule.as_ref().map(|schedule| schedule.peak_before(horizon));
+    let job_start = written.batch.map(|job| job.start);
+
+    let (pacing, last_instant) = match &written.workload {
+        Workload::Scripted(script) => (Pacing::Finite, script.iter().map(|operation| operation.at).max()),
+        Workload::Generated(_) if job_start.is_some() => (Pacing::Finite, job_start),
+        Workload::Generated(load) if matches!(load.arrivals, Arrivals::Open { .. }) => (Pacing::Open, None),
+        Workload::Generated(_) => (Pacing::Closed, None),
+    };
+
+    ClientFacts {
+        name: client.name.clone(),
+        zone: scenario.zones.get(client.zone.0 as usize).cloned().unwrap_or_default(),
+        service: client.service,
+        pacing,
+        timeout: written.timeout,
+        peak: peak.or(job_start).unwrap_or(Time::ZERO).since(Time::ZERO),
+        last_instant: last_instant.unwrap_or(Time::ZERO).since(Time::ZERO),
+    }
+}
+
+pub(super) fn of(scenario: &Scenario) -> Vec<Flow> {
+    let mut flows = Vec::new();
+    for (index, client) in scenario.clients.iter().enumerate() {
+        let operations = client.examples();
+        for selector in selectors(scenario, client, &operations) {
+            let mut flow = Flow { client: index, selector, needs: BTreeSet::new(), reaches: BTreeSet::new() };
+            for operation in operations.iter().filter(|it| flow.selector.selects(&it.request, it.endpoint)) {
+                // A degraded answer to a write counts as no answer.
+                let essential = CallSelection::Essential { may_degrade: operation.request.is_read() };
+                flow.needs.extend(visited(scenario, client, operation, essential));
+                flow.reaches.extend(visited(scenario, client, operation, CallSelection::Possible));
+            }
+
+            let caches = flow.reaches.iter().flat_map(|&it| scenario.services[it].what.declaration().caches());
+            let caches: Vec<_> = caches.filter_map(|name| scenario.routes.place(name)).collect();
+            flow.reaches.extend(caches);
+            flows.push(flow);
+        }
+    }
+    flows
+}
+
+fn selectors(scenario: &Scenario, client: &ClientSpec, operations: &[RoutedRequest]) -> Vec<FlowSelector> {
+    if matches!(client.written.workload, Workload::Scripted(_)) {
+        return vec![FlowSelector::All];
+    }
+
+    let mut selectors = Vec::new();
+    for operation in operations {
+        let selector = match operation.endpoint {
+            Some(id) => FlowSelector::Endpoint(scenario.endpoint_name(id).to_owned(), id),
+            None if FlowSelector::Reads.selects(&operation.request, None) => FlowSelector::Reads,
+            None => FlowSelector::Writes,
+        };
+        if !selectors.contains(&selector) {
+            selectors.push(selector);
+        }
+    }
+
+    match selectors[..] {
+        [FlowSelector::Reads | FlowSelector::Writes] => vec![FlowSelector::All],
+        _ => selectors,
+    }
+}
+
+fn visited(
+    scenario: &Scenario,
+    client: &ClientSpec,
+    operation: &RoutedRequest,
+    selection: CallSelection,
+) -> Vec<usize> {
+    let sent = client.sent_for(operation);
+    let visits = sent.iter().flat_map(|it| scenario.visits(client.service, it, selection, FollowedSettings::AtStart));
+    visits.map(|visit| visit.service).collect()
+}

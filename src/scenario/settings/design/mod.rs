@@ -1,0 +1,59 @@
+//! What a design says about itself without a run: who needs what, how long it takes to react, and what it expects. The search for
+//! weaknesses derives its experiments from these facts.
+#![allow(
+    clippy::exhaustive_enums,
+    clippy::exhaustive_structs,
+    reason = "only Partita's own packages use this module"
+)]
+
+mod expectations;
+mod flows;
+mod services;
+
+use partita_kernel::Span;
+use serde_json::Value;
+
+use crate::model::scenario::Scenario;
+
+pub use expectations::{Concern, DEAD_LETTERS, StatedExpectation};
+pub use flows::{ClientFacts, Flow, FlowSelector, Pacing};
+pub use services::{Replication, ServiceFacts};
+
+/// Services, clients and flows refer to each other by their indices in these lists.
+#[derive(Clone, Debug)]
+pub struct DesignFacts {
+    pub services: Vec<ServiceFacts>,
+    pub clients: Vec<ClientFacts>,
+    pub flows: Vec<Flow>,
+    pub zones: Vec<String>,
+    pub expectations: Vec<StatedExpectation>,
+    /// The checks of data that follow from the writes of the clients, and that the hypothesis lacks.
+    pub implied_checks: Vec<Value>,
+    /// The `within` of `during`, unless it is zero.
+    pub time_to_mask: Option<Span>,
+    /// The `within` of `after`, unless it is zero.
+    pub time_to_recover: Option<Span>,
+    /// Whether the file has faults of its own, listed or generated.
+    pub has_faults: bool,
+}
+
+#[doc(hidden)]
+impl Scenario {
+    #[must_use]
+    pub fn design_facts(&self) -> DesignFacts {
+        let flows = flows::of(self);
+        let has_generators = !self.nemeses.is_empty() || self.chaos.is_some() || !self.points.is_empty();
+
+        DesignFacts {
+            services: services::of(self),
+            clients: self.clients.iter().map(|client| flows::client_facts(self, client)).collect(),
+            flows,
+            zones: self.zones.clone(),
+            expectations: expectations::stated(self),
+            implied_checks: expectations::implied(self),
+            time_to_mask: Some(self.hypothesis.within_faults).filter(|within| !within.is_zero()),
+            time_to_recover: Some(self.hypothesis.within).filter(|within| !within.is_zero()),
+            has_faults: !self.plan.faults.is_empty() || has_generators,
+        }
+    }
+}

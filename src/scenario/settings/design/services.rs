@@ -1,0 +1,244 @@
+//! The place of each service in a design, and the timers that react to its faults.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use partita_kernel::Span;
+use partita_store::{Declaration, HealthChecks, ProbeTiming};
+
+use crate::model::scenario::{Scenario, ServiceSpec};
+use crate::model::topology::Connection;
+use crate::reader::input::role::{Part, Role};
+use crate::settings::index::IndexedSetting;
+
+/// The longest time for which a consumer waits for the answer to a poll.
+const POLL: Span = Span::from_secs(20);
+
+#[derive(Clone, Debug)]
+pub struct ServiceFacts {
+    pub name: String,
+    pub declaration: Declaration,
+    /// The numbers of its nodes in a run.
+    pub nodes: Range<usize>,
+    /// The zone of each node.
+    pub zones: Vec<String>,
+    pub shards: usize,
+    /// The number of replicas in each shard that run at the start.
+    pub running: usize,
+    pub replication: Replication,
+    pub is_store: bool,
+    pub gets_writes: bool,
+    /// Whether a request or a probe can reach it.
+    pub is_used: bool,
+    /// The services whose requests or probes call it.
+    pub callers: BTreeSet<usize>,
+    /// The other services whose requests, messages or probes lead to it.
+    pub upstream: BTreeSet<usize>,
+    /// The services that take their messages from it.
+    pub consumers: Vec<usize>,
+    /// The shortest time for which a caller, or one of that caller's callers, waits for an attempt.
+    pub timeout: Option<Span>,
+    /// The largest number of calls that a guard of a caller counts before it acts.
+    pub counted_calls: u64,
+    /// The longest time window of such a guard.
+    pub counted_time: Span,
+    /// The time until its probes have acted on a bad replica.
+    pub probe_time: Span,
+    /// The same for the probes that the fault of another service can fail.
+    pub deep_probe_time: Span,
+    /// The time until its replicas have replaced one of their own.
+    pub failover_time: Span,
+    /// The time that its autoscaler needs for one step.
+    pub scale_time: Option<Span>,
+    /// The longest lease of the locks that it takes.
+    pub lease: Span,
+    /// For a queue or topic: the time until an interrupted delivery is repeated.
+    pub redelivery: Span,
+    /// For a queue or topic: the time after which it gives up a message that nobody completes.
+    pub gives_up_after: Option<Span>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Replication {
+    /// Each shard runs on one machine.
+    Lone,
+    /// All replicas are alike.
+    Peers,
+    /// The replicas elect a leader.
+    Elected,
+    /// The first replica is the primary at the start.
+    Primary { fails_over: bool },
+}
+
+pub(super) fn of(scenario: &Scenario) -> Vec<ServiceFacts> {
+    let index = scenario.indexed();
+    let calls = scenario.connections();
+
+    let mut services: Vec<ServiceFacts> = Vec::new();
+    for (place, settings) in index.parts(Part::Service).take(scenario.services.len()).enumerate() {
+        debug_assert_eq!(settings.name, scenario.services[place].name);
+        let first_node = services.last().map_or(0, |previous| previous.nodes.end);
+        services.push(own_facts(scenario, place, settings, first_node));
+    }
+
+    add_callers(scenario, &mut services);
+    add_timeouts(scenario, &calls, &mut services);
+    add_thresholds(scenario, &index, &calls, &mut services);
+    for visit in scenario.possible_visits() {
+        services[visit.service].gets_writes |= !visit.asked.request.is_read();
+    }
+    services
+}
+
+/// Returns the facts that follow from the settings of the service itself.
+fn own_facts(scenario: &Scenario, place: usize, settings: &IndexedSetting<'_>, first_node: usize) -> ServiceFacts {
+    let spec = &scenario.services[place];
+    let declaration = spec.what.declaration();
+    let scale = spec.operated.scale.as_ref().map(|scale| &scale.value);
+    let running = scale.map_or_else(|| spec.group_size(), |scale| scale.min) as usize;
+    let consumers = [scenario.routes.workers(place), scenario.routes.followers(place)].concat();
+    let leases = declaration.locks().iter().filter_map(|name| scenario.declaration(name)?.lease());
+
+    let kind = settings.kind().unwrap_or(settings);
+    let visibility = declaration.visibility_timeout();
+    let last_delivery = visibility.zip(declaration.max_deliveries()).map(|(each, count)| each.times(count.into()));
+    let retention = kind.with_role(Role::Capacity).find_map(IndexedSetting::span);
+
+    ServiceFacts {
+        name: spec.name.clone(),
+        declaration: declaration.clone(),
+        nodes: first_node..first_node + spec.placement.len(),
+        zones: spec
+            .placement
+            .iter()
+            .map(|it| scenario.zones.get(it.0 as usize).cloned().unwrap_or_default())
+            .collect(),
+        shards: spec.what.shards().unwrap_or(1) as usize,
+        running,
+        replication: replication(spec, kind, running),
+        is_store: scenario.routes.is_store(place),
+        gets_writes: false,
+        is_used: false,
+        callers: BTreeSet::new(),
+        upstream: BTreeSet::new(),
+        timeout: None,
+        counted_calls: 0,
+        counted_time: Span::ZERO,
+        probe_time: probe_time(spec, |_, _| true),
+        deep_probe_time: probe_time(spec, |health, probe| probe.is_through_entry || !health.calls.is_empty()),
+        failover_time: failover_time(spec, kind),
+        scale_time: scale.map(|scale| scale.every + scale.ready_after + scale.callers_learn_after),
+        lease: leases.max().unwrap_or_default(),
+        redelivery: if consumers.is_empty() { Span::ZERO } else { visibility.unwrap_or_default().max(POLL) },
+        gives_up_after: last_delivery.or(retention).filter(|_| !consumers.is_empty()),
+        consumers,
+    }
+}
+
+fn replication(spec: &ServiceSpec, kind: &IndexedSetting<'_>, running: usize) -> Replication {
+    if running == 1 {
+        Replication::Lone
+    } else if spec.what.declaration().serves_replica_reads() {
+        Replication::Primary { fails_over: kind.with_role(Role::Detector).next().is_some() }
+    } else if spec.what.roles().contains(&"leader") {
+        Replication::Elected
+    } else {
+        Replication::Peers
+    }
+}
+
+fn probe_time(spec: &ServiceSpec, is_meant: fn(&HealthChecks, &ProbeTiming) -> bool) -> Span {
+    let Some(health) = spec.what.declaration().health() else { return Span::ZERO };
+    let of_scale = spec.operated.scale.as_ref().map(|scale| scale.value.callers_learn_after);
+    let notice = health.callers_learn_after.or(of_scale).unwrap_or(Span::from_secs(1));
+
+    let probes = health.readiness.iter().chain(&health.liveness).filter(|probe| is_meant(health, probe));
+    let times = probes.map(|probe| {
+        let interval =
+            if probe.counts_from_end { probe.period + probe.timeout } else { probe.period.max(probe.timeout) };
+        probe.initial_delay + interval.times(probe.failure_threshold.into()) + probe.timeout + notice
+    });
+    times.max().unwrap_or_default()
+}
+
+fn failover_time(spec: &ServiceSpec, kind: &IndexedSetting<'_>) -> Span {
+    let declaration = spec.what.declaration();
+    let longest = |role| kind.with_role(role).flat_map(IndexedSetting::spans).max().unwrap_or_default();
+
+    // The first election may fail.
+    if let Some(timeout) = declaration.election_timeout() {
+        return timeout.times(2);
+    }
+    // The detectors of consumers, queues and locks watch other services.
+    if !declaration.may_hold_objects() || declaration.takes_from().is_some() || declaration.lease().is_some() {
+        return Span::ZERO;
+    }
+
+    // The durations of a user's kind have no roles, so any of them may be its failure detector.
+    let reactions = kind.with_role(Role::Reaction).filter_map(|setting| setting.spans().max());
+    let declared = reactions.fold(longest(Role::Detector), |sum, reaction| sum + reaction);
+    if declared.is_zero() { longest(Role::Timer).times(2) } else { declared }
+}
+
+fn add_callers(scenario: &Scenario, services: &mut [ServiceFacts]) {
+    let mut next: Vec<_> = services.iter().map(|service| service.consumers.clone()).collect();
+    for (caller, spec) in scenario.services.iter().enumerate() {
+        let declaration = spec.what.declaration();
+        let calls = declaration.calls().iter().chain(declaration.probe_calls());
+        let calls = calls.filter(|call| declaration.takes_from() != Some(&call.service));
+        for callee in calls.filter_map(|call| scenario.routes.place(&call.service)) {
+            services[callee].callers.insert(caller);
+            next[caller].push(callee);
+        }
+    }
+
+    let reachable = |start| crate::model::routes::reachable(&next, start);
+    let used: BTreeSet<_> = scenario.called().into_iter().flat_map(reachable).collect();
+    for &service in &used {
+        services[service].is_used = true;
+        services[service].callers.retain(|caller| used.contains(caller));
+        for behind in reachable(service).into_iter().filter(|&behind| behind != service) {
+            services[behind].upstream.insert(service);
+        }
+    }
+}
+
+/// Passes the timeouts down the calls until none gets shorter. `calls` begins with the call of each client.
+fn add_timeouts(scenario: &Scenario, calls: &[Connection], services: &mut [ServiceFacts]) {
+    let (of_clients, of_services) = calls.split_at(scenario.clients.len());
+    for (client, call) in scenario.clients.iter().zip(of_clients) {
+        let timeout = &mut services[client.service].timeout;
+        *timeout = call.attempt.into_iter().chain(*timeout).min();
+    }
+
+    let mut has_changed = true;
+    while std::mem::take(&mut has_changed) {
+        for call in of_services {
+            let ends = scenario.routes.place(&call.from).zip(scenario.routes.place(&call.to));
+            let Some((from, to)) = ends.filter(|(from, to)| services[*to].callers.contains(from)) else { continue };
+
+            let shortest = [call.attempt, services[from].timeout, services[to].timeout].into_iter().flatten().min();
+            has_changed |= shortest != services[to].timeout;
+            services[to].timeout = shortest;
+        }
+    }
+}
+
+fn add_thresholds(
+    scenario: &Scenario,
+    index: &IndexedSetting<'_>,
+    calls: &[Connection],
+    services: &mut [ServiceFacts],
+) {
+    for setting in index.with_role(Role::Threshold).filter(|it| it.owner.is_design() && it.owner.guard.is_some()) {
+        // The guards of a client or a cache are not within a step, and belong to its only call.
+        let only_callee = calls.iter().find(|call| call.from == setting.owner.name).map(|call| call.to.as_str());
+        let Some(callee) = setting.owner.callee.or(only_callee).and_then(|it| scenario.routes.place(it)) else {
+            continue;
+        };
+
+        let service = &mut services[callee];
+        service.counted_calls = service.counted_calls.max(setting.value.as_u64().unwrap_or(0));
+        service.counted_time = service.counted_time.max(setting.span().unwrap_or_default());
+    }
+}
