@@ -18,7 +18,7 @@ pub(super) struct Candidate {
     pub(super) phase: Phase,
     /// The goal whose miss the finding describes; `None` for a panic.
     pub(super) goal: Option<Goal>,
-    /// The share of all requests that suffer.
+    /// The size of the harm among findings of the same mechanism, such as the share of all requests that suffer.
     pub(super) extent: f64,
 }
 
@@ -97,8 +97,8 @@ impl Candidate {
     }
 }
 
-/// Returns the missed goals in the order in which they should be told: the graver first, then failures before delays, then the
-/// stated ones, and then those that more requests miss.
+/// Returns the missed goals in the order in which they should be told: the graver first, then the stated ones, then failures
+/// before delays, and then those that more requests miss.
 pub(super) fn missed<'g>(
     run: &Observation,
     phase: Phase,

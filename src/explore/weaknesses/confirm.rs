@@ -1,7 +1,7 @@
 //! Confirms a candidate with the ordinary checks: its scenario is refuted, holds with the fault muted, and is refuted under another
 //! seed too. Damage to data needs no second seed, because once is enough.
 
-use partita_check::{Phase, Verdict};
+use partita_check::Verdict;
 use partita_kernel::Span;
 
 use super::candidate::Candidate;
@@ -63,11 +63,15 @@ fn confirmed(control: &Control, candidate: &Candidate, is_told: bool) -> Result<
     let runner = &control.runner;
     let Candidate { phase, goal, .. } = candidate;
     let mut result = candidate.clone();
-    if *phase == Phase::After {
-        (result.setup, result.finding.lasts) = recovery::followed(control, candidate)?;
-    }
+    let observe = |setup| if is_told { runner.explain(setup) } else { runner.measure(setup) };
 
-    let run = if is_told { runner.explain(result.setup.clone()) } else { runner.measure(result.setup.clone()) }?;
+    // The longer run is the scenario, unless the harm ends so soon that its good requests outweigh the bad.
+    let longer = recovery::watched_longer(candidate).map(observe).transpose()?;
+    let share = goal.as_ref().and_then(Goal::share);
+    result.finding.lasts =
+        longer.as_ref().zip(share).map(|(run, share)| recovery::length_of_harm(control, run, share));
+    let run = longer.filter(|run| shows(run, candidate)).map_or_else(|| observe(candidate.setup.clone()), Ok)?;
+    result.setup = run.setup.clone();
     if !shows(&run, candidate) {
         return Err(Doubt::NotRefuted);
     }
@@ -98,7 +102,7 @@ fn confirmed(control: &Control, candidate: &Candidate, is_told: bool) -> Result<
         finding.harm = harm;
     }
     let judged = finding.curve.judged.as_ref().map(|_| run.setup.window(*phase));
-    finding.curve = Curve { judged, ..control.curve(&run, muted.as_ref(), goal.as_ref().and_then(Goal::share)) };
+    finding.curve = Curve { judged, ..control.curve(&run, muted.as_ref(), share) };
 
     if is_told {
         finding.explained = goal.as_ref().map_or(run.breakdown.as_ref(), |goal| run.explained(*phase, goal)).cloned();

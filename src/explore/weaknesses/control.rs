@@ -144,7 +144,7 @@ impl Control {
         loads.filter_map(|load| load.busy_share()).max().unwrap_or(0) as f64 / BILLION as f64
     }
 
-    fn window_for_rate(&self, rate: f64) -> Span {
+    pub(super) fn window_for_rate(&self, rate: f64) -> Span {
         let time = (JUDGED_REQUESTS / rate).min(MOST_REQUESTS / self.total_rate());
         whole_seconds(time).clamp(SHORTEST_WINDOW, LONGEST_WINDOW)
     }
@@ -220,12 +220,10 @@ impl Control {
 
     /// Returns the run of an experiment that ends with its fault, without goals.
     pub(super) fn setup(&self, experiment: &Experiment) -> Setup {
-        // The items of a job are used up while they fail, so none may be left after a wait.
-        let wait = if has_endless_load(self.facts()) { experiment.reaction } else { Span::ZERO };
         Setup {
             experiment: Some(experiment.clone()),
             start: self.start,
-            time_to_mask: self.facts().time_to_mask.unwrap_or(wait),
+            time_to_mask: experiment.wait,
             ..Setup::healthy(self.run.setup.seed, self.start - LEAD..self.start + experiment.length)
         }
     }

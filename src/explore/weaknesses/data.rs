@@ -33,6 +33,10 @@ pub(super) fn candidates(
         let id =
             WeaknessId { question: Question::Data, part: experiment.part.clone(), mechanism: mechanism(finding) };
         let Some(mut candidate) = Candidate::new(control, id, run, Phase::Always, goal) else { continue };
+        if let Some(Measure::Count(count)) = finding.measured.map(|measured| measured.value) {
+            candidate.extent = f64::from(count.max(1).ilog10());
+        }
+
         if !finding.is_refuted() {
             candidate.finding.level = Level::Unclear;
             candidate.finding.doubt = Some(Doubt::Undecided);

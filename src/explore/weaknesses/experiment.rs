@@ -19,6 +19,8 @@ pub struct Experiment {
     pub length: Span,
     /// The time that the design's own timers need to react to the fault.
     pub reaction: Span,
+    /// The time from the start of the fault after which the objectives have to hold.
+    pub wait: Span,
     /// The time after the fault in which requests have to recover.
     pub deadline: Span,
     /// The time after the fault in which a backlog has to clear.
@@ -177,7 +179,9 @@ impl Experiment {
             Mode::ReplicaCut | Mode::FollowerCut => json!({ "groups": [nodes, "rest"] }),
             Mode::ZoneCut => {
                 let others = facts.zones.iter().filter(|&zone| *zone != self.part && is_occupied(facts, zone));
-                let links = others.map(|zone| json!({ "between": [nodes, { "zone": zone }] }));
+                let others = others.map(|zone| json!({ "zone": zone }));
+                let links =
+                    others.flat_map(|it| [json!({ "from": nodes, "to": it }), json!({ "from": it, "to": nodes })]);
                 json!({ "links": Value::from_iter(links) })
             }
             Mode::ReplicaSlow => json!({ "where": nodes, "cpu": strength }),

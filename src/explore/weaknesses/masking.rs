@@ -4,11 +4,11 @@
 
 use partita_check::Phase;
 use partita_kernel::Span;
-use partita_scenario::settings::design::Concern;
+use partita_scenario::settings::design::{Concern, DesignFacts};
 
 use super::candidate::{Candidate, missed};
 use super::claims::Claim;
-use super::control::{Control, LONGEST_WINDOW, has_endless_load};
+use super::control::{Control, JUDGED_REQUESTS, LONGEST_WINDOW, has_endless_load};
 use super::experiment::{Experiment, Mode, Target};
 use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
 use super::objectives::allowed_shares;
@@ -102,7 +102,7 @@ impl<'a> HeldRuns<'a> {
 fn is_open(control: &Control, first: &Observation, claim: &Claim, goal: &Goal) -> bool {
     let seen = first.setup.window(Phase::During);
     let requests = |flows: &[usize]| first.timeline.tally(flows, None, &seen).due as f64;
-    let is_thin = requests(&Scope::all(control.facts()).flows) < 0.75 * super::control::JUDGED_REQUESTS
+    let is_thin = requests(&Scope::all(control.facts()).flows) < 0.75 * JUDGED_REQUESTS
         || goal.share().is_some_and(|share| requests(&share.scope.flows) < 5.0);
 
     is_thin && has_endless_load(control.facts())
@@ -112,9 +112,9 @@ fn is_open(control: &Control, first: &Observation, claim: &Claim, goal: &Goal) -
         || is_deteriorating(control, first, goal)
 }
 
-/// Whether a goal limits a backlog or an age that may grow for as long as a lone machine is down.
+/// Whether the harm may grow for as long as a lone machine is down, because messages pile up or cached values expire.
 fn grows_with_time(claim: &Claim, goal: &Goal) -> bool {
-    claim.mechanism == Mechanism::Single && goal.is_stated() && goal.share().is_none()
+    claim.mechanism == Mechanism::Single && (goal.is_stated() || goal.share().is_some())
 }
 
 fn wanted_window(control: &Control, run: &Observation, claim: &Claim, goal: &Goal) -> Span {
@@ -168,14 +168,6 @@ pub(super) fn transition(control: &Control, experiment: &Experiment, first: &Obs
         return None;
     }
 
-    let is_overall = |it: &&partita_scenario::settings::design::StatedExpectation| {
-        let covers_all = it.endpoint.is_none()
-            && (it.subject.is_none() || facts.clients.iter().all(|client| Some(&client.name) == it.subject.as_ref()));
-        covers_all && it.phase == Phase::Always && matches!(it.concern, Concern::Answers { within: None, .. })
-    };
-    let allowed = facts.expectations.iter().filter(is_overall).filter_map(|it| allowed_shares(it.concern));
-    let budget = allowed.map(|(stated, _)| Span::from_millis((1e3 * stated * seconds(MONTH)).round() as u64)).min();
-
     let share = ShareGoal { scope, latency: None, allowed: noise + failed / 2.0, basis: Basis::Default };
     let goal = Goal { kind: GoalKind::Share(share), level: Level::Note };
     let id = WeaknessId {
@@ -191,7 +183,20 @@ pub(super) fn transition(control: &Control, experiment: &Experiment, first: &Obs
     candidate.finding.harmed = control.harmed_flows(first, &candidate.setup.window(Phase::During));
     candidate.finding.harm = Harm::Transition {
         outage: Span::from_millis(100 * (10.0 * outage).round() as u64),
-        budget: budget.filter(|budget| !budget.is_zero()),
+        budget: monthly_budget(facts),
     };
     Some(candidate)
+}
+
+/// Returns the full outage that the stated availability of all requests allows in a month.
+fn monthly_budget(facts: &DesignFacts) -> Option<Span> {
+    let overall = facts.expectations.iter().filter(|it| {
+        let has_all_clients = it.subject.iter().all(|name| facts.clients.iter().all(|client| client.name == *name));
+        let is_availability = matches!(it.concern, Concern::Answers { within: None, .. });
+        is_availability && has_all_clients && it.endpoint.is_none() && it.phase == Phase::Always
+    });
+
+    let shares = overall.filter_map(|expectation| allowed_shares(expectation.concern));
+    let budgets = shares.map(|(stated, _)| Span::from_millis((1e3 * stated * seconds(MONTH)).round() as u64));
+    budgets.min().filter(|budget| !budget.is_zero())
 }

@@ -67,7 +67,7 @@ fn share_a_cause(facts: &DesignFacts, earlier: &Candidate, later: &Candidate) ->
         (Question::Recovery, _) => {
             first.triggers.iter().any(|trigger| second.triggers.contains(trigger))
                 || first.id.mechanism == second.id.mechanism
-                    && (places.1 == Place::Zone || are_on_one_path(facts, places))
+                    && (!matches!(places, (Place::Service(_), Place::Service(_))) || are_on_one_path(facts, places))
         }
         (Question::Isolation, _) => are_on_one_path(facts, places) && first.harmed == second.harmed,
         (_, (Place::Zone, Place::Zone)) => true,

@@ -7,13 +7,13 @@ use partita_scenario::settings::design::Concern;
 use super::candidate::{Candidate, missed};
 use super::control::{Control, has_endless_load};
 use super::experiment::Experiment;
-use super::goal::{Goal, GoalKind, Level, Purpose};
+use super::goal::{Goal, GoalKind, Level, Purpose, ShareGoal};
 use super::objectives::{backlog_goals, full_answers};
 use super::result::{Mechanism, Obstacle, Question, WeaknessId};
 use super::runner::Observation;
 use super::setup::Setup;
 use super::suspicion::is_suspect;
-use super::timeline::seconds;
+use super::timeline::{seconds, whole_seconds};
 use super::timing::LONGEST_WAIT;
 
 /// The time for which a finding's scenario goes on after the deadline, so that a slow recovery can be told from none.
@@ -122,40 +122,41 @@ fn id(control: &Control, experiment: &Experiment, run: &Observation, goal: &Goal
     WeaknessId { question: Question::Recovery, part, mechanism }
 }
 
-/// Returns the service whose cores are saturated, or else the last one on the path at which requests wait in line.
+/// Returns the service whose cores or connections are used up, or else the last one on the path at which requests wait in line.
 fn overloaded_service(control: &Control, run: &Observation) -> Option<usize> {
     let measured = seconds(run.setup.duration - run.setup.warm_up);
     let services = control.facts().services.iter().enumerate().filter(|(_, it)| !it.declaration.is_queue());
 
     let pressures = services.filter_map(|(index, service)| {
         let loads = || run.loads.iter().filter(|load| service.nodes.contains(&(load.node.0 as usize)));
-        let is_saturated = loads().any(|load| load.busy_share() > Some(BILLION / 100 * 95));
+        let is_saturated = loads().any(|load| load.busy_share() > Some(BILLION / 100 * 95))
+            || run.count(&service.name, "refused_connections") > 0;
         let has_line = loads().any(|load| seconds(load.own_backlog.1) > LONG_LINE * measured);
         (is_saturated || has_line).then_some((is_saturated, service.upstream.len(), index))
     });
     pressures.max().map(|(.., index)| index)
 }
 
-/// Watches the failures of a finding for longer. Returns the run for its scenario, which ends when they do, and for how long after
-/// the fault they were seen, and whether they had ended then.
-pub(super) fn followed(control: &Control, candidate: &Candidate) -> Result<(Setup, Option<(Span, bool)>), Obstacle> {
+/// Returns the run of a finding that watches its failures for longer; `None` if it is not about failures after a fault.
+pub(super) fn watched_longer(candidate: &Candidate) -> Option<Setup> {
     let setup = &candidate.setup;
-    let Some(share) = candidate.goal.as_ref().and_then(Goal::share) else { return Ok((setup.clone(), None)) };
+    let duration = setup.window(Phase::After).start + FURTHER_WATCH;
+    let is_of_requests = candidate.phase == Phase::After && candidate.goal.as_ref()?.share().is_some();
+    is_of_requests.then(|| Setup { duration: duration.max(setup.duration), ..setup.clone() })
+}
 
-    let from = setup.window(Phase::After).start;
-    let end = setup.duration.max(from + FURTHER_WATCH);
-    let run = control.runner.measure(Setup { duration: end, ..setup.without_goals() })?;
+/// Returns for how long after the fault a run misses a goal, and whether that has ended within the run.
+pub(super) fn length_of_harm(control: &Control, run: &Observation, share: &ShareGoal) -> (Span, bool) {
+    const SECOND: Span = Span::from_secs(1);
 
-    // The last second with bad requests counts only if the time before it was bad too, and not if it is a stray failure.
+    // A second with bad requests counts only if the time before it was bad too, and not if it has a stray failure.
+    let recent = whole_seconds(30.0 / control.rate(&share.scope.flows)).max(SECOND.times(3));
     let is_bad = |window| run.timeline.tally_for(share, &window).bad_share() > share.allowed;
-    let recent = super::timeline::whole_seconds(30.0 / control.rate(&share.scope.flows)).max(Span::from_secs(3));
-    let mut last = end;
-    while last > from
-        && !(is_bad(last - Span::from_secs(1)..last) && is_bad(last - recent..last) && is_bad(from..last))
-    {
-        last = last - Span::from_secs(1);
-    }
 
-    let lasts = (last - setup.fault_end(), last + recent <= end);
-    Ok((Setup { duration: last.max(setup.duration), ..setup.clone() }, Some(lasts)))
+    let judged = run.setup.window(Phase::After);
+    let mut last = judged.end;
+    while last > judged.start && !(is_bad(last - SECOND..last) && is_bad(last - recent..last)) {
+        last = last - SECOND;
+    }
+    (last - run.setup.fault_end(), last + recent <= judged.end)
 }

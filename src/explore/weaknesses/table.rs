@@ -76,6 +76,7 @@ impl Table<'_> {
             strength,
             length: Span::ZERO,
             reaction: Span::ZERO,
+            wait: Span::ZERO,
             deadline: Span::ZERO,
             backlog_deadline: Span::ZERO,
         };

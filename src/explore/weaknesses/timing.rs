@@ -3,9 +3,9 @@
 
 use partita_check::Phase;
 use partita_kernel::Span;
-use partita_scenario::settings::design::{Concern, ServiceFacts};
+use partita_scenario::settings::design::{Concern, Replication, ServiceFacts};
 
-use super::control::{Control, SHORTEST_WINDOW};
+use super::control::{Control, SHORTEST_WINDOW, has_endless_load};
 use super::experiment::{Experiment, Mode, Place, Strength};
 use super::timeline::{seconds, whole_seconds};
 
@@ -13,12 +13,15 @@ const SHORTEST_WAIT: Span = Span::from_secs(5);
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(90);
 
 const SHORTEST_FAULT: Span = Span::from_secs(10);
+const LONGEST_FIRST_WINDOW: Span = Span::from_secs(9);
 /// Under a light load, a fault lasts for this many requests, but at most a minute.
 const FAULT_REQUESTS: f64 = 40.0;
 pub(super) const LONGEST_OUTAGE: Span = Span::from_secs(180);
 
 /// The part of a timeout that is waited for. A caller that takes longer to notice a fault has hardly any timeout.
 const LONGEST_TIMEOUT: Span = Span::from_secs(10);
+/// A primary without failover gets this time, so that an ordinary failover repairs the scenario of its finding.
+const USUAL_FAILOVER: Span = Span::from_secs(10);
 /// The number of calls by which a caller may be expected to recognise a bad replica.
 const CALLS_TO_EJECT: usize = 10;
 
@@ -32,6 +35,10 @@ pub(super) fn timed(control: &Control, mut experiment: Experiment) -> Experiment
     let facts = control.facts();
     experiment.reaction = whole_seconds(seconds(reaction(control, &experiment))).clamp(SHORTEST_WAIT, LONGEST_WAIT);
     experiment.length = length(control, &experiment);
+
+    // The items of a job are used up while they fail, so none may be left after a wait.
+    experiment.wait =
+        facts.time_to_mask.unwrap_or(if has_endless_load(facts) { experiment.reaction } else { Span::ZERO });
 
     // A consumer group stands still until the session of a lost member has ended, and an interrupted message waits to come back.
     let faulty = || faulty_services(control, &experiment);
@@ -64,12 +71,16 @@ fn length(control: &Control, experiment: &Experiment) -> Span {
         (Mode::CrashLoop, _) => usual.times(2),
         (Mode::Pauses, Strength::Time(pause)) => pause.times(20).min(LONGEST_OUTAGE),
         (Mode::LongOutage, Strength::Time(limit)) => whole_seconds(seconds(with_margin(limit))) + SHORTEST_FAULT,
-        _ => usual.max(experiment.reaction + SHORTEST_WINDOW),
+        _ => {
+            // A few more seconds here save a second run.
+            let window = Some(control.window_for_rate(control.total_rate())).filter(|&it| it <= LONGEST_FIRST_WINDOW);
+            usual.max(experiment.reaction + window.unwrap_or(SHORTEST_WINDOW))
+        }
     }
 }
 
 /// Returns the time that the design takes to react to the fault, without an upper bound.
-pub(super) fn reaction(control: &Control, experiment: &Experiment) -> Span {
+fn reaction(control: &Control, experiment: &Experiment) -> Span {
     let faulty = faulty_services(control, experiment);
     let used = control.facts().services.iter().filter(|service| service.is_used);
 
@@ -109,6 +120,9 @@ fn reaction_to_replica(control: &Control, service: &ServiceFacts, mode: Mode) ->
             service.lease,
             service.probe_time + service.scale_time.unwrap_or_default(),
         ]);
+    }
+    if service.replication == (Replication::Primary { fails_over: false }) && mode == Mode::ReplicaDown {
+        timers.push(USUAL_FAILOVER);
     }
     let masked = with_margin(timers.into_iter().max().unwrap_or_default()) + time_to_fail(service);
 

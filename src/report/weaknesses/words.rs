@@ -152,11 +152,14 @@ pub(super) fn description(review: &Review, finding: &Weakness) -> String {
 
     let wait = finding.wait;
     let when = match finding.id.question {
-        Question::Recovery => format!(" {wait} after its end"),
+        Question::Recovery => match finding.harm {
+            Harm::Requests { window, .. } => format!(" between {wait} and {} after its end", wait + window),
+            _ => format!(" {wait} after its end"),
+        },
         Question::Redundancy
             if finding.id.mechanism != Mechanism::Single && finding.curve.judged.is_some() && !wait.is_zero() =>
         {
-            format!(" {wait} later")
+            format!(" after {wait}")
         }
         _ => String::new(),
     };
