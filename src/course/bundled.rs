@@ -78,6 +78,8 @@ pub(crate) const SCENARIOS: &[Bundled] = bundled![
     "patterns/spike-with-backoff",
     "patterns/hanging-dependency",
     "patterns/circuit-breaker",
+    "patterns/slow-dependency",
+    "patterns/slow-dependency-cut-off",
     "patterns/timeout-too-short",
     "patterns/timeout-that-fits",
     "patterns/fallback-inside-retry",

@@ -8,3 +8,4 @@ mod needed_faults;
 mod priorities;
 mod roles;
 mod shrink;
+mod weaknesses;

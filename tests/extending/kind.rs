@@ -260,3 +260,20 @@ fn a_panic_in_the_epilogue_refutes_the_run() {
     assert!(report(false).contains("REFUTED (crash)"), "{}", report(false));
     assert!(report(true).contains("REFUTED (safety)"), "{}", report(true));
 }
+
+#[test]
+fn a_review_finds_the_panic_of_a_restart() {
+    let weaknesses = |vice: &str| {
+        let file = serde_json::json!({
+            "version": 1, "title": "Rogue", "duration": "2s",
+            "services": { "store": { "rogue": { "vice": vice, "replicas": 2 } } },
+            "clients": { "a": { "calls": "store", "arrivals": { "constant": "40/s" }, "operations": { "read": 1 } } },
+        });
+        let review = crate::support::reviews::review_with(&file, &registry());
+        crate::support::reviews::ids(&review, partita::explore::weaknesses::Level::Weakness)
+    };
+
+    assert_eq!(weaknesses("none"), [""; 0]);
+    assert_eq!(weaknesses("panics_at_restart"), ["data:store.panic"]);
+    assert_eq!(weaknesses("panics"), ["health:design.no_fault"]);
+}

@@ -71,6 +71,12 @@ pub fn cases_of_harms() -> Range<u64> {
     selection(FULL_CASES).seeds
 }
 
+/// Checks a law that costs as much as hundreds of runs, for one generated case in this many.
+pub fn for_a_sample(one_in: u64, generate: fn(u64) -> Json, law: impl Fn(&Json) -> bool) {
+    let Range { start, end } = selection(CI_CASES).seeds;
+    check_law(Vec::new(), start..start + (end - start).div_ceil(one_in), generate, law);
+}
+
 /// The cases of a law that takes the rows of a table in turn. Their number is rounded up, so that all rows have equally many.
 pub fn cases_of_rows(rows: usize) -> Range<u64> {
     let Range { start, end } = cases_of_harms();

@@ -33,6 +33,7 @@ mod shards;
 mod shrinking;
 mod slowdowns;
 mod spellings;
+mod weaknesses;
 
 use partita::check::{Figure, Quantity};
 use partita::scenario::Run;

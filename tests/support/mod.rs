@@ -5,6 +5,7 @@ mod generated;
 mod parallel;
 pub mod program;
 mod results;
+pub mod reviews;
 mod scenarios;
 mod tier;
 

@@ -38,7 +38,7 @@ pub(super) fn claims(control: &Control, experiment: &Experiment) -> Vec<Claim> {
 
 fn isolation(control: &Control, experiment: &Experiment) -> Option<(Mechanism, Vec<Goal>)> {
     let (mechanism, mut goals) = match (experiment.mode, experiment.place) {
-        (Mode::Hang, Place::Service(it)) => (Mechanism::Hang, containment(control, experiment, it)),
+        (Mode::Hang | Mode::Stall, Place::Service(it)) => (Mechanism::Hang, containment(control, experiment, it)),
         (Mode::Down, Place::Service(it)) => (Mechanism::Down, containment(control, experiment, it)),
         (Mode::Slow, Place::Service(it)) => (Mechanism::Slow, containment(control, experiment, it)),
         (Mode::Resets, Place::Service(it)) => (Mechanism::Resets, containment(control, experiment, it)),
@@ -122,7 +122,7 @@ fn fair_shares(control: &Control, experiment: &Experiment, index: usize) -> Vec<
     let facts = control.facts();
     let service = &facts.services[index];
 
-    // The control run says little about the calls behind a cache, which grow as its entries expire.
+    // More and more requests reach a store as the entries of its cache expire. That is worth knowing, but no spreading harm.
     let mut upstream = service.upstream.iter().map(|&it| &facts.services[it].declaration);
     let is_cached = upstream.any(|it| it.is_cache() || !it.caches().is_empty());
 
@@ -130,7 +130,7 @@ fn fair_shares(control: &Control, experiment: &Experiment, index: usize) -> Vec<
     for flow in (0..facts.flows.len()).filter(|&flow| facts.flows[flow].needs.contains(&index)) {
         let hit = |nodes, probability| control.contacts.share_hit(flow, &nodes, probability);
         let calling = hit(service.nodes.clone(), 1.0);
-        if calling == 0.0 || is_cached && calling < 1.0 {
+        if calling == 0.0 {
             continue;
         }
 
@@ -147,7 +147,9 @@ fn fair_shares(control: &Control, experiment: &Experiment, index: usize) -> Vec<
         let allowed = (100.0 * (FAIR_FACTOR * fair + DEFAULT_LIMIT + noise)).ceil() / 100.0;
         let share =
             ShareGoal { scope: Scope::of_flow(facts, flow), latency: None, allowed, basis: Basis::FairShare(fair) };
-        goals.extend(control.measurable(share, Level::Weakness));
+        goals.extend(
+            control.measurable(share, if is_cached && calling < 1.0 { Level::Note } else { Level::Weakness }),
+        );
     }
     goals
 }

@@ -14,7 +14,8 @@ use super::runner::Observation;
 use super::setup::Setup;
 use super::timeline::Curve;
 
-const FRESH_SEEDS: u64 = 2;
+/// A finding may depend on the zone in which a leader happens to be, and then only every third seed shows it.
+const FRESH_SEEDS: u64 = 6;
 const SHORTEST_DELAY: Span = Span::from_millis(10);
 
 impl From<Obstacle> for Doubt {
@@ -32,7 +33,7 @@ pub(super) fn confirm(control: &Control, candidates: &[Candidate], is_told: bool
     }
 
     let mut first_doubt = None;
-    for candidate in candidates.iter().filter(|it| it.finding.level == best.finding.level) {
+    for candidate in candidates {
         match confirmed(control, candidate, is_told && best.finding.level == Level::Weakness) {
             Ok(candidate) => return Some(candidate),
             Err(doubt) => first_doubt = first_doubt.or(Some(doubt)),

@@ -44,6 +44,7 @@ pub enum Mode {
     ReplicaDown,
     Surge,
     Slow,
+    Stall,
     Resets,
     ZoneDown,
     ShardHang,
@@ -99,6 +100,7 @@ impl Mode {
             Self::ReplicaDown => "replica_down",
             Self::Surge => "surge",
             Self::Slow => "slow",
+            Self::Stall => "stall",
             Self::Resets => "resets",
             Self::ZoneDown => "zone_down",
             Self::ShardHang => "shard_hang",
@@ -128,6 +130,7 @@ impl Mode {
             }
             Self::Surge | Self::Growth | Self::Spike => "surge",
             Self::Slow | Self::Lag => "latency",
+            Self::Stall => "clog",
             Self::Resets => "connections",
             Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut => "partition",
             Self::ReplicaErrors => "errors",
@@ -169,12 +172,8 @@ impl Experiment {
 
         match self.mode {
             Mode::Surge | Mode::Growth | Mode::Spike => json!({ "where": nodes, "factor": strength }),
-            Mode::Slow | Mode::Lag => {
-                let callers = self.service().into_iter().flat_map(|service| &facts.services[service].callers);
-                let links =
-                    callers.map(|&it| json!({ "from": nodes, "to": { "all": { "of": facts.services[it].name } } }));
-                json!({ "links": Value::from_iter(links), "add": strength })
-            }
+            Mode::Slow | Mode::Lag => json!({ "links": self.links_to_callers(facts), "add": strength }),
+            Mode::Stall => json!({ "links": self.links_to_callers(facts) }),
             Mode::Resets => json!({ "links": { "to": nodes }, "how": "reset", "share": RESET_SHARE }),
             Mode::ReplicaCut | Mode::FollowerCut => json!({ "groups": [nodes, "rest"] }),
             Mode::ZoneCut => {
@@ -189,6 +188,13 @@ impl Experiment {
             Mode::Pauses => json!({ "where": nodes, "every": running, "length": strength }),
             _ => json!({ "where": nodes }),
         }
+    }
+
+    fn links_to_callers(&self, facts: &DesignFacts) -> Value {
+        let callers = self.service().into_iter().flat_map(|service| &facts.services[service].callers);
+        callers
+            .map(|&it| json!({ "from": self.selector(), "to": { "all": { "of": facts.services[it].name } } }))
+            .collect()
     }
 
     fn selector(&self) -> Value {

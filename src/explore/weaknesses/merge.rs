@@ -5,12 +5,12 @@ use std::cmp::Reverse;
 use partita_scenario::settings::design::DesignFacts;
 
 use super::candidate::Candidate;
-use super::experiment::Place;
+use super::experiment::{Experiment, Place};
 use super::goal::Goal;
-use super::result::{Harm, Mechanism, Question};
+use super::result::{Mechanism, Question};
 
 /// Orders findings by level, question, mechanism and extent. There is no score, because a design states no probabilities.
-pub(super) fn rank(candidate: &Candidate) -> impl Ord + use<> {
+fn rank(candidate: &Candidate) -> impl Ord + use<> {
     let finding = &candidate.finding;
     let is_implied = finding.id.question == Question::Data && !candidate.goal.iter().all(Goal::is_stated);
     // Small differences of extent depend on the seed.
@@ -24,9 +24,7 @@ pub(super) fn merged(facts: &DesignFacts, mut findings: Vec<Candidate>) -> Vec<C
 
     let mut groups: Vec<Vec<Candidate>> = Vec::new();
     for mut later in findings {
-        let standing = |it: &Candidate| (it.finding.level, it.finding.is_accepted);
-        let group =
-            groups.iter_mut().find(|it| standing(&it[0]) == standing(&later) && share_a_cause(facts, &it[0], &later));
+        let group = groups.iter_mut().find(|group| belongs_to(facts, group, &later));
         later.finding.merged_into = group.as_ref().map(|group| group[0].finding.id.clone());
         match group {
             Some(group) => group.push(later),
@@ -36,20 +34,46 @@ pub(super) fn merged(facts: &DesignFacts, mut findings: Vec<Candidate>) -> Vec<C
     groups.concat()
 }
 
+fn belongs_to(facts: &DesignFacts, group: &[Candidate], later: &Candidate) -> bool {
+    let standing = |it: &Candidate| (it.finding.level, it.finding.is_accepted);
+
+    // Bad replicas share a paragraph, but one that another weakness explains does not draw the others after it.
+    let explained = group[1..].iter().filter(|it| it.finding.id.mechanism != Mechanism::BadReplica);
+    standing(&group[0]) == standing(later)
+        && group[..1].iter().chain(explained).any(|it| share_a_cause(facts, it, later))
+}
+
+/// Ranks the candidates, and gives the damage and the lasting harm from the fault of a zone or the load the id of a service that shows the same. Which zone
+/// shows them depends on where a leader happens to be, and an id must not.
+pub(super) fn attribute_to_services(candidates: &mut [Candidate]) {
+    let is_diffuse = |it: &Candidate| {
+        let is_named_after = |fault: &Experiment| fault.service().is_none() && fault.part == it.finding.id.part;
+        it.finding.id.question <= Question::Recovery && it.setup.experiment.as_ref().is_some_and(is_named_after)
+    };
+    candidates.sort_by_key(|candidate| (is_diffuse(candidate), rank(candidate)));
+
+    let (specific, diffuse) = candidates.split_at_mut(candidates.partition_point(|it| !is_diffuse(it)));
+    for Candidate { finding, .. } in diffuse {
+        let mut alike = specific.iter().map(|it| &it.finding).filter(|it| it.id.mechanism == finding.id.mechanism);
+        if let Some(other) = alike.find(|other| other.level <= finding.level) {
+            finding.id = other.id.clone();
+        }
+    }
+}
+
+/// Whether two findings rest on the same expectation, other than a share of requests.
+fn miss_one_check(one: &Candidate, other: &Candidate) -> bool {
+    one.goal == other.goal && one.goal.iter().all(|goal| goal.share().is_none())
+}
+
 fn share_a_cause(facts: &DesignFacts, earlier: &Candidate, later: &Candidate) -> bool {
     let (first, second) = (&earlier.finding, &later.finding);
     let is_alike = first.id.question == second.id.question;
 
     // Whatever else a fault does, it does not explain damage to data, nor why a machine has no replacement.
     if first.id.question == Question::Data {
-        let is_same_check = match (&first.harm, &second.harm) {
-            (Harm::Check { finding: one, .. }, Harm::Check { finding: other, .. }) => {
-                (&one.check, &one.subject) == (&other.check, &other.subject)
-            }
-            _ => first.id.mechanism == second.id.mechanism,
-        };
         return is_alike
-            && (is_same_check
+            && (miss_one_check(earlier, later)
                 || second.id.mechanism == Mechanism::Inconsistent && first.triggers == second.triggers);
     }
     if [first, second].iter().any(|it| matches!(it.id.mechanism, Mechanism::Single | Mechanism::Transition)) {
@@ -70,6 +94,7 @@ fn share_a_cause(facts: &DesignFacts, earlier: &Candidate, later: &Candidate) ->
                     && (!matches!(places, (Place::Service(_), Place::Service(_))) || are_on_one_path(facts, places))
         }
         (Question::Isolation, _) => are_on_one_path(facts, places) && first.harmed == second.harmed,
+        _ if miss_one_check(earlier, later) && are_on_one_path(facts, places) => true,
         (_, (Place::Zone, Place::Zone)) => true,
         (_, (Place::Service(service), Place::Zone)) => {
             matches!(first.id.mechanism, Mechanism::Down | Mechanism::Follower)

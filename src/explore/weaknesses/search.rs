@@ -14,7 +14,7 @@ use super::conduct::{Conducted, conduct, first_setup, untested};
 use super::confirm::{confirm, doubted};
 use super::control::Control;
 use super::experiment::{Experiment, Strength};
-use super::merge::{merged, rank};
+use super::merge::{attribute_to_services, merged};
 use super::remarks::remarks;
 use super::result::{Doubt, Grade, Obstacle, Remark, Review, Weakness, WeaknessId};
 use super::runner::Runner;
@@ -138,6 +138,7 @@ impl WeaknessSearch {
             candidates.extend(conducted.candidates);
             review.experiments.push(conducted.report);
         }
+        attribute_to_services(&mut candidates);
         for candidate in &mut candidates {
             candidate.finding.is_accepted = accepted.contains(&candidate.finding.id.to_string());
         }
@@ -190,10 +191,8 @@ impl WeaknessSearch {
     }
 }
 
-/// Groups candidates by their ids, in the order of rank. Each also gets the triggers of the others of its level.
-fn by_id(mut candidates: Vec<Candidate>) -> Vec<Vec<Candidate>> {
-    candidates.sort_by_key(rank);
-
+/// Groups ranked candidates by their ids, and keeps those of the gravest level. Each also gets the triggers of the others.
+fn by_id(candidates: Vec<Candidate>) -> Vec<Vec<Candidate>> {
     let mut places: BTreeMap<WeaknessId, usize> = BTreeMap::new();
     let mut groups: Vec<Vec<Candidate>> = Vec::new();
     for candidate in candidates {

@@ -104,6 +104,11 @@ impl Table<'_> {
             self.add_for(index, Mode::Slow, Target::Whole, Strength::Time(delay));
             self.add_for(index, Mode::Lag, Target::Whole, Strength::Time(LAG));
         }
+
+        // Probes turn a hang into quick failures, and so hide a missing timeout.
+        if !service.callers.is_empty() && !service.probe_time.is_zero() {
+            self.add_for(index, Mode::Stall, Target::Whole, Strength::Full);
+        }
     }
 
     fn add_replica_faults(&mut self, index: usize, service: &ServiceFacts) {

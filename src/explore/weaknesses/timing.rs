@@ -90,7 +90,7 @@ fn reaction(control: &Control, experiment: &Experiment) -> Span {
         Mode::Growth => {
             faulty.filter_map(|service| service.scale_time).map(|step| step.times(2) + SHORTEST_FAULT).max()
         }
-        Mode::Hang | Mode::Down | Mode::Slow | Mode::Resets | Mode::ShardHang => {
+        Mode::Hang | Mode::Stall | Mode::Down | Mode::Slow | Mode::Resets | Mode::ShardHang => {
             faulty.map(|service| reaction_to_outage(control, service)).max()
         }
         mode => faulty.map(|service| reaction_to_replica(control, service, mode)).max(),

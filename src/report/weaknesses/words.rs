@@ -1,7 +1,7 @@
 //! The sentences of a review.
 
-use crate::check::finding::{Finding, Text};
-use crate::check::{by_number, counted};
+use crate::check::finding::{Finding, Measure, Text};
+use crate::check::{Phase, by_number, counted};
 use crate::explore::weaknesses::{
     Answer, Basis, Doubt, Experiment, Harm, Level, Mechanism, Mode, Obstacle, Place, Purpose, Question, Remark,
     Review, Scope, ShareGoal, Strength, Tally, Target, Weakness,
@@ -32,6 +32,7 @@ pub(super) const fn mode(mode: Mode) -> &'static str {
         Mode::ReplicaDown => "one replica down",
         Mode::Surge => "surge",
         Mode::Slow => "slow",
+        Mode::Stall => "stalls",
         Mode::Resets => "resets calls",
         Mode::ShardHang => "one shard hangs",
         Mode::ReplicaHang => "one replica hangs",
@@ -95,6 +96,7 @@ pub(super) fn fault(experiment: &Experiment) -> String {
         Mode::Down | Mode::ReplicaDown | Mode::ZoneDown | Mode::LongOutage => format!("{subject} is down"),
         Mode::Empty => format!("{subject} restarts empty"),
         Mode::Slow | Mode::Lag => format!("{subject} answers {strength} later than usual"),
+        Mode::Stall => format!("{subject} passes its probes but stops answering"),
         Mode::Resets => format!("a fifth of the calls to {subject} are reset"),
         Mode::ReplicaCut => format!("{subject} is cut off from its peers"),
         Mode::ReplicaErrors => format!("{subject} answers with errors"),
@@ -216,7 +218,7 @@ fn harm_to_requests(
         .filter(|_| finding.id.question == Question::Isolation);
     let although = match (goal.basis, faulty) {
         (Basis::FairShare(share), _) => {
-            format!(", although the fault itself hits only about {} of them", percent(share))
+            format!(", although only about {} would normally meet the fault", percent(share))
         }
         (_, Some(service)) if flows().all(|flow| !flow.reaches.contains(&service)) => {
             ", although they never call it".to_owned()
@@ -224,6 +226,7 @@ fn harm_to_requests(
         (_, Some(service)) if flows().all(|flow| !flow.needs.contains(&service)) => {
             ", although they can do without it".to_owned()
         }
+        _ if percent(tally.bad_share()) == percent(goal.allowed) => ", which is just above the limit".to_owned(),
         _ if tally.bad_share() < goal.allowed + 0.1 => format!("; the limit is {}", percent(goal.allowed)),
         _ => String::new(),
     };
@@ -246,9 +249,11 @@ fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &st
         Purpose::Stated | Purpose::Implied => {
             let subject = finding.subject.name.as_ref().map(|name| format!(" of \"{name}\"")).unwrap_or_default();
             let verdict = if finding.is_refuted() { "refuted" } else { "inconclusive" };
-            let is_rule = finding.states_expected
-                || finding.verdict.class() == Some(crate::check::Class::Safety)
-                || !finding.is_refuted();
+            let has_limit = finding.limit.is_some_and(|limit| limit.bound != Measure::Count(0));
+            let is_rule = finding.states_expected || !has_limit || !finding.is_refuted();
+
+            // An expectation under `during` states its own time.
+            let when = if finding.phase == Phase::During { "" } else { when };
             let expected = if is_rule { String::new() } else { format!("; expected {}", printer.expected()) };
             format!("`{}`{subject} is {verdict}{when}: {}{expected}.", finding.check, printer.observed())
         }
@@ -268,7 +273,7 @@ pub(super) fn doubt(doubt: &Doubt) -> String {
         Doubt::Undecided => "The check could not decide; a run of the scenario says why.".to_owned(),
         Doubt::NotRefuted => "A second run with the ordinary checks did not confirm this.".to_owned(),
         Doubt::FailsWithoutFault => "The scenario does not hold without the fault either.".to_owned(),
-        Doubt::OnlyThisSeed => "Two other seeds did not show this, so it is rare or close to the limit.".to_owned(),
+        Doubt::OnlyThisSeed => "Other seeds did not show this, so it is rare or close to the limit.".to_owned(),
         Doubt::Obstacle(it) => format!("This is not confirmed: {}.", obstacle(it)),
     }
 }

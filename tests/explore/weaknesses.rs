@@ -1,0 +1,78 @@
+//! The search for weaknesses notices a planted one, and does not blame its repair. Expected shares follow from arithmetic.
+
+mod data;
+mod isolation;
+mod pairs;
+mod recovery;
+mod redundancy;
+
+use partita::explore::weaknesses::{Answer, Harm, Level, Question, Remark, Review};
+use serde_json::{Value as Json, json};
+
+use crate::support::reviews::{finding, ids, review};
+
+/// Returns a design with 60 reads a second to the service `api`, of which 99% have to be answered.
+fn design(services: Json) -> Json {
+    json!({
+        "version": 1, "title": "A design", "duration": "20s",
+        "services": services,
+        "clients": { "users": {
+            "calls": "api", "arrivals": { "constant": "60/s" }, "operations": { "read": 1 }, "keys": { "uniform": { "count": 200 } },
+            "guards": [],
+        } },
+        "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] },
+    })
+}
+
+fn handler(replicas: u32, steps: Json) -> Json {
+    json!({ "handler": { "replicas": replicas, "steps": steps } })
+}
+
+#[track_caller]
+fn assert_bad_share(review: &Review, id: &str, expected: f64, tolerance: f64) {
+    let found = finding(review, id);
+    let Harm::Requests { tally, .. } = found.harm else { panic!("{id}: {:?}", found.harm) };
+    assert_eq!(found.level, Level::Weakness, "{id}");
+    assert!(tally.due >= 200, "{id} rests on {tally:?}");
+    assert!((tally.bad_share() - expected).abs() <= tolerance, "{id}: {tally:?}, expected {expected}");
+}
+
+#[track_caller]
+fn assert_passes(file: &Json, question: Question) {
+    let review = review(file);
+    let all = Vec::from_iter(review.findings.iter().map(|finding| finding.id.to_string()));
+    assert_eq!(review.answer(question), Answer::Yes, "{all:?}");
+}
+
+#[test]
+fn a_design_that_fails_by_itself_gets_one_finding() {
+    let review =
+        review(&design(json!({ "api": handler(2, json!([{ "chance": { "share": "20%", "then": ["fail"] } }])) })));
+
+    assert_eq!(ids(&review, Level::Weakness), ["health:design.no_fault"]);
+    assert_bad_share(&review, "health:design.no_fault", 0.2, 0.04);
+    assert_eq!(Question::ALL.map(|question| review.answer(question)), [Answer::NotTested; 4]);
+}
+
+#[test]
+fn a_design_without_requests_does_not_pass() {
+    let review =
+        review(&json!({ "version": 1, "title": "", "duration": "5s", "services": { "db": { "single": {} } } }));
+
+    assert!(matches!(review.remarks[..], [Remark::NoControl(_)]));
+    assert_eq!(review.exit_code(), 3);
+}
+
+#[test]
+fn own_faults_are_left_out_and_parameters_stay() {
+    let mut file = design(json!({ "api": { "single": {} } }));
+    file["parameters"] = json!({ "rate": "60/s" });
+    file["clients"]["users"]["arrivals"]["constant"] = json!("$rate");
+    file["faults"] = json!([{ "crash": { "where": ["api-0"], "at": "1s" } }]);
+    let review = review(&file);
+
+    assert_eq!(ids(&review, Level::Weakness), ["redundancy:api.single"]);
+    assert!(review.remarks.iter().any(|remark| matches!(remark, Remark::FaultsLeftOut)));
+    assert_eq!(review.findings[0].scenario["clients"], file["clients"]);
+    assert_eq!(review.answer(Question::Data), Answer::NotTested);
+}

@@ -1,0 +1,125 @@
+//! The loss of one machine or zone.
+
+use partita::explore::weaknesses::{Answer, Harm, Level, Question};
+use partita::kernel::Span;
+use serde_json::{Value as Json, json};
+
+use super::{assert_bad_share, assert_passes, design, handler};
+use crate::support::reviews::{finding, ids, review};
+
+fn with_failover(after: &str) -> Json {
+    design(
+        json!({ "api": { "primary_replica": { "replicas": 3, "wait_for": { "replicas": 1 }, "failover": { "after": after, "fence": true } } } }),
+    )
+}
+
+#[test]
+fn a_lone_machine_is_a_weakness_only_under_a_stated_objective() {
+    let mut file = design(json!({ "api": { "single": {} } }));
+    let strict = review(&file);
+    assert_bad_share(&strict, "redundancy:api.single", 1.0, 0.0);
+    assert_eq!(strict.findings[0].scenario["faults"][0]["crash"]["where"], json!(["api-0"]));
+
+    file["hypothesis"] = json!({});
+    let lenient = review(&file);
+    assert_eq!(ids(&lenient, Level::Note), ["redundancy:api.single"]);
+    assert_eq!((lenient.answer(Question::Redundancy), lenient.exit_code()), (Answer::Partly, 0));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_cache_hides_a_lone_store_only_until_its_entries_expire() {
+    let mut file = design(json!({ "api": { "cache": { "of": "db", "ttl": "1m" } }, "db": { "single": {} } }));
+    file["clients"]["users"]["keys"] = json!("single");
+    assert_eq!(finding(&review(&file), "redundancy:db.single").level, Level::Weakness);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_bad_replica_fails_its_share_until_callers_eject_it() {
+    let mut file = design(json!({ "api": handler(4, json!([{ "wait": "2ms" }])) }));
+    assert_bad_share(&review(&file), "redundancy:api.bad_replica", 0.25, 0.01);
+
+    file["clients"]["users"]["balance"] = json!({ "outlier_detection": {} });
+    assert_passes(&file, Question::Redundancy);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_failover_costs_its_timer_and_fails_only_a_stated_time() {
+    let mut file = with_failover("12s");
+    file["hypothesis"]["always"][0]["availability"]["at_least"] = json!("99.9%");
+    let patient = review(&file);
+    assert_eq!(patient.answer(Question::Redundancy), Answer::Yes);
+
+    let Harm::Transition { outage, budget } = finding(&patient, "redundancy:api.transition").harm else { panic!() };
+    assert!((Span::from_secs(11)..Span::from_secs(16)).contains(&outage), "{outage}");
+    assert_eq!(budget, Some(Span::from_secs(30 * 24 * 3_600 / 1_000)));
+
+    file["hypothesis"] = json!({ "during": { "within": "6s", "hold": file["hypothesis"]["always"] } });
+    assert_eq!(ids(&review(&file), Level::Weakness)[0], "redundancy:api.down");
+    file["services"] = with_failover("2s")["services"].take();
+    assert_passes(&file, Question::Redundancy);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_slight_lack_of_headroom_is_noticed() {
+    // Two replicas need 60 * 36ms = 2.16s a second, so their waits reach the timeout only after 12s.
+    let lacks_headroom = |work: &str| {
+        let review = review(&design(json!({ "api": handler(3, json!([{ "work": work }])) })));
+        ids(&review, Level::Weakness).contains(&"redundancy:api.down".to_owned())
+    };
+    assert!(lacks_headroom("36ms"));
+    assert!(!lacks_headroom("22ms"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_majority_must_not_share_a_zone() {
+    let mut file = design(json!({ "api": { "raft": { "replicas": 3 } } }));
+    file["hosts"] = json!({ "zones": { "a": {}, "b": {}, "c": {} }, "placement": { "api": ["a", "b", "b"] } });
+    assert_eq!(ids(&review(&file), Level::Weakness), ["redundancy:b.zone"]);
+
+    file["hosts"]["placement"]["api"][2] = json!("c");
+    assert_passes(&file, Question::Redundancy);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_autoscaler_has_to_carry_growth_in_time() {
+    let misses_growth = |ready_after: &str| {
+        let mut file = design(json!({ "api": handler(12, json!([{ "work": "20ms" }])) }));
+        file["services"]["api"]["scale"] =
+            json!({ "min": 3, "target": { "busy": "50%" }, "every": "2s", "ready_after": ready_after });
+        ids(&review(&file), Level::Weakness).contains(&"redundancy:api.growth".to_owned())
+    };
+    assert!(misses_growth("5m"));
+    assert!(!misses_growth("2s"));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_closed_loop_that_stalls_is_not_taken_for_healthy() {
+    let mut file = design(
+        json!({ "api": handler(2, json!([{ "call": "extra", "optional": true }])), "extra": { "single": {} } }),
+    );
+    file["clients"]["users"]["arrivals"] = json!({ "closed": { "sessions": 4, "think": "100ms" } });
+    file["clients"]["users"]["timeout"] = json!("30s");
+    assert_eq!(finding(&review(&file), "isolation:extra.hang").level, Level::Weakness);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_batch_job_has_to_end_despite_a_failover() {
+    let mut file = with_failover("1s");
+    file["clients"]["users"]["arrivals"] = json!({ "batch": { "items": 600, "at": "1s" } });
+    file["hypothesis"] = json!({ "always": [{ "completion_time": { "at_most": "1m" } }] });
+    let plain = review(&file);
+    assert_eq!(ids(&plain, Level::Weakness)[0], "redundancy:api.down");
+    assert_eq!(plain.answer(Question::Recovery), Answer::NotTested);
+
+    file["clients"]["users"]["timeout"] = json!("30s");
+    file["clients"]["users"]["guards"] = json!([{ "retry": { "attempts": 30 } }, { "timeout": "200ms" }]);
+    assert_passes(&file, Question::Redundancy);
+}
