@@ -34,6 +34,8 @@ pub struct Finding {
     pub traits: CheckTraits,
     pub subject: FindingSubject,
     pub phase: Phase,
+    /// The window in words, if it is only a part of the phase: `from 5s into the faults`.
+    pub window: Option<Text>,
     pub verdict: Verdict,
     /// The measured value, or `None` if the result is not a quantity.
     pub measured: Option<Number>,
@@ -172,6 +174,7 @@ impl Finding {
             traits: CheckTraits::default(),
             subject: FindingSubject::default(),
             phase: Phase::Always,
+            window: None,
             verdict,
             measured: None,
             limit: None,

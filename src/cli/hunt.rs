@@ -273,7 +273,7 @@ impl HuntOutcome<'_> {
         let hunt = self.report.hunt;
         let seconds = format!("{:.1}s", self.elapsed.as_secs_f64());
         let Some((catch, (seed, failure))) = self.catch.as_ref().zip(hunt.found.as_ref()) else {
-            return self.text_without_failure(program, width, &seconds);
+            return self.text_without_failure(program, width, &seconds) + &self.review_line(program);
         };
 
         let failure = catch.shrunk.as_ref().map_or(failure, |shrunk| &shrunk.failure);
@@ -314,12 +314,27 @@ impl HuntOutcome<'_> {
         format!("{head}\n\n{}\n{next}\n", catch.story().trim_start_matches('\n'))
     }
 
+    /// Returns the command that tests what a hunt leaves out, if there is any such thing.
+    fn review_line(&self, program: &str) -> String {
+        if !self.report.scenario.is_worth_a_review() {
+            return String::new();
+        }
+        let changes = self.arguments.changes.iter().flat_map(|change| ["--set", change]);
+        let words = [program, "weaknesses", &self.arguments.scenario].into_iter().chain(changes);
+        format!("review:   {}\n", words.map(shell_word).collect::<Vec<_>>().join(" "))
+    }
+
     fn text_without_failure(&self, program: &str, width: usize, seconds: &str) -> String {
         let hunt = self.report.hunt;
         let seeds = counted(hunt.runs, "seed");
         let mut text = match self.verdict() {
+            _ if hunt.has_nothing_to_check => {
+                let mut text = "INCONCLUSIVE  There is nothing to check, so no seed was run.\n\n".to_owned();
+                wrap(&mut text, Scenario::NOTHING_TO_HUNT, "  ", width);
+                return text + "\n";
+            }
             _ if hunt.runs == 0 => return format!("INCONCLUSIVE  No run had ended after {seconds}.\n"),
-            Verdict::Holds => format!("HOLDS  No failure in {seeds}, after {seconds}.\n\n"),
+            Verdict::Holds => self.report.pass_line(seconds) + "\n\n",
             _ => format!("INCONCLUSIVE  No failure in {seeds}, but too few of them tested the system.\n\n"),
         };
         text += &self.report.table(width);

@@ -209,6 +209,6 @@ fn task(fields: &mut Fields<'_>) {
 fn goal(fields: &mut Fields<'_>) {
     fields.required("says", "The words after \"20 of 20 seeds\".", line());
     fields.required("phase", "The phase of the expectation.", word_among(["always", "before", "during", "after"]));
-    fields.maybe("within", "The time to recover, for the phase `after`.", duration());
+    fields.maybe("within", "The time to recover, for the phase `after`, or to react, for `during`.", duration());
     fields.required("expect", "An expectation, as in a hypothesis.", anything());
 }

@@ -224,8 +224,11 @@ impl Task {
             let expectations: Value =
                 self.goals.iter().filter(|it| it.phase == *phase).map(|it| it.expect.clone()).collect();
             if hypothesis.get(phase).is_none() {
-                hypothesis[phase] =
-                    if phase == "after" { json!({ "within": within, "hold": expectations }) } else { expectations };
+                hypothesis[phase] = if phase == "after" || phase == "during" && within.is_some() {
+                    json!({ "within": within, "hold": expectations })
+                } else {
+                    expectations
+                };
             }
         }
 

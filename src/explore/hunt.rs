@@ -30,6 +30,8 @@ pub struct Hunt {
     pub inconclusive_seed: Option<u64>,
     /// Whether a run has met code that cannot be simulated, which ends the hunt.
     pub is_unsupported: bool,
+    /// Whether the hunt ran no seed, because none could fail.
+    pub has_nothing_to_check: bool,
     /// The number of runs that hold although a check left out something that could have changed its verdict.
     pub partly_judged: u64,
     /// The sums over all runs.
@@ -62,6 +64,10 @@ impl Hunt {
         is_over: &(dyn Fn() -> bool + Sync),
         mut watch: impl FnMut(&Self),
     ) -> Result<Self, RunError> {
+        if scenario.has_nothing_to_hunt() {
+            return Ok(Self { has_nothing_to_check: true, ..Self::default() });
+        }
+
         // No higher seed starts after a failure, even while a lower one is still running.
         let has_last_seed = AtomicBool::new(false);
         let pool = Pool::new(jobs, [scenario], || has_last_seed.load(Ordering::Relaxed) || is_over());
@@ -131,6 +137,7 @@ impl Hunt {
             inconclusive: is_inconclusive.into(),
             inconclusive_seed: is_inconclusive.then_some(run.seed),
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
+            has_nothing_to_check: false,
             partly_judged: is_partial.into(),
             exposure: details.exposure,
             checks: run.checks.iter().take(judged_under_faults).map(|check| check.name.clone()).collect(),

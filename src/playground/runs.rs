@@ -123,6 +123,10 @@ pub(super) fn hunt(
 ) -> Result<Value, Problems> {
     let (document, scenario) = of.scenario(registry)?;
     let scenario = scenario.under_deep_search(registry);
+    if scenario.has_nothing_to_hunt() {
+        return Ok(json!({ "runs": 0, "doubt": crate::scenario::Scenario::NOTHING_TO_HUNT, "lines": [] }));
+    }
+
     let mut hunt = Hunt::default();
     let mut doubt = None;
 

@@ -19,6 +19,19 @@ pub(crate) struct HuntReport<'a> {
 }
 
 impl HuntReport<'_> {
+    /// Returns the verdict line of a hunt that holds. A bare "holds" would seem to include the objectives that were set aside.
+    #[cfg(feature = "cli")]
+    pub(crate) fn pass_line(&self, elapsed: &str) -> String {
+        let seeds = counted(self.hunt.runs, "seed");
+        if self.scenario.expectations_set_aside().is_none_or(|names| names.is_empty()) {
+            return format!("HOLDS  No failure in {seeds}, after {elapsed}.");
+        }
+        format!(
+            "HOLDS for {} only.  No failure in {seeds}, after {elapsed}.",
+            crate::check::finding::Text::list(self.hunt.checks.iter().map(String::as_str), 3)
+        )
+    }
+
     /// Returns the lines of a hunt without a failure, each with its label.
     pub(crate) fn lines(&self) -> Vec<(&'static str, String)> {
         let Hunt { runs, inconclusive, partly_judged, exposure, ref checks, .. } = *self.hunt;

@@ -19,6 +19,7 @@ use crate::explain::notes::notes;
 use crate::explain::words::time::note_on_slowest;
 use crate::judge::hypothesis::{Judgement, judge};
 use crate::judge::open_questions::OpenQuestions;
+use crate::model::deep::{DeepSearch, SystemProfile};
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::observe::coverage::Covered;
@@ -115,16 +116,27 @@ impl Scenario {
         if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
     }
 
+    fn profile<'s>(&self, search: &'s DeepSearch) -> Result<&'s SystemProfile, RunError> {
+        deep::profile(self, search, &|probe, options| {
+            let run = Self { cancelled: self.cancelled, ..probe }.complete_run(options, Detail::Figures)?;
+            Ok(ProbeResult { exposure: run.details().exposure, run })
+        })
+    }
+
+    /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_nothing_to_hunt(&self) -> bool {
+        let Some(search) = &self.deep else { return false };
+        self.profile(search).is_ok_and(|profile| deep::is_pointless(self, search, profile))
+    }
+
     /// Returns the scenario with the values and the recipe that a seed draws, and their description; `None` if it draws neither.
     fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
         let mut drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
 
         if let Some(search) = &self.deep {
-            let profile = deep::profile(self, search, &|probe, options| {
-                let run = Self { cancelled: self.cancelled, ..probe }.complete_run(options, Detail::Figures)?;
-                Ok(ProbeResult { exposure: run.details().exposure, run })
-            })?;
-
+            let profile = self.profile(search)?;
             let (varied, values) = drawn.unzip();
             let (mut scenario, recipe) = deep::draw(varied.as_ref().unwrap_or(self), search, profile, seed)?;
             scenario.warnings = self.warnings.clone();

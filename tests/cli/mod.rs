@@ -43,4 +43,5 @@ mod sweep_revisions;
 mod sweep_says;
 mod tolerate;
 mod trace;
+mod untested_goals;
 mod why;

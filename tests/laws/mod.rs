@@ -22,6 +22,7 @@ mod muting;
 mod noticing;
 mod objects;
 mod products;
+mod reaction;
 mod remedies;
 mod replicas;
 mod replication;

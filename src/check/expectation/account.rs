@@ -31,11 +31,11 @@ pub(super) const TWO_KINDS: &str = "objects that were used as two kinds";
 
 impl Finding {
     /// Records how many items a safety check judged and which it left out. Omissions cannot undo a refutation, and a
-    /// check that judged nothing is untested. `noun` names the items.
+    /// check that judged nothing is untested. `noun` names the items, and `when` their window.
     pub(super) fn of_population(
         self,
         (judged, noun): (usize, &'static str),
-        phase: Phase,
+        when: Option<Text>,
         omissions: impl IntoIterator<Item = Omission>,
     ) -> Self {
         let is_open = !self.is_refuted();
@@ -44,7 +44,7 @@ impl Finding {
         if finding.verdict != Verdict::Holds || judged > 0 {
             return finding;
         }
-        let when = (phase != Phase::Always).then(|| text!(" {}", phase.words()));
+        let when = when.map(|when| text!(" {}", when));
         let left_out = Text::join(finding.not_judged.iter().map(|omission| &omission.words), " or ");
         let rest = (!left_out.is_empty()).then(|| text!("This check does not judge {}.", left_out));
         finding.untested(text!("There was no {} to judge{}.", noun, when).then(rest))
@@ -119,6 +119,11 @@ impl Evidence<'_> {
             words: Text::count(count, "committed transaction"),
             could_change_verdict: count > 0 && breaks_limit(&SplitHistory::new(self.history)),
         }
+    }
+
+    /// Returns the words for the window of a safety check, unless it covers the whole history.
+    pub(super) fn when(&self, phase: Phase) -> Option<Text> {
+        (phase != Phase::Always).then(|| self.windows.words(phase))
     }
 
     /// Lists the resurrections that a phase does not count because their writes were due before it. The faults of the

@@ -61,7 +61,7 @@ impl Evidence<'_> {
         let judged = self.succeeded(phase, is_on_queue).count() - excused - left;
         let measured = anomalies.map(|count| Measure::Count(count as u64).into());
         let finding = Finding { measured, witness: finding.witness.with_parts_of_elements(self.history), ..finding };
-        finding.of_population((judged, "answered enqueue or dequeue"), phase, omitted)
+        finding.of_population((judged, "answered enqueue or dequeue"), self.when(phase), omitted)
     }
 
     pub(super) fn counter_bounds(&self, phase: Phase, limits: (Option<i64>, Option<i64>)) -> Finding {
@@ -93,7 +93,7 @@ impl Evidence<'_> {
             operation.request.is_read() && matches!(operation.outcome, Outcome::Ok(_)) && self.counts(phase, index)
         };
         let mixed = of_other_kinds(on_mixed_counters(self.history).filter(is_read).count(), "read", TWO_KINDS, true);
-        finding.counting(bad.len()).of_population((judged, "sum"), phase, [mixed])
+        finding.counting(bad.len()).of_population((judged, "sum"), self.when(phase), [mixed])
     }
 
     pub(super) fn mutual_exclusion(&self, phase: Phase) -> Finding {
@@ -113,7 +113,7 @@ impl Evidence<'_> {
         let story = text!("Locks were taken {}, never while another session certainly held them.", taken);
         let finding = Finding::holds("one holder at a time", story);
         let finding = if locks.is_shared { finding } else { finding.untested("No two sessions took the same lock.") };
-        finding.of_population((judged, "acquisition"), phase, [])
+        finding.of_population((judged, "acquisition"), self.when(phase), [])
     }
 
     pub(super) fn unique_ids(&self, phase: Phase) -> Finding {
@@ -130,7 +130,7 @@ impl Evidence<'_> {
         };
         let issued =
             self.succeeded(phase, |request| matches!(request, Request::Custom { name, .. } if name == GENERATE));
-        finding.counting(ids.repeated.len()).of_population((issued.count(), "id"), phase, [])
+        finding.counting(ids.repeated.len()).of_population((issued.count(), "id"), self.when(phase), [])
     }
 
     pub(super) fn one_leader_per_epoch(&self, phase: Phase) -> Finding {
@@ -181,7 +181,7 @@ impl Evidence<'_> {
         };
         finding.counting(most).of_population(
             (taken.len(), "change of role"),
-            phase,
+            self.when(phase),
             [self.earlier_excesses(phase, limit)],
         )
     }

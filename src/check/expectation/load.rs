@@ -129,7 +129,7 @@ impl Evidence<'_> {
             words: text!("{} to logs that no live replica shows", Text::count(unseen, "acknowledged append")),
             could_change_verdict: (doubled.len() + unseen) as u64 > at_most,
         };
-        let finding = finding.of_population((elements, "element"), Phase::Always, [omission]);
+        let finding = finding.of_population((elements, "element"), None, [omission]);
         if !finding.is_refuted() {
             return finding;
         }
@@ -249,7 +249,9 @@ impl Finding {
     /// Judges an expectation of load by the measurements of a run.
     #[must_use]
     pub fn of_strain(expectation: &Expectation, phase: Phase, strain: Option<&Strain>) -> Self {
-        let no_load = || Self::inconclusive("nothing", text!("There was no load to measure {}.", phase.words()));
+        let no_load = || {
+            Self::inconclusive("nothing", text!("There was no load to measure in the window \"{}\".", phase.name()))
+        };
         strain
             .and_then(|strain| strain.against(expectation))
             .unwrap_or_else(no_load)

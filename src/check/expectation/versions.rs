@@ -50,7 +50,7 @@ impl Evidence<'_> {
         let mut finding = Finding::new(verdict, observed, story).counting(stale.len()).with_operations(operations);
         finding.witness.stale_reads =
             stale.iter().take(NAMED / 2).map(|it| OutdatedRead { read: it.read, newer: it.overwritten_by }).collect();
-        self.unless_vacuous(finding).of_population((reads.len(), READ), phase, omitted)
+        self.unless_vacuous(finding).of_population((reads.len(), READ), self.when(phase), omitted)
     }
 
     pub(super) fn conflicting_reads(&self, phase: Phase, at_most: u64) -> Finding {
@@ -70,7 +70,7 @@ impl Evidence<'_> {
             all.filter(|&read| self.counts(phase, split.origin(read))).count() as u64 > at_most
         });
         let finding = finding.counting(reads.len()).with_operations(reads.into_iter().take(NAMED));
-        finding.of_population((self.single_reads(phase).count(), READ), phase, [omitted])
+        finding.of_population((self.single_reads(phase).count(), READ), self.when(phase), [omitted])
     }
 
     pub(super) fn t_visibility(&self, phase: Phase, after: Span, at_least: u64) -> Finding {
@@ -87,7 +87,7 @@ impl Evidence<'_> {
         });
         if reads.is_empty() {
             let why = text!("No answered read began {} or more after a write of its object was acknowledged.", after);
-            return Finding::inconclusive("nothing", why).of_population((0, READ), phase, omitted);
+            return Finding::inconclusive("nothing", why).of_population((0, READ), self.when(phase), omitted);
         }
         let reached = reaches(at_least, AVAILABILITY_ALLOWANCE, all, bad);
         let worst = stale.first().map(|worst| text!("; the stalest read: {}", self.staleness(worst)));
@@ -104,7 +104,7 @@ impl Evidence<'_> {
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
         let finding =
             share_finding(reached, Class::Safety, observed, story).measuring(share).with_operations(operations);
-        self.unless_vacuous(finding).of_population((reads.len(), READ), phase, omitted)
+        self.unless_vacuous(finding).of_population((reads.len(), READ), self.when(phase), omitted)
     }
 
     pub(super) fn versions_behind(&self, phase: Phase, at_most: u64) -> Finding {
@@ -128,7 +128,11 @@ impl Evidence<'_> {
         let operations = stale.into_iter().flat_map(|(read, stale)| [read, stale.overwritten_by]);
         let finding = Finding::new(verdict, text!("{} behind", Text::count(behind, "version")), story);
         let finding = self.unless_vacuous(finding.measuring(Measure::Count(behind)).with_operations(operations));
-        finding.of_population((reads.len(), READ), phase, self.omitted_reads(phase, &reads, |more| !more.is_empty()))
+        finding.of_population(
+            (reads.len(), READ),
+            self.when(phase),
+            self.omitted_reads(phase, &reads, |more| !more.is_empty()),
+        )
     }
 
     /// Judges the age of reads: the time since the returned value was overwritten.
@@ -145,7 +149,7 @@ impl Evidence<'_> {
         let finding = Finding::new(verdict, text!("{} old", age), story);
         let finding = self.unless_vacuous(finding.measuring(Measure::Duration(age)).with_operations(operations));
         let omitted = self.omitted_reads(phase, &reads, |more| more.iter().any(|stale| stale.by > at_most));
-        finding.of_population((reads.len(), READ), phase, omitted)
+        finding.of_population((reads.len(), READ), self.when(phase), omitted)
     }
 
     pub(super) fn resurrected(&self, end: &LiveReplicas, phase: Phase, at_most: u64) -> Finding {
@@ -188,7 +192,7 @@ impl Evidence<'_> {
         let named = found.iter().flat_map(|found| [Some(found.write), found.read]).flatten();
         let mut finding = finding.counting(found.len()).with_operations(named.take(NAMED));
         finding.witness.final_state = found.first().map(|first| first.final_state.clone()).into();
-        finding.of_population((examined, "failed or read write"), phase, omitted)
+        finding.of_population((examined, "failed or read write"), self.when(phase), omitted)
     }
 
     /// Counts the writes of a phase that cannot be judged: those to objects used as two kinds, and those to objects

@@ -1,7 +1,7 @@
 // @ts-check
 // The outcome of a changed scenario in a few sentences. The answer in the file describes only the unchanged scenario.
 
-import { checkLabel, measuredValue } from '../../report/page/web/tiles.js';
+import { checkLabel, measuredValue, windowWords } from '../../report/page/web/tiles.js';
 
 /** @typedef {import('../../report/page/web/model.js').Check} Check */
 
@@ -36,8 +36,8 @@ const answerOf = ([lead, ...rest]) => ({ lead, rest: rest.join(' ') });
 
 /** Returns the result of a check as a sentence. @param {Check} check */
 function finding(check) {
-    const { kind, subject, phase, measured, count } = check;
-    const when = phase === 'always' ? '' : ` ${phase} the faults`;
+    const { kind, subject, measured, count } = check;
+    const when = windowWords(check);
     const requests = `the requests${subject ? ` of ${subject}` : ''}`;
     if (kind === 'availability') return `${measuredValue(check)} of ${requests} were answered${when}.`;
     if (kind === 'latency' && measured === 'never') return `Too many of ${requests} were never answered${when}.`;

@@ -68,7 +68,17 @@ pub(super) fn verdict_lines(
         let hunt =
             if is_worth_a_hunt { format!("hunt:     {}\n", typed(audience, "hunt", None)) } else { String::new() };
 
-        let mut forms = vec![format!("{text}{look}{change}{hunt}"), format!("{text}{look}{change}"), text + &look];
+        let review = if run.faults.is_empty() && run.ended_early.is_none() && scenario.is_worth_a_review() {
+            format!("review:   {}\n", typed(audience, "weaknesses", seed))
+        } else {
+            String::new()
+        };
+
+        let mut forms = vec![
+            format!("{text}{look}{change}{hunt}{review}"),
+            format!("{text}{look}{change}{review}"),
+            text + &look + &review,
+        ];
         forms.dedup();
         forms
     };

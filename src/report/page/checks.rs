@@ -57,6 +57,7 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "kind": finding.check,
         "subject": finding.subject.name,
         "phase": check.phase.name(),
+        "window": finding.window.as_ref().map(|words| printer.print(words)),
         "verdict": verdict(check.verdict),
         "measured": measured_amount(finding),
         "count": count,

@@ -71,6 +71,15 @@ impl Scenario {
     }
 }
 
+/// Whether no seed could fail. Without a check, a user's own kind may still panic, and `vary` may draw settings with promises.
+pub(crate) fn is_pointless(base: &Scenario, search: &DeepSearch, profile: &SystemProfile) -> bool {
+    let mut kinds = base.services.iter().map(|service| base.kind_of(&service.name));
+    kinds.all(|kind| kind.is_some_and(|kind| search.registry.is_built_in(kind)))
+        && base.varied.is_none()
+        && profile.failed_probe.is_none()
+        && hypothesis::judged(base, profile).is_empty()
+}
+
 /// Returns the scenario that a seed runs, and a description of its recipe. `base` has the values that `vary` has drawn.
 pub(crate) fn draw(
     base: &Scenario,

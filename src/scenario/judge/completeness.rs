@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use partita_check::finding::{Finality, Finding, FindingSubject, Text, text};
-use partita_check::{Class, Phase};
+use partita_check::{Class, Phase, Verdict};
 use partita_fault::FaultReport;
 use partita_host::{End, Point};
 use partita_kernel::Gather;
@@ -80,6 +80,31 @@ pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     findings
 }
 
+/// Says in a finding what its window leaves out, or why that window is empty.
+pub(crate) fn account_for_window(run: &FinishedRun<'_>, finding: &mut Finding) {
+    let phase = finding.phase;
+    if let Some(reaction) = run.windows.reaction_in(phase) {
+        finding.expected = text!("{}, {}", &finding.expected, run.windows.words(phase));
+        finding.window = Some(run.windows.words(phase));
+
+        // A limit on a maximum, such as `waiting`, would hold in an empty window.
+        if run.windows.of(phase).is_empty() && !finding.is_refuted() {
+            let says = text!(
+                "No fault lasted beyond the {} of \"within\" while the load was measured. Lengthen the fault, or the run.",
+                reaction
+            );
+            *finding = finding.clone().untested(says);
+        }
+    }
+
+    let needs_faults = matches!(phase, Phase::During | Phase::After);
+    if needs_faults && !run.scenario.plans_faults() && finding.verdict == Verdict::Inconclusive {
+        finding.explanation = text!(
+            "The scenario has no faults, so this goal was not tested. The command `weaknesses` tests it with faults of its own."
+        );
+    }
+}
+
 /// Returns the finding of a deep run that had no fault to draw, or nothing to check.
 fn vacuous_search(scenario: &Scenario, deep: DeepRun) -> Option<Finding> {
     if !deep.has_tolerated_fault {
@@ -92,10 +117,8 @@ fn vacuous_search(scenario: &Scenario, deep: DeepRun) -> Option<Finding> {
         ));
     }
 
-    let says = "The deep search has nothing to check: the file expects nothing of safety or liveness, and no kind promises anything \
-                that its clients test. Add an expectation such as \"lost_writes\" to \"always\", or declare `Protocol::promises`.";
     let finding = || {
-        Finding::inconclusive("nothing was judged", says).of_check(
+        Finding::inconclusive("nothing was judged", Scenario::NOTHING_TO_HUNT).of_check(
             "hypothesis",
             Phase::Always,
             "at least one expectation",

@@ -1,6 +1,6 @@
 //! The findings of a run: one for each expectation of the hypothesis and each service that it concerns.
 
-use partita_check::finding::{Finding, UnservedDemand, text};
+use partita_check::finding::{Finding, UnservedDemand};
 use partita_check::{Expectation, Phase, Verdict};
 use partita_kernel::Span;
 use partita_load::History;
@@ -52,8 +52,8 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
 
         for Judged { finding, .. } in &mut judged[earlier..] {
             finding.traits = clause.what.traits;
-            if clause.is_judged_in_window() && run.windows.reaction_in(phase).is_some() {
-                finding.expected = text!("{}, {}", &finding.expected, run.windows.words(phase));
+            if clause.is_judged_in_window() {
+                completeness::account_for_window(run, finding);
             }
         }
         expectations.push((phase, judged.len() - earlier));

@@ -39,12 +39,19 @@ pub(crate) struct Clause {
 pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
 
 impl Clause {
-    /// Whether the phase selects what is judged. Invariants and checks of the healed system are the same in any phase.
+    /// Whether the phase selects what is judged. Checks of a whole history or of the healed system are the same in any phase.
     pub(crate) fn is_judged_in_window(&self) -> bool {
         !matches!(
             self.what.judged_by,
             JudgedBy::Callers(Expectation::Liveness { .. })
-                | JudgedBy::EachService(Expectation::Invariants | Expectation::Convergence)
+                | JudgedBy::EachService(
+                    Expectation::Invariants
+                        | Expectation::Convergence
+                        | Expectation::Linearizable
+                        | Expectation::Consistent(_)
+                        | Expectation::Isolation { .. }
+                        | Expectation::Doubled { .. }
+                )
         )
     }
 
@@ -53,8 +60,8 @@ impl Clause {
     pub(crate) fn is_judged_under_deep(&self, hypothesis: &Hypothesis) -> bool {
         let is_of_end =
             self.what.needs.healing || matches!(self.what.judged_by, JudgedBy::EachService(Expectation::Invariants));
-        let covers_faults =
-            self.phase == Phase::Always || self.phase == Phase::During && hypothesis.within_faults.is_zero();
+        let excuses_start = self.is_judged_in_window() && !hypothesis.within_faults.is_zero();
+        let covers_faults = self.phase == Phase::Always || self.phase == Phase::During && !excuses_start;
         !self.what.depends_on_load && (is_of_end || covers_faults)
     }
 

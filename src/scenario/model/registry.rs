@@ -6,7 +6,7 @@
 //!
 //! It belongs to the model because a scenario whose seed draws values keeps it, to read its file again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -75,6 +75,8 @@ pub(crate) enum EitherProtocol<P: Protocol, Q> {
 #[derive(Clone, Default)]
 pub struct Registry {
     kinds: BTreeMap<String, Kind<Arc<dyn Deployable>>>,
+    /// The kinds of [`Registry::standard`] that have not been replaced.
+    built_in: BTreeSet<String>,
     points: BTreeMap<String, &'static [RarePoint]>,
     expectations: BTreeMap<String, Kind<Descriptor>>,
 }
@@ -84,6 +86,15 @@ impl Registry {
     #[must_use]
     pub fn new() -> Self {
         Self::default()
+    }
+
+    /// Marks all kinds so far as Partita's own.
+    pub(crate) fn marked_as_built_in(self) -> Self {
+        Self { built_in: self.kinds.keys().cloned().collect(), ..self }
+    }
+
+    pub(crate) fn is_built_in(&self, kind: &str) -> bool {
+        self.built_in.contains(kind)
     }
 
     /// Adds a kind of service, or replaces the one of that name. `name` is its key in scenario files and `doc` one sentence
@@ -219,6 +230,7 @@ impl Registry {
         read: impl Fn(&mut Fields<'_>) -> Option<S> + Send + Sync + 'static,
         deploy: impl Fn(S, u32) -> Result<Arc<dyn Deployable>, String> + Send + Sync + 'static,
     ) -> Self {
+        self.built_in.remove(name);
         let settings = object(move |fields| {
             let replicas = fields.optional(
                 "replicas",

@@ -170,6 +170,11 @@ pub struct Home {
 }
 
 impl Scenario {
+    /// Explains a deep search without a check.
+    #[doc(hidden)]
+    pub const NOTHING_TO_HUNT: &str = "The deep search has nothing to check: the file expects nothing of safety or liveness, and no kind promises anything \
+        that its clients test. Add an expectation such as \"lost_writes\" to \"always\", or declare `Protocol::promises`.";
+
     /// The places at which a file may have a list of expectations, in the order of their checks. `during` has two forms.
     #[doc(hidden)]
     pub const EXPECTATION_LISTS: [&str; 5] = [
@@ -347,6 +352,20 @@ impl Scenario {
     /// Whether a service answers early, and notifies the client when the request is done.
     pub(crate) fn notifies(&self, service: usize) -> bool {
         self.services[service].what.declaration().notifies()
+    }
+
+    /// Whether the file lists or generates any fault.
+    pub(crate) fn plans_faults(&self) -> bool {
+        !self.plan.faults.is_empty() || !self.nemeses.is_empty() || self.chaos.is_some() || self.deep_run.is_some()
+    }
+
+    /// Whether a search for weaknesses has something to review: a generated load on services, or objectives that a hunt sets aside.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_worth_a_review(&self) -> bool {
+        let has_load =
+            self.clients.iter().any(|client| matches!(client.written.workload, partita_load::Workload::Generated(_)));
+        has_load && (self.is_about_calls() || !self.hypothesis.set_aside_under_deep().is_empty())
     }
 
     /// Whether services call others.

@@ -17,7 +17,7 @@ import workshop from '../../../course/workshop.json';
  * @typedef {{ ask: string, choices: Choice[], run: Variant, versus?: Partial<Variant>, seeds?: number, tradeoff?: boolean, narrated?: boolean,
  *   measures: import('./measure.js').Measure[], explain: string }} Experiment
  *
- * An expectation of a scenario file that a task has to meet. `says` continues "20 of 20 seeds"; `within` is for the phase `after`.
+ * An expectation of a scenario file that a task has to meet. `says` continues "20 of 20 seeds"; `within` is for the phases `during` and `after`.
  * @typedef {{ says: string, phase: string, within?: string, expect: any }} Goal
  *
  * A problem to solve with some controls of a scenario. `solution` and `wrong` have a label by the name of a control, and `found` is the

@@ -15,7 +15,10 @@ import { seedSquares } from './screens.js';
 function hypothesisOf({ goals }) {
     /** @type {Record<string, any>} */
     const hypothesis = {};
-    for (const { phase, within, expect } of goals) (phase === 'after' ? (hypothesis.after ??= { within, hold: [] }).hold : (hypothesis[phase] ??= [])).push(expect);
+    for (const { phase, within, expect } of goals) {
+        hypothesis[phase] ??= phase === 'after' || (phase === 'during' && within) ? { within, hold: [] } : [];
+        (hypothesis[phase].hold ?? hypothesis[phase]).push(expect);
+    }
     return hypothesis;
 }
 

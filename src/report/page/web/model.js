@@ -8,7 +8,7 @@
  * @typedef {import('./amounts.js').Figure} Figure
  * @typedef {{ lead: string, rest: string }} Answer
  * @typedef {{ name: string, kind: string, subject: string | null, phase: string, verdict: Verdict, measured: Amount | null,
- *   count: number | null, noun: string | null, limit: Amount | null, percentile: number | null, lateWrites: number,
+ *   window: string | null, count: number | null, noun: string | null, limit: Amount | null, percentile: number | null, lateWrites: number,
  *   statesExpected: boolean, observed: string, expected: string, explanation: string, cause: string[], mainCause: string[],
  *   notJudged: string | null, decisiveNotJudged: string | null, operations: number[], drawings: import('./timeline.js').Drawing[],
  *   faults: string[], lostWrite: number | null, outdatedRead: { read: number, newer: number } | null }} Check

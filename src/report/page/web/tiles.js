@@ -26,10 +26,14 @@ const CHECK_LABELS = {
  * Returns the name of what a check measures, such as `latency p99 of shoppers during the faults`.
  * @param {import('./model.js').Check} check
  */
-export function checkLabel({ kind, subject, phase, percentile, noun }) {
+export function checkLabel(check) {
+    const { kind, subject, percentile, noun } = check;
     const what = percentile === null ? (CHECK_LABELS[kind] ?? noun ?? kind.replaceAll('_', ' ')) : `${kind} p${percentile}`;
-    return `${what}${subject ? ` of ${subject}` : ''}${phase === 'always' ? '' : ` ${phase} the faults`}`;
+    return `${what}${subject ? ` of ${subject}` : ''}${windowWords(check)}`;
 }
+
+/** Returns the time that a check judges, after a space; nothing for the whole run. @param {import('./model.js').Check} check */
+export const windowWords = (check) => (check.phase === 'always' ? '' : ` ${check.window ?? `${check.phase} the faults`}`);
 
 /**
  * Prints the value that a check measured, or nothing if it measured no quantity. The value is rounded, unless that would move it

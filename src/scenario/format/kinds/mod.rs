@@ -100,5 +100,6 @@ impl Registry {
             3..=100,
             transactional::transactional,
         )
+        .marked_as_built_in()
     }
 }

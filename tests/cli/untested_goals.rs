@@ -1,0 +1,88 @@
+//! `run` and `hunt` say which goals they have not tested, and name the command that does.
+
+use partita::prelude::{Birth, Node, Protocol, Registry};
+
+use crate::support::program::{Folder, run_in_process};
+use crate::support::text_of;
+
+/// Returns a folder that has one of the inputs as `design.json`.
+fn folder_with(test: &str, input: &str) -> Folder {
+    let folder = Folder::new(&format!("untested-{test}-{input}"));
+    folder.write("design.json", text_of(format!("tests/cli/untested_goals/{input}.json")));
+    folder
+}
+
+const REVIEW: &str = "weaknesses design.json";
+
+#[test]
+fn a_hunt_that_sets_an_objective_aside_names_what_holds() {
+    for (input, check) in [("optional", "lost_writes"), ("one-server", "stale_reads")] {
+        let stdout = folder_with("aside", input).check("hunt design.json --seeds 0..4", 0, REVIEW, "").stdout;
+        assert!(stdout.starts_with(&format!("HOLDS for {check} only.")), "{stdout}");
+    }
+}
+
+#[test]
+fn a_hunt_that_judges_everything_simply_holds() {
+    let command = r#"hunt design.json --seeds 0..4 --set /hypothesis/always=["stale_reads"]"#;
+    let stdout = folder_with("whole", "one-server").run(command, 0).stdout;
+    assert!(stdout.starts_with("HOLDS  No failure") && !stdout.contains("weaknesses"), "{stdout}");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_hunt_with_nothing_to_check_runs_no_seed() {
+    for input in ["healthy-shared-workers", "shop"] {
+        let folder = folder_with("nothing", input);
+        let stdout = folder.check("hunt design.json", 3, REVIEW, "").stdout;
+        assert!(stdout.starts_with("INCONCLUSIVE  There is nothing to check"), "{stdout}");
+        assert_eq!(folder.document("hunt design.json", 3)["runs"], 0);
+    }
+}
+
+#[derive(Clone)]
+struct Silent;
+
+impl Node for Silent {
+    type Message = std::convert::Infallible;
+    type Timer = ();
+}
+
+impl Protocol for Silent {
+    type Node = Self;
+
+    fn node(&self, _: Birth) -> Self {
+        Self
+    }
+}
+
+#[test]
+fn a_hunt_with_nothing_to_check_still_runs_code_that_may_panic() {
+    let registry = Registry::standard().with("single", "Replaces a built-in kind.", 1..=1, |_| Some(Silent));
+    let file = folder_with("own", "one-server").path("design.json").display().to_string();
+    let arguments = ["hunt", &file, "--seeds", "0..2", "--set", "/hypothesis={}"];
+
+    let (code, stdout, stderr) = run_in_process(&registry, &arguments);
+    assert!(code == 3 && stdout.contains("No failure in 2 seeds"), "{stdout}{stderr}");
+}
+
+#[test]
+fn a_goal_of_recovery_without_a_fault_is_untested() {
+    let folder = folder_with("recovery", "recovery-goal");
+    let stdout = folder.check("run design.json", 3, REVIEW, "").stdout;
+    assert!(stdout.contains("The scenario has no faults"), "{stdout}");
+
+    let endless =
+        r#"run design.json --set /faults=[{"pause":{"where":["web-0"],"at":"29s"}}] --set /hypothesis/always=[]"#;
+    let stdout = folder.check(endless, 3, "no time after the faults", "").stdout;
+    assert!(!stdout.contains("weaknesses"), "{stdout}");
+}
+
+#[test]
+fn only_a_healthy_run_suggests_a_review() {
+    let folder = folder_with("healthy", "optional");
+    folder.check("run design.json", 0, REVIEW, "");
+
+    let refuted = folder.run(r#"run design.json --set /hypothesis/always=[{"latency":{"at_most":"1us"}}]"#, 1).stdout;
+    assert!(!refuted.contains("weaknesses"), "{refuted}");
+}
