@@ -36,6 +36,14 @@ const EXAMPLES: &[(&str, &[(&str, &str)])] = &[
         ],
     ),
     (
+        "weaknesses",
+        &[
+            ("Review a design, and write a page about it", "weaknesses mine.json --report review.html"),
+            ("Keep each finding as a scenario file", "weaknesses mine.json --out found"),
+            ("Pass in CI despite a known risk", "weaknesses mine.json --accept redundancy:db.single"),
+        ],
+    ),
+    (
         "why",
         &[
             ("Find the cause of a refuted run, and tested remedies", "why outages/two-primaries"),

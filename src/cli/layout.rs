@@ -10,6 +10,8 @@ use std::path::Path;
 
 use serde_json::Value;
 
+use crate::explore::weaknesses::Question;
+
 pub(super) const MANIFEST: &str = "manifest.json";
 pub(super) const RESULTS: &str = "results.csv";
 pub(super) const TIMING: &str = "timing.json";
@@ -43,9 +45,11 @@ pub(super) const COMPARED_RUNS: &str = "compare-runs.csv";
 pub(super) const TOLERANCE: &str = "tolerance.json";
 pub(super) const TOLERANCE_TABLE: &str = "tolerance.csv";
 pub(super) const EXPLORATION: &str = "exploration.json";
+/// The document of a review. It is JSON under another extension, so that `DIR/*.json` are only scenarios.
+pub(super) const FINDINGS: &str = "findings.index";
 
 /// The documents that describe results. Results with different documents can share a folder.
-const DOCUMENTS: [&str; 4] = [MANIFEST, COMPARISON, TOLERANCE, EXPLORATION];
+const DOCUMENTS: [&str; 5] = [MANIFEST, COMPARISON, TOLERANCE, EXPLORATION, FINDINGS];
 
 /// The set of files that one command may write into its folder. Names are relative to the folder, with `/` as the separator.
 pub(super) enum Layout {
@@ -54,6 +58,7 @@ pub(super) enum Layout {
     Comparison,
     Tolerance,
     Exploration,
+    Review,
 }
 
 impl Layout {
@@ -81,6 +86,7 @@ impl Layout {
             Self::Comparison => COMPARISON,
             Self::Tolerance => TOLERANCE,
             Self::Exploration => EXPLORATION,
+            Self::Review => FINDINGS,
         }
     }
 
@@ -104,6 +110,7 @@ impl Layout {
             }
             Self::Comparison => [COMPARISON, DIFFERENCES, COMPARED_RUNS].contains(&name),
             Self::Tolerance => [TOLERANCE, TOLERANCE_TABLE].contains(&name),
+            Self::Review => name == FINDINGS || is_name_of_finding(name),
             Self::Exploration => {
                 let classes = ["crash", "safety", "liveness", "availability", "latency", "inconclusive"];
                 let class = name.strip_suffix(".json").and_then(|stem| stem.rsplit_once('-'));
@@ -127,6 +134,15 @@ impl Layout {
         let inner = self.subfolder().into_iter().flat_map(|inner| entries_below(folder, inner));
         entries(folder).chain(inner).filter(|name| self.has(name)).collect()
     }
+}
+
+/// Whether a name has the form `QUESTION-PART-MECHANISM.json`.
+fn is_name_of_finding(name: &str) -> bool {
+    let Some((question, rest)) = name.strip_suffix(".json").and_then(|stem| stem.split_once('-')) else {
+        return false;
+    };
+    let mut questions = Question::ALL.into_iter().chain([Question::Health]);
+    questions.any(|known| known.name() == question) && rest.contains('-') && safe_name(rest) == rest
 }
 
 /// Returns the name of the resolved scenario of one of the points of a sweep.
@@ -188,11 +204,14 @@ impl Stored {
             }
             TOLERANCE if document["points"].is_array() => vec![Layout::Tolerance],
             EXPLORATION if document["failures"].is_array() => vec![Layout::Exploration],
+            FINDINGS if document["findings"].is_array() => vec![Layout::Review],
             _ => Vec::new(),
         };
         let mut files: BTreeSet<String> = layouts.iter().flat_map(|layout| layout.found_in(folder)).collect();
-        if name == EXPLORATION {
-            files.retain(|file| file == EXPLORATION || lists_failure(&document, file));
+        match name {
+            EXPLORATION => files.retain(|file| file == name || lists_file(&document["failures"], file)),
+            FINDINGS => files.retain(|file| file == name || lists_file(&document["findings"], file)),
+            _ => {}
         }
         let is_interrupted = document["interrupted"] == true
             || [&document["extent"], &document["result"]["ended"]].iter().any(|end| *end == "interrupted");
@@ -201,10 +220,10 @@ impl Stored {
     }
 }
 
-/// Whether the document of an exploration lists a file of this name. Its folder may have been renamed since, and earlier versions
+/// Whether the failures or findings of a document have a file of this name. Its folder may have been renamed since, and earlier versions
 /// quoted the path for a shell.
-fn lists_failure(document: &Value, name: &str) -> bool {
-    let mut paths = document["failures"].as_array().into_iter().flatten().filter_map(|it| it["file"].as_str());
+fn lists_file(entries: &Value, name: &str) -> bool {
+    let mut paths = entries.as_array().into_iter().flatten().filter_map(|it| it["file"].as_str());
     paths.any(|path| path.trim_matches('\'').rsplit(['/', '\\']).next() == Some(name))
 }
 

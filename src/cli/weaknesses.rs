@@ -1,20 +1,24 @@
 //! `partita weaknesses`: the review of a design.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
+use serde_json::json;
 
 use crate::explore::Pool;
 use crate::explore::weaknesses::{DEFAULT_EVENTS, Review, WeaknessSearch};
-use crate::report::{Audience, ReviewText, finding_file, review_document};
+use crate::report::{Audience, ReviewText, finding_file, review_document, review_page};
 use crate::scenario::{Document, Registry, Scenario, closest};
 
+use super::destinations::{self, Destination};
 use super::ending::{INTERRUPTED, interrupted};
-use super::files::Chosen;
+use super::files::{self, Chosen};
+use super::layout::{FINDINGS, Layout};
 use super::many::Jobs;
 use super::output::{CommandError, Output, OutputFormat};
+use super::results_folder::{ResultsFolder, Staging};
 use super::timed::quietly;
 use super::{design, writing};
 
@@ -27,9 +31,12 @@ use super::{design, writing};
 pub(super) struct WeaknessesArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// Writes a scenario file for each finding into this folder, for `run` and `why`.
+    /// Writes a scenario file for each finding into this folder, for `run` and `why`. They replace those of an earlier review.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
+    /// Writes an HTML page with the answers, the findings and all experiments.
+    #[arg(long, value_name = "FILE")]
+    report: Option<PathBuf>,
     /// A known risk that does not fail the command, such as redundancy:db.single. May be repeated.
     #[arg(long = "accept", value_name = "ID")]
     accepted: Vec<String>,
@@ -54,32 +61,38 @@ pub(super) fn weaknesses(
     let Chosen { scenario: name, changes, .. } = &arguments.chosen;
     let (document, scenario) = design::searched(registry, name, changes, arguments.design, output)?;
     output.warn(&scenario.warnings);
-    arguments.out.iter().try_for_each(|folder| writing::create_folder(folder))?;
+
+    let folder =
+        arguments.out.as_ref().map(|path| ResultsFolder::open(path, Layout::Review, false, output)).transpose()?;
+    let report = arguments.report.iter().map(|path| Destination::report("--report", path));
+    destinations::check_all(report, folder.as_ref(), &|_| false)?;
 
     let (review, elapsed) = quietly(|| Ok(review(registry, &document, &scenario, arguments, output)))?;
-    if let Some(folder) = &arguments.out {
-        output.written(write_scenarios(&review, folder));
+    let is_interrupted = interrupted().load(Ordering::Relaxed);
+
+    let program = output.program.clone();
+    let options = arguments.repeated_options();
+    let options: Vec<_> = options.iter().map(String::as_str).collect();
+    let audience =
+        Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
+
+    // The text names only files that this review has written.
+    let written = folder.as_ref().filter(|folder| {
+        folder.replace(is_interrupted, output, |staging| stage_findings(&review, is_interrupted, staging))
+    });
+    let written = written.map(|folder| PathBuf::from(files::operand(&folder.path.display().to_string())));
+    if let Some(path) = &arguments.report {
+        output.written(writing::write(path, review_page(&scenario, &review, &audience).as_bytes()));
     }
 
     if arguments.format == OutputFormat::Json {
         output.say(&format!("{:#}\n", review_document(&review, name)));
     } else {
-        let program = output.program.clone();
-        let options = arguments.repeated_options();
-        let options: Vec<_> = options.iter().map(String::as_str).collect();
-        let audience = Audience {
-            program: &program,
-            scenario: name,
-            width: output.width,
-            colour: output.colour,
-            options: &options,
-        };
-        output.say_in_colour(
-            &ReviewText { review: &review, audience: &audience, folder: arguments.out.as_deref(), elapsed }.render(),
-        );
+        let text = ReviewText { review: &review, audience: &audience, folder: written.as_deref(), elapsed };
+        output.say_in_colour(&text.render());
     }
 
-    if interrupted().load(Ordering::Relaxed) {
+    if is_interrupted {
         output.hint("interrupted: these are the findings so far");
         return Ok(INTERRUPTED);
     }
@@ -139,10 +152,17 @@ fn review(
     review
 }
 
-fn write_scenarios(review: &Review, folder: &Path) -> Result<(), CommandError> {
-    review.findings.iter().try_for_each(|finding| {
-        writing::write(&folder.join(finding_file(&finding.id)), format!("{:#}\n", finding.scenario).as_bytes())
-    })
+/// Stages the scenario of each finding, and the index by which the next review recognises these files.
+fn stage_findings(review: &Review, is_interrupted: bool, staging: &mut Staging<'_>) -> Result<(), CommandError> {
+    let mut entries = Vec::new();
+    for finding in &review.findings {
+        let file = finding_file(&finding.id);
+        staging.write(&file, format!("{:#}\n", finding.scenario))?;
+        entries.push(json!({ "id": finding.id.to_string(), "level": finding.level.name(), "file": file }));
+    }
+
+    let index = json!({ "version": 1, "interrupted": is_interrupted, "findings": entries });
+    staging.write(FINDINGS, format!("{index:#}\n"))
 }
 
 fn warn_of_absent_ids(review: &Review, accepted: &[String], output: &mut Output<'_>) {

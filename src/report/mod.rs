@@ -106,7 +106,7 @@ pub(crate) use values::digest;
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
 #[cfg(feature = "cli")]
-pub(crate) use weaknesses::{ReviewText, finding_file, review_document};
+pub(crate) use weaknesses::{ReviewText, finding_file, review_document, review_page};
 #[cfg(feature = "cli")]
 pub(crate) use why::{why_document, why_head, why_remedies};
 #[doc(hidden)]

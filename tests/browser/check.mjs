@@ -11,6 +11,7 @@ import { looks } from './looks.mjs';
 import { narration } from './narration.mjs';
 import { frames, images } from './pictures.mjs';
 import { plots } from './plots.mjs';
+import { review } from './review.mjs';
 import { reworded } from './reworded.mjs';
 import { room } from './room.mjs';
 import { runTests, sampled } from './suite.mjs';
@@ -437,6 +438,7 @@ const tests = {
     ...anomalies,
     ...drawings,
     ...plots,
+    ...review,
     ...looks,
     ...reworded,
 

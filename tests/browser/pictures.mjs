@@ -3,6 +3,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, drawn, pageOf } from './browser.mjs';
+import { reviewImage } from './review.mjs';
 
 /** Stops the picture at an instant, and waits until the replicas are at their places. */
 async function still(page, time) {
@@ -13,8 +14,9 @@ async function still(page, time) {
     await page.waitForTimeout(800);
 }
 
-/** Renews docs/images/page-*.png. */
+/** Renews docs/images/page-*.png and weaknesses.png. */
 export async function images(browser, folder) {
+    await reviewImage(browser, folder);
     const save = async (page, name, selector) => {
         await drawn(page);
         const path = join(ROOT, 'docs/images', `page-${name}.png`);

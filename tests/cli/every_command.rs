@@ -67,6 +67,17 @@ const TABLE: &[Row] = &[
         work: "endless.json",
         outputs: &[Scenario("--out {}"), Corpus("--corpus {}")],
     },
+    Row {
+        command: "weaknesses",
+        verdicts: &[
+            ("small.json", 0),
+            ("lost.json", 1),
+            ("lost.json --format json", 1),
+            ("small.json --events 1", 3),
+        ],
+        work: "endless.json",
+        outputs: &[Results("--out {}", "findings.index"), Report("--report {}")],
+    },
     prints(
         "why",
         &[("small.json", 0), ("lost.json --runs 9", 1), ("lost.json --runs 9 --format json", 1), ("idle.json", 3)],

@@ -64,6 +64,37 @@ fn an_interrupted_hunt_keeps_its_failure() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_interrupted_review_reports_its_results_and_keeps_whole_ones() {
+    // The many hops in front of the store make the review long.
+    let mut design: Value = serde_json::from_str(REFUTED).expect("JSON");
+    for hop in 0..40 {
+        let next = if hop == 0 { "store".to_owned() } else { format!("hop{}", hop - 1) };
+        design["services"][format!("hop{hop}")] =
+            serde_json::json!({ "handler": { "replicas": 2, "steps": [{ "call": next }] } });
+    }
+    design["clients"]["shoppers"]["calls"] = "hop39".into();
+    design["clients"]["shoppers"]["arrivals"]["constant"] = "10/s".into();
+
+    let folder = Folder::new("interrupted-review");
+    folder
+        .write("long.json", design.to_string())
+        .write("lost.json", REFUTED)
+        .run("weaknesses lost.json --out found", 1);
+    let earlier = folder.read("found/findings.index");
+
+    let arguments = "weaknesses long.json --jobs 1 --out found --report page.html --format json";
+    let printed = interrupted(&folder, arguments, |process| hears(process) && user_ticks(process) > 100);
+    let review: Value = serde_json::from_str(&printed.stdout).expect("JSON");
+    let experiments = review["experiments"].as_array().expect("a list");
+    assert_ne!(experiments[0]["result"], "not_tested");
+    assert_eq!(experiments[experiments.len() - 1]["reason"], "the search was interrupted");
+
+    assert!(folder.read("page.html").contains("The search was interrupted."));
+    assert_eq!(folder.read("found/findings.index"), earlier);
+}
+
+#[test]
 #[cfg(debug_assertions)]
 fn an_interrupted_search_for_remedies_prints_what_it_has() {
     let folder = Folder::new("interrupted-why");

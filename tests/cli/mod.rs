@@ -44,4 +44,5 @@ mod sweep_says;
 mod tolerate;
 mod trace;
 mod untested_goals;
+mod weaknesses;
 mod why;

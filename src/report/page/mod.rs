@@ -124,19 +124,37 @@ const FRAME: &str = include_str!("web/page.html");
 pub fn page(sides: &[Side<'_>]) -> String {
     let titles: Vec<_> = sides.iter().map(|side| side.scenario.title.as_str()).collect();
     let body = "<noscript>This page draws a run with JavaScript. Nothing is fetched from a network.</noscript>";
-    framed(&titles.join(" / "), body, &model::document(sides), MODULES)
+    framed(&titles.join(" / "), body, &model::document(sides), MODULES, STYLE)
 }
 
 /// Returns a page of finished HTML in the look of a run's page. Its script draws the `anomalies`, which may be null.
 #[cfg(feature = "cli")]
 pub(super) fn static_page(title: &str, content: &str, anomalies: &Value) -> String {
-    framed(title, &format!("<main>\n{content}</main>"), anomalies, &[include_str!("web/static.js")])
+    framed(title, &format!("<main>\n{content}</main>"), anomalies, &[include_str!("web/static.js")], STYLE)
 }
 
-fn framed(title: &str, body: &str, document: &Value, modules: &[&str]) -> String {
+/// Returns the page of a review around its finished HTML. Its script draws the `exhibits`.
+#[cfg(feature = "cli")]
+pub(super) fn review_frame(title: &str, content: &str, exhibits: &Value) -> String {
+    const MODULES: &[&str] = &[
+        include_str!("web/static.js"),
+        include_str!("web/picture/signs.js"),
+        include_str!("web/picture/layers.js"),
+        include_str!("web/review/curve.js"),
+        include_str!("web/review/system.js"),
+        include_str!("web/review/main.js"),
+    ];
+    const STYLE: &str =
+        concat!(include_str!("web/head.css"), include_str!("web/page.css"), include_str!("web/review/review.css"));
+
+    let notice = "<noscript>The drawings and downloads of this page need JavaScript.</noscript>";
+    framed(title, &format!("<main class=\"review\">\n{notice}\n{content}</main>"), exhibits, MODULES, STYLE)
+}
+
+fn framed(title: &str, body: &str, document: &Value, modules: &[&str], style: &str) -> String {
     let parts = [
         ("{{title}}", in_html(title)),
-        ("{{style}}", STYLE.to_owned()),
+        ("{{style}}", style.to_owned()),
         ("{{body}}", body.to_owned()),
         ("{{document}}", in_script(&document.to_string())),
         ("{{script}}", script(modules)),

@@ -1,0 +1,160 @@
+//! The matrix of parts and faults. Each cell opens a dialog that says what its grade rests on.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use crate::explore::weaknesses::{Experiment, ExperimentReport, Grade, Level, Mode, Place, Review, Target};
+use crate::report::page::in_html;
+use crate::report::weaknesses::words;
+
+use super::markup::{exhibit, level_badge, paragraph, prose, section};
+
+const GRADES: [Grade; 6] = [
+    Grade::Finding(Level::Weakness),
+    Grade::Finding(Level::Unclear),
+    Grade::Finding(Level::Note),
+    Grade::Expected,
+    Grade::Masked,
+    Grade::NotTested,
+];
+
+/// Returns the sign of a grade, which does not rely on colour, and its name.
+const fn sign_and_name(grade: Grade) -> (char, &'static str) {
+    match grade {
+        Grade::Finding(Level::Weakness) => ('✕', "weakness"),
+        Grade::Finding(Level::Unclear) => ('?', "unclear"),
+        Grade::Finding(Level::Note) => ('!', "note"),
+        Grade::Expected => ('○', "expected harm"),
+        Grade::Masked => ('✓', "masked"),
+        Grade::NotTested => ('–', "not tested"),
+    }
+}
+
+/// Services, zones and loads fail in different ways, so each has its own table.
+const fn table_of(experiment: &Experiment) -> &'static str {
+    match experiment.place {
+        Place::Service(_) => "service",
+        Place::Zone => "zone",
+        Place::Client(_) | Place::Load => "load",
+    }
+}
+
+fn row_of(experiment: &Experiment) -> &str {
+    if experiment.place == Place::Load { "all clients" } else { &experiment.part }
+}
+
+pub(super) fn matrix(review: &Review) -> String {
+    if review.experiments.is_empty() {
+        return String::new();
+    }
+
+    let mut html =
+        "<p class=\"lead\">Each sign is one experiment, and opens its evidence. An empty cell has none.</p>\n\
+                    <ul class=\"review-legend\">\n"
+            .to_owned();
+    for grade in GRADES {
+        let count = review.experiments.iter().filter(|report| report.grade == grade).count();
+        let (sign, name) = sign_and_name(grade);
+        if count > 0 {
+            let _ = writeln!(html, "<li><span data-grade=\"{}\">{sign}</span> {name} ({count})</li>", grade.name());
+        }
+    }
+
+    html += "</ul>\n<div class=\"review-matrix\">\n";
+    html.extend(["service", "zone", "load"].map(|name| table(review, name)));
+    html += "</div>\n";
+    html.extend((0..review.experiments.len()).map(|index| dialog(review, index)));
+    section("experiments", "Experiments", &html)
+}
+
+fn table(review: &Review, name: &str) -> String {
+    let reports: Vec<_> =
+        review.experiments.iter().enumerate().filter(|(_, it)| table_of(&it.experiment) == name).collect();
+    if reports.is_empty() {
+        return String::new();
+    }
+    let experiments = || reports.iter().map(|(_, report)| &report.experiment);
+
+    // The faults of a whole part come before those of a replica or a shard.
+    let mut modes = Vec::from_iter(experiments().map(|it| it.mode).collect::<BTreeSet<Mode>>());
+    modes.sort_by_key(|&mode| experiments().any(|it| it.mode == mode && it.target != Target::Whole));
+    let heads: String =
+        modes.iter().map(|&mode| format!("<th scope=\"col\"><span>{}</span></th>", words::mode(mode))).collect();
+    let mut html = format!("<div><table>\n<thead><tr><th scope=\"col\">{name}</th>{heads}</tr></thead>\n");
+
+    for row in experiments().map(row_of).collect::<BTreeSet<_>>() {
+        let _ = write!(html, "<tr><th scope=\"row\">{}</th>", in_html(row));
+        for &mode in &modes {
+            let own = reports.iter().filter(|(_, it)| it.experiment.mode == mode && row_of(&it.experiment) == row);
+            let _ =
+                write!(html, "<td>{}</td>", own.map(|&(index, report)| button(index, report)).collect::<String>());
+        }
+        html += "</tr>\n";
+    }
+    html + "</table></div>\n"
+}
+
+fn title(report: &ExperimentReport) -> String {
+    let (_, grade) = sign_and_name(report.grade);
+    in_html(&format!("If {}: {grade}", words::trigger(&report.experiment, false)))
+}
+
+fn button(index: usize, report: &ExperimentReport) -> String {
+    let (sign, _) = sign_and_name(report.grade);
+    let title = title(report);
+    format!(
+        "<button data-grade=\"{}\" data-opens=\"experiment-{index}\" aria-haspopup=\"dialog\" aria-label=\"{title}\" \
+         title=\"{title}\">{sign}</button>",
+        report.grade.name(),
+    )
+}
+
+fn dialog(review: &Review, index: usize) -> String {
+    let report = &review.experiments[index];
+    let title = title(report);
+    let mut html = format!(
+        "<dialog id=\"experiment-{index}\" aria-label=\"{title}\">\n\
+         <form method=\"dialog\"><h3>{title}</h3><button class=\"tool\">Close</button></form>\n{}",
+        paragraph(&outcome(review, report)),
+    );
+
+    for finding in review.findings.iter().filter(|finding| finding.triggers.contains(&index)) {
+        // The figures of a description are those of its first trigger.
+        let description = match finding.triggers.first() {
+            Some(&first) if first == index => words::description(review, finding),
+            _ => "This fault triggers it too.".to_owned(),
+        };
+        let id = in_html(&finding.id.to_string());
+        let _ = writeln!(
+            html,
+            "<p><a href=\"#{id}\"><code>{id}</code></a> {} {}</p>",
+            level_badge(finding),
+            prose(&description)
+        );
+    }
+    html + &exhibit("experiments", index) + "</dialog>\n"
+}
+
+/// Says what happened to the requests in an experiment, and which questions it has tested.
+fn outcome(review: &Review, report: &ExperimentReport) -> String {
+    if let Some(obstacle) = &report.obstacle {
+        return format!("The experiment has no full result: {}.", words::obstacle(obstacle));
+    }
+
+    let harm = match report.grade {
+        Grade::Masked => {
+            "Once the design had had its time to react, no group of requests suffered noticeably. ".to_owned()
+        }
+        Grade::Expected => {
+            let flows: Vec<_> = report.harmed.iter().map(|&flow| words::flow(review, flow)).collect();
+            format!("These requests suffered, which broke no rule of the review: {}. ", flows.join(", "))
+        }
+        Grade::Finding(_) | Grade::NotTested => String::new(),
+    };
+
+    let questions: Vec<_> = report.questions.iter().map(|question| question.name()).collect();
+    if questions.is_empty() {
+        return format!("{harm}None of the four questions applied.");
+    }
+    format!("{harm}Questions tested: {}.", questions.join(", "))
+}

@@ -1,0 +1,102 @@
+//! The page of a review: the answers, the ranked findings, and the matrix of all experiments.
+//!
+//! All text is finished HTML. The script in `page/web/review/` adds the drawings and the downloads, from the document of [`exhibits`].
+
+mod exhibits;
+mod findings;
+mod markup;
+mod matrix;
+
+use std::fmt::Write as _;
+
+use crate::check::counted;
+use crate::explore::weaknesses::{Answer, Obstacle, Question, Review, Weakness};
+use crate::report::audience::{Audience, typed};
+use crate::report::page::{in_html, review_frame};
+use crate::scenario::Scenario;
+
+use super::words;
+use markup::{badge, prose, section};
+
+/// Returns one HTML file.
+pub(crate) fn review_page(scenario: &Scenario, review: &Review, audience: &Audience<'_>) -> String {
+    let parts = [
+        head(scenario, review, &typed(audience, "weaknesses", None)),
+        answers(review),
+        findings::ranked(review),
+        findings::notes(review),
+        matrix::matrix(review),
+        limits(review),
+    ];
+    review_frame(&format!("Review: {}", scenario.title), &parts.concat(), &exhibits::document(scenario, review))
+}
+
+fn head(scenario: &Scenario, review: &Review, command: &str) -> String {
+    let open = review.findings.iter().filter(|finding| finding.is_open() && finding.merged_into.is_none()).count();
+    let has_no = Question::ALL.into_iter().any(|question| review.answer(question) == Answer::No);
+    let verdict = match review.findings.iter().any(Weakness::is_open) {
+        true => badge("refuted", &words::weaknesses(open)),
+        false if !review.is_conclusive() => badge("inconclusive", "Inconclusive"),
+        false if has_no => badge("holds", "No weakness but the accepted"),
+        false => badge("holds", "No weakness"),
+    };
+
+    let planned = review.experiments.len();
+    let made = review.experiments.iter().filter(|report| !report.is_missing()).count();
+    let extent = match counted(planned, "experiment") {
+        _ if planned == 0 => "No experiment was made.".to_owned(),
+        all if made < planned => format!("This rests on only {made} of {all}."),
+        all => format!("This rests on {all}, each with one fault."),
+    };
+
+    format!(
+        "<div class=\"static-head\"><div>\n<p class=\"byline\">{} · seed {}</p>\n<h1>{}</h1>\n\
+         <p class=\"review-verdict\">{verdict} {extent}</p>\n</div></div>\n",
+        in_html(command),
+        review.seed,
+        in_html(&scenario.title),
+    )
+}
+
+fn answers(review: &Review) -> String {
+    let mut html = "<ul class=\"review-answers\" aria-label=\"The four answers\">\n".to_owned();
+    for question in Question::ALL {
+        let (tone, answer) = match review.answer(question) {
+            Answer::Yes => ("holds", "Yes"),
+            Answer::No => ("refuted", "No"),
+            Answer::Partly => ("inconclusive", "Partly"),
+            Answer::Unclear => ("inconclusive", "Unclear"),
+            Answer::NotTested => ("neutral", "Not tested"),
+        };
+
+        let summary = prose(&words::summary(review, question));
+        let summary = match review.findings.iter().find(|finding| finding.id.question == question) {
+            Some(first) => format!("<a href=\"#{}\">{summary}</a>", in_html(&first.id.to_string())),
+            None => summary,
+        };
+        let _ = writeln!(
+            html,
+            "<li data-tone=\"{tone}\"><p class=\"byline\">{}</p><p>{}</p><strong>{answer}</strong><p>{summary}</p></li>",
+            question.name(),
+            words::question(question),
+        );
+    }
+    html + "</ul>\n"
+}
+
+/// Lists what the review has assumed or left out.
+fn limits(review: &Review) -> String {
+    let mut sentences: Vec<_> = review.remarks.iter().map(|remark| words::remark(review, remark)).collect();
+    let obstacles = || review.experiments.iter().filter_map(|report| report.obstacle.as_ref());
+    if obstacles().any(|obstacle| matches!(obstacle, Obstacle::Budget)) {
+        sentences.push(format!("The budget left experiments out; `--events {}` makes all.", review.events_needed));
+    }
+    if obstacles().any(|obstacle| matches!(obstacle, Obstacle::Interrupted)) {
+        sentences.push("The search was interrupted.".to_owned());
+    }
+    sentences.extend(words::expected_outages(review));
+    sentences.push("Two faults at once were not tested. For rare races, use `hunt`.".to_owned());
+
+    let items: String = sentences.iter().map(|sentence| format!("<li>{}</li>\n", prose(sentence))).collect();
+    section("scope", "Scope", &format!("<ul class=\"notes\">\n{items}</ul>\n"))
+}

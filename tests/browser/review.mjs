@@ -1,0 +1,124 @@
+// The page of `partita weaknesses`.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import axe from 'axe-core';
+import { partita, ROOT, smallTexts } from './browser.mjs';
+
+/** A hanging "ledger" takes all workers of "shop", and so harms "readers", who never call it. */
+const SHOP = 'tests/cli/untested_goals/healthy-shared-workers.json';
+const HANG = '[id="isolation:ledger.hang"]';
+
+const reviews = new Map();
+
+/** Reviews a design once, and opens its page. */
+async function openReview({ browser, folder }, words, settings = {}) {
+    const key = words.join(' ');
+    if (!reviews.has(key)) {
+        const file = join(folder, `review-${reviews.size}.html`);
+        const result = JSON.parse(partita('weaknesses', ...words, '--report', file, '--format', 'json'));
+        reviews.set(key, { file, result });
+    }
+
+    const { file, result } = reviews.get(key);
+    return { result, ...(await browser.open(file, { reveal: false, ...settings })) };
+}
+
+async function violations(page) {
+    await page.evaluate(axe.source);
+    const found = await page.evaluate(async () => (await window.axe.run()).violations);
+    return found.map(({ id, nodes }) => `${id}: ${nodes[0].html}`);
+}
+
+const attributes = (locator, name) =>
+    locator.evaluateAll((all, name) => all.map((it) => it.getAttribute(name)), name);
+
+/** Renews docs/images/weaknesses.png. */
+export async function reviewImage(browser, folder) {
+    const { page } = await openReview({ browser, folder }, ['patterns/no-bulkhead'], { width: 1240 });
+    const { y, height } = await page.locator('.review-finding').first().boundingBox();
+    const path = join(ROOT, 'docs/images/weaknesses.png');
+    await page.screenshot({ path, fullPage: true, clip: { x: 0, y: 0, width: 1240, height: y + height + 14 } });
+    console.log(path);
+    await page.close();
+}
+
+export const review = {
+    async 'a review marks the faulty part and the harmed path, and draws both curves'(context) {
+        const { page, complaints } = await openReview(context, [SHOP]);
+        const marked = (mark) => page.locator(`${HANG} > .exhibit [data-mark="${mark}"]`);
+        assert.deepEqual(await attributes(marked('faulty'), 'data-part'), ['ledger']);
+
+        // The one arrow is that from "readers" to "shop".
+        assert.deepEqual(await attributes(marked('harmed'), 'data-part'), [null, 'shop', 'readers']);
+
+        const boxes = ['good', 'control', 'fault', 'judged'].map((mark) => marked(mark).boundingBox());
+        const [good, control, fault, judged] = await Promise.all(boxes);
+        assert.ok(good.height > 0.3 * fault.height && control.height < 0.1 * fault.height);
+        assert.ok(judged.x >= fault.x && judged.x + judged.width <= fault.x + fault.width + 1);
+        assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'the keyboard leads from a cell of a review to its finding and its scenario'(context) {
+        const { page, result, complaints } = await openReview(context, [SHOP]);
+        const cell = page.getByRole('button', { name: /"ledger" hangs/ });
+        await cell.press('Enter');
+        assert.equal(await page.locator('dialog[open] figure').count(), 2);
+        assert.deepEqual(await violations(page), []);
+        await page.keyboard.press('Escape');
+        assert.ok(await cell.evaluate((it) => it === document.activeElement));
+
+        for (const key of ['Enter', 'Tab', 'Enter']) await page.keyboard.press(key);
+        await page.locator(`${HANG}:target`).waitFor();
+        assert.equal(await page.locator('dialog[open]').count(), 0);
+
+        const download = page.waitForEvent('download');
+        await page.locator(`${HANG} > .exhibit a[download]`).press('Enter');
+        const scenario = JSON.parse(readFileSync(await (await download).path(), 'utf8'));
+        assert.deepEqual(scenario, result.findings.find(({ id }) => id === 'isolation:ledger.hang').scenario);
+        assert.deepEqual(complaints, []);
+        await page.close();
+    },
+
+    async 'a large review is complete, legible and accessible, also in the dark and on a phone'(context) {
+        for (const settings of [{ width: 1366 }, { width: 390, theme: 'dark' }]) {
+            const { page, result, complaints } = await openReview(context, ['systems/online-boutique'], settings);
+            const ids = await attributes(page.locator('.review-finding, .review-folded'), 'id');
+            assert.deepEqual(ids.sort(), result.findings.map(({ id }) => id).sort());
+            const grades = await attributes(page.locator('td button'), 'data-grade');
+            assert.deepEqual(grades.sort(), result.experiments.map((it) => it.result).sort());
+
+            assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth));
+            assert.deepEqual([await smallTexts(page, 'main'), await violations(page), complaints], [[], [], []]);
+            await page.close();
+        }
+    },
+
+    async 'a printed review is light, and neither hides a finding nor cuts a drawing'(context) {
+        const { page } = await openReview(context, ['systems/online-boutique'], { width: 700, theme: 'dark' });
+        await page.emulateMedia({ media: 'print' });
+        await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')));
+        assert.equal(await page.locator('html').getAttribute('data-theme'), 'light');
+
+        assert.equal(await page.locator('summary:visible').count(), await page.locator('summary').count());
+        const scrolled = page.locator('.review-system > div, .review-matrix > div');
+        assert.ok(await scrolled.evaluateAll((all) => all.every((it) => it.scrollWidth <= it.clientWidth + 1)));
+        await page.close();
+    },
+
+    async 'a review without results says so, and shows markup as text'(context) {
+        const title = '</script><img src=x>';
+        const { page, complaints } = await openReview(context, [SHOP, '--events', '1', '--set', `/title="${title}"`]);
+        assert.deepEqual(await page.locator('.review-answers strong').allInnerTexts(), Array(4).fill('Not tested'));
+
+        await page.locator('td button').first().click();
+        assert.match(await page.locator('dialog[open]').innerText(), /budget/);
+        assert.deepEqual(
+            [await page.locator('h1').innerText(), await page.locator('img').count(), complaints],
+            [title, 0, []],
+        );
+        await page.close();
+    },
+};
