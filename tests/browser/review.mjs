@@ -5,10 +5,18 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import axe from 'axe-core';
 import { partita, ROOT, smallTexts } from './browser.mjs';
+import { IS_FULL } from './suite.mjs';
 
 /** A hanging "ledger" takes all workers of "shop", and so harms "readers", who never call it. */
 const SHOP = 'tests/cli/untested_goals/healthy-shared-workers.json';
 const HANG = '[id="isolation:ledger.hang"]';
+
+/** Returns the arguments for a large design. Outside the full tier, its matrix is mostly untested. */
+function boutique() {
+    const name = 'systems/online-boutique';
+    const needed = JSON.parse(partita('weaknesses', name, '--events', '1', '--format', 'json')).events_needed;
+    return [name, '--events', String(IS_FULL ? needed : Math.ceil(needed / 16))];
+}
 
 const reviews = new Map();
 
@@ -53,6 +61,11 @@ export const review = {
         // The one arrow is that from "readers" to "shop".
         assert.deepEqual(await attributes(marked('harmed'), 'data-part'), [null, 'shop', 'readers']);
 
+        // "buyers" go on to "ledger", but that is behind the fault.
+        const beforeShop = page.locator('[id="redundancy:shop.single"] > .exhibit g[data-mark="harmed"]');
+        assert.ok((await attributes(beforeShop, 'data-part')).includes('buyers'));
+        assert.ok(!(await attributes(beforeShop, 'data-part')).includes('ledger'));
+
         const boxes = ['good', 'control', 'fault', 'judged'].map((mark) => marked(mark).boundingBox());
         const [good, control, fault, judged] = await Promise.all(boxes);
         assert.ok(good.height > 0.3 * fault.height && control.height < 0.1 * fault.height);
@@ -84,7 +97,7 @@ export const review = {
 
     async 'a large review is complete, legible and accessible, also in the dark and on a phone'(context) {
         for (const settings of [{ width: 1366 }, { width: 390, theme: 'dark' }]) {
-            const { page, result, complaints } = await openReview(context, ['systems/online-boutique'], settings);
+            const { page, result, complaints } = await openReview(context, boutique(), settings);
             const ids = await attributes(page.locator('.review-finding, .review-folded'), 'id');
             assert.deepEqual(ids.sort(), result.findings.map(({ id }) => id).sort());
             const grades = await attributes(page.locator('td button'), 'data-grade');
@@ -97,7 +110,7 @@ export const review = {
     },
 
     async 'a printed review is light, and neither hides a finding nor cuts a drawing'(context) {
-        const { page } = await openReview(context, ['systems/online-boutique'], { width: 700, theme: 'dark' });
+        const { page } = await openReview(context, boutique(), { width: 700, theme: 'dark' });
         await page.emulateMedia({ media: 'print' });
         await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')));
         assert.equal(await page.locator('html').getAttribute('data-theme'), 'light');

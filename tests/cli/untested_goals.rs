@@ -34,9 +34,10 @@ fn a_hunt_that_judges_everything_simply_holds() {
 fn a_hunt_with_nothing_to_check_runs_no_seed() {
     for input in ["healthy-shared-workers", "shop"] {
         let folder = folder_with("nothing", input);
-        let stdout = folder.check("hunt design.json", 3, REVIEW, "").stdout;
+        let command = r#"hunt design.json --set /duration="2s""#;
+        let stdout = folder.check(command, 3, REVIEW, "").stdout;
         assert!(stdout.starts_with("INCONCLUSIVE  There is nothing to check"), "{stdout}");
-        assert_eq!(folder.document("hunt design.json", 3)["runs"], 0);
+        assert_eq!(folder.document(command, 3)["runs"], 0);
     }
 }
 

@@ -11,7 +11,7 @@ fn expectations() -> Json {
     json!([
         { "availability": { "at_least": "90%" } }, { "latency": { "at_most": "200ms" } }, { "attempts": { "at_most": 1.5 } },
         { "busy": { "at_most": "50%" } }, { "waiting": { "at_most": 3 } }, { "waited": { "at_most": "100ms" } },
-        { "wasted": { "at_most": "5%" } }, { "lag": { "at_most": "100ms" } }, "lost_writes", "stale_reads",
+        { "wasted": { "at_most": "5%" } }, { "lag": { "at_most": 5 } }, "lost_writes", "stale_reads",
     ])
 }
 

@@ -142,9 +142,7 @@ fn outcome(review: &Review, report: &ExperimentReport) -> String {
     }
 
     let harm = match report.grade {
-        Grade::Masked => {
-            "Once the design had had its time to react, no group of requests suffered noticeably. ".to_owned()
-        }
+        Grade::Masked => "After the design's time to react, no group of requests suffered noticeably. ".to_owned(),
         Grade::Expected => {
             let flows: Vec<_> = report.harmed.iter().map(|&flow| words::flow(review, flow)).collect();
             format!("These requests suffered, which broke no rule of the review: {}. ", flows.join(", "))

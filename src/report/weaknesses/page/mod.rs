@@ -50,7 +50,7 @@ fn head(scenario: &Scenario, review: &Review, command: &str) -> String {
     };
 
     format!(
-        "<div class=\"static-head\"><div>\n<p class=\"byline\">{} · seed {}</p>\n<h1>{}</h1>\n\
+        "<div class=\"static-head\"><div>\n<p class=\"byline\">{} · seed&nbsp;{}</p>\n<h1>{}</h1>\n\
          <p class=\"review-verdict\">{verdict} {extent}</p>\n</div></div>\n",
         in_html(command),
         review.seed,

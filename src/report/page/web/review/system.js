@@ -80,10 +80,22 @@ function partBox(part, { left, right }, y, mark) {
     );
 }
 
+/**
+ * Returns the parts on a flow's way to the faulty services. A flow that reaches none is harmed elsewhere, so all its parts count.
+ * @param {DesignFlow} flow @param {number[][]} arrows @param {number[]} faulty
+ */
+function harmedRoute({ client, reaches }, arrows, faulty) {
+    const route = new Set(faulty.filter((part) => reaches.includes(part)));
+    for (const part of route) {
+        for (const [from, to] of arrows) if (to === part && reaches.includes(from)) route.add(from);
+    }
+    return [client, ...(route.size > 0 ? route : reaches)];
+}
+
 /** @param {Design} design @param {ReturnType<typeof designLayout>} layout @param {Marking} marking */
-export function systemFigure({ parts, flows }, layout, { fault, faulty, harmed }) {
+export function systemFigure({ parts, arrows, flows }, layout, { fault, faulty, harmed }) {
     const { columns, top, width, height } = layout;
-    const routes = harmed.map((flow) => [flows[flow].client, ...flows[flow].reaches].map(String));
+    const routes = harmed.map((flow) => harmedRoute(flows[flow], arrows, faulty).map(String));
     const markOf = (/** @type {string[]} */ ...ids) =>
         routes.some((route) => ids.every((id) => route.includes(id))) ? 'harmed' : 'plain';
 
@@ -107,7 +119,7 @@ export function systemFigure({ parts, flows }, layout, { fault, faulty, harmed }
     const names = harmed.map((flow) => flows[flow].name).join(', ');
     const keys = [
         fault !== null && legendKey('faulty', fault),
-        harmed.length > 0 && legendKey('harmed', `harmed requests and the services that they reach: ${names}`),
+        harmed.length > 0 && legendKey('harmed', `possible paths of the harmed requests: ${names}`),
     ];
     return element(
         'figure',
