@@ -230,9 +230,21 @@ pub(super) fn closing_words(found: &Remedies) -> Vec<String> {
     let (tried, runs) = (counted(found.tried, "change"), counted(found.runs, "run"));
     sentences.push(format!("{verdict}The search tried {tried} in {runs}{end}."));
 
+    if found.end == Some(SearchEnd::OutOfEvents) && found.failing < ENOUGH_SEEDS {
+        let each = found.events / found.runs;
+        sentences
+            .push(format!("That budget cannot confirm a remedy, which takes dozens of runs of about {each} events."));
+    }
+    if found.remedies.iter().any(|remedy| remedy.harms.is_empty()) {
+        return sentences;
+    }
+
+    for (service, setting) in &found.fixed {
+        sentences.push(format!("It does not change `{setting}` of \"{service}\", which the cause names."));
+    }
     let pinned = found.pinned.iter().filter(|(_, could_help)| *could_help);
     let services = Text::list(pinned.map(|(name, _)| format!("\"{name}\"")), usize::MAX);
-    if found.remedies.is_empty() && !services.is_empty() {
+    if !services.is_empty() {
         sentences.push(format!(
             "It did not add replicas to {services}: new ones would escape the faults or links that name single replicas."
         ));

@@ -12,6 +12,7 @@ use partita_host::{Ambient, End, EndpointId, NodeId};
 use partita_kernel::Time;
 
 use crate::deep::{self, ProbeResult};
+use crate::explain::call_profiles::call_profiles;
 use crate::explain::cause::Explainer;
 use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
@@ -231,6 +232,9 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let findings: Vec<_> = explained.map(|finding| (finding.check(), finding)).collect();
     let checks: Vec<_> = findings.iter().map(|(check, _)| check.clone()).collect();
 
+    let is_refuted = Check::verdict_of(&checks).class().is_some();
+    let call_profiles = explainer.as_ref().filter(|_| is_refuted).map(call_profiles).unwrap_or_default();
+
     let mistakes = mistakes(run);
     let (mut all_notes, mut latency_note, mut judged_histories) = Default::default();
     if detail == Detail::Full {
@@ -272,6 +276,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         epilogue_events,
         has_skipped_epilogue,
         spans,
+        call_profiles,
         latency_note,
         mistakes,
         spared_by_chaos,

@@ -7,7 +7,7 @@ use crate::support::program::{Folder, run_in_process};
 use crate::support::{self, by_tier, in_parallel};
 
 /// Returns the output of a command for a refuted file, on one line.
-fn output(command: &str, name: &str, options: &[&str]) -> String {
+pub(super) fn output(command: &str, name: &str, options: &[&str]) -> String {
     let path = support::root().join(format!("tests/cli/advice/{name}.json"));
     let (code, out, errors) =
         run_in_process(&Registry::standard(), &[&[command, path.to_str().unwrap()], options].concat());
@@ -16,21 +16,21 @@ fn output(command: &str, name: &str, options: &[&str]) -> String {
 }
 
 /// Returns the rows of a search. Only the full tier has the usual budget, and the others stop after this many runs.
-fn rows(name: &str, runs: u32) -> Vec<Json> {
+pub(super) fn rows(name: &str, runs: u32) -> Vec<Json> {
     let runs = by_tier(runs, runs, 1_000).to_string();
     let document: Json =
         serde_json::from_str(&output("why", name, &["--format", "json", "--jobs", "1", "--runs", &runs])).unwrap();
     document["search"]["remedies"].as_array().unwrap().clone()
 }
 
-fn row<'a>(rows: &'a [Json], change: &str) -> &'a Json {
+pub(super) fn row<'a>(rows: &'a [Json], change: &str) -> &'a Json {
     rows.iter()
         .find(|row| row["change"].as_str().unwrap().contains(change))
         .unwrap_or_else(|| panic!("no {change} in {rows:#?}"))
 }
 
 /// Returns a count of a row's price, before and after the change.
-fn cost(row: &Json, name: &str) -> [u64; 2] {
+pub(super) fn cost(row: &Json, name: &str) -> [u64; 2] {
     let cost = row["price"].as_array().unwrap().iter().find(|cost| cost["name"] == name);
     ["before", "after"]
         .map(|side| cost.unwrap_or_else(|| panic!("no {name} in {row:#}"))[side]["count"].as_u64().unwrap())

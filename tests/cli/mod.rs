@@ -44,5 +44,6 @@ mod sweep_says;
 mod tolerate;
 mod trace;
 mod untested_goals;
+mod weak_designs;
 mod weaknesses;
 mod why;

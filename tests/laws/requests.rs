@@ -102,7 +102,7 @@ fn account(file: &Json, expectation: Json) -> (Run, String) {
     file["hypothesis"] = json!({ "always": [expectation] });
     let run = run(&file);
     let check = run.checks.iter().find(|check| expectation.get(check.name.as_str()).is_some()).expect("the check");
-    let account = check.explanation.lines().next().unwrap_or_default().to_owned();
+    let account = crate::support::after_weakness(&run, check).lines().next().unwrap_or_default().to_owned();
     (run, account)
 }
 

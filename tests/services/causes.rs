@@ -32,12 +32,12 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/sick-replica",
-        "All 1002 unanswered requests timed out. The longest part of their time was spent waiting for the process of stock-2, while the fault \"sick\" (pause) was active there.",
+        "Nothing takes a bad replica of \"stock\" out of service: it has no readiness probe, and its callers have no `outlier_detection`. All 1002 unanswered requests timed out. The longest part of their time was spent waiting for the process of stock-2, while the fault \"sick\" (pause) was active there.",
     );
     // How long there was no leader.
     check(
         "chaos/a-fifth-of-the-nodes",
-        "23 of 25 unanswered requests found no leader: \"store\" had none for 177.676392ms from 20s, due to the fault \"fifth\" (crash).",
+        "A failover of \"store\" takes up to 300ms to notice the loss (`election_timeout`). 23 of 25 unanswered requests found no leader: \"store\" had none for 177.676392ms from 20s, due to the fault \"fifth\" (crash).",
     );
     // What got lost or broke.
     check(
@@ -51,11 +51,11 @@ fn a_refusal_is_explained_by_its_cause() {
     // Who refused, and what for.
     check(
         "patterns/no-bulkhead",
-        "All 686 unanswered requests were rejected by shop-0, which was full. The requests that it had admitted spent 98% of their time waiting for the process of ledger-0, while the fault \"slow\" (pause) was active there.",
+        "The calls to \"ledger\" held most workers of \"shop\", and no bulkhead limits them. All 686 unanswered requests were rejected by shop-0, which was full. The requests that it had admitted spent 98% of their time waiting for the process of ledger-0, while the fault \"slow\" (pause) was active there.",
     );
     check(
         "patterns/breaker-over-shards",
-        "1979 of 1997 unanswered requests were refused by the circuit breaker of api-0. The ",
+        "One circuit breaker of \"api\" covers all replicas of \"shards\", so it also cut off the healthy ones. 1979 of 1997 unanswered requests were refused by the circuit breaker of api-0. The ",
     );
     check(
         "patterns/bulkhead-too-small",
@@ -68,7 +68,7 @@ fn a_refusal_is_explained_by_its_cause() {
     );
     check(
         "patterns/late-work",
-        "All 782 unanswered requests timed out. The longest part of their time was spent waiting for a core of reports-0, which could not keep up: its cores were busy 92% of the time, and up to 263 requests waited. The load was 104 requests per second from \"readers\" up to the peak of the backlog, and the capacity 33. A request took 30.3ms of work (7.87ms before). The overload has outlived its trigger: the fault \"busy\" (slow) ended at 9s.",
+        "The overload has outlived its trigger: the fault \"busy\" (slow) ended at 9s. \"reports\" mostly worked for callers that had already given up. All 782 unanswered requests timed out. The longest part of their time was spent waiting for a core of reports-0, which could not keep up: its cores were busy 92% of the time, and up to 263 requests waited. The load was 104 requests per second from \"readers\" up to the peak of the backlog, and the capacity 33. A request took 30.3ms of work (7.87ms before).",
     );
 }
 
@@ -138,7 +138,7 @@ fn the_cause_is_the_deepest_failure() {
     let faults = json!({ "faults": [{ "id": "down", "crash": { "where": ["email-0"], "at": "500ms" } }] });
     assert_eq!(
         failures(&services, two_reads(), faults),
-        "Both unanswered requests were sent to email-0, which was down: the fault \"down\" (crash)."
+        "There is only one replica of \"email\". Both unanswered requests were sent to email-0, which was down: the fault \"down\" (crash)."
     );
 }
 
@@ -264,7 +264,10 @@ fn the_wait_for_a_redelivery_is_explained_by_the_failed_delivery() {
         json!({ "latency": { "quantile": 1, "at_most": "500ms" } }),
     );
     assert!(late.contains("waiting in the queue") && late.contains(cause), "{late}");
-    assert_eq!(failures(&services, client, crash("9s")), format!("The one unanswered request {cause}"));
+    assert_eq!(
+        failures(&services, client, crash("9s")),
+        format!("There is only one replica of \"db\". The one unanswered request {cause}")
+    );
 }
 
 #[test]

@@ -69,7 +69,8 @@ fn a_replica_leaves_the_list_after_three_failures_and_returns_with_its_successes
 #[test]
 fn deep_probes_take_every_replica_out_for_every_kind_of_caller() {
     // api-1 fails from 2.5 s on and api-0 from 3 s on. api-1 passes again at 7.5 s. Each result takes 2 ms.
-    let expected = "All 250 unanswered requests found no ready replica: \"api\" had none for 2.5s from 5.002s. Callers see each \
+    let expected = "The readiness probe of \"api\" depends on \"db\", so healthy replicas fail it too. \
+                    All 250 unanswered requests found no ready replica: \"api\" had none for 2.5s from 5.002s. Callers see each \
                     change only after `callers_learn_after`. The 6 probes that \
                     led to this were sent to db-0, which was down: the fault \"x\" (crash).";
     let mut services = services(2, json!({ "readiness": deep() }));
@@ -133,7 +134,8 @@ fn a_shallow_probe_waits_for_a_core() {
     (parts["clients"], parts["faults"]) = (json!({ "operations": script("read", &[900]) }), json!([]));
     assert_eq!(
         account(&run(&services, &parts)),
-        "The one unanswered request needed api-0 when a failed liveness probe had killed the process. The one probe that led \
+        "The liveness probe of \"api\" waits for a core behind the requests, so busy replicas fail it. \
+         The one unanswered request needed api-0 when a failed liveness probe had killed the process. The one probe that led \
          to this timed out. The longest part of its time was spent waiting for a core of api-0. The `timeout` of the probe is 100ms."
     );
     services["api"]["host"] = json!({ "cores": 2 });

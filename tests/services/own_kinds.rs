@@ -355,7 +355,9 @@ fn own_kinds_get_the_same_explanations() {
             file["duration"] = json!("4s");
             (file["faults"], file["hypothesis"]) = (json!([fault]), json!({ "always": [expectation] }));
             let run = read(&file).expect("valid").run(RunOptions { seed: 1, keep_trace: false }).expect("a run");
-            run.checks[0].explanation.lines().next().expect("a line").to_owned()
+
+            // The guards of an own kind are in its code, so none is said to be missing.
+            crate::support::after_weakness(&run, &run.checks[0]).lines().next().expect("a line").to_owned()
         });
         assert_eq!(built_in, own);
         assert!(own.contains(expected), "{own}");

@@ -14,7 +14,7 @@ pub use generated::assert_current;
 pub use parallel::in_parallel;
 pub use results::{check, figure};
 pub use scenarios::{
-    bundled, bundled_document, bundled_file, bundled_names, document, read, read_document, read_path, read_with, run,
-    run_file, run_file_traced, run_traced, try_read, try_read_with,
+    after_weakness, bundled, bundled_document, bundled_file, bundled_names, document, read, read_document, read_path,
+    read_with, run, run_file, run_file_traced, run_traced, try_read, try_read_with,
 };
 pub use tier::by_tier;

@@ -76,3 +76,9 @@ pub fn bundled_file(name: &str) -> Json {
 pub fn bundled(name: &str, changes: &[(&str, &str)]) -> Scenario {
     read_document(&bundled_document(name).set_all(changes.iter().copied()).expect(name))
 }
+
+/// Returns the explanation of a check without the sentences on the weakness, with which it begins.
+pub fn after_weakness<'c>(run: &Run, check: &'c partita::check::Check) -> &'c str {
+    let weakness = run.details().finding(check).weakness().to_string();
+    check.explanation.strip_prefix(&weakness).expect("the weakness comes first").trim_start()
+}

@@ -9,12 +9,13 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use serde_json::{Value, json};
 
 use partita_kernel::Span;
-use partita_scenario::escaped;
 use partita_scenario::settings::{Domain, FieldOutline, IndexedSetting, Outline, Part, Role, Tuning};
+use partita_scenario::{CallProfile, escaped};
 
 use super::change::{Action, Change, Relevance, Tier, Versions, is_within, kind_of, set};
+use super::fitting::fitted;
 use super::validation::fault_name;
-use super::values::{Step, is_scalar, shifted_ranges, steps, with_times};
+use super::values::{Step, is_scalar, shifted_ranges, steps};
 
 /// A setting that a file may have, whether or not it does.
 #[derive(Clone, Copy)]
@@ -97,6 +98,7 @@ struct Walk<'a> {
     pinned: &'a BTreeSet<String>,
     /// The shortest timeout of a client.
     timeout: Span,
+    profiles: &'a [CallProfile],
     changes: Vec<Change>,
 }
 
@@ -106,10 +108,20 @@ pub(super) fn candidates(
     versions: Versions<'_>,
     pinned: &BTreeSet<String>,
 ) -> Vec<Change> {
+    fitted_candidates(index, versions, pinned, &[])
+}
+
+/// Returns the [`candidates`], and also the guards that are fitted to the calls of a run.
+pub(super) fn fitted_candidates(
+    index: &IndexedSetting<'_>,
+    versions: Versions<'_>,
+    pinned: &BTreeSet<String>,
+    profiles: &[CallProfile],
+) -> Vec<Change> {
     let timeouts = index.parts(Part::Client).flat_map(|client| &client.children).filter(|it| it.is(Role::Timeout));
     let timeout = timeouts.filter_map(IndexedSetting::span).min().unwrap_or(Span::from_secs(1));
 
-    let mut walk = Walk { index, versions, pinned, timeout, changes: Vec::new() };
+    let mut walk = Walk { index, versions, pinned, timeout, profiles, changes: Vec::new() };
     for owner in index.parts(Part::Service).chain(index.parts(Part::Client)) {
         walk.setting(
             Slot::of_element(owner.outline),
@@ -177,6 +189,9 @@ impl Walk<'_> {
             match (tuning, value) {
                 (Tuning::Keeps(kept), Some(value)) if value == kept => return Break(()),
                 (Tuning::NeverAdded | Tuning::OnlyRemoved, None) => return Break(()),
+                (Tuning::AmongReplicas, None | Some(Value::String(_))) if self.calls_one_node(place) => {
+                    return Break(());
+                }
                 (Tuning::OnlyRemoved, Some(value)) => {
                     self.reset(slot, value, place);
                     return Break(());
@@ -305,6 +320,8 @@ impl Walk<'_> {
             change.is_capacity = slot.is_resource() && is_up;
             change.lowers_limit = slot.is_free_limit() && !is_up;
             change.raises_threshold = slot.is_threshold() && is_up && default.is_some();
+            change.keeps_trying =
+                default.is_none() && matches!(slot.outline.role, Some(Role::Timeout | Role::AttemptTimeout));
         }
     }
 
@@ -335,7 +352,22 @@ impl Walk<'_> {
         change.is_capacity = is_capacity;
         change.lowers_limit = slot.is_free_limit() && !step.is_up;
         change.raises_threshold = step.is_up && slot.is_threshold();
+        change.keeps_trying = step.is_up && slot.outline.role == Some(Role::Attempts);
         change.depends_on_timing = slot.declares(Tuning::Timing);
+    }
+
+    /// Returns the service that the step or the client at a place calls.
+    fn callee<'p>(&'p self, place: &'p Place<'_>) -> Option<&'p str> {
+        place.callee.as_deref().or_else(|| self.versions.resolved["clients"][place.owner]["calls"].as_str())
+    }
+
+    fn calls_one_node(&self, place: &Place<'_>) -> bool {
+        let callee = self.index.parts(Part::Service).find(|service| self.callee(place) == Some(service.name));
+        callee.is_some_and(|service| {
+            service.count_for(Role::Replicas).is_none_or(|replicas| replicas == 1)
+                && service.count_for(Role::Nodes).is_none()
+                && service.value.get("scale").is_none()
+        })
     }
 
     /// Returns the number of copies of an object at the service that a client calls.
@@ -408,7 +440,9 @@ impl Walk<'_> {
         for (index, kind) in kinds.iter().enumerate() {
             let mut changed = list.clone();
             changed.remove(index);
-            self.add(place, Action::Remove((*kind).to_owned()), changed.into(), Tier::Structure);
+            let is_timeout = guard_has(slot, kind, Role::Timeout);
+            self.add(place, Action::Remove((*kind).to_owned()), changed.into(), Tier::Structure).keeps_trying =
+                is_timeout;
             if let Some(inner) = kinds.get(index + 1) {
                 let mut changed = list.clone();
                 changed.swap(index, index + 1);
@@ -416,24 +450,27 @@ impl Walk<'_> {
                 self.add(place, action, changed.into(), Tier::Structure);
             }
         }
+
+        let profile =
+            self.profiles.iter().find(|it| it.owner == place.owner && it.callee.as_deref() == self.callee(place));
         for added in additions.iter().copied().map(declared_values) {
             if added.iter().any(|guard| kinds.contains(&kind_of(guard)) || place.barred == Some(kind_of(guard))) {
                 continue;
             }
-            let added: Vec<_> = added.iter().map(|guard| with_times(guard, self.timeout)).collect();
+            let added: Option<Vec<_>> = added.iter().map(|guard| fitted(guard, self.timeout, profile)).collect();
+            let Some(added) = added else { continue };
+
             let mut changed = list.clone();
             for guard in added.iter().rev() {
                 let inner = changed.iter().position(|other| rank(kind_of(other)) > rank(kind_of(guard)));
                 changed.insert(inner.unwrap_or(changed.len()), guard.clone());
             }
 
-            let guards: Value = added.iter().map(|guard| json!({ kind_of(guard): {} })).collect();
-            let adds_attempts = IndexedSetting::of(&guards, slot.outline)
-                .children
-                .iter()
-                .any(|guard| guard.kind_takes(Role::Attempts));
+            let [repeats, limits] = [Role::Resend, Role::Limit]
+                .map(|role| added.iter().any(|guard| guard_has(slot, kind_of(guard), role)));
             let change = self.add(place, Action::Add(added), changed.into(), Tier::Structure);
-            change.adds_attempts = adds_attempts;
+            change.keeps_trying = repeats;
+            change.isolates = limits;
             change.replaces = slot.outline.replaces().filter(|_| resolved.is_none()).map(str::to_owned);
         }
     }
@@ -448,7 +485,8 @@ impl Walk<'_> {
             is_capacity: false,
             replaces: None,
             raises_threshold: false,
-            adds_attempts: false,
+            keeps_trying: false,
+            isolates: false,
             lowers_limit: false,
             depends_on_timing: false,
             relevance: Relevance::Unnamed,
@@ -458,6 +496,12 @@ impl Walk<'_> {
         });
         self.changes.last_mut().expect("it was just added")
     }
+}
+
+/// Whether a kind of guard in a list has a role, or takes a setting with it.
+fn guard_has(list: Slot<'_>, kind: &str, role: Role) -> bool {
+    let guards = json!([{ kind: {} }]);
+    IndexedSetting::of(&guards, list.outline).all().any(|guard| guard.is(role) || guard.kind_takes(role))
 }
 
 /// Returns the field of a setting's long form for which its short form stands: the declared one, or one with the same choice.

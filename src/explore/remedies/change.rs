@@ -31,8 +31,10 @@ pub struct Change {
     pub edit: Edit,
     /// Whether the change raises a count such as a number of attempts.
     pub(super) raises_threshold: bool,
-    /// Whether it adds a guard that repeats calls.
-    pub(super) adds_attempts: bool,
+    /// Whether it adds attempts to a call, or removes a timeout.
+    pub(super) keeps_trying: bool,
+    /// Whether it adds a guard that limits concurrent requests.
+    pub(super) isolates: bool,
     /// Whether it adds or lowers a limit on the work that a service admits.
     pub(super) lowers_limit: bool,
     /// Whether the setting declares that it protects only as long as delays are short.

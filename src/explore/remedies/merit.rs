@@ -71,8 +71,9 @@ impl Passed {
             harms.extend(self.validation.failing_seeds.first().map(|_| Harm::PassesByChance));
         }
 
-        // A new retry is the right answer to random loss even if a rare seed fails, but it can only wait out an outage.
-        if self.candidate.changes.iter().any(|change| change.adds_attempts) {
+        // A new retry is the right answer to random loss even if a rare seed fails, but it can only wait out an outage. The same
+        // goes for a new hedge and a removed timeout.
+        if self.candidate.changes.iter().any(|change| change.keeps_trying) {
             harms.extend(self.validation.fails_longer_faults().then_some(Harm::OutlastsFault));
         }
 
@@ -85,7 +86,7 @@ impl Passed {
         match (cost.concern, cost.before.quantity, cost.after) {
             (Concern::Data, ..) => Some(Harm::DamagesData),
             (Concern::Work, ..) => Some(Harm::LeavesWorkUndone),
-            (Concern::Answers, ..) => Some(Harm::DegradesAnswers),
+            (Concern::Answers, ..) => (!self.only_reaches_fallback()).then_some(Harm::DegradesAnswers),
             // Availability is the usual price of safety, unless the change merely admits less work.
             (Concern::Clients, Quantity::Share(before), Quantity::Share(after))
                 if is_of_figure(self.verdict) || self.candidate.changes.iter().any(|it| it.lowers_limit) =>
@@ -94,6 +95,19 @@ impl Passed {
             }
             _ => None,
         }
+    }
+
+    /// Whether it guards a call as the cause suggests, so that requests which used to fail now reach a fallback that the design has.
+    fn only_reaches_fallback(&self) -> bool {
+        let guards_call = |change: &Change| change.callee.is_some() && !change.concerns("fallback");
+        !self.price.loses_full_answers
+            && self.relevance() != Relevance::Unnamed
+            && self.candidate.changes.iter().all(guards_call)
+    }
+
+    /// Whether it limits the requests that wait for one dependency, so that others meet their objective.
+    pub(super) fn isolates(&self) -> bool {
+        is_of_figure(self.verdict) && self.candidate.changes.iter().all(|it| it.isolates && it.callee.is_some())
     }
 
     pub(super) fn merit(&self) -> Merit {
@@ -140,6 +154,13 @@ impl Passed {
             && changes.all(|own| other.candidate.changes.iter().any(|it| own.is_like(it)))
     }
 
+    /// Orders rows by their distance from the cause. Capacity only moves the load at which a design fails, so it comes after
+    /// isolation and after the other changes that the cause names.
+    fn closeness(&self) -> impl Ord + use<> {
+        let is_guess = self.relevance() == Relevance::Unnamed && !self.isolates();
+        (is_guess, is_of_figure(self.verdict) && self.merit() == Merit::Capacity, self.relevance())
+    }
+
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let changes = &self.candidate.changes;
         let worst_harm = self.harms().first().copied();
@@ -147,7 +168,7 @@ impl Passed {
             worst_harm.is_some(),
             !self.is_reliable(),
             self.relies_on_timing && worst_harm.is_none(),
-            self.relevance(),
+            self.closeness(),
             worst_harm.map(|harm| (harm, !self.candidate.is_repair)),
         );
         let caveats = (

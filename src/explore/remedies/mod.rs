@@ -12,6 +12,7 @@ mod baseline;
 mod candidates;
 mod change;
 mod closest;
+mod fitting;
 mod merit;
 mod pairing;
 mod parallel;

@@ -8,7 +8,7 @@ use partita_check::finding::{Piece, Text};
 use partita_scenario::settings::{IndexedSetting, Part, Role};
 use partita_scenario::{NamedSetting, Run, Scenario};
 
-use super::change::{Change, Relevance, Tier, is_within};
+use super::change::{Action, Change, Relevance, Tier, is_within};
 
 /// The clients and services on the path of the witnesses of a run.
 pub(super) struct WitnessPath {
@@ -69,8 +69,8 @@ impl WitnessPath {
             return Relevance::Cause;
         }
 
-        // A leap in capacity, and guards in place of a client's own retries, are no specific answer to any cause.
-        if change.replaces.is_some() || change.is_capacity && change.tier == Tier::Further {
+        // Guards in place of a client's own retries are no specific answer to any cause.
+        if change.replaces.is_some() {
             return Relevance::Unnamed;
         }
 
@@ -79,8 +79,16 @@ impl WitnessPath {
         let own = parent.filter(|_| change.callee.is_some()).and_then(|it| it.get("service").unwrap_or(it).as_str());
         let callees = [change.callee.as_deref(), resolved["clients"][&change.owner]["calls"].as_str(), own];
 
+        // A leap in capacity or in tolerated failures answers a cause only if that very setting is too low.
+        let is_leap =
+            (change.is_capacity || change.raises_threshold && !change.keeps_trying) && change.tier == Tier::Further;
         let matching = self.settings.iter().filter(|setting| {
-            change.concerns(&setting.name)
+            let is_meant = match &change.action {
+                Action::Remove(guard) => setting.is_removal && *guard == setting.name,
+                _ => !setting.is_removal && change.concerns(&setting.name),
+            };
+            is_meant
+                && (setting.is_cause || !is_leap)
                 && setting.owner.as_ref().is_none_or(|owner| *owner == change.owner)
                 && (setting.callee.is_none() || callees.contains(&setting.callee.as_deref()))
         });
@@ -88,6 +96,16 @@ impl WitnessPath {
             .map(|it| if it.is_cause { Relevance::Cause } else { Relevance::Defence })
             .min()
             .unwrap_or(Relevance::Unnamed)
+    }
+
+    /// Returns the durations of a scenario that a cause blames and no candidate changes, each as its owner and its name.
+    pub(super) fn fixed_causes(&self, index: &IndexedSetting<'_>, changes: &[Change]) -> Vec<(String, String)> {
+        let blamed = index.parts(Part::Service).flat_map(IndexedSetting::all).filter(|setting| {
+            let mut causes = self.settings.iter().filter(|it| it.is_cause && it.name == setting.name);
+            setting.span().is_some() && causes.any(|it| it.owner.as_deref() == Some(setting.owner.name))
+        });
+        let fixed = blamed.filter(|setting| changes.iter().all(|change| change.target != setting.pointer));
+        fixed.map(|setting| (setting.owner.name.to_owned(), setting.name.to_owned())).collect()
     }
 
     pub(super) fn names_replicas_of(&self, service: &str) -> bool {
@@ -129,6 +147,19 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
 
     let named = run.names.iter().zip(&run.homes).filter(|(name, _)| texts.contains(name.as_str()));
     named.filter_map(|(_, home)| home.service.clone()).collect()
+}
+
+/// Returns the services of which the faults of a run hit a single replica, and in which every replica has all objects.
+pub(super) fn services_with_one_faulty_replica(scenario: &Scenario, run: &Run) -> BTreeSet<String> {
+    let hit = run.faults.iter().flat_map(|it| it.targets.iter().chain(it.found.iter().map(|(node, _)| node)));
+    let hit: BTreeSet<_> = hit.collect();
+
+    let index = scenario.indexed();
+    let services = index.parts(Part::Service).filter(|service| {
+        let own = hit.iter().filter(|node| run.homes[node.0 as usize].service.as_deref() == Some(service.name));
+        own.count() == 1 && service.count_for(Role::Copies).is_none()
+    });
+    services.map(|service| service.name.to_owned()).collect()
 }
 
 /// Whether a fault crashes one machine of a service whose replicas all have the same objects. If only `n` of them have each object,

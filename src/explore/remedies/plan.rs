@@ -7,11 +7,11 @@ use std::ops::RangeInclusive;
 use partita_check::{Class, Verdict};
 use partita_kernel::Arrange;
 use partita_scenario::settings::DesignGuarantees;
-use partita_scenario::{Document, Guarantee, Run, Scenario};
+use partita_scenario::{CallProfile, Document, Guarantee, Run, Scenario};
 
-use super::candidates::candidates;
+use super::candidates::{candidates, fitted_candidates};
 use super::change::{Action, Change, Relevance, Tier, Versions, edits, is_within};
-use super::path::{WitnessPath, pinned_services};
+use super::path::{WitnessPath, pinned_services, services_with_one_faulty_replica};
 use super::price::lost_guarantees;
 use super::trial::{Original, Outcome};
 
@@ -28,13 +28,13 @@ pub(super) const fn is_of_figure(verdict: Verdict) -> bool {
     matches!(verdict, Verdict::Refuted(Class::Availability | Class::Latency))
 }
 
-/// One or two changes to test.
+/// The changes to test together.
 #[derive(Clone)]
 pub(super) struct Candidate {
     pub(super) changes: Vec<Change>,
     /// The seed to screen it with, as a place among the seeds of the search.
     pub(super) seed: usize,
-    /// Whether the first change holds by itself, and the second restores a guarantee that the first gives up.
+    /// Whether it holds without its last change, which restores a guarantee that the others give up.
     pub(super) is_repair: bool,
 }
 
@@ -87,6 +87,9 @@ pub(super) struct Plan {
     path: WitnessPath,
     pinned: BTreeSet<String>,
     guarantees: DesignGuarantees,
+    profiles: Vec<CallProfile>,
+    /// The durations that a cause blames and the search never changes.
+    pub(super) fixed: Vec<(String, String)>,
     is_of_figure: bool,
     steps: VecDeque<Step>,
     /// The near misses that have been tuned.
@@ -97,9 +100,34 @@ pub(super) struct Plan {
 
 impl Plan {
     pub(super) fn new(original: &Original, scenario: &Scenario, run: &Run) -> Self {
+        Self::keeping_replicas_of(pinned_services(scenario, run), original, scenario, run)
+    }
+
+    /// Returns a plan that also adds replicas beside a faulty one, alone and with the settings that put them to use.
+    pub(super) fn with_redundancy(original: &Original, scenario: &Scenario, run: &Run) -> Self {
+        let pinned = &pinned_services(scenario, run) - &services_with_one_faulty_replica(scenario, run);
+        let mut plan = Self::keeping_replicas_of(pinned, original, scenario, run);
+
+        // A standby without `failover`, or in the same zone, does not help at all, so no near miss would lead to these pairs.
+        let mut pairs = Vec::new();
+        let changes = plan.changes_of(&original.document, scenario);
+        for first in changes.iter().filter(|it| it.is_capacity && it.concerns("replicas") && Scope::Named.has(it)) {
+            let mut partners = plan.changes_after(original, std::slice::from_ref(first));
+            partners.retain(|it| it.owner == first.owner && it.tier == Tier::Structure && Scope::Named.has(it));
+            pairs.extend(partners.into_iter().map(|second| Candidate::new(vec![first.clone(), second], 0)));
+        }
+        if let Some(Step::Round(first)) = plan.steps.front_mut() {
+            first.extend(pairs);
+        }
+        plan
+    }
+
+    fn keeping_replicas_of(pinned: BTreeSet<String>, original: &Original, scenario: &Scenario, run: &Run) -> Self {
         let mut plan = Self {
             path: WitnessPath::of(scenario, run),
-            pinned: pinned_services(scenario, run),
+            pinned,
+            profiles: run.details().call_profiles.clone(),
+            fixed: Vec::new(),
             guarantees: scenario.guarantees(),
             is_of_figure: is_of_figure(run.verdict),
             steps: VecDeque::new(),
@@ -108,6 +136,7 @@ impl Plan {
         };
 
         let mut changes = plan.changes_of(&original.document, scenario);
+        plan.fixed = plan.path.fixed_causes(&scenario.indexed(), &changes);
         changes.arrange_by_key(|change| (change.relevance, !plan.path.names(&change.owner), change.tier));
         let (named, others): (Vec<_>, Vec<_>) = changes.into_iter().partition(|change| Scope::Named.has(change));
 
@@ -124,6 +153,10 @@ impl Plan {
         let all = Scope::UpTo(Tier::Further);
         let mut likely_rounds = rounds_of(true, likely..=likely);
         plan.steps.extend(rounds(&named));
+        if let Some(Step::Round(first)) = plan.steps.front_mut().filter(|_| plan.is_of_figure) {
+            first.extend(at_all_places(&named));
+        }
+        plan.steps.extend(plan.is_of_figure.then_some(Step::Follow(Scope::Named)));
         plan.steps.extend(likely_rounds.next());
         plan.steps.extend([
             Step::Follow(Scope::Named),
@@ -146,7 +179,13 @@ impl Plan {
     /// Returns the candidate changes of a scenario, each with its relevance to the cause.
     fn changes_of(&self, document: &Document, scenario: &Scenario) -> Vec<Change> {
         let versions = Versions { file: &document.tree().to_value(), resolved: &scenario.resolved };
-        let mut changes = candidates(&scenario.indexed(), versions, &self.pinned);
+        let index = scenario.indexed();
+
+        // A guard that is fitted to the times of one run could only dodge a bug.
+        let mut changes = match self.is_of_figure {
+            true => fitted_candidates(&index, versions, &self.pinned, &self.profiles),
+            false => candidates(&index, versions, &self.pinned),
+        };
         for change in &mut changes {
             change.relevance = self.path.relevance(change, &scenario.resolved);
         }
@@ -158,9 +197,9 @@ impl Plan {
         changes
     }
 
-    /// Returns the candidate changes of the scenario that one change produces.
-    fn changes_after(&self, original: &Original, first: &Change) -> Vec<Change> {
-        let edited = original.edited(std::slice::from_ref(&first.edit));
+    /// Returns the candidate changes of the scenario that some changes produce.
+    fn changes_after(&self, original: &Original, earlier: &[Change]) -> Vec<Change> {
+        let edited = original.edited(&edits(earlier));
         edited.map(|(document, scenario)| self.changes_of(&document, &scenario)).unwrap_or_default()
     }
 
@@ -225,7 +264,7 @@ impl Plan {
         let mut round = Vec::new();
         for base in bases.into_iter().take(BASES) {
             let first = &base.changes[0];
-            let mut next = self.changes_after(original, first);
+            let mut next = self.changes_after(original, &base.changes);
             next.retain(|second| tunes || second.target == first.target || !second.setting.contains('.'));
             next.arrange_by_key(|change| change.tier);
             let further = next.iter().filter_map(|second| first.continued_by(second));
@@ -249,7 +288,7 @@ impl Plan {
         for base in bases.into_iter().take(BASES) {
             let first = &base.changes[0];
             let mut partners = Vec::new();
-            for second in self.changes_after(original, first) {
+            for second in self.changes_after(original, &base.changes) {
                 let is_repeated = self.paired.iter().any(|(earlier, change)| *earlier == scope && *change == second);
                 if is_within(&second.target, &first.target)
                     || !scope.has(&second)
@@ -275,18 +314,20 @@ impl Plan {
         round
     }
 
-    /// Combines a change that gives up a guarantee with each choice that restores it, as `deduplicate` does for `resend_writes`.
-    pub(super) fn repairs(&self, original: &Original, first: &Change) -> Vec<Candidate> {
-        let mut partners = self.changes_after(original, first);
-        partners.retain(|it| it.tier == Tier::Structure && it.target != first.target && it.callee.is_none());
+    /// Combines changes that give up a guarantee with each choice that restores it, as `deduplicate` does for `resend_writes`.
+    pub(super) fn repairs(&self, original: &Original, earlier: &[Change]) -> Vec<Candidate> {
+        let mut partners = self.changes_after(original, earlier);
+        partners.retain(|it| {
+            it.tier == Tier::Structure && earlier.iter().all(|old| old.target != it.target) && it.callee.is_none()
+        });
 
-        let lost = self.losses(original, std::slice::from_ref(first)).unwrap_or_default();
+        let lost = self.losses(original, earlier).unwrap_or_default();
         let mut repairs = Vec::new();
         for second in partners
             .into_iter()
             .filter(|it| matches!(it.action, Action::Set { .. }) && is_within(&it.target, "/services"))
         {
-            let changes = vec![first.clone(), Change { relevance: first.relevance, ..second }];
+            let changes = [earlier, &[Change { relevance: earlier[0].relevance, ..second }]].concat();
             if self
                 .losses(original, &changes)
                 .is_some_and(|left| left.len() < lost.len() && left.iter().all(|it| lost.contains(it)))
@@ -310,6 +351,24 @@ fn rounds(changes: &[Change]) -> impl Iterator<Item = Step> {
     changes
         .chunks(ROUND)
         .map(|round| Step::Round(round.iter().map(|it| Candidate::new(vec![it.clone()], 0)).collect()))
+}
+
+/// Combines the equal changes of several calls or services. For example, a deadline travels only if every service passes it on.
+fn at_all_places(changes: &[Change]) -> Vec<Candidate> {
+    let mut groups = Vec::<Vec<Change>>::new();
+    for change in changes.iter().filter(|change| change.tier == Tier::Structure) {
+        let is_twin = |other: &Change| {
+            let [own, others] = [change, other].map(|it| &it.edit.pointer);
+            (&other.setting, &other.action) == (&change.setting, &change.action)
+                && !is_within(own, others)
+                && !is_within(others, own)
+        };
+        match groups.iter_mut().find(|group| group.iter().all(is_twin)) {
+            Some(group) => group.push(change.clone()),
+            None => groups.push(vec![change.clone()]),
+        }
+    }
+    groups.into_iter().filter(|group| group.len() > 1).map(|group| Candidate::new(group, 0)).collect()
 }
 
 /// Returns the distance of a change that was rejected by itself.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::finding::{self, Finding};
-use partita_check::{Class, Concern, Figure, FigureSpec, Quantity, Subject, Verdict};
+use partita_check::{Class, Concern, Figure, FigureSpec, FigureSymptom, Quantity, Subject, Verdict};
 use partita_host::Request;
 use partita_kernel::{Arrange, Gather, Span};
 use partita_load::{Operation, Outcome};
@@ -21,6 +21,9 @@ const COARSE_SHARE: f64 = 0.02;
 const RESOURCE_FACTOR: f64 = 1.05;
 const FACTOR: f64 = 1.2;
 
+/// The counts that the design fixes, so that any increase is a price.
+const EQUIPMENT: [&str; 3] = ["replicas", "cores", "zones"];
+
 /// Everything that is worse after a change.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Price {
@@ -29,6 +32,8 @@ pub struct Price {
     pub checks: Vec<BrokenCheck>,
     /// The figures, the most serious first.
     pub costs: Vec<Cost>,
+    /// Whether the full answers have fallen by more than a hundredth.
+    pub(super) loses_full_answers: bool,
 }
 
 /// A check of data that only the changed scenario refutes.
@@ -55,13 +60,24 @@ pub(super) struct PriceSheet {
     /// The names and the services of the refuted checks of the audit, without the counted ones.
     refuted: BTreeSet<(String, String)>,
     guarantees: DesignGuarantees,
+    /// The reads and the other operations that got a full answer.
+    answered_reads: usize,
+    answered_writes: usize,
 }
 
 impl PriceSheet {
     /// The sheet has the checks of data only if the scenario was [audited](Scenario::audited).
     pub(super) fn of(scenario: &Scenario, run: &Run) -> Self {
-        let mut sheet =
-            Self { figures: BTreeMap::new(), refuted: BTreeSet::new(), guarantees: scenario.guarantees() };
+        let answered = run.history().operations.iter().filter(|it| it.outcome.is_answered() && !it.is_degraded());
+        let answered_reads = answered.clone().filter(|it| it.request.is_read()).count();
+        let mut sheet = Self {
+            figures: BTreeMap::new(),
+            refuted: BTreeSet::new(),
+            guarantees: scenario.guarantees(),
+            answered_reads,
+            answered_writes: answered.count() - answered_reads,
+        };
+
         let of_clients = run.figures.iter().filter(|it| matches!(it.subject, Subject::Client(_)));
         let of_clients: BTreeSet<_> = of_clients.map(|figure| figure.name).gather();
 
@@ -74,8 +90,7 @@ impl PriceSheet {
                 .insert((name, subject.clone()), (if is_repeated { Concern::Detail } else { concern }, *quantity));
         }
 
-        let replicas = run.homes.iter().filter(|home| home.service.is_some()).count() as u64;
-        sheet.count("replicas", Subject::Run, Concern::Resources, replicas);
+        sheet.add_equipment(scenario, run);
         sheet.count("messages", Subject::Run, Concern::Resources, run.census.sent);
 
         let is_abort =
@@ -100,6 +115,28 @@ impl PriceSheet {
 
     fn count(&mut self, name: &'static str, subject: Subject, concern: Concern, count: u64) {
         self.figures.insert((name, subject), (concern, Quantity::Count(count)));
+    }
+
+    fn add_equipment(&mut self, scenario: &Scenario, run: &Run) {
+        let mut zones_of_replicas = BTreeMap::<_, Vec<_>>::new();
+        for home in &run.homes {
+            if let Some(service) = &home.service {
+                zones_of_replicas.entry(service).or_default().push(&home.zone);
+            }
+        }
+        let replicas: usize = zones_of_replicas.values().map(Vec::len).sum();
+        self.count("replicas", Subject::Run, Concern::Resources, replicas as u64);
+
+        for (service, zones) in zones_of_replicas {
+            let subject = Subject::Service(service.clone());
+            let cores = scenario.resolved["services"][service]["host"]["cores"].as_u64().unwrap_or(1);
+            self.count("cores", subject.clone(), Concern::Resources, cores * zones.len() as u64);
+            self.count("zones", subject, Concern::Resources, BTreeSet::from_iter(zones).len() as u64);
+        }
+    }
+
+    const fn answers(&self) -> usize {
+        self.answered_reads + self.answered_writes
     }
 
     fn add_violations(&mut self, finding: &Finding) {
@@ -134,7 +171,10 @@ impl Price {
         let mut costs: Vec<_> = figures.into_iter().filter_map(|figure| cost(figure, pairs)).collect();
         costs.arrange_by_key(|cost| (cost.concern, FigureSpec::all().position(|row| row.name == cost.before.name)));
 
+        let [full_before, full_after] =
+            [0, 1].map(|side| pairs.iter().map(|pair| pair[side].answers()).sum::<usize>());
         Self {
+            loses_full_answers: full_after * 100 < full_before * 99,
             guarantees: lost_guarantees(&unchanged.guarantees, &changed.guarantees),
             checks: broken
                 .into_iter()
@@ -173,6 +213,14 @@ fn losses(before: &BTreeSet<Guarantee>, after: &BTreeSet<Guarantee>) -> Vec<Guar
         }
     }
 
+    // A waiting line goes with its limit, and a budget with the attempts that it restricts.
+    if !after.contains(&Guarantee::Limit) || lost.contains(&Guarantee::Guard("bulkhead")) {
+        lost.remove(&Guarantee::Guard("max_waiting"));
+    }
+    if !after.iter().any(|kept| matches!(kept, Guarantee::Attempts(_) | Guarantee::Guard("hedge"))) {
+        lost.remove(&Guarantee::Guard("budget"));
+    }
+
     lost.retain(|&old| !after.iter().any(|new| new.improves_on(old)));
     lost.into_iter().map(|old| least_loss(old, after)).collect()
 }
@@ -200,6 +248,8 @@ fn cost(key @ (name, subject): &(&'static str, Subject), pairs: &[[&PriceSheet; 
 
     let number = |sheet: &PriceSheet| match sheet.figures.get(key) {
         Some((_, Quantity::Never)) => Some(f64::INFINITY),
+        // A run without answers has no degraded ones.
+        Some((Concern::Answers, Quantity::Nothing)) => Some(0.0),
         Some(&(_, quantity)) => Measure::from(quantity).number().map(|(number, _)| number),
         // A run lacks the figure for a harm that never happened in it.
         None => is_harm.then_some(0.0),
@@ -209,7 +259,8 @@ fn cost(key @ (name, subject): &(&'static str, Subject), pairs: &[[&PriceSheet; 
         [0, 1].map(|side| numbers.iter().map(|pair| pair[side]).sum::<f64>() / numbers.len() as f64);
 
     let is_worse_if_lower = FigureSpec::named(name).is_some_and(|row| row.is_worse_if_lower);
-    let [low, high] = if is_worse_if_lower { [after, before] } else { [before, after] };
+    let [low, high] =
+        if is_worse_if_lower { [after, before] } else { [with_further_answers(name, concern, before, pairs), after] };
     let matters = match (unit, concern) {
         // Fewer attempts than operations mean that some operations found no replica.
         _ if *name == "attempts_per_operation" && high <= 1.0 => false,
@@ -217,7 +268,7 @@ fn cost(key @ (name, subject): &(&'static str, Subject), pairs: &[[&PriceSheet; 
             high - low >= COARSE_SHARE && high > low * RESOURCE_FACTOR
         }
         (Quantity::Share(_), _) => high - low >= FINE_SHARE,
-        _ if *name == "replicas" || is_harm && is_worse_if_lower => high > low,
+        _ if EQUIPMENT.contains(name) || is_harm && is_worse_if_lower => high > low,
         (_, Concern::Resources) => high > low * RESOURCE_FACTOR,
         _ => high > low * FACTOR,
     };
@@ -227,6 +278,25 @@ fn cost(key @ (name, subject): &(&'static str, Subject), pairs: &[[&PriceSheet; 
     let [before, after] = [before, after].map(|mean| in_unit(mean, unit));
     let figure = Figure { name, subject: subject.clone(), quantity: before };
     (matters && is_real && before != after).then_some(Cost { before: figure, after, concern })
+}
+
+/// Returns the value to which a figure would grow from `before` through the additional answers alone. That much is no price.
+fn with_further_answers(figure: &str, concern: Concern, before: f64, pairs: &[[&PriceSheet; 2]]) -> f64 {
+    let answers = |sheet: &PriceSheet| match (concern, FigureSpec::named(figure).and_then(|row| row.symptom)) {
+        (Concern::Data, Some(FigureSymptom::StaleReads)) => sheet.answered_reads,
+        (Concern::Data, _) => sheet.answered_writes,
+        _ => sheet.answers(),
+    };
+    let [old, new] =
+        [0, 1].map(|side| pairs.iter().map(|pair| answers(pair[side])).sum::<usize>() as f64 / pairs.len() as f64);
+
+    match figure {
+        _ if new <= old => before,
+        // An unanswered request has sent messages too, so only its reply is certainly new.
+        "messages" => before + new - old,
+        _ if old > 0.0 && (concern == Concern::Data || figure == "aborted_transactions") => before * new / old,
+        _ => before,
+    }
 }
 
 /// Whether the mean difference within some pairs is at least twice its standard error. A single pair is taken as it is.

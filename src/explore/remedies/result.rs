@@ -26,6 +26,8 @@ pub struct Remedies {
     /// The services on the witness's path whose number of replicas was no candidate, because the file names some of them.
     /// Each comes with whether the cause suggests more replicas.
     pub pinned: Vec<(String, bool)>,
+    /// The durations that the cause blames and the search never changes, each as its service and its name.
+    pub fixed: Vec<(String, String)>,
     /// The number of changes and pairs of changes that were run.
     pub tried: u64,
     pub runs: u64,
@@ -56,7 +58,7 @@ pub struct Control {
     pub inconclusive: u64,
 }
 
-/// One or two changes under which the hypothesis holds.
+/// A few changes under which the hypothesis holds.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Remedy {
     pub changes: Vec<Change>,

@@ -39,6 +39,9 @@ const FRESH_SEEDS: usize = 20;
 const EVENTS_FACTOR: u64 = 10;
 const EVENTS_EXTRA: u64 = 1_000_000;
 
+/// The share of the budget from which a run is too costly to be repeated without a change.
+const SCARCE: f64 = 0.25;
+
 /// The limits of a search. No run starts once one of them is reached.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SearchBudget {
@@ -83,6 +86,8 @@ pub struct RemedySearch {
     duration: Span,
     budget: SearchBudget,
     spent: SearchBudget,
+    /// Whether the refuted run is the whole baseline. It has no checks of data, so changed runs get none either.
+    is_scarce: bool,
     plan: Plan,
     stage: Stage,
     baseline: Baseline,
@@ -119,6 +124,7 @@ impl RemedySearch {
             duration: scenario.duration,
             budget,
             spent: SearchBudget { runs: 1, events: run.events + run.details().epilogue_events },
+            is_scarce: false,
             stage: Stage::Seeds(0),
             baseline: Baseline { runs: vec![Outcome::of(scenario, run)], harmless: BTreeSet::new() },
             planned_control: None,
@@ -129,8 +135,25 @@ impl RemedySearch {
             tested_alone: Vec::new(),
             tried: 0,
         };
-        search.check_budget();
+
+        // If the budget pays for only a few runs, they go to the changes that the cause names.
+        if search.check_budget() && search.progress() >= SCARCE {
+            search.is_scarce = true;
+            search.stage = search.next_stage();
+        }
         search
+    }
+
+    /// Lets the search add replicas to a service of which a fault hits one, also together with a probe, a failover or more zones.
+    /// This suits a fault that stands for the loss of any one machine. The arguments are those of [`Self::new`].
+    #[must_use]
+    pub fn with_redundancy(mut self, scenario: &Scenario, run: &Run) -> Self {
+        self.plan = Plan::with_redundancy(&self.original, scenario, run);
+        if self.is_scarce {
+            self.unscreened.clear();
+            self.stage = self.next_stage();
+        }
+        self
     }
 
     /// Allows the faults that the run does not need to miss. Also runs all seeds with the needed faults muted, if all of those are in
@@ -145,7 +168,7 @@ impl RemedySearch {
             .filter(|it| it.stopped_after.is_none())
             .flat_map(|it| it.alternative.iter().chain([&it.smallest]));
         let faults: BTreeSet<_> = sets.flat_map(|set| set.faults.iter().copied()).collect();
-        if faults.last().is_none_or(|&last| self.resolved["faults"].get(last).is_none()) {
+        if self.is_scarce || faults.last().is_none_or(|&last| self.resolved["faults"].get(last).is_none()) {
             return self;
         }
         let edits = self.fault_edits(faults.iter().copied(), "muted");
@@ -204,7 +227,7 @@ impl RemedySearch {
     }
 
     fn trials_with(&self, edits: Vec<Edit>, seeds: impl IntoIterator<Item = usize>) -> Vec<Trial> {
-        let is_audited = matches!(self.stage, Stage::Seeds(_) | Stage::Confirm { .. });
+        let is_audited = !self.is_scarce && matches!(self.stage, Stage::Seeds(_) | Stage::Confirm { .. });
         let trial = Trial { original: Arc::clone(&self.original), edits: edits.into(), seed: 0, is_audited };
         seeds.into_iter().map(|place| Trial { seed: self.baseline.seed(place), ..trial.clone() }).collect()
     }
@@ -410,7 +433,10 @@ impl RemedySearch {
         while self.unscreened.is_empty() {
             let is_done = match self.shortlist.answers_cause() {
                 true => !self.plan.has_likely_round(),
-                false => self.shortlist.has(Merit::Design) && !self.plan.has_likely_steps(),
+                false => {
+                    (self.shortlist.has(Merit::Design) || self.shortlist.has_named_capacity())
+                        && !self.plan.has_likely_steps()
+                }
             };
             if is_done {
                 return Stage::Ended(SearchEnd::Found);
@@ -452,10 +478,13 @@ impl RemedySearch {
         {
             return None;
         }
-        if let [change] = &changes[..]
+
+        // A standby with a failover counts as one change, and needs `wait_for` to keep the promises of a single primary.
+        if !passed.candidate.is_repair
+            && (changes.len() == 1 || changes[0].is_capacity)
             && passed.harms().contains(&Harm::GivesUpPromise)
         {
-            self.unscreened.extend(self.plan.repairs(&self.original, change));
+            self.unscreened.extend(self.plan.repairs(&self.original, changes));
         }
 
         let (_, changed) = self.original.edited(&edits(changes))?;
@@ -489,6 +518,7 @@ impl RemedySearch {
             closest,
             remedies,
             pinned: self.plan.pinned(),
+            fixed: self.plan.fixed.clone(),
             tried: self.tried,
             runs: self.spent.runs,
             events: self.spent.events,

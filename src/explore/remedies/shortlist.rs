@@ -5,10 +5,17 @@ use partita_kernel::Arrange;
 
 use super::change::{Change, Relevance};
 use super::merit::{Merit, Passed};
+use super::plan::is_of_figure;
 
 /// The largest number of values of one setting that are confirmed in search of one that also holds under fresh seeds, and
 /// costs no availability. A majority of two replicas is less available than one replica, and one of three is not.
 const VALUES: usize = 3;
+
+/// The numbers of remedies and of trade-offs that suffice for a missed objective, once a remedy answers its cause.
+const ENOUGH_REMEDIES: usize = 2;
+const ENOUGH_TRADE_OFFS: usize = 1;
+/// The number of events below which a run is so cheap that further rows cost no noticeable time.
+const CHEAP_RUN: u64 = 2_000;
 
 #[derive(Default)]
 pub(super) struct Shortlist {
@@ -47,6 +54,15 @@ impl Shortlist {
             return false;
         }
 
+        // Each row costs about thirty runs.
+        if is_of_figure(new.verdict) && new.screening.events >= CHEAP_RUN && self.answers_cause() {
+            let is_trade_off = new.merit() == Merit::TradeOff;
+            let alike = better.iter().filter(|old| (old.merit() == Merit::TradeOff) == is_trade_off);
+            if alike.count() >= if is_trade_off { ENOUGH_TRADE_OFFS } else { ENOUGH_REMEDIES } {
+                return false;
+            }
+        }
+
         let rivals = better.iter().filter(|old| old.merit() == new.merit());
         let of_class = self.confirmed.iter().filter(|old| old.merit() == new.merit());
         rivals.count() < new.merit().wanted() && of_class.count() < 3 * new.merit().wanted()
@@ -56,6 +72,12 @@ impl Shortlist {
     pub(super) fn rows(&self) -> Vec<&Passed> {
         let mut ranked = Vec::from_iter(&self.confirmed);
         ranked.arrange_by_key(|passed| passed.rank());
+
+        // If the budget has cut a validation short, that value must not displace one of the same setting that fresh seeds refuted.
+        ranked.retain(|new| {
+            let mut refuted = self.confirmed.iter().filter(|old| !old.is_reliable());
+            !refuted.any(|old| new.covers(old) && new.validation.seeds < old.validation.seeds)
+        });
 
         let mut rows = Vec::<&Passed>::new();
         for passed in ranked {
@@ -78,11 +100,17 @@ impl Shortlist {
         self.remedies().any(|remedy| remedy.merit() == merit)
     }
 
+    /// Whether a remedy for a missed objective adds capacity where the cause says that it lacks.
+    pub(super) fn has_named_capacity(&self) -> bool {
+        self.remedies().any(|it| is_of_figure(it.verdict) && it.merit() == Merit::Capacity && it.follows_cause())
+    }
+
     /// Whether a remedy that costs no availability changes a setting whose value is the cause, or adds a usual defence that needs no capacity.
     pub(super) fn answers_cause(&self) -> bool {
         self.remedies()
             .filter(|it| {
-                !it.price.has("availability")
+                // A bulkhead is meant to refuse some calls.
+                (!it.price.has("availability") || it.isolates())
                     && (it.relevance() == Relevance::Cause || !it.validation.fails_longer_faults())
             })
             .any(|it| {

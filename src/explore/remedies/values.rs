@@ -134,18 +134,6 @@ pub(super) fn shifted_ranges(range: &Value) -> Vec<Step> {
     ends.map(|(low, high)| Step { value: json!({ "min": low.value, "max": high.value }), ..low }).collect()
 }
 
-fn span(nanos: u64) -> Value {
+pub(super) fn span(nanos: u64) -> Value {
     json!(Span::from_nanos(nanos.max(1)).to_string())
-}
-
-/// Replaces each `"timeout/N"` in a declared value by that part of `timeout`.
-pub(super) fn with_times(declared: &Value, timeout: Span) -> Value {
-    let divisor = declared.as_str().and_then(|text| text.strip_prefix("timeout/")?.parse::<u64>().ok());
-    match (declared, divisor) {
-        (_, Some(divisor)) => span(timeout.as_nanos() / divisor),
-        (Value::Object(fields), _) => {
-            fields.iter().map(|(name, value)| (name.clone(), with_times(value, timeout))).collect()
-        }
-        _ => declared.clone(),
-    }
 }

@@ -35,7 +35,12 @@ pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec
     let mut failures: Vec<Failure<'_>> = Vec::new();
     for check in failed {
         let sentences = explanation(run, check);
-        let main_cause = |sentences: &[String]| sentences.first().map(|first| first.trim_end().to_owned());
+
+        // The main cause is the weakness together with the first sentence on the requests.
+        let explained = run.details().finding(check);
+        let length = Printer::short(&explained.finding).sentences(&explained.weakness()).len() + 1;
+        let main_cause =
+            |sentences: &[String]| sentences[..length.min(sentences.len())].concat().trim_end().to_owned();
         let is_shared =
             |it: &&mut Failure<'_>| !sentences.is_empty() && main_cause(&it.sentences) == main_cause(&sentences);
         // Later causes are only named, so they need no comparison.

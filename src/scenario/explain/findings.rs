@@ -24,6 +24,13 @@ pub struct ExplainedFinding {
 }
 
 impl ExplainedFinding {
+    /// Returns the one or two sentences that name the weakness of the design, or an empty text. The account begins with them, or
+    /// else the explanation.
+    #[must_use]
+    pub fn weakness(&self) -> Text {
+        causes::weakness(&self.causes)
+    }
+
     /// Returns why requests were unanswered, late or degraded. A [`Check`] has this as the first paragraph of its explanation.
     #[must_use]
     pub fn account(&self) -> Option<Text> {

@@ -35,7 +35,7 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
             let outlier_detection = fields.maybe(
                 "outlier_detection",
                 "Ejects replicas that fail; by default none is ejected.",
-                object(outlier_detection),
+                object(outlier_detection).tuned(Tuning::Protection("outlier_detection")),
             );
             let slow_start = fields.maybe(
                 "slow_start",
@@ -74,7 +74,7 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
         });
         let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());
         remarking(either(rule_alone, in_full), |balance: &BalanceSpec| of_balance(&balance.common))
-    })
+    }).tuned(Tuning::AmongReplicas)
 }
 
 fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Option<(u32, Span)>)> {

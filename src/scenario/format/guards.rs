@@ -31,24 +31,31 @@ const ORDER: &[&str] = &[
     "timeout",
 ];
 
-/// The guards that a remedy may add to a call. The first two are not for clients.
+/// The guards that a remedy may add to a call. The first three are not for clients.
 const ADDITIONS: &[&str] = &[
     r#"["fallback"]"#,
+    r#"[{"timeout": "fitted time"}]"#,
     r#"[{"timeout": "timeout/4"}]"#,
     r#"["retry"]"#,
+    r#"[{"retry": {"attempts": "fitted attempts"}}]"#,
+    r#"["retry", {"timeout": "fitted time"}]"#,
     r#"["retry", {"timeout": "timeout/4"}]"#,
     r#"[{"hedge": {"after": "p95"}}]"#,
+    r#"[{"circuit_breaker": {"window": 20, "open_for": "2s", "slow_after": "fitted time"}}]"#,
     r#"[{"circuit_breaker": {"window": 20, "open_for": "2s"}}]"#,
     r#"[{"circuit_breaker": {"window": 4, "half_open_calls": 1, "open_for": "20s"}}]"#,
     r#"["throttle"]"#,
     r#"["adaptive_limit"]"#,
+    FITTED_BULKHEAD,
     r#"[{"bulkhead": {"max_concurrent": 10}}]"#,
 ];
+
+const FITTED_BULKHEAD: &str = r#"[{"bulkhead": {"max_concurrent": "fitted limit"}}]"#;
 
 /// The guards of a client. A remedy adds no fallback, with which a client would make any system available, and no timeout by
 /// itself, which would shorten the client's own.
 pub(crate) fn client_guards() -> Shape<Arc<[Guard]>> {
-    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[2..] }).tuned(Tuning::Replaces("attempts"))
+    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[3..] }).tuned(Tuning::Replaces("attempts"))
 }
 
 /// The guards of a call, outermost first.
@@ -60,7 +67,7 @@ pub(crate) fn guards() -> Shape<Arc<[Guard]>> {
 /// The guards at the entry of a service, outermost first: those that let requests through or refuse them.
 pub(crate) fn entry_guards() -> Shape<Arc<[Guard]>> {
     remarking(list_of("entry_guard", gates), |guards| of_gates(guards))
-        .tuned(Tuning::Stack { order: ORDER, additions: &[r#"["adaptive_limit"]"#] })
+        .tuned(Tuning::Stack { order: ORDER, additions: &[r#"["adaptive_limit"]"#, FITTED_BULKHEAD] })
 }
 
 fn list_of(name: &'static str, kinds: fn() -> Vec<Kind<Guard>>) -> Shape<Arc<[Guard]>> {
@@ -200,7 +207,8 @@ fn budget(fields: &mut Fields<'_>) -> Option<Option<RetryBudget>> {
         "budget",
         "A limit on the retries of all requests of this caller: a share of its requests, and 10 per second; by \
          default none.",
-        either(ratio().map(|share| RetryBudget::new(share, 10, Span::from_secs(10))), in_full),
+        either(ratio().map(|share| RetryBudget::new(share, 10, Span::from_secs(10))), in_full)
+            .tuned(Tuning::Protection("budget")),
     )
 }
 
@@ -293,7 +301,7 @@ fn bulkhead(fields: &mut Fields<'_>) -> Option<Bulkhead> {
     let max_waiting = fields.optional(
         "max_waiting",
         "The largest number of requests that wait; others are refused.",
-        count(0..=1_000_000).role(Role::Limit),
+        count(0..=1_000_000).role(Role::Limit).tuned(Tuning::Protection("max_waiting")),
         usual.max_waiting,
     );
     let line = line(fields)?;

@@ -39,7 +39,7 @@ pub enum Guarantee {
     MaxDeliveries(u32),
     /// A read returns one value, and no siblings that its caller has to merge.
     SingleValue,
-    /// A caller or an entry has a guard of this kind.
+    /// A caller or an entry has a guard of this kind, or a protective setting of this name.
     Guard(&'static str),
     /// A service or a call limits the work that it admits.
     Limit,

@@ -11,6 +11,7 @@ use partita_kernel::{Span, Time};
 use partita_load::History;
 use serde_json::Value;
 
+use crate::explain::call_profiles::CallProfile;
 use crate::explain::findings::ExplainedFinding;
 use crate::observe::exposure::Exposure;
 use crate::observe::outcome::Run;
@@ -34,6 +35,8 @@ pub struct RunDetails {
     pub(crate) ample_settle: Option<Span>,
     /// The span trees of the requests, if the run kept its trace or was asked for them.
     pub spans: Option<SpanTrees>,
+    /// The usual behaviour of each call, if the run is refuted and has recorded its requests.
+    pub call_profiles: Vec<CallProfile>,
     /// The note that says where the slowest requests spent their time. Short reports leave it out.
     pub latency_note: Option<String>,
     /// The notes on mistakes in the code of a kind, which property tests print.
@@ -75,6 +78,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     exposure: Exposure::NONE,
     ample_settle: None,
     spans: None,
+    call_profiles: Vec::new(),
     latency_note: None,
     mistakes: Vec::new(),
     spared_by_chaos: Vec::new(),

@@ -76,8 +76,10 @@ const fn is_call(setting: &IndexedSetting<'_>) -> bool {
 }
 
 fn add_own_settings<'a>(parent: &'a IndexedSetting<'a>, settings: &mut Vec<&'a IndexedSetting<'a>>) {
-    for child in parent.children.iter().filter(|child| !is_call(child)) {
+    for child in &parent.children {
         settings.push(child);
-        add_own_settings(child, settings);
+        if !is_call(child) {
+            add_own_settings(child, settings);
+        }
     }
 }

@@ -6,6 +6,7 @@ use super::callers::{Caller, Guarantor, callers};
 use crate::model::guarantee::Guarantee;
 use crate::model::scenario::Scenario;
 use crate::reader::input::role::{Part, Role};
+use crate::reader::input::tuning::Tuning;
 
 /// The guarantees of each service, client and call, with those that they imply.
 pub type DesignGuarantees = Vec<(Guarantor, BTreeSet<Guarantee>)>;
@@ -65,6 +66,12 @@ impl Caller<'_> {
     /// Returns the protections against failures that this scenario may not have.
     fn defences(&self) -> Vec<Guarantee> {
         let mut defences = Vec::new();
+        for tuning in self.settings.iter().flat_map(|setting| &setting.outline.tunings) {
+            if let Tuning::Protection(name) = *tuning {
+                defences.push(Guarantee::Guard(name));
+            }
+        }
+
         for (place, setting) in self.settings.iter().enumerate().filter(|(_, it)| !it.inherits_role) {
             match (setting.outline.part, setting.role) {
                 // A retry is priced by its attempts.

@@ -8,6 +8,7 @@ use partita_host::NodeId;
 use partita_kernel::Time;
 
 use super::explainer::Explainer;
+use super::weaknesses::WeaknessLog;
 use crate::observe::load::LoadWindow;
 
 pub(crate) struct Diagnosis<'e, 'a> {
@@ -15,6 +16,7 @@ pub(crate) struct Diagnosis<'e, 'a> {
     /// The load in the phase of the check.
     pub(crate) load: LoadWindow<'a>,
     pub(crate) phase: Phase,
+    pub(crate) weaknesses: WeaknessLog,
     /// The states that an earlier cause has reported, each with the first replica of its group.
     reported: RefCell<BTreeSet<(ServiceState, NodeId)>>,
 }
@@ -34,7 +36,13 @@ pub(crate) enum ServiceState {
 
 impl<'e, 'a> Diagnosis<'e, 'a> {
     pub(crate) fn new(explainer: &'e Explainer<'a>, phase: Phase) -> Self {
-        Self { explainer, load: explainer.run.load_in(phase), phase, reported: RefCell::default() }
+        Self {
+            explainer,
+            load: explainer.run.load_in(phase),
+            phase,
+            weaknesses: WeaknessLog::default(),
+            reported: RefCell::default(),
+        }
     }
 
     /// Marks a state of a node's group as reported. Returns whether this is its first report.

@@ -30,7 +30,9 @@ impl<'a> Diagnosis<'_, 'a> {
 
     /// Explains those of these spans that failed.
     pub(crate) fn of_failed_spans(&self, spans: &[usize], population: Failed) -> Option<Chain> {
-        let causes: Vec<_> = spans.iter().filter_map(|&span| self.explainer.failure_of(span)).collect();
+        let (failed, causes): (Vec<_>, Vec<_>) =
+            spans.iter().filter_map(|&span| Some((span, self.explainer.failure_of(span)?))).unzip();
+        self.note_timeouts(failed.into_iter(), &causes);
         self.of_failures(&causes, population).map(Chain::from)
     }
 
@@ -43,14 +45,20 @@ impl<'a> Diagnosis<'_, 'a> {
         }
         debug_assert_eq!(groups.iter().map(Vec::len).sum::<usize>(), total);
 
-        let (failure, behind) = self.of_group(&groups[0], population);
+        let (failure, behind) = self.weaknesses.noting_if(groups[0].len() * 2 >= total, || {
+            // A failed probe is meant to fail, and needs neither a retry nor a substitute.
+            if population != Failed::Probes {
+                self.note_failures(&groups[0]);
+            }
+            self.of_group(&groups[0], population)
+        });
         let mut chain = Chain::from(FailureCause::Largest { of: population, total, failure }).then(behind);
 
         if population.is_of_clients() {
             let mut lesser = Chain::default();
             let mut unlisted = total - groups[0].len();
             for group in groups.iter().take(GROUPS).skip(1).filter(|group| group.len() * SMALLEST >= total) {
-                let (failure, behind) = self.of_group(group, population);
+                let (failure, behind) = self.weaknesses.ignoring(|| self.of_group(group, population));
                 lesser = lesser.then(FailureCause::Further(failure)).then(behind);
                 unlisted -= group.len();
             }
@@ -58,7 +66,9 @@ impl<'a> Diagnosis<'_, 'a> {
             let rest = (unlisted > 0).then_some(FailureCause::Unlisted(unlisted));
             chain = if lesser.0.is_empty() { chain.then(rest) } else { chain.then(Cause::Lesser(lesser.then(rest))) };
         }
-        Some(Account { causes: chain, signature: self.signature(&groups[0], population) })
+
+        let signature = self.weaknesses.ignoring(|| self.signature(&groups[0], population));
+        Some(Account { causes: chain, signature })
     }
 
     /// Groups failures by their cause, and optionally by service. The largest group comes first.

@@ -8,7 +8,7 @@ use partita_kernel::{Gather, Span, Time};
 
 use super::diagnosis::{Diagnosis, ServiceState};
 use super::explainer::Explainer;
-use super::failure::RequestCause;
+use super::failure::{RequestCause, nodes_of, places_of};
 use super::faults::last_end;
 use super::overload::{FEWEST, RECENT};
 use crate::explain::facts::chain::{Account, Chain};
@@ -151,6 +151,9 @@ impl<'a> Diagnosis<'_, 'a> {
         let Account { mut causes, signature } =
             self.of_failures(&failures, Failed::CallsBeforeRefusals(refusals.len()))?;
 
+        self.weaknesses.note(|| self.long_open_breaker(refusals, &failures));
+        self.weaknesses.note(|| self.shared_breaker(&refusals[0], &failures));
+
         let healed = last_end(&self.faults_named_by(&failures)).unwrap_or(Time::MAX);
         let needless = refusals.iter().filter(|refusal| refusal.to > healed).count();
         if needless * 2 > refusals.len() {
@@ -187,6 +190,11 @@ impl<'a> Diagnosis<'_, 'a> {
                 || entry.is_none()
                 || explainer.service(segment.node) != entry
         });
+
+        if entry.is_some() {
+            self.weaknesses.note(|| self.lost_cache(&nodes_of(group), &places_of(group)));
+            self.weaknesses.note(|| self.held_workers(group[0].node, &shares));
+        }
         self.largest_share(&shares, of)
     }
 }

@@ -132,6 +132,7 @@ impl<'a> Diagnosis<'_, 'a> {
         for event in events {
             causes.extend(event.probes.iter().filter_map(|probe| self.explainer.cause_of_probe(event.node, probe)));
         }
+        self.weaknesses.note(|| self.misleading_probe(events, &causes));
         let Account { causes: mut chain, signature } = self.of_failures(&causes, Failed::Probes)?;
 
         let at_entry = causes.iter().filter(|it| it.kind.is_at_entry()).count();

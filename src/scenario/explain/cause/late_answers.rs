@@ -23,6 +23,9 @@ impl<'a> Diagnosis<'_, 'a> {
             Span::from_nanos(u64::try_from(shares.total() / late.len() as u128 / 1_000 * 1_000).unwrap_or(u64::MAX));
         let breakdown = TimeCause::LateAnswers { count: late.len(), mean, shares: shares.breakdown(explainer)? };
 
+        self.note_long_waits(&shares);
+        self.weaknesses.note(|| self.serial_calls(late.iter().map(|&(_, root)| root).collect()));
+
         // The failure of a lost call names its fault, so the fault is not also reported as a condition.
         let used = largest.used;
         let reason = if used == TimeUse::LostCall { None } else { self.of_largest_part(&shares) };

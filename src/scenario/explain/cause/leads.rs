@@ -38,9 +38,29 @@ pub(crate) fn follow_lead(
     finding: &Finding,
     lead: Lead,
 ) -> Option<Account> {
-    let diagnosis = explainer.map(|explainer| Diagnosis::new(explainer, finding.phase));
-    let diagnosis = diagnosis.as_ref();
+    let Some(explainer) = explainer else { return of_lead(run, services, None, finding, lead) };
+    let diagnosis = Diagnosis::new(explainer, finding.phase);
 
+    // Data has to survive a failed call, so the reason for that failure is no weakness behind wrong data.
+    let is_of_requests =
+        matches!(lead, Lead::Requests(..) | Lead::Wait(..) | Lead::Strain(..) | Lead::Assessment(..));
+    let log = &diagnosis.weaknesses;
+    let mut account = log.noting_if(is_of_requests, || of_lead(run, services, Some(&diagnosis), finding, lead))?;
+
+    let weaknesses = log.ranked();
+    if !weaknesses.is_empty() {
+        account.causes.0.insert(0, Cause::Weaknesses(weaknesses));
+    }
+    Some(account)
+}
+
+fn of_lead(
+    run: &FinishedRun<'_>,
+    services: &[ServiceEvidence<'_>],
+    diagnosis: Option<&Diagnosis<'_, '_>>,
+    finding: &Finding,
+    lead: Lead,
+) -> Option<Account> {
     let causes = match lead {
         Lead::Requests(callers, symptom) => return Some(of_requests(diagnosis?, finding, callers, symptom)),
         Lead::Wait(node, interval) => return Some(diagnosis?.of_wait((node, interval))),
@@ -83,6 +103,7 @@ fn of_requests(diagnosis: &Diagnosis<'_, '_>, finding: &Finding, callers: Caller
     }
 
     if let Some(Account { causes, signature }) = diagnosis.of_callers(callers, symptom) {
+        diagnosis.weaknesses.note(|| diagnosis.costly_promotion(callers, finding));
         let unstarted =
             Some(finding.witness.never_started).filter(|&count| count > 0).map(FailureCause::NeverStarted);
         return Account { causes: election.then(Cause::Requests(causes.then(unstarted))), signature };
@@ -111,7 +132,9 @@ fn of_figure(
     if !finding.is_refuted() {
         return None;
     }
-    let causes = of_service(services, service, Some(diagnosis), (&expectation, &finding), &trail)?;
+    let causes = diagnosis
+        .weaknesses
+        .ignoring(|| of_service(services, service, Some(diagnosis), (&expectation, &finding), &trail))?;
     Some(Cause::Check(Box::new(finding), causes).into())
 }
 

@@ -212,8 +212,8 @@ impl Diagnosis<'_, '_> {
         let key = write.request.key()?;
         let holders = spec.what.holders(&[key], explainer.run.reach.replicas(service)).pop()?;
         let asked = explainer.peers(node).iter().copied().find(|&peer| holders.contains(peer))?;
-        let reads = explainer.needed_replicas(asked, &Request::Read { key });
-        let writes = explainer.needed_replicas(asked, &write.request);
+        let reads = explainer.needed_replicas(asked, &Request::Read { key }, explainer.peers(node));
+        let writes = explainer.needed_replicas(asked, &write.request, explainer.peers(node));
 
         let copies = holders.len();
         (reads + writes <= copies).then(|| ReadCause::DisjointQuorums {

@@ -24,6 +24,14 @@ const fn latency(operation: &Operation) -> Span {
     operation.completed.since(operation.intended)
 }
 
+fn has_symptom(operation: &Operation, symptom: Symptom) -> bool {
+    match symptom {
+        Symptom::Degraded => operation.is_degraded(),
+        Symptom::Late(limit) if latency(operation) > limit => true,
+        _ => !operation.outcome.is_answered(),
+    }
+}
+
 impl<'a> Diagnosis<'_, 'a> {
     /// Explains why some operations of these callers have a symptom.
     pub(crate) fn of_callers(&self, callers: CallerFilter, symptom: Symptom) -> Option<Account> {
@@ -40,29 +48,33 @@ impl<'a> Diagnosis<'_, 'a> {
         let judged = self
             .explainer
             .operations(|it| callers.contains(run.scenario, &run.recording, it) && self.load.counts(it.intended));
-        self.of_operations(&judged, symptom)
+        let account = self.of_operations(&judged, symptom)?;
+
+        self.weaknesses.note(|| {
+            let all = run.history().operations.iter().filter(|it| callers.contains(run.scenario, &run.recording, it));
+            self.lasting_harm(&Vec::from_iter(all), |operation| has_symptom(operation, symptom))
+        });
+        Some(account)
     }
 
     /// Explains those of these operations that have a symptom. Each comes with the root of its tree.
     pub(crate) fn of_operations(&self, all: &[(&'a Operation, usize)], symptom: Symptom) -> Option<Account> {
-        let mut failed = Vec::new();
-        let mut late = Vec::new();
-        for &(operation, root) in all {
-            match symptom {
-                Symptom::Degraded => failed.extend(operation.is_degraded().then_some((operation, root))),
-                _ if !operation.outcome.is_answered() => failed.push((operation, root)),
-                Symptom::Late(limit) if latency(operation) > limit => late.push((operation, root)),
-                _ => {}
-            }
-        }
+        let bad = all.iter().copied().filter(|(operation, _)| has_symptom(operation, symptom));
+        let (failed, late): (Vec<_>, Vec<_>) =
+            bad.partition(|(operation, _)| symptom == Symptom::Degraded || !operation.outcome.is_answered());
 
         // The larger part is diagnosed first, so that it gets the details of a condition that both parts share.
         let population =
             if symptom == Symptom::Degraded { Failed::DegradedRequests } else { Failed::UnansweredRequests };
         let causes: Vec<_> = failed.iter().map(|&(it, root)| self.explainer.cause_of(root, &it.request)).collect();
         let parts = match late.len() > failed.len() {
-            true => [self.of_late_answers(&late), self.of_failures(&causes, population)],
-            false => [self.of_failures(&causes, population), self.of_late_answers(&late)],
+            true => [self.of_late_answers(&late), self.weaknesses.ignoring(|| self.of_failures(&causes, population))],
+            false => {
+                if symptom != Symptom::Degraded {
+                    self.note_timeouts(failed.iter().map(|&(_, root)| root), &causes);
+                }
+                [self.of_failures(&causes, population), self.weaknesses.ignoring(|| self.of_late_answers(&late))]
+            }
         };
 
         let mut parts = parts.into_iter().flatten();

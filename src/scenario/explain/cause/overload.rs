@@ -20,7 +20,7 @@ pub(crate) const RECENT: Span = Span::from_secs(2);
 pub(crate) const FEWEST: usize = 20;
 
 /// An overload begins at most this long before its trigger, if a busy period runs into it.
-const HEAD_START: Span = Span::from_secs(1);
+pub(crate) const HEAD_START: Span = Span::from_secs(1);
 
 pub(crate) const fn is_request(span: &RequestSpan) -> bool {
     matches!(span.kind, SpanKind::Serve | SpanKind::Delivery)

@@ -129,18 +129,29 @@ impl<'a> Explainer<'a> {
         pairs.map(|(one, other)| one_way(one, other) + one_way(other, one)).min()
     }
 
-    /// Returns the size of a minimal set of peers with which a replica can serve a request.
-    pub(crate) fn needed_replicas(&self, asked: NodeId, request: &Request) -> usize {
+    /// Returns the peers of a replica without the witnesses, which only vote.
+    pub(crate) fn data_replicas(&self, node: NodeId) -> Vec<NodeId> {
+        let is_witness = |number| self.declaration_of(node).is_some_and(|it| it.is_witness(number));
+        self.peers(node)
+            .iter()
+            .enumerate()
+            .filter(|&(number, _)| !is_witness(number))
+            .map(|(_, &peer)| peer)
+            .collect()
+    }
+
+    /// Returns the size of a minimal subset of `among` with which a replica can serve a request, while its other peers are up.
+    pub(crate) fn needed_replicas(&self, asked: NodeId, request: &Request, among: &[NodeId]) -> usize {
         let (what, replicas) =
             (&self.run.scenario.services[self.service(asked).unwrap_or_default()].what, self.peers(asked));
         let mut peers: NodeSet = replicas.iter().copied().collect();
-        for &other in replicas.iter().filter(|&&other| other != asked) {
+        for &other in among.iter().filter(|&&other| other != asked) {
             peers.remove(other);
             if !what.can_serve(request, asked, &peers, replicas) {
                 peers.insert(other);
             }
         }
-        peers.len()
+        among.iter().filter(|&&peer| peers.contains(peer)).count()
     }
 
     /// Whether a request needs a majority of a replica's peers, rather than some of the replicas that hold its key.
@@ -156,7 +167,7 @@ impl<'a> Explainer<'a> {
             && replicas
                 .iter()
                 .take(SAMPLED)
-                .all(|&asked| self.needed_replicas(asked, request) == replicas.len() / 2 + 1)
+                .all(|&asked| self.needed_replicas(asked, request, replicas) == replicas.len() / 2 + 1)
     }
 
     /// Returns the peer of a replica whose leadership ended at the given instant.

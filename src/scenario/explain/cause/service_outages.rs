@@ -10,6 +10,7 @@ use crate::explain::facts::chain::Chain;
 use crate::explain::facts::nodes::{NodeCause, PeerDelay};
 use crate::explain::facts::requests::{FailureCause, FailureMode, Gap, LeaderGap, ReplicaNeed, ReplicaShortage};
 use crate::explain::facts::time::TimeUse;
+use crate::explain::facts::weaknesses::Weakness;
 use crate::format::faults::Harm;
 
 impl<'a> Diagnosis<'_, 'a> {
@@ -20,7 +21,7 @@ impl<'a> Diagnosis<'_, 'a> {
         }
         let explainer = self.explainer;
         let typical = group.iter().find(|cause| !cause.request.is_read()).or(group.first())?;
-        let peers = explainer.peers(typical.node);
+        let peers = explainer.data_replicas(typical.node);
 
         let nodes = nodes_of(group);
         let (active, _) = self.prolonging_faults(used, &nodes, &places_of(group));
@@ -35,16 +36,21 @@ impl<'a> Diagnosis<'_, 'a> {
             return None;
         }
 
-        let needed = explainer.needed_replicas(typical.node, typical.request);
+        let needed = explainer.needed_replicas(typical.node, typical.request, &peers);
         let delay = match hit.is_empty() {
             false if needed > 1 => PeerDelay::FaultAt(explainer.node_names(&hit)),
             true if needed > near && active.is_empty() => PeerDelay::FewInZone(near),
             _ => return None,
         };
+
+        let has_no_spare = needed == peers.len() && !hit.is_empty();
+        self.weaknesses
+            .note(|| has_no_spare.then(|| Weakness::NoSpareReplica(explainer.node_name(typical.node).group)));
         Some(NodeCause::WaitsForPeers {
             node: explainer.node_name(typical.node),
             needed,
             replicas: peers.len(),
+            has_witnesses: peers.len() < explainer.peers(typical.node).len(),
             delay,
         })
     }
@@ -65,9 +71,11 @@ impl<'a> Diagnosis<'_, 'a> {
             _ if explainer.needs_majority(node, request) => ReplicaNeed::Majority,
             _ => ReplicaNeed::Copies,
         };
-        let witnesses = explainer
-            .declaration_of(node)
-            .map_or(0, |it| (0..peers.len()).filter(|&number| it.is_witness(number)).count());
+        self.weaknesses.note(|| self.crowded_zone(node, &faults));
+        self.weaknesses
+            .note(|| (reached + 1 == peers.len()).then(|| Weakness::NoSpareReplica(explainer.node_name(node).group)));
+
+        let witnesses = peers.len() - explainer.data_replicas(node).len();
         FailureMode::TooFewReplicas(ReplicaShortage {
             need,
             reached,
@@ -119,7 +127,9 @@ impl<'a> Diagnosis<'_, 'a> {
 
         let mut faults = active_at_any(&explainer.suspects, leader.as_slice(), &onset, separates);
         let is_deposed = !faults.is_empty();
-        if !is_deposed && leader.is_some() {
+        if is_deposed {
+            self.weaknesses.note(|| self.slow_failover(node, gap));
+        } else if leader.is_some() {
             faults = active_at_any(&explainer.suspects, explainer.peers(node), &onset, |fault, harm| {
                 prolongs(TimeUse::Within(SpanKind::Serve), fault, harm)
             });

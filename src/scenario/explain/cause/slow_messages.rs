@@ -99,6 +99,10 @@ impl Diagnosis<'_, '_> {
 
     /// Finds why a message took long: its own deliveries, stopped workers, the failures of other messages, or too little capacity.
     pub(crate) fn slow_message(&self, backlog: &Backlog<'_>, place: usize) -> Option<Chain> {
+        if self.weaknesses.note(|| self.lasting_backlog(backlog.build_up(place).first()?.arrived)) {
+            self.weaknesses.note(|| self.slow_drain(backlog, place));
+        }
+
         let spans = self.explainer.trees.all();
         let message = &backlog.messages[place];
         let arrived = message.arrived;

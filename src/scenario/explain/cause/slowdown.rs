@@ -25,6 +25,7 @@ impl<'a> Diagnosis<'_, 'a> {
                 if let Some(overload) = self.overload(nodes, places) {
                     return overload;
                 }
+                self.weaknesses.note(|| self.lost_cache(nodes, places));
                 behind = self.stampede(nodes, places).into();
             }
             // The holders may have waited for another lock, so the guard of this arm also ends the recursion.
@@ -80,6 +81,7 @@ impl<'a> Diagnosis<'_, 'a> {
         let nodes = largest.nodes();
         let places: Vec<_> = largest.segments.iter().map(|it| (it.node, (it.from, it.to))).collect();
 
+        self.note_long_waits(shares);
         let Slowdown { condition, behind } = self.slowdown(largest.used, &nodes, &places);
         let activity = largest.activity(self.explainer);
         let share = TimeCause::LargestShare { of, percent: shares.percentages()[0], activity, condition };

@@ -15,6 +15,7 @@ use super::slowdown::Slowdown;
 use crate::explain::facts::chain::Chain;
 use crate::explain::facts::load::{LoadCause, Rate, ScalingDecision, ScalingSignal, SenderName, Sent, Workload};
 use crate::explain::facts::time::{BusyCores, Condition};
+use crate::explain::facts::weaknesses::{LastingHarm, Weakness};
 use crate::format::faults::{Harm, harm};
 use crate::model::service::{ScaleSpec, Target};
 
@@ -42,6 +43,11 @@ impl Diagnosis<'_, '_> {
         if !self.report_once(ServiceState::Overload, nodes[0]) {
             return Some(Slowdown { condition: Some(Condition::Overloaded(None)), behind: Chain::default() });
         }
+
+        // A mean of a few long jobs and many short requests would describe neither.
+        if let Some(jobs) = interval.filter(|_| triggers.is_empty()).and_then(|_| self.long_jobs(nodes, places)) {
+            return Some(Slowdown { condition: Some(Condition::Overloaded(None)), behind: jobs.into() });
+        }
         if build_up.is_some_and(|interval| self.is_due_to_surge(nodes, interval, &triggers)) {
             triggers.retain(|fault| harm(fault.kind) != Some(Harm::Slows));
         }
@@ -55,9 +61,14 @@ impl Diagnosis<'_, '_> {
         // Nodes that work off an earlier backlog are busy under a load that they can carry.
         let excess = workload.filter(|it| it.rate.0 * 100 >= it.capacity.0 * BUSY);
 
-        let ended = ended.filter(|_| self.phase == Phase::After);
+        self.note_overload((nodes, places), excess.as_ref(), &triggers);
+        let has_outlasted = self.weaknesses.note(|| {
+            let ended = ended.filter(|_| self.phase == Phase::After)?;
+            Some(Weakness::Outlasted { harm: LastingHarm::Overload(fault_names(&triggers)), ended })
+        });
+
         let behind = Chain::from(excess.map(|it| LoadCause::Demand(Workload { is_of_build_up: true, ..it })))
-            .then(fault_names(&triggers).non_empty().map(|faults| LoadCause::Trigger { faults, ended }))
+            .then(fault_names(&triggers).non_empty().filter(|_| !has_outlasted).map(LoadCause::Trigger))
             .then(self.stampede(nodes, places))
             .then(build_up.and_then(|interval| self.scaling(nodes[0], interval)));
         let cores = BusyCores { percent: busy, interval, most_waiting };

@@ -175,14 +175,15 @@ impl Diagnosis<'_, '_> {
         }
     }
 
-    /// Finds the crash that destroyed a message after a failed delivery. Without it, the queue would have tried again.
+    /// Finds why a queue did not repeat a failed delivery: its worker had acknowledged the message, or a crash destroyed it.
     fn lost_with_queue(&self, root: usize, lost_by: Time) -> Option<MessageCause> {
         let explainer = self.explainer;
         let mut tree = explainer.subtree(root).into_iter().map(|(index, _)| &explainer.trees.all()[index]);
-        let delivery = tree.rfind(|span| span.kind == SpanKind::Delivery).filter(|span| span.has_failed())?;
-        if explainer.declaration_of(delivery.node)?.acknowledges_before_work()
-            || explainer.peers(delivery.peer).len() > 1
-        {
+        let delivery = tree.rfind(|span| span.kind == SpanKind::Delivery)?;
+        if explainer.declaration_of(delivery.node)?.acknowledges_before_work() {
+            return Some(MessageCause::AcknowledgedEarly(explainer.owner(delivery.node)));
+        }
+        if !delivery.has_failed() || explainer.peers(delivery.peer).len() > 1 {
             return None;
         }
 

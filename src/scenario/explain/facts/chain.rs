@@ -11,10 +11,13 @@ use super::reads::ReadCause;
 use super::requests::FailureCause;
 use super::signature::CauseSignature;
 use super::time::TimeCause;
+use super::weaknesses::Weakness;
 use super::writes::{ClockInversion, ResentWrite, WriteCause, WriteLoss};
 
 #[derive(Clone, Debug)]
 pub(crate) enum Cause {
+    /// The weaknesses behind the main cause, the most telling first. They precede all other sentences.
+    Weaknesses(Vec<Weakness>),
     Failure(FailureCause),
     Time(TimeCause),
     Load(LoadCause),

@@ -18,13 +18,17 @@ pub(crate) enum LoadCause {
         percent: u64,
         sender: SenderName,
     },
+    /// Requests waited behind `count` computations that were much longer than the `usual` one.
+    LongJobs {
+        service: Owner,
+        count: usize,
+        longest: Span,
+        usual: Span,
+    },
     Surge(Faults),
     SlowedWork(Faults),
-    /// The faults after which an overload began, and their end if the overload has outlived them.
-    Trigger {
-        faults: Faults,
-        ended: Option<Time>,
-    },
+    /// The faults after which an overload began.
+    Trigger(Faults),
     Scaling(Owner, ScalingDecision),
     /// The percentage of the repeated calls for each kind and caller.
     Repeats(Vec<(u64, RepeatKind, Owner)>),

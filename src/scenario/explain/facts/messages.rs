@@ -9,6 +9,8 @@ use super::names::{Faults, NodeName, Owner};
 pub(crate) enum MessageCause {
     /// This consumer does not try a failed message again.
     Skipped(Owner),
+    /// This worker acknowledges a message before it processes it.
+    AcknowledgedEarly(Owner),
     /// This queue limits the deliveries of a message.
     GivenUp(Owner),
     /// `took` is `None` if the message was never delivered.

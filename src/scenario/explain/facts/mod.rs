@@ -10,4 +10,5 @@ pub(crate) mod requests;
 pub(crate) mod settings;
 pub(crate) mod signature;
 pub(crate) mod time;
+pub(crate) mod weaknesses;
 pub(crate) mod writes;

@@ -18,11 +18,12 @@ pub(crate) enum NodeCause {
         length: Span,
         cost: Span,
     },
-    /// A request at `node` waits for `needed` of the replicas.
+    /// A request at `node` waits for `needed` of the replicas that hold data.
     WaitsForPeers {
         node: NodeName,
         needed: usize,
         replicas: usize,
+        has_witnesses: bool,
         delay: PeerDelay,
     },
     FellBackToAsync(NodeName),

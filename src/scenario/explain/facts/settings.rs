@@ -10,6 +10,7 @@ use super::nodes::NodeCause;
 use super::reads::{ReadCause, SourceRole};
 use super::requests::{Attempt, Failure, FailureCause, FailureMode, ReplicaNeed};
 use super::time::{Activity, Condition, TimeCause, TimeUse};
+use super::weaknesses::{Hop, Weakness};
 use super::writes::{Obstacle, WriteCause, WriteFate, WriteLoss};
 
 /// A setting, a guard or a group of settings that bears on a cause.
@@ -24,6 +25,8 @@ pub struct NamedSetting {
     pub callee: Option<String>,
     /// Whether the setting's value is the cause. Otherwise the setting is a usual defence against the cause.
     pub is_cause: bool,
+    /// Whether the guard of this name should go.
+    pub is_removal: bool,
 }
 
 /// Returns the settings of all causes in a chain.
@@ -38,21 +41,29 @@ pub(crate) fn named_settings(causes: &Chain) -> Vec<NamedSetting> {
 enum Place<'a> {
     Of(&'a str),
     CallsTo(&'a str),
+    On(&'a Hop),
     Anywhere,
 }
 
-use Place::{Anywhere, CallsTo, Of};
+use Place::{Anywhere, CallsTo, Of, On};
 
 #[derive(Default)]
 struct Settings(Vec<NamedSetting>);
 
 impl Settings {
     fn add(&mut self, place: Place<'_>, names: &[&str], is_cause: bool) {
+        let (owner, callee) = match place {
+            Of(owner) => (Some(owner), None),
+            CallsTo(callee) => (None, Some(callee)),
+            On(hop) => (Some(hop.caller.0.as_str()), Some(hop.callee.0.as_str())),
+            Anywhere => (None, None),
+        };
         self.0.extend(names.iter().map(|&name| NamedSetting {
             name: name.to_owned(),
-            owner: if let Of(owner) = place { Some(owner.to_owned()) } else { None },
-            callee: if let CallsTo(callee) = place { Some(callee.to_owned()) } else { None },
+            owner: owner.map(str::to_owned),
+            callee: callee.map(str::to_owned),
             is_cause,
+            is_removal: false,
         }));
     }
 
@@ -64,9 +75,15 @@ impl Settings {
         self.add(place, names, false);
     }
 
+    fn removal(&mut self, place: Place<'_>, guards: &[&str]) {
+        self.defence(place, guards);
+        self.0.iter_mut().rev().take(guards.len()).for_each(|setting| setting.is_removal = true);
+    }
+
     fn chain(&mut self, causes: &Chain) {
         for cause in &causes.0 {
             match cause {
+                Cause::Weaknesses(found) => self.of_weaknesses(found),
                 Cause::Failure(cause) => self.of_failure_cause(cause),
                 Cause::Time(cause) => self.of_time(cause),
                 Cause::Load(cause) => self.of_load(cause),
@@ -87,6 +104,73 @@ impl Settings {
                 Cause::Origin(_) | Cause::FirstElection(..) => {}
             }
         }
+    }
+
+    fn of_weaknesses(&mut self, weaknesses: &[Weakness]) {
+        let first = self.0.len();
+        weaknesses.iter().for_each(|weakness| self.of_weakness(weakness));
+
+        // The others only explain why a misleading probe failed this time.
+        if weaknesses.iter().any(|weakness| matches!(weakness, Weakness::Probe { .. })) {
+            self.0[first..].iter_mut().for_each(|setting| setting.is_cause = false);
+        }
+    }
+
+    fn of_weakness(&mut self, weakness: &Weakness) {
+        match weakness {
+            Weakness::SlowDrain { .. } => self.defence(Anywhere, &["at_once", "replicas"]),
+            Weakness::SlowProbe(service, _) => {
+                self.cause(Of(&service.0), &["period"]);
+                self.defence(CallsTo(&service.0), &["outlier_detection"]);
+            }
+            Weakness::Probe { service, .. } => self.defence(Of(&service.0), &["failure_threshold"]),
+            Weakness::LostCache { cache, service, .. } => {
+                self.defence(Of(&cache.0), &["coalesce", "replicas"]);
+                self.defence(CallsTo(&service.0), &["bulkhead"]);
+                self.of_shedding(service);
+            }
+            Weakness::AbandonedWork(service) => {
+                self.cause(Anywhere, &["deadlines"]);
+                self.of_shedding(service);
+            }
+            Weakness::NoShedding(service) => self.of_shedding(service),
+            Weakness::NoHeadroom(service) => self.cause(Of(&service.0), &["replicas", "cores", "placement"]),
+            Weakness::HeldWorkers { hop, .. } => {
+                self.cause(On(hop), &["bulkhead"]);
+                self.defence(On(hop), &["timeout", "circuit_breaker"]);
+            }
+            Weakness::SharedBreaker(hop) => {
+                self.defence(On(hop), &["failure_rate", "fallback"]);
+                self.removal(On(hop), &["circuit_breaker"]);
+            }
+            Weakness::LongOpenBreaker { hop, .. } => self.cause(On(hop), &["open_for"]),
+            Weakness::BreakerIgnoresSlowAnswers(hop) => self.cause(On(hop), &["slow_after"]),
+            // A breaker spares most requests the wait for an existing timeout.
+            Weakness::AwaitedOptionalCall { hop, timeout: Some(_) } => {
+                self.cause(On(hop), &["timeout", "circuit_breaker"]);
+            }
+            Weakness::AwaitedOptionalCall { hop, .. } | Weakness::AwaitedCache(hop) | Weakness::NoTimeout(hop) => {
+                self.cause(On(hop), &["timeout"]);
+            }
+            Weakness::NoRetry(service) => self.defence(CallsTo(&service.0), &["retry", "attempts"]),
+            Weakness::SerialCalls { caller, .. } => self.cause(Of(&caller.0), &["at_once"]),
+            Weakness::CrowdedZone { group, .. } => self.cause(Of(&group.owner.0), &["placement"]),
+            Weakness::SlowFailover(timers) => self.cause(Of(&timers.service.0), &[&timers.detector, "promote_after"]),
+            Weakness::NoSpareReplica(group) => self.defence(Of(&group.owner.0), &["replicas", "witnesses"]),
+            Weakness::BadReplicaStays { service, .. } => {
+                self.defence(Of(&service.0), &["readiness"]);
+                self.defence(CallsTo(&service.0), &["outlier_detection"]);
+            }
+            Weakness::SingleReplica(group) => {
+                self.defence(Of(&group.owner.0), &["replicas", "readiness", "failover", "placement"]);
+            }
+            // The causes that follow these name their settings.
+            Weakness::Outlasted { .. } | Weakness::Repeats { .. } | Weakness::PromotionExceedsLimit => {}
+        }
+    }
+
+    fn of_shedding(&mut self, service: &Owner) {
+        self.defence(Of(&service.0), &["max_waiting", "max_wait", "bulkhead", "adaptive_limit"]);
     }
 
     fn of_failure_cause(&mut self, cause: &FailureCause) {
@@ -130,7 +214,7 @@ impl Settings {
             FailureMode::Lost(..) | FailureMode::Died(_) => {
                 self.defence(CallsTo(service), &["outlier_detection", "retry", "attempts", "attempt_timeout"]);
                 self.defence(Of(service), &["readiness", "placement", "replicas"]);
-                self.defence(Anywhere, &["stale_if_error"]);
+                self.defence(Anywhere, &["stale_if_error", "resend_writes"]);
             }
             FailureMode::TooFewReplicas(shortage) => {
                 self.cause(Of(service), &["placement"]);
@@ -142,7 +226,10 @@ impl Settings {
                     },
                 );
             }
-            FailureMode::NoFixedPrimary(..) => self.cause(Of(service), &["failover"]),
+            FailureMode::NoFixedPrimary(..) => {
+                self.cause(Of(service), &["failover"]);
+                self.defence(Of(service), &["replicas"]);
+            }
             FailureMode::NoLeader(_) | FailureMode::NoLeaderAgain => self.of_election(&nodes.group().owner),
             FailureMode::NoReadyReplica(_) | FailureMode::KilledByProbe => self.defence(Of(service), &["if_none"]),
             FailureMode::RejectedAtEntry { guard, .. } | FailureMode::RefusedByGuard(guard) => {
@@ -185,7 +272,10 @@ impl Settings {
             (TimeUse::Within(SpanKind::GuardWait), Some(guard)) => self.defence(Of(service), &[guard]),
             (TimeUse::Within(SpanKind::EntryWait), _) => self.defence(Of(service), &["max_concurrent"]),
             (TimeUse::Within(SpanKind::Backoff), _) => self.cause(Of(service), &["backoff"]),
-            (TimeUse::Within(SpanKind::CoreWait), _) => self.defence(CallsTo(service), &["by"]),
+            (TimeUse::Within(SpanKind::CoreWait), _) => {
+                self.defence(CallsTo(service), &["by"]);
+                self.defence(Of(service), &["cores", "replicas"]);
+            }
             _ => {}
         }
 
@@ -202,6 +292,7 @@ impl Settings {
                     self.of_sender(sender);
                 }
             }
+            LoadCause::LongJobs { service, .. } => self.cause(Of(&service.0), &["cores"]),
             LoadCause::LargestSender { sender, .. } => self.of_sender(sender),
             LoadCause::Repeats(shares) => self.of_repeats(shares[0].1, &shares[0].2),
             LoadCause::Scaling(service, ScalingDecision::AtMaximum(_)) => self.cause(Of(&service.0), &["max"]),
@@ -227,6 +318,7 @@ impl Settings {
             RepeatKind::Retry => {
                 self.cause(Of(&owner.0), &["budget"]);
                 self.defence(Of(&owner.0), &["attempts", "circuit_breaker", "throttle"]);
+                self.removal(Of(&owner.0), &["retry"]);
             }
             RepeatKind::Hedge => self.cause(Of(&owner.0), &["hedge"]),
             RepeatKind::Redelivery => self.defence(Anywhere, &["visibility_timeout"]),
@@ -260,11 +352,18 @@ impl Settings {
                 self.cause(Of(&service.0), &["max_poll", "batch"]);
             }
             MessageCause::Skipped(consumer) => self.cause(Of(&consumer.0), &["on_failure"]),
+            MessageCause::AcknowledgedEarly(worker) => self.of_early_acknowledgement(&worker.0),
             MessageCause::GivenUp(queue) => self.cause(Of(&queue.0), &["max_receives"]),
             MessageCause::Reordered(queue) => self.cause(Of(&queue.0), &["order"]),
             MessageCause::Destroyed(queue, _) => self.cause(Of(&queue.group.owner.0), &["durable", "replicas"]),
             _ => {}
         }
+    }
+
+    /// A later acknowledgement leads to redeliveries, which have to come in time and must not take effect twice.
+    fn of_early_acknowledgement(&mut self, worker: &str) {
+        self.cause(Of(worker), &["acknowledge"]);
+        self.defence(Anywhere, &["deduplicate", "visibility_timeout", "session_timeout"]);
     }
 
     fn of_node(&mut self, cause: &NodeCause) {
@@ -335,7 +434,7 @@ impl Settings {
         match obstacle {
             Obstacle::DeadLetters { queue, .. } => self.cause(Of(queue), &["max_receives"]),
             Obstacle::DeadLetterMove { .. } => self.cause(Anywhere, &["max_receives"]),
-            Obstacle::EarlyCommit { consumer } => self.cause(Of(consumer), &["acknowledge"]),
+            Obstacle::EarlyCommit { consumer } => self.of_early_acknowledgement(consumer),
             Obstacle::Skipped { consumer, .. } => self.cause(Of(consumer), &["on_failure"]),
             Obstacle::Expired { source, .. } => self.cause(Of(source), &["keep_for"]),
             Obstacle::NotPassedOn { .. } | Obstacle::NoConsumer { .. } | Obstacle::ShortSettle => {}

@@ -3,26 +3,33 @@
 use partita_check::finding::{Finding, Link, Text, text};
 
 use super::writes::{self, services};
-use super::{load, messages, nodes, reads, requests, time};
+use super::{load, messages, nodes, reads, requests, time, weaknesses};
 use crate::explain::facts::chain::{Cause, Chain, Origin};
+
+/// Names the weaknesses of the design. The text is empty if the run shows none.
+pub(crate) fn weakness(Chain(causes): &Chain) -> Text {
+    causes.iter().find(|cause| matches!(cause, Cause::Weaknesses(_))).map(sentences).into()
+}
 
 /// Says why the operations of clients were unanswered, late or degraded.
 pub(crate) fn account(causes: &Chain) -> Option<Text> {
     let requests = causes.0.iter().find(|cause| matches!(cause, Cause::Requests(_)))?;
     let has_election = causes.0.iter().any(|cause| matches!(cause, Cause::FirstElection(..)));
     Some(
-        sentences(requests)
+        weakness(causes)
+            .then(sentences(requests))
             .then(has_election.then_some("All failures lie in the first election; \"warm_up\" leaves it out.")),
     )
 }
 
 /// Returns the checker's explanation with all causes except the [`account`], which is a separate paragraph.
-pub(crate) fn explanation(finding: &Finding, Chain(causes): &Chain) -> Text {
+pub(crate) fn explanation(finding: &Finding, chain @ Chain(causes): &Chain) -> Text {
     let mut text = Text::default();
 
-    // The first election comes first, so that a short report does not cut it off. An account mentions it itself.
+    // Weaknesses and the first election come first, so that a short report does not cut them off. An account has them itself.
     if !causes.iter().any(|cause| matches!(cause, Cause::Requests(_))) {
-        text = causes.iter().find(|cause| matches!(cause, Cause::FirstElection(..))).map(sentences).into();
+        let election = causes.iter().find(|cause| matches!(cause, Cause::FirstElection(..)));
+        text = weakness(chain).then(election.map(sentences));
     }
 
     for (place, seen) in finding.explanations().enumerate() {
@@ -32,9 +39,12 @@ pub(crate) fn explanation(finding: &Finding, Chain(causes): &Chain) -> Text {
         text = text.then(seen).then(loss.map(sentences));
     }
 
-    let rest = causes
-        .iter()
-        .filter(|cause| !matches!(cause, Cause::Requests(_) | Cause::FirstElection(..) | Cause::LostWrite { .. }));
+    let rest = causes.iter().filter(|cause| {
+        !matches!(
+            cause,
+            Cause::Weaknesses(_) | Cause::Requests(_) | Cause::FirstElection(..) | Cause::LostWrite { .. }
+        )
+    });
     text.then(Text::paragraph(rest.map(sentences)))
 }
 
@@ -54,6 +64,7 @@ fn paragraph(chain: &Chain) -> Text {
 
 fn sentences(cause: &Cause) -> Text {
     match cause {
+        Cause::Weaknesses(found) => weaknesses::sentences(found),
         Cause::Failure(cause) => requests::sentences(cause),
         Cause::Time(cause) => time::sentences(cause),
         Cause::Load(cause) => load::sentences(cause),

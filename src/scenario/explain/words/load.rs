@@ -25,10 +25,13 @@ pub(super) fn sentences(cause: &LoadCause) -> Text {
         }
         LoadCause::Surge(faults) => text!("The load was raised by {}.", faults),
         LoadCause::SlowedWork(faults) => text!("The work was slowed by {}.", faults),
-        LoadCause::Trigger { faults, ended: None } => text!("It began after the start of {}.", faults),
-        LoadCause::Trigger { faults, ended: Some(end) } => {
-            text!("The overload has outlived its trigger: {} ended at {}.", faults, end)
-        }
+        LoadCause::Trigger(faults) => text!("It began after the start of {}.", faults),
+        LoadCause::LongJobs { count, longest, usual, .. } => text!(
+            "A core works in the order of arrival, and {} of up to {} held up requests that typically need {}.",
+            Text::count(*count, "long job"),
+            rounded(*longest),
+            rounded(*usual)
+        ),
         LoadCause::Scaling(_, decision) => scaling(*decision),
         LoadCause::Repeats(shares) => {
             let parts =
@@ -89,7 +92,7 @@ fn sender_name(sender: &SenderName) -> Text {
     }
 }
 
-fn repeats(kind: RepeatKind, owner: &Owner) -> Text {
+pub(super) fn repeats(kind: RepeatKind, owner: &Owner) -> Text {
     let kind = match kind {
         RepeatKind::Retry => "retries by",
         RepeatKind::Hedge => "hedges by",

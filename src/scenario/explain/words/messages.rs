@@ -8,6 +8,9 @@ use crate::explain::facts::messages::{ConsumerEvent, MessageCause, SilenceLimit}
 pub(super) fn sentences(cause: &MessageCause) -> Text {
     match cause {
         MessageCause::Skipped(consumer) => text!("{} skips a message whose work fails (`on_failure`).", consumer),
+        MessageCause::AcknowledgedEarly(worker) => {
+            text!("{} acknowledges a message before its work (`acknowledge`).", worker)
+        }
         MessageCause::GivenUp(queue) => text!("{} gives a message up after `max_receives` deliveries.", queue),
         MessageCause::Slowest { arrived, took: Some(took) } => {
             text!("The slowest message arrived at {}, and took {}.", rounded_instant(*arrived), rounded(*took))

@@ -8,4 +8,5 @@ mod nodes;
 mod reads;
 mod requests;
 pub(crate) mod time;
+mod weaknesses;
 mod writes;

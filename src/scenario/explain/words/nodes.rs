@@ -20,13 +20,20 @@ pub(super) fn sentences(cause: &NodeCause) -> Text {
             rounded(*length),
             rounded(*cost)
         ),
-        NodeCause::WaitsForPeers { node, needed, replicas, delay } => {
+        NodeCause::WaitsForPeers { node, needed, replicas, has_witnesses, delay } => {
             let delay = match delay {
                 PeerDelay::FaultAt(peers) => text!("the fault was at {}", peers),
                 PeerDelay::FewInZone(1) => text!("no other is in the zone of {}", node),
                 PeerDelay::FewInZone(near) => text!("only {} are in the zone of {}", near, node),
             };
-            text!("Such a request waits for {} of the {} replicas, and {}.", needed, replicas, delay)
+            let part =
+                if (*needed, *replicas) == (2, 2) { "both".into() } else { text!("{} of the {}", needed, replicas) };
+            text!(
+                "Such a request waits for {} replicas{}, and {}.",
+                part,
+                has_witnesses.then_some(" that hold data"),
+                delay
+            )
         }
         NodeCause::FellBackToAsync(primary) => {
             text!("In this run, {} gave up waiting for its replicas (`else_after`).", primary)

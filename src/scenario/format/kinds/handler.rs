@@ -20,7 +20,7 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
     let max_waiting = fields.maybe(
         "max_waiting",
         "The largest number of requests that wait at a replica; by default unlimited. Others are refused.",
-        count(0..=1_000_000).role(Role::Limit),
+        count(0..=1_000_000).role(Role::Limit).tuned(Tuning::Protection("max_waiting")),
     );
     let line = line(fields);
     let guards = fields.optional(

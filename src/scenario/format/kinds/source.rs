@@ -52,7 +52,7 @@ fn read(fields: &mut Fields<'_>) -> Option<MessageSource> {
         "remember_for",
         "How long a replica remembers processed messages: a redelivered message is acknowledged at once. A crash \
          clears this memory.",
-        positive_duration().role(Role::Timer).tuned(Tuning::Timing),
+        positive_duration().role(Role::Timer).tuned(Tuning::Timing).tuned(Tuning::Protection("remember_for")),
     );
     // A queue worker does not read the consumer group fields, so that their defaults stay out of its resolved scenario.
     let follows_changes = matches!(changes, Some(Some(_)));

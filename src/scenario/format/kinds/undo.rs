@@ -4,13 +4,13 @@ use partita_call::Guard;
 use partita_service::{StepSpec, UndoSpec};
 
 use crate::format::guards::guards;
-use crate::reader::input::{Fields, Part, Role, boolean, object, positive_duration};
+use crate::reader::input::{Fields, Part, Role, Tuning, boolean, object, positive_duration};
 
 pub(super) fn undo(fields: &mut Fields<'_>) -> Option<Option<UndoSpec>> {
     fields.maybe(
         "undo",
         "The compensation of a `call` that appends, inserts or adds. If the request fails, its calls are compensated in reverse order.",
-        object(settings).part(Part::Compensation),
+        object(settings).part(Part::Compensation).tuned(Tuning::Protection("undo")),
     )
 }
 

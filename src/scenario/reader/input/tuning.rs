@@ -21,6 +21,10 @@ pub enum Tuning {
     OnlyRaised,
     /// Adding the setting makes a violation rarer, and a long enough pause still causes one.
     Timing,
+    /// Leaving the setting out gives up the protection of this name, which is part of a price.
+    Protection(&'static str),
+    /// The setting chooses among replicas, so it is not added to a call of a service with one.
+    AmongReplicas,
     /// The only change is to leave the setting out.
     OnlyRemoved,
     /// The short form is the value of this field of the long form.
@@ -41,6 +45,7 @@ pub enum Tuning {
     OtherKinds(&'static str),
     /// A list of kinds that wrap each other, in which elements are added, removed and swapped. `order` has the kinds from the
     /// outermost to the innermost, and each of `additions` is a JSON list of elements to add. In them, `"timeout/4"` stands for a
-    /// quarter of the shortest `timeout` of a client.
+    /// quarter of the shortest `timeout` of a client. `"fitted time"`, `"fitted limit"` and `"fitted attempts"` follow from the
+    /// refuted run, and an addition is left out if that run does not show its value.
     Stack { order: &'static [&'static str], additions: &'static [&'static str] },
 }

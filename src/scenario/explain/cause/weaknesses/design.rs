@@ -1,0 +1,78 @@
+//! The settings of services and calls, as far as weaknesses depend on them.
+
+use partita_kernel::Span;
+
+use crate::explain::facts::names::Owner;
+use crate::explain::facts::weaknesses::Hop;
+use crate::model::scenario::Scenario;
+use crate::settings::{IndexedSetting, Part, Role};
+
+pub(super) struct Design<'a> {
+    scenario: &'a Scenario,
+    index: IndexedSetting<'a>,
+}
+
+/// The settings of a service or of some calls, at any depth.
+pub(super) struct Settings<'a>(pub(super) Vec<&'a IndexedSetting<'a>>);
+
+impl<'a> Design<'a> {
+    pub(super) fn of(scenario: &'a Scenario) -> Self {
+        Self { scenario, index: scenario.indexed() }
+    }
+
+    /// Returns a service or a client; `None` if an upgrade changes its settings during the run.
+    pub(super) fn member(&self, Owner(name): &Owner) -> Option<&IndexedSetting<'a>> {
+        let is_upgraded = self.scenario.services.iter().any(|it| it.name == *name && !it.upgrades.is_empty());
+        let mut members = self.index.parts(Part::Service).chain(self.index.parts(Part::Client));
+        members.find(|member| member.name == name && !is_upgraded)
+    }
+
+    /// Returns the settings of a service without those of its calls.
+    pub(super) fn service(&self, service: &Owner) -> Option<Settings<'_>> {
+        Some(Settings(self.member(service)?.all().filter(|it| it.owner.callee.is_none()).collect()))
+    }
+
+    /// Returns the settings of the calls that requests make on a hop; `None` if the file does not describe them, as for a user's kind.
+    pub(super) fn calls(&self, Hop { caller, callee }: &Hop) -> Option<Settings<'_>> {
+        let member = self.member(caller)?;
+
+        // A client or a cache has one callee, and the guards of that call are among its own settings.
+        let kind = self.scenario.services.iter().find(|service| service.name == caller.0);
+        let takes_guards = member.kind().is_some_and(|it| it.outline.fields().iter().any(|it| it.name == "guards"));
+        if kind.is_none_or(|service| service.what.declaration().is_cache() && takes_guards) {
+            return Some(Settings(member.all().collect()));
+        }
+
+        let of_requests = member.all().filter(|it| it.owner.probe.is_none() && !it.owner.is_compensation);
+        let settings: Vec<_> = of_requests.filter(|it| it.owner.callee == Some(callee.0.as_str())).collect();
+        (!settings.is_empty()).then_some(Settings(settings))
+    }
+
+    /// Returns the settings of all calls to a service; `None` if there is no call, or one is not described.
+    pub(super) fn calls_to(&self, callee: &Owner) -> Option<Settings<'_>> {
+        let mut settings = Vec::new();
+        for call in self.scenario.topology().calls.into_iter().filter(|call| call.to == callee.0) {
+            settings.extend(self.calls(&Hop { caller: Owner(call.from), callee: callee.clone() })?.0);
+        }
+        (!settings.is_empty()).then_some(Settings(settings))
+    }
+}
+
+impl Settings<'_> {
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.0.iter().any(|setting| setting.name == name)
+    }
+
+    pub(super) fn span(&self, name: &str) -> Option<Span> {
+        self.0.iter().find(|setting| setting.name == name)?.span()
+    }
+
+    /// Returns the longest timeout among the guards.
+    pub(super) fn timeout(&self) -> Option<Span> {
+        self.0.iter().filter(|it| it.is(Role::Timeout) && it.owner.guard.is_some()).filter_map(|it| it.span()).max()
+    }
+
+    pub(super) fn repeats_calls(&self) -> bool {
+        self.has("hedge") || self.0.iter().any(|it| it.is(Role::Attempts) && it.value.as_u64() > Some(1))
+    }
+}

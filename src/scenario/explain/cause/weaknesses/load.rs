@@ -1,0 +1,137 @@
+//! The weaknesses behind an overload: a lost cache, repeated calls, abandoned work, and no reserve or limit.
+
+use partita_fault::FaultReport;
+use partita_host::{NodeId, SpanKind, SpanOutcome};
+use partita_kernel::Time;
+
+use super::design::Design;
+use crate::explain::cause::diagnosis::Diagnosis;
+use crate::explain::cause::faults::{Whereabouts, active_at_any, hits};
+use crate::explain::cause::overload::{FEWEST, RECENT};
+use crate::explain::facts::load::{MissReason, RepeatKind, SenderName, Workload};
+use crate::explain::facts::weaknesses::Weakness;
+use crate::format::faults::Harm;
+use crate::settings::Role;
+
+/// The smallest percentage of the work from which repeated calls are a weakness.
+const MANY_REPEATS: u64 = 33;
+
+impl Diagnosis<'_, '_> {
+    /// Notes why some nodes were overloaded while requests waited at `places`.
+    pub(crate) fn note_overload(
+        &self,
+        (nodes, places): (&[NodeId], &[Whereabouts]),
+        workload: Option<&Workload>,
+        triggers: &[&FaultReport],
+    ) {
+        self.weaknesses.note(|| self.lost_cache(nodes, places));
+        self.weaknesses.note(|| self.repeated_work(workload?));
+
+        // Without a trigger, the load is simply above the capacity.
+        if !triggers.is_empty() {
+            self.weaknesses.note(|| self.abandoned_work(nodes));
+            self.weaknesses.note(|| self.lack_of_headroom(nodes, places, triggers));
+            self.weaknesses.note(|| self.lack_of_shedding(nodes[0]));
+        }
+    }
+
+    /// Finds a cache in front of some nodes whose fault has raised their load by at least half.
+    pub(crate) fn lost_cache(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Weakness> {
+        let explainer = self.explainer;
+        let service = explainer.service(nodes[0])?;
+        let last = places.iter().map(|&(_, (from, _))| from).max()?;
+
+        (0..explainer.run.scenario.services.len()).filter(|&it| self.is_cache_of(it, service)).find_map(|cache| {
+            let replicas = explainer.run.reach.replicas(cache);
+            let faults = explainer.suspects.iter().filter(|fault| replicas.iter().any(|&node| hits(fault, node)));
+            let start = faults.filter_map(|fault| fault.start).filter(|&start| start < last).max()?;
+
+            let calm = Time::from_nanos(start.as_nanos().saturating_sub(RECENT.as_nanos()));
+            let [before, after] = [(calm, start), (start, last)].map(|it| explainer.demand(nodes, it).rate.0);
+
+            let misses = explainer.misses(&self.load, replicas);
+            let count =
+                |calls: &Vec<usize>| calls.iter().filter(|&&it| explainer.trees.all()[it].start >= start).count();
+            let [forgotten, unanswered] =
+                [MissReason::Restart, MissReason::Unanswered].map(|reason| misses.get(&reason).map_or(0, count));
+            let is_due_to_fault = (forgotten + unanswered) * 3 > misses.values().map(count).sum();
+
+            (after * 2 >= before * 3 && is_due_to_fault).then(|| Weakness::LostCache {
+                cache: explainer.owner(replicas[0]),
+                service: explainer.owner(nodes[0]),
+                is_empty: forgotten >= unanswered,
+            })
+        })
+    }
+
+    /// Whether a service lies behind a cache, or behind a caller that asks that cache first.
+    fn is_cache_of(&self, cache: usize, service: usize) -> bool {
+        let scenario = self.explainer.run.scenario;
+        let declaration = |place: usize| scenario.services[place].what.declaration();
+        let mut fronts = (0..scenario.services.len())
+            .filter(|&it| it == cache || declaration(it).caches().contains(&scenario.services[cache].name));
+
+        declaration(cache).is_cache()
+            && cache != service
+            && fronts.any(|front| front != service && scenario.routes.behind(front).contains(&service))
+    }
+
+    fn repeated_work(&self, workload: &Workload) -> Option<Weakness> {
+        let (percent, kind, sender) = workload.senders.iter().find_map(|(percent, sender)| match sender {
+            SenderName::Repeats(kind, owner) if *percent >= MANY_REPEATS => Some((*percent, *kind, owner)),
+            _ => None,
+        })?;
+
+        let design = Design::of(self.explainer.run.scenario);
+        let lacks_budget = kind != RepeatKind::Redelivery
+            && design.member(sender).is_some_and(|member| member.all().all(|setting| setting.name != "budget"));
+        let service = workload.service.clone();
+        Some(Weakness::Repeats { service, kind, sender: sender.clone(), is_most: percent > 50, lacks_budget })
+    }
+
+    fn abandoned_work(&self, nodes: &[NodeId]) -> Option<Weakness> {
+        let explainer = self.explainer;
+        let spans = explainer.trees.all();
+        let is_overloaded = explainer.among(nodes);
+
+        let mut all = 0;
+        let mut abandoned = 0;
+        for (index, work) in spans.iter().enumerate() {
+            if work.kind == SpanKind::Work && is_overloaded(work.node) && self.load.counts(work.start) {
+                let mut calls = explainer.enclosing_calls(index).map(|call| &spans[call]);
+                all += 1;
+                abandoned += usize::from(calls.any(|it| it.outcome == SpanOutcome::TimedOut && it.end < work.start));
+            }
+        }
+        (all >= FEWEST && abandoned * 2 > all).then(|| Weakness::AbandonedWork(explainer.owner(nodes[0])))
+    }
+
+    /// Finds that the triggers kept other replicas of the overloaded service down while requests waited.
+    fn lack_of_headroom(
+        &self,
+        nodes: &[NodeId],
+        places: &[Whereabouts],
+        triggers: &[&FaultReport],
+    ) -> Option<Weakness> {
+        let others: Vec<_> =
+            self.explainer.peers(nodes[0]).iter().copied().filter(|it| !nodes.contains(it)).collect();
+        let intervals: Vec<_> = places.iter().map(|&(_, interval)| interval).collect();
+        let stops = active_at_any(triggers, &others, &intervals, |_, harm| matches!(harm, Harm::Kills | Harm::Halts));
+        (stops.len() == triggers.len()).then(|| Weakness::NoHeadroom(self.explainer.owner(nodes[0])))
+    }
+
+    fn lack_of_shedding(&self, node: NodeId) -> Option<Weakness> {
+        let service = self.explainer.owner(node);
+        let design = Design::of(self.explainer.run.scenario);
+        let settings = design.service(&service)?;
+
+        let can_shed =
+            self.explainer.declaration_of(node)?.is_router() && design.member(&service)?.kind_takes(Role::Limit);
+        let has_limit = settings.0.iter().any(|setting| {
+            setting.owner.guard.is_some() || setting.is(Role::Limit) && setting.name != "max_concurrent"
+        });
+        let sheds = has_limit || settings.has("max_wait") || settings.has("codel");
+        let is_limited_by_callers = design.calls_to(&service)?.0.iter().any(|setting| setting.is(Role::Limit));
+        (can_shed && !sheds && !is_limited_by_callers).then_some(Weakness::NoShedding(service))
+    }
+}

@@ -1,0 +1,168 @@
+//! The properties of a design that turned a fault or a load into harm. An explanation begins with them.
+
+use partita_kernel::{Span, Time};
+
+use super::load::{Rate, RepeatKind};
+use super::names::{Faults, Group, Owner};
+
+/// The calls from a service to another one.
+#[derive(Clone, Debug)]
+pub(crate) struct Hop {
+    pub(crate) caller: Owner,
+    pub(crate) callee: Owner,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Weakness {
+    /// The harm began with some faults, and went on after their end.
+    Outlasted {
+        harm: LastingHarm,
+        ended: Time,
+    },
+    Probe {
+        service: Owner,
+        is_liveness: bool,
+        flaw: ProbeFlaw,
+    },
+    /// The misses of a cache that was empty, or else did not answer, overloaded the service behind it.
+    LostCache {
+        cache: Owner,
+        service: Owner,
+        is_empty: bool,
+    },
+    /// Repeated calls were at least a third of the work of an overloaded service.
+    Repeats {
+        service: Owner,
+        kind: RepeatKind,
+        sender: Owner,
+        is_most: bool,
+        lacks_budget: bool,
+    },
+    /// An overloaded service started most of its work after a caller had given up.
+    AbandonedWork(Owner),
+    /// The replicas that a fault left were overloaded.
+    NoHeadroom(Owner),
+    /// An overloaded service has no limit on the requests that wait.
+    NoShedding(Owner),
+    /// The requests in a full service spent most of their time in these calls.
+    HeldWorkers {
+        hop: Hop,
+        lacks_bulkhead: bool,
+    },
+    /// A breaker refused the calls to all replicas, although only some had failed.
+    SharedBreaker(Hop),
+    LongOpenBreaker {
+        hop: Hop,
+        open_for: Span,
+    },
+    BreakerIgnoresSlowAnswers(Hop),
+    /// Requests waited for a call that they can do without.
+    AwaitedOptionalCall {
+        hop: Hop,
+        timeout: Option<Span>,
+    },
+    /// Requests waited for a cache beside their store.
+    AwaitedCache(Hop),
+    NoTimeout(Hop),
+    NoRetry(Owner),
+    /// A typical late request made this many calls in a row.
+    SerialCalls {
+        caller: Owner,
+        calls: usize,
+    },
+    /// A zone that was lost has at least half of the replicas of a group.
+    CrowdedZone {
+        zone: String,
+        group: Group,
+        held: usize,
+        replicas: usize,
+    },
+    SlowFailover(FailoverTimers),
+    /// More requests failed during a promotion than the expectation allows in all.
+    PromotionExceedsLimit,
+    /// A request fails or waits if a single replica does.
+    NoSpareReplica(Group),
+    /// Callers kept using faulty replicas beside healthy ones.
+    BadReplicaStays {
+        service: Owner,
+        has_probe: bool,
+    },
+    /// The time from the start of a fault until a probe took its replica out of service.
+    SlowProbe(Owner, Span),
+    /// The rates of messages since the end of the faults.
+    SlowDrain {
+        arriving: Rate,
+        finished: Rate,
+    },
+    SingleReplica(Group),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum LastingHarm {
+    /// No other sentence names the triggers of an overload.
+    Overload(Faults),
+    Backlog,
+    BadRequests,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum ProbeFlaw {
+    Needs(Owner),
+    WaitsAtEntry,
+    WaitsForCore,
+}
+
+/// The timers that account for a period without a leader.
+#[derive(Clone, Debug)]
+pub(crate) struct FailoverTimers {
+    pub(crate) service: Owner,
+    /// The name of the setting after which a silent leader is replaced.
+    pub(crate) detector: String,
+    pub(crate) detection: Span,
+    /// Whether `detection` is the upper end of a range.
+    pub(crate) is_range: bool,
+    pub(crate) promotion: Option<Span>,
+    /// The end of the period, unless the old leader returned before the timers had run out.
+    pub(crate) ended: Option<Time>,
+}
+
+/// The part that a weakness has in the harm, in the order in which weaknesses are told.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(crate) enum Effect {
+    Lasts,
+    /// It brings harm to requests that could have done without the faulty part.
+    Spreads,
+    Amplifies,
+    /// It leaves requests without a substitute for the faulty part.
+    Exposes,
+    /// A guard that could have softened the harm is missing.
+    Permits,
+}
+
+impl Weakness {
+    pub(crate) const fn effect(&self) -> Effect {
+        match self {
+            Self::Outlasted { .. } => Effect::Lasts,
+            Self::Probe { .. }
+            | Self::LostCache { .. }
+            | Self::HeldWorkers { .. }
+            | Self::SharedBreaker(_)
+            | Self::LongOpenBreaker { .. }
+            | Self::AwaitedOptionalCall { .. }
+            | Self::AwaitedCache(_) => Effect::Spreads,
+            Self::Repeats { .. } | Self::AbandonedWork(_) | Self::SerialCalls { .. } => Effect::Amplifies,
+            Self::NoHeadroom(_)
+            | Self::CrowdedZone { .. }
+            | Self::SlowFailover(_)
+            | Self::PromotionExceedsLimit
+            | Self::NoSpareReplica(_)
+            | Self::BadReplicaStays { .. }
+            | Self::SlowProbe(..)
+            | Self::SlowDrain { .. }
+            | Self::SingleReplica(_) => Effect::Exposes,
+            Self::NoShedding(_) | Self::BreakerIgnoresSlowAnswers(_) | Self::NoTimeout(_) | Self::NoRetry(_) => {
+                Effect::Permits
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+//! The sentences on the weaknesses of a design. Each makes sense without the rest of its explanation.
+
+use partita_check::finding::{Text, text};
+
+use super::load::repeats;
+use super::names::{counted_rate, rounded};
+use crate::explain::facts::weaknesses::{FailoverTimers, Hop, LastingHarm, ProbeFlaw, Weakness};
+
+/// The largest number of weaknesses that an explanation names.
+const TOLD: usize = 2;
+
+pub(super) fn sentences(weaknesses: &[Weakness]) -> Text {
+    Text::paragraph(weaknesses.iter().take(TOLD).map(sentence))
+}
+
+fn sentence(weakness: &Weakness) -> Text {
+    match weakness {
+        Weakness::Outlasted { harm, ended } => match harm {
+            LastingHarm::Overload(faults) => {
+                text!("The overload has outlived its trigger: {} ended at {}.", faults, ended)
+            }
+            LastingHarm::Backlog => text!("The backlog has outlived its trigger, which ended at {}.", ended),
+            LastingHarm::BadRequests => text!("The harm has outlived its trigger, which ended at {}.", ended),
+        },
+        Weakness::SlowDrain { arriving, finished } => text!(
+            "The workers have little spare capacity: they then finished {} per second, while {} arrived.",
+            counted_rate(*finished, "message"),
+            arriving
+        ),
+        Weakness::SlowProbe(service, delay) => text!(
+            "The probes of {} needed {} to notice a bad replica, and its callers have no `outlier_detection`.",
+            service,
+            rounded(*delay)
+        ),
+        Weakness::Probe { service, is_liveness, flaw } => {
+            let kind = if *is_liveness { "liveness" } else { "readiness" };
+            text!("The {} probe of {} {}.", kind, service, probe_flaw(flaw))
+        }
+        Weakness::LostCache { cache, service, is_empty } => {
+            let state = if *is_empty { "was empty after a restart" } else { "did not answer" };
+            text!("The cache {} {}, and {} cannot carry the load without it.", cache, state, service)
+        }
+        Weakness::Repeats { service, kind, sender, is_most, lacks_budget } => text!(
+            "{} of the work of {} was {}{}.",
+            if *is_most { "Most" } else { "Much" },
+            service,
+            repeats(*kind, sender),
+            lacks_budget.then_some(", which have no `budget`")
+        ),
+        Weakness::AbandonedWork(service) => {
+            text!("{} mostly worked for callers that had already given up.", service)
+        }
+        Weakness::NoHeadroom(service) => text!("The remaining replicas of {} cannot carry its load.", service),
+        Weakness::NoShedding(service) => text!("{} sheds no load: nothing limits its waiting line.", service),
+        Weakness::HeldWorkers { hop, lacks_bulkhead } => text!(
+            "The calls to {} held most workers of {}{}.",
+            &hop.callee,
+            &hop.caller,
+            lacks_bulkhead.then_some(", and no bulkhead limits them")
+        ),
+        Weakness::SharedBreaker(Hop { caller, callee }) => text!(
+            "One circuit breaker of {} covers all replicas of {}, so it also cut off the healthy ones.",
+            caller,
+            callee
+        ),
+        Weakness::LongOpenBreaker { hop, open_for } => {
+            text!("The circuit breaker of the {} stays open for {}.", call(hop), open_for)
+        }
+        Weakness::BreakerIgnoresSlowAnswers(hop) => {
+            text!("The circuit breaker of the {} ignores slow answers: it has no `slow_after`.", call(hop))
+        }
+        Weakness::AwaitedOptionalCall { hop, timeout: None } => {
+            text!("The {} has no timeout, although requests can do without it.", call(hop))
+        }
+        Weakness::AwaitedOptionalCall { hop, timeout: Some(timeout) } => {
+            text!("The {} has a timeout as long as {}, although requests can do without it.", call(hop), timeout)
+        }
+        Weakness::AwaitedCache(Hop { caller, callee }) => {
+            text!("{} waits too long for the cache {} before it asks the store (`cache.timeout`).", caller, callee)
+        }
+        Weakness::NoTimeout(hop) => text!("The {} has no timeout.", call(hop)),
+        Weakness::NoRetry(service) => text!("No call to {} has a retry.", service),
+        Weakness::SerialCalls { caller, calls } => {
+            text!("The calls of {} run one after the other, {} of them for a typical late answer.", caller, calls)
+        }
+        Weakness::CrowdedZone { zone, group, held, replicas } => {
+            let part = match held * 2 {
+                _ if held == replicas => "all",
+                twice if twice > *replicas => "the majority",
+                _ => "half",
+            };
+            text!("The zone \"{}\" held {} of the {} replicas of {}.", zone.clone(), part, replicas, group)
+        }
+        Weakness::SlowFailover(timers) => failover(timers),
+        Weakness::PromotionExceedsLimit => "The time of `promote_after` alone exceeds the error budget.".into(),
+        Weakness::NoSpareReplica(group) => text!("There is no replica to spare in {}.", group),
+        Weakness::BadReplicaStays { service, has_probe } => text!(
+            "Nothing takes a bad replica of {} out of service: {}, and its callers have no `outlier_detection`.",
+            service,
+            if *has_probe { "its readiness probe did not notice the fault" } else { "it has no readiness probe" }
+        ),
+        Weakness::SingleReplica(group) => text!("There is only one replica of {}.", group),
+    }
+}
+
+fn call(Hop { caller, callee }: &Hop) -> Text {
+    text!("call from {} to {}", caller, callee)
+}
+
+fn probe_flaw(flaw: &ProbeFlaw) -> Text {
+    match flaw {
+        ProbeFlaw::Needs(dependency) => text!("depends on {}, so healthy replicas fail it too", dependency),
+        ProbeFlaw::WaitsAtEntry => "needs a free worker, so busy replicas fail it".into(),
+        ProbeFlaw::WaitsForCore => "waits for a core behind the requests, so busy replicas fail it".into(),
+    }
+}
+
+fn failover(timers: &FailoverTimers) -> Text {
+    text!(
+        "A failover of {} takes {}{} to notice the loss (`{}`){}.",
+        &timers.service,
+        timers.is_range.then_some("up to "),
+        timers.detection,
+        timers.detector.clone(),
+        timers.promotion.map(|promotion| text!(" plus {} to promote a replica (`promote_after`)", promotion))
+    )
+}
