@@ -1,6 +1,7 @@
 //! The scenario of a search: the file as it is written, or with `--design` the design in which a kept failure was found.
 
-use crate::explore::origin::Origin;
+use crate::explore::origin::{Origin, StatedOrigin};
+use crate::explore::remedies::repair::KeptFile;
 use crate::scenario::{Document, Registry, Scenario};
 
 use super::files::{self, ChangedFile};
@@ -39,8 +40,58 @@ pub(super) fn searched(
     Ok((document, scenario))
 }
 
+/// The design of a kept failure, with the changes of --set.
+pub(super) struct FollowedDesign {
+    pub(super) origin: Origin,
+    pub(super) document: Document,
+    pub(super) scenario: Scenario,
+}
+
+/// Returns the design that `why` repairs in place of the file `name`, if any, and the sentences that tell the user so.
+pub(super) fn followed(
+    registry: &Registry,
+    name: &str,
+    changes: &[String],
+    is_refuted: bool,
+) -> Result<(Option<FollowedDesign>, Vec<String>), CommandError> {
+    let Some(stated) = Origin::stated_in(&files::document(name)?) else { return Ok((None, Vec::new())) };
+    if !is_refuted {
+        let remark = "This is a kept failure, and its run says little about its design, which `hunt --design` tests.";
+        return Ok((None, vec![remark.to_owned()]));
+    }
+
+    Ok(match design_of(registry, name, stated, changes) {
+        Ok(design) => {
+            let search = design.origin.search.name();
+            let remark = format!("The search changes a copy of the design in which `{search}` found this failure.");
+            (Some(design), vec![remark])
+        }
+        Err(reason) => {
+            (None, vec![format!("{reason}, so the file counts as hand-written, and the search ignores its design.")])
+        }
+    })
+}
+
+/// The error is the reason why the file no longer stands for its design.
+fn design_of(
+    registry: &Registry,
+    name: &str,
+    stated: StatedOrigin,
+    changes: &[String],
+) -> Result<FollowedDesign, &'static str> {
+    let StatedOrigin { origin, is_edited: false } = stated else { return Err("This kept failure was edited") };
+    let (_, unchanged) = embedded(registry, name, &origin, &[]).map_err(|_| "\"found_in\" has no valid scenario")?;
+
+    // Another load or fault makes another failure, while a setting such as a quorum means the same in both files.
+    let mut pointers = changes.iter().filter_map(|change| change.split('=').next());
+    let are_settings = pointers.all(|pointer| KeptFile::is_setting_of(&unchanged, pointer));
+    let changed = embedded(registry, name, &origin, changes).ok().filter(|_| are_settings);
+    let (document, scenario) = changed.ok_or("--set changes more than the settings of the design")?;
+    Ok(FollowedDesign { origin, document, scenario })
+}
+
 /// Reads the design of the kept failure `name`, with the changes of --set.
-pub(super) fn embedded(
+fn embedded(
     registry: &Registry,
     name: &str,
     origin: &Origin,

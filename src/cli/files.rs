@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use clap::{Arg, Args};
 
+use crate::explore::origin::Origin;
 use crate::scenario::{Document, Problem, Registry, Scenario, pointer_of};
 
 use super::courses;
@@ -14,6 +15,9 @@ use super::layout::{self, GRID, MANIFEST, RESOLVED};
 use super::output::CommandError;
 use super::rates;
 use crate::course::bundled;
+
+/// `FILE#design` names the design of a kept failure.
+pub(super) const DESIGN: &str = "design";
 
 /// The scenario that a command is about, and its seed.
 #[derive(Args)]
@@ -183,6 +187,13 @@ pub(super) fn document(name: &str) -> Result<Document, CommandError> {
     Document::parse(shown, &source(name)?).map_err(courses::refused)
 }
 
+/// Returns the text of the design that `FILE#design` names, or `None` if the operand names none.
+fn design_text(operand: &str) -> Option<Rc<[u8]>> {
+    let (file, DESIGN) = operand.rsplit_once('#')? else { return None };
+    let stated = Origin::stated_in(&document(file).ok()?)?;
+    Some(format!("{:#}\n", stated.origin.design).as_bytes().into())
+}
+
 /// The bytes of a scenario.
 fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
     let (path, read) = (Path::new(name), |path: &Path| inputs::read_once(path).map_err(inputs::unreadable));
@@ -211,6 +222,9 @@ fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
     if !path.exists() {
         if let Some(bundled) = bundled::find(name) {
             return Ok(bundled.text.as_bytes().into());
+        }
+        if let Some(text) = design_text(name) {
+            return Ok(text);
         }
         if let Some(text) = courses::scenario_text(name)? {
             return Ok(text);

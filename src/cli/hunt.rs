@@ -297,12 +297,9 @@ impl HuntOutcome<'_> {
         let repeated = self.arguments.command(program, &(*seed..seed + 1));
         let mut next = match &self.arguments.out {
             Some(path) => {
-                let run = format!(
-                    "{} run {}",
-                    shell_word(program),
-                    shell_word(&files::operand(&path.display().to_string()))
-                );
-                format!("again:    {run}")
+                let program = shell_word(program);
+                let file = shell_word(&files::operand(&path.display().to_string()));
+                format!("why:      {program} why {file}\nagain:    {program} run {file}")
             }
             None => format!("keep:     {repeated} --out bug.json"),
         };

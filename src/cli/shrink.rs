@@ -200,7 +200,8 @@ pub(super) fn lowest_of_groups(
             match with_progress(registry, &point.scenario, seed) {
                 Ok(_) if has_earlier && is_over() => left += 1,
                 Ok(shrunk) => {
-                    writing::write(&file, format!("{:#}\n", shrunk.scenario).as_bytes())?;
+                    let kept = Origin::of_resolved(&point.scenario, seed).written_into(&shrunk.scenario);
+                    writing::write(&file, format!("{kept:#}\n").as_bytes())?;
                     reduced.push(Reduced { point: number, group, shrunk, file });
                 }
                 Err(error) => output.hint(&format!("seed {seed} cannot be shrunk: {error}")),

@@ -8,11 +8,15 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::check::counted;
 use crate::explore::Pool;
+use crate::explore::needed_faults::NeededFaults;
+use crate::explore::origin::FoundBy;
+use crate::explore::remedies::repair::{HuntingSearch, KeptFile, RepairSearch, RowHunts};
 use crate::explore::remedies::{RemedySearch, SearchBudget};
-use crate::report::{Audience, why_document, why_head, why_remedies};
-use crate::scenario::{Document, Registry, RunOptions};
+use crate::report::{Audience, GivenFile, SearchReport, remedies_report, repairs_report, why_document, why_head};
+use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
 
-use super::ending::{INTERRUPTED, wait_at_next_interrupt};
+use super::design::{self, FollowedDesign};
+use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};
 use super::files::{self, Chosen};
 use super::inputs;
 use super::many::Jobs;
@@ -27,14 +31,15 @@ const STEPS: f64 = 1_000.0;
 /// Tries the settings that the cause names, and then other settings of services, guards, probes, retries, the placement in zones and
 /// the policy of a rollout. It never changes the load, the hypothesis or what a fault breaks. Each change is tested under fresh seeds,
 /// longer faults and all checks of data, and is printed with its price. One that does harm is a trade-off, and follows the remedies.
+/// For a failure that `hunt` has kept, it repairs the design instead, and confirms the repair by a hunt.
 /// Exit code: that of the run, so 0 holds, 1 refuted, 3 inconclusive; 130 if interrupted, with the results so far.
 #[derive(Args)]
 pub(super) struct WhyArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// The largest number of runs of the search for remedies.
-    #[arg(long, value_name = "N", default_value_t = SearchBudget::DEFAULT.runs, value_parser = clap::value_parser!(u64).range(1..))]
-    runs: u64,
+    /// The largest number of runs of the search for remedies; by default 1000, and 5000 after a hunt.
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
+    runs: Option<u64>,
     /// The number of simulated events after which the search starts no further run.
     #[arg(long, value_name = "N", default_value_t = SearchBudget::DEFAULT.events, value_parser = clap::value_parser!(u64).range(1..))]
     events: u64,
@@ -58,44 +63,171 @@ pub(super) fn why(
         output.hint(&format!("interrupted in the first run: {}", how_far(run.simulated, scenario.duration)));
         return Ok(INTERRUPTED);
     }
-    let (program, changes) = (output.program.clone(), without_removals(changes, &document));
-    let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
+
+    let program = output.program.clone();
+    let printed_changes = without_removals(changes, &document);
+    let options = set_options(&printed_changes);
     let audience =
         Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
-    let (needed, explained) = watched_search(&scenario, &run, registry);
-    let run = explained.unwrap_or(run);
-    wait_at_next_interrupt();
+    let (design, remarks) = design::followed(registry, name, changes, run.verdict.class().is_some())?;
+    let file = Subject::new(registry, &document, &scenario, run);
     let is_human = arguments.format == OutputFormat::Human;
     if is_human {
-        output.say_in_colour(&why_head(&run, &audience));
+        output.say_in_colour(&why_head(&file.run, &remarks, &audience));
     }
-    let found = run.verdict.class().map(|_| {
-        let budget = SearchBudget { runs: arguments.runs, events: arguments.events };
-        let mut search =
-            RemedySearch::new(&document, registry, &scenario, &run, budget).with_needed_faults(&run, &needed);
-        // The bar draws nothing unless the standard error is a terminal.
-        let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
-        let bar = ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right"));
-        let pool = Pool::new(arguments.parallel.count(), [&scenario], || interrupted.load(Ordering::Relaxed));
-        search.run(&pool, |search| {
-            bar.set_position((search.progress() * STEPS) as u64);
-            bar.set_message(counted(search.spent().runs, "run"));
-        });
-        bar.finish_and_clear();
-        search.result()
-    });
-    match &found {
-        _ if !is_human => output.say(&format!("{:#}\n", why_document(&run, &needed, found.as_ref(), &audience))),
-        Some(found) => output.say_in_colour(&why_remedies(&run, &needed, found, &audience)),
+
+    let searches = Searches { registry, arguments };
+    let report = match &design {
+        Some(design) => Some(searches.of_design(design, &file, &audience)?),
+        None => file.run.verdict.class().map(|_| searches.of_file(&file, &audience)),
+    };
+    match &report {
+        _ if !is_human => {
+            let search = report.as_ref().map(|report| &report.document);
+            output.say(&format!("{:#}\n", why_document(&file.run, &file.needed, &remarks, search, &audience)));
+        }
+        Some(report) => output.say_in_colour(&report.text),
         None => {}
     }
+
     if let Some(pipe) = inputs::consumed_pipe() {
         output.hint(&format!(
             "note: {} in these commands was a pipe: save the scenario, and name its file",
             pipe.display()
         ));
     }
-    Ok(if found.is_some_and(|found| found.end.is_none()) { INTERRUPTED } else { run.verdict.exit_code() })
+    Ok(if report.is_some_and(|report| report.is_interrupted) { INTERRUPTED } else { file.run.verdict.exit_code() })
+}
+
+/// A file, its run, and the faults that the run's refuted checks need.
+struct Subject<'a> {
+    document: &'a Document,
+    scenario: &'a Scenario,
+    run: Run,
+    needed: Vec<NeededFaults>,
+}
+
+impl<'a> Subject<'a> {
+    fn new(registry: &Registry, document: &'a Document, scenario: &'a Scenario, run: Run) -> Self {
+        let (needed, explained) = watched_search(scenario, &run, registry);
+        wait_at_next_interrupt();
+        Self { document, scenario, run: explained.unwrap_or(run), needed }
+    }
+}
+
+struct Searches<'a> {
+    registry: &'a Registry,
+    arguments: &'a WhyArguments,
+}
+
+impl Searches<'_> {
+    /// Searches a file that has no design to follow.
+    fn of_file(&self, file: &Subject<'_>, audience: &Audience<'_>) -> SearchReport {
+        let Subject { document, scenario, run, .. } = file;
+        let budget = self.budget(RepairSearch::BUDGET);
+
+        if let Some(mut search) = RepairSearch::without_design(document, self.registry, scenario, run, budget) {
+            self.with_progress(scenario, budget, |pool, watch| search.run(pool, watch));
+            let found = search.result();
+            if found.has_advice() {
+                let kept = KeptFile::new(document, self.registry, scenario, scenario);
+                return repairs_report(&found, audience, &GivenFile { kept, audience, seed: run.seed });
+            }
+        }
+        self.remedies(file, audience, None)
+    }
+
+    /// Searches the design of a kept failure, and tests each change with the search that found the failure.
+    fn of_design(
+        &self,
+        design: &FollowedDesign,
+        file: &Subject<'_>,
+        audience: &Audience<'_>,
+    ) -> Result<SearchReport, CommandError> {
+        let FollowedDesign { origin, document, scenario } = design;
+        let kept = KeptFile::new(file.document, self.registry, file.scenario, scenario);
+        let given = GivenFile { kept, audience, seed: file.run.seed };
+        let changes = without_removals(&self.arguments.chosen.changes, document);
+        let mut options = set_options(&changes);
+
+        match origin.search {
+            FoundBy::Hunt { .. } => {
+                let budget = self.budget(RepairSearch::BUDGET);
+                let mut search = RepairSearch::new(document, self.registry, scenario, origin.seed, &file.run, budget);
+                self.with_progress(scenario, budget, |pool, watch| search.run(pool, watch));
+
+                options.insert(0, "--design");
+                Ok(repairs_report(&search.result(), &Audience { options: &options, ..*audience }, &given))
+            }
+            FoundBy::Run => {
+                let (run, _) = watched(scenario, RunOptions { seed: origin.seed, keep_trace: false })?;
+                if run.verdict.class().is_none() {
+                    let mut report = self.remedies(file, audience, None);
+                    report.text.insert_str(
+                        0,
+                        "  The design is not refuted under its seed, so the search changes this file after all.\n",
+                    );
+                    return Ok(report);
+                }
+
+                let name = format!("{}#{}", audience.scenario, files::DESIGN);
+                let audience = Audience { scenario: &name, options: &options, ..*audience };
+                Ok(self.remedies(&Subject::new(self.registry, document, scenario, run), &audience, Some(&given)))
+            }
+            FoundBy::Weaknesses { .. } => Ok(self.remedies(file, audience, None)),
+        }
+    }
+
+    /// Searches for the remedies of a run under hand-written faults.
+    fn remedies(
+        &self,
+        subject: &Subject<'_>,
+        audience: &Audience<'_>,
+        given: Option<&GivenFile<'_>>,
+    ) -> SearchReport {
+        let Subject { document, scenario, run, needed } = subject;
+        let budget = self.budget(SearchBudget::DEFAULT);
+
+        let found = self.with_progress(scenario, budget, |pool, watch| {
+            let mut search =
+                RemedySearch::new(document, self.registry, scenario, run, budget).with_needed_faults(run, needed);
+            search.run(pool, |search| watch(search.spent()));
+
+            let mut hunts = RowHunts::new(document, self.registry, scenario, run, search.result(), budget);
+            hunts.run(pool, watch);
+            hunts.result()
+        });
+        remedies_report(run, needed, &found, audience, given)
+    }
+
+    fn budget(&self, default: SearchBudget) -> SearchBudget {
+        SearchBudget { runs: self.arguments.runs.unwrap_or(default.runs), events: self.arguments.events }
+    }
+
+    /// Gives a search its threads, and a function that shows what it has spent.
+    fn with_progress<T>(
+        &self,
+        scenario: &Scenario,
+        budget: SearchBudget,
+        search: impl FnOnce(&Pool<'_>, &dyn Fn(SearchBudget)) -> T,
+    ) -> T {
+        // The bar draws nothing unless the standard error is a terminal.
+        let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
+        let bar = ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right"));
+        let interrupted = interrupted();
+        let pool = Pool::new(self.arguments.parallel.count(), [scenario], || interrupted.load(Ordering::Relaxed));
+
+        let result = search(&pool, &|spent| {
+            bar.set_position((budget.share_of(spent) * STEPS) as u64);
+            bar.set_message(counted(spent.runs, "run"));
+        });
+        bar.finish_and_clear();
+        result
+    }
+}
+
+fn set_options(changes: &[String]) -> Vec<&str> {
+    changes.iter().flat_map(|change| ["--set", change]).collect()
 }
 
 /// Returns the `--set` values for the printed commands. `compare` applies removals after all other changes, so a removal could undo

@@ -119,11 +119,11 @@ impl Hunt {
                 && (self.checks.is_empty() || self.exposure.faults == 0)
     }
 
-    const fn is_decided(&self) -> bool {
+    pub(crate) const fn is_decided(&self) -> bool {
         self.found.is_some() || self.is_hopeless()
     }
 
-    fn of(run: &Run) -> Self {
+    pub(crate) fn of(run: &Run) -> Self {
         let details = run.details();
         let failure = Self::failure_of(run);
         let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
@@ -146,7 +146,7 @@ impl Hunt {
         }
     }
 
-    fn merge(&mut self, next: Self) {
+    pub(crate) fn merge(&mut self, next: Self) {
         self.runs += next.runs;
         self.events += next.events;
         self.inconclusive += next.inconclusive;

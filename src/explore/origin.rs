@@ -75,6 +75,12 @@ impl Origin {
         Self { design: without(design.self_contained(), &NOT_EMBEDDED), search, seed }
     }
 
+    /// Returns the origin of a failure of a scenario that has no file of its own, such as a point of a sweep.
+    #[must_use]
+    pub fn of_resolved(design: &Scenario, seed: u64) -> Self {
+        Self { design: without(design.resolved.clone(), &NOT_EMBEDDED), search: FoundBy::seeds_of(design), seed }
+    }
+
     /// Reads the origin of a file; `None` if it has no valid one.
     #[must_use]
     pub fn stated_in(file: &Document) -> Option<StatedOrigin> {
@@ -158,7 +164,7 @@ fn fingerprint(file: &Value) -> String {
 }
 
 /// Prints a value without its notes, and so that a formatter that sorts keys or writes `1.0` as `1` changes nothing.
-fn canonical(value: &Value) -> String {
+pub(crate) fn canonical(value: &Value) -> String {
     match value {
         Value::Object(fields) => {
             let kept = fields.iter().filter(|(name, value)| *name != "note" || !value.is_string());

@@ -4,6 +4,7 @@ use serde_json::{Value, json};
 
 use crate::check::{Check, Verdict};
 use crate::course::measure::Measure;
+use crate::explore::origin::{FoundBy, Origin};
 use crate::explore::{
     Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
@@ -134,9 +135,8 @@ pub(super) fn hunt(
         let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
         hunt.add(&run);
         if let Some((_, found)) = &hunt.found {
-            return Ok(
-                json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{:#}\n", run.resolved) }),
-            );
+            let kept = Origin::new(&document, FoundBy::seeds_of(&scenario), seed).written_into(&run.resolved);
+            return Ok(json!({ "seed": seed.to_string(), "failure": failure(found), "text": format!("{kept:#}\n") }));
         }
 
         doubt = doubt
@@ -180,13 +180,15 @@ pub(super) fn shrink(
     let judge = |run: &Run| (run.verdict.class().is_some()).then(|| Failure::of_run(run)).flatten();
     let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, budget) };
     match shrinking.shrink_with_parts(&scenario, seed) {
-        Ok((shrunk, irrelevant)) => Ok(shrunk_reply(&shrunk, &irrelevant)),
+        Ok((shrunk, irrelevant)) => {
+            Ok(shrunk_reply(&shrunk, &Origin::of_shrunk(&document, &scenario, seed), &irrelevant))
+        }
         Err(ShrinkError::Run(error)) => Err(unrunnable(&document, &error)),
         Err(error) => Ok(json!({ "refused": error.to_string() })),
     }
 }
 
-fn shrunk_reply(shrunk: &Shrunk, irrelevant: &[IrrelevantPart]) -> Value {
+fn shrunk_reply(shrunk: &Shrunk, origin: &Origin, irrelevant: &[IrrelevantPart]) -> Value {
     let Size { faults, messages, operations, clients, replicas } = shrunk.after;
     let part = |part: &IrrelevantPart| match part {
         IrrelevantPart::Field(name) => json!({ "field": name }),
@@ -194,7 +196,7 @@ fn shrunk_reply(shrunk: &Shrunk, irrelevant: &[IrrelevantPart]) -> Value {
         IrrelevantPart::Other(words) => json!({ "words": words }),
     };
     json!({
-        "text": format!("{:#}\n", shrunk.scenario),
+        "text": format!("{:#}\n", origin.written_into(&shrunk.scenario)),
         // Shrinking may move on to another seed, and the small scenario fails with that one only.
         "seed": shrunk.run.seed.to_string(),
         "failure": failure(&shrunk.failure),

@@ -26,6 +26,7 @@
 //! | `PARTITA_REGRESSIONS` | the folder of saved failures instead of `tests/regressions`; `none` disables replaying and saving |
 //! | `PARTITA_TRACE` | the file for the trace of a failing run, as JSON lines |
 
+mod changed_design;
 mod environment;
 mod regressions;
 mod runs;
@@ -39,12 +40,14 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use crate::check::{Verdict, counted};
+use crate::explore::origin::{FoundBy, Origin};
 use crate::explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
 use crate::report::{
     Caveats, HuntReport, TraceFile, TraceForm, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
 };
 use crate::scenario::{Document, Registry, Run, Scenario};
 
+use changed_design::TestedFile;
 use environment::Environment;
 use regressions::{Regressions, inform, warn};
 use runs::{play, traced};
@@ -166,7 +169,7 @@ impl Property {
     /// invalid.
     #[track_caller]
     pub fn check_file(&self, file: impl AsRef<Path>, seeds: Range<u64>) {
-        self.check_seeds(self.scenario(file.as_ref()), seeds);
+        self.check_seeds(self.read(file.as_ref()), seeds);
     }
 
     /// Runs a scenario file under these seeds of the deep search, as `partita hunt` does. The file needs no faults.
@@ -176,16 +179,17 @@ impl Property {
     /// invalid.
     #[track_caller]
     pub fn hunt_file(&self, file: impl AsRef<Path>, seeds: Range<u64>) {
-        self.check_seeds(self.scenario(file.as_ref()).map(|it| it.under_deep_search(&self.registry)), seeds);
+        let hunted = |it: TestedFile| TestedFile { scenario: it.scenario.under_deep_search(&self.registry), ..it };
+        self.check_seeds(self.read(file.as_ref()).map(hunted), seeds);
     }
 
     #[track_caller]
-    fn check_seeds(&self, scenario: Result<Scenario, String>, seeds: Range<u64>) {
+    fn check_seeds(&self, file: Result<TestedFile, String>, seeds: Range<u64>) {
         let outcome = Environment::of_process().and_then(|environment| {
-            let scenario = scenario?;
+            let file = file?;
             let seeds = environment.seeds(seeds.start, seeds.end.saturating_sub(seeds.start));
-            let cases = seeds.map(|seed| Ok(Case { scenario: scenario.clone(), seed }));
-            self.test(&environment, cases, &|_| Ok(()))
+            let cases = seeds.map(|seed| Ok(Case { scenario: file.scenario.clone(), seed }));
+            self.test(&environment, Some(&file), cases, &|_| Ok(()))
         });
         if let Err(story) = outcome {
             panic!("{story}");
@@ -212,33 +216,35 @@ impl Property {
                 let scenario = scenarios::drawn(&scenarios, seed, &self.registry, &mut probed)?;
                 Ok(Case { scenario, seed })
             });
-            self.test(&environment, cases, &property)
+            self.test(&environment, None, cases, &property)
         });
         if let Err(story) = outcome {
             panic!("{story}");
         }
     }
 
-    fn scenario(&self, file: &Path) -> Result<Scenario, String> {
+    fn read(&self, file: &Path) -> Result<TestedFile, String> {
         let name = file.display().to_string();
         let bytes = std::fs::read(file).map_err(|error| format!("cannot read {name}: {error}"))?;
         let mut document = Document::parse(name, &bytes).map_err(|problems| problems.to_string())?;
         for (pointer, json) in &self.changes {
             document = document.set(pointer, json).map_err(|says| format!("cannot set {pointer}: {says}"))?;
         }
-        Scenario::read(&document, &self.registry).map_err(|problems| problems.to_string())
+        let scenario = Scenario::read(&document, &self.registry).map_err(|problems| problems.to_string())?;
+        Ok(TestedFile { document, scenario })
     }
 
     /// Replays the kept failures, then runs the cases. The error is the report of the first failure.
     fn test(
         &self,
         environment: &Environment,
+        file: Option<&TestedFile>,
         cases: impl Iterator<Item = Result<Case, String>>,
         property: &dyn Fn(&Run) -> Result<(), String>,
     ) -> Result<(), String> {
         let name = self.name()?;
         let regressions = environment.regressions(&self.regressions).map(|folder| Regressions::new(folder, &name));
-        let mut tester = Tester { property: self, environment, judge: property, name, regressions };
+        let tester = Tester { property: self, environment, file, judge: property, name, regressions };
         let warnings = tester.replay()?;
         warnings.iter().for_each(|warning| warn(warning));
         tester.regressions.iter().for_each(Regressions::report_orphans);
@@ -341,6 +347,8 @@ impl CaseTally {
 struct Tester<'a> {
     property: &'a Property,
     environment: &'a Environment,
+    /// The file of all cases, unless they are random.
+    file: Option<&'a TestedFile>,
     judge: &'a dyn Fn(&Run) -> Result<(), String>,
     name: String,
     /// The store of failures, unless keeping is turned off.
@@ -369,29 +377,88 @@ impl Tester<'_> {
         for file in self.regressions.iter().map(Regressions::files).collect::<Result<Vec<_>, _>>()?.concat() {
             let path = file.display().to_string();
             let bytes = std::fs::read(&file).map_err(|error| format!("cannot read {path}: {error}"))?;
-            let scenario = Scenario::parse(&path, &bytes, &self.property.registry).map_err(|problems| {
+            let invalid = |problems| {
                 format!("This kept failure is no longer a valid scenario: correct or remove it.\n{problems}")
-            })?;
+            };
+            let document = Document::parse(&path, &bytes).map_err(invalid)?;
+            let scenario = Scenario::read(&document, &self.property.registry);
+            if let Some(tested) = self.file
+                && let Some(origin) = tested.outdated_origin(&document)
+            {
+                warnings.extend(self.replay_on_changed(tested, &origin, &file, scenario.ok().as_ref())?);
+                continue;
+            }
+
+            let scenario = scenario.map_err(invalid)?;
             let run = play(&scenario, scenario.seed, self.environment.checks_determinism)?;
             if let Some(failure) = self.failure(&run) {
                 let head = format!("{}: {failure}, as it was kept in {path}", self.name);
                 let story = shrunk_steps(&traced(&scenario, scenario.seed)?) + &self.complaint(&run);
                 return Err(format!("{head}\n\n{story}\n{}", self.commands(&scenario, scenario.seed, Some(&file))?));
             }
-            if run.ended_early.is_some() {
-                warnings.push(format!("{}: the run of {path} stops before its end, so it tests nothing", self.name));
-            }
+            warnings.extend(self.early_end_warning(&run, &file));
         }
         Ok(warnings)
     }
 
+    /// Replays the load and the faults of a kept failure on the current design. Returns a warning if that tests nothing.
+    fn replay_on_changed(
+        &self,
+        tested: &TestedFile,
+        origin: &Origin,
+        file: &Path,
+        kept: Option<&Scenario>,
+    ) -> Result<Option<String>, String> {
+        // Any change may dodge a shrunk run, so its original stands for both.
+        if regressions::original_of(file).exists() {
+            return Ok(None);
+        }
+
+        let path = file.display();
+        let is_whole = regressions::is_original(file) || matches!(origin.search, FoundBy::Weaknesses { .. });
+        let scenario = match tested.under_failure(origin, kept.filter(|_| is_whole), &self.property.registry) {
+            Ok(scenario) => scenario,
+            Err(reason) => {
+                let seed = origin.seed;
+                self.run(&Case { scenario: tested.scenario.clone(), seed })?;
+                return Ok(Some(format!(
+                    "{}: {path} no longer fits the design ({reason}), so seed {seed} was run instead",
+                    self.name
+                )));
+            }
+        };
+
+        let run = play(&scenario, scenario.seed, self.environment.checks_determinism)?;
+        if let Some(failure) = self.wanted_failure(&tested.scenario, &run) {
+            let head =
+                format!("{}: {failure}, in the changed design under the load and the faults of {path}", self.name);
+            return Err(format!(
+                "{head}\n\n{}\n{}",
+                failed_story(&run),
+                self.commands(&scenario, scenario.seed, None)?
+            ));
+        }
+        Ok(self.early_end_warning(&run, file))
+    }
+
+    fn early_end_warning(&self, run: &Run, file: &Path) -> Option<String> {
+        let warning =
+            || format!("{}: the run of {} stops before its end, so it tests nothing", self.name, file.display());
+        run.ended_early.is_some().then(warning)
+    }
+
+    /// Returns the failure of a run, unless it depends on a load that a hunt of `design` has drawn.
+    fn wanted_failure(&self, design: &Scenario, run: &Run) -> Option<Failure> {
+        let is_of_load = matches!(run.verdict, Verdict::Refuted(_)) && Hunt::failure_of(run).is_none();
+        let is_set_aside = is_of_load && design.expectations_set_aside().is_some();
+        self.failure(run).filter(|_| !is_set_aside)
+    }
+
     /// Runs a case, and returns the run if it does not fail, or else the story of the shrunk failure.
-    fn run(&mut self, case: &Case) -> Result<Run, String> {
+    fn run(&self, case: &Case) -> Result<Run, String> {
         let Case { scenario, seed } = case;
         let run = play(scenario, *seed, self.environment.checks_determinism)?;
-        let is_of_load = matches!(run.verdict, Verdict::Refuted(_)) && Hunt::failure_of(&run).is_none();
-        let is_set_aside = is_of_load && scenario.expectations_set_aside().is_some();
-        let Some(failure) = self.failure(&run).filter(|_| !is_set_aside) else { return Ok(run) };
+        let Some(failure) = self.wanted_failure(scenario, &run) else { return Ok(run) };
 
         let judge = |run: &Run| self.failure(run);
         let Property { registry, budget, .. } = self.property;
@@ -413,15 +480,18 @@ impl Tester<'_> {
                 return Err(format!("{head}\n\n{story}\n{}", self.commands(scenario, *seed, None)?));
             }
         };
-        let document = Document::from_value("shrunk", &shrunk.scenario).map_err(|problems| problems.to_string())?;
+
+        let origin = match self.file {
+            Some(file) => Origin::new(&file.document, FoundBy::seeds_of(scenario), *seed),
+            None => Origin::of_resolved(scenario, *seed),
+        };
+        let original = origin.written_into(&run.details().for_keeping(&run.resolved));
+        let document = Document::from_value("shrunk", &origin.written_into(&shrunk.scenario))
+            .map_err(|problems| problems.to_string())?;
         let smaller = Scenario::read(&document, &self.property.registry).map_err(|problems| problems.to_string())?;
         let (digest, text) = (shrunk.run.digest().value(), &document.source().text);
         // The failure is reported even if it cannot be saved.
-        let commands = match self
-            .regressions
-            .as_ref()
-            .map(|kept| kept.keep_with_original(digest, text, &run.details().for_keeping(&run.resolved)))
-        {
+        let commands = match self.regressions.as_ref().map(|kept| kept.keep_with_original(digest, text, &original)) {
             Some(Ok(file)) => self.commands(&smaller, smaller.seed, Some(&file))?,
             Some(Err(says)) => self.commands(scenario, *seed, None)? + &format!("not kept: {says}\n"),
             None => self.commands(scenario, *seed, None)?,

@@ -78,7 +78,7 @@ impl Regressions {
     /// As [`Self::keep`], and also keeps the run from which the failure was shrunk. Shrinking may have moved on to another bug.
     pub(super) fn keep_with_original(&self, digest: u64, text: &str, original: &Value) -> Result<PathBuf, String> {
         let shrunk = self.keep(digest, text)?;
-        let path = shrunk.with_extension("original.json");
+        let path = original_of(&shrunk);
         write_whole(&path, format!("{original:#}\n").as_bytes())
             .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
         Ok(shrunk)
@@ -91,6 +91,15 @@ impl Regressions {
         written.map_err(|error| format!("cannot write {}: {error}", path.display()))?;
         Ok(path)
     }
+}
+
+/// Returns the file of the run from which a kept failure was shrunk.
+pub(super) fn original_of(shrunk: &Path) -> PathBuf {
+    shrunk.with_extension("original.json")
+}
+
+pub(super) fn is_original(file: &Path) -> bool {
+    file.to_string_lossy().ends_with(".original.json")
 }
 
 /// Converts a test's name into a file name prefix.

@@ -83,14 +83,14 @@ fn a_failure_is_shrunk_kept_and_replayed_first() {
     let name = files[0].file_name().and_then(|name| name.to_str()).expect("UTF-8");
     assert!(name.starts_with("mine-it-works-"), "{name}");
     // A test that finds nothing itself still fails on its kept failure. A test with another name does not.
-    let safe = property().set("/services/store/single/sync", "\"always\"").program("mine");
-    let replayed = story(|| safe.check_file(&file, 0..20)).expect("it is replayed");
+    let replayed = story(|| property().program("mine").check_file(&file, 0..0)).expect("it is replayed");
     assert!(replayed.contains(&format!("as it was kept in {}", files[0].display())), "{replayed}");
     assert!(
         replayed.contains(&format!("\nlook:     mine run {}", shell_word(&files[0].to_string_lossy()))),
         "{replayed}"
     );
-    assert_eq!(story(|| safe.clone().named("another").check_file(&file, 0..20)), None);
+    let of_another = story(|| property().named("another").check_file(&file, 0..0)).expect("it has no seeds");
+    assert!(of_another.starts_with("There was nothing to run"), "{of_another}");
 }
 
 #[test]
@@ -126,9 +126,9 @@ fn variables_change_a_test() {
     let told = |variables: &[(&str, &str)]| {
         let value = |name: &str| variables.iter().find(|(of, _)| *of == name).map(|(_, value)| (*value).to_owned());
         let environment = Environment::read(value).expect("they are right");
-        let scenario = property.scenario(&file).expect("it is right");
+        let scenario = property.read(&file).expect("it is right").scenario;
         let cases = environment.seeds(0, 20).map(|seed| Ok(Case { scenario: scenario.clone(), seed }));
-        property.test(&environment, cases, &|_| Ok(()))
+        property.test(&environment, None, cases, &|_| Ok(()))
     };
     let story =
         told(&[("PARTITA_REGRESSIONS", "none"), ("PARTITA_TRACE", &path), ("PARTITA_CHECK_DETERMINISM", "1")]);
@@ -152,7 +152,7 @@ fn a_failure_that_cannot_be_kept_is_told() {
     let trace = folder.join("kept/trace.jsonl").display().to_string();
     let environment =
         Environment::read(|name| (name == "PARTITA_TRACE").then(|| trace.clone())).expect("it is right");
-    let scenario = property.scenario(&file).expect("it is right");
+    let scenario = property.read(&file).expect("it is right").scenario;
     let mut tester = tester(&property, &environment);
     // The path is not a folder, so there is nothing to replay.
     tester.regressions = Some(Regressions::new(folder.join("kept/below"), "unwritable"));
@@ -170,7 +170,7 @@ fn a_failure_that_cannot_be_kept_is_told() {
 }
 
 fn tester<'a>(property: &'a Property, environment: &'a Environment) -> Tester<'a> {
-    Tester { property, environment, judge: &|_| Ok(()), name: "tester".to_owned(), regressions: None }
+    Tester { property, environment, file: None, judge: &|_| Ok(()), name: "tester".to_owned(), regressions: None }
 }
 
 #[test]
@@ -244,14 +244,14 @@ mod counting {
         let folder = folder("counting");
         let file = folder.join("counting.json");
         std::fs::write(&file, text).expect("a scenario");
-        let scenario = property.scenario(&file).expect("it is right");
+        let scenario = property.read(&file).expect("it is right").scenario;
         let told = |twice: &str| {
             let variables = [("PARTITA_CHECK_DETERMINISM", twice), ("PARTITA_REGRESSIONS", "none")];
             let value =
                 |name: &str| variables.iter().find(|(of, _)| *of == name).map(|(_, value)| (*value).to_owned());
             let environment = Environment::read(value).expect("they are right");
             let cases = std::iter::once(Ok(Case { scenario: scenario.clone(), seed: 3 }));
-            property.test(&environment, cases, &|_| Ok(())).expect_err("it cannot hold")
+            property.test(&environment, None, cases, &|_| Ok(())).expect_err("it cannot hold")
         };
         let story = told("1");
         for part in [

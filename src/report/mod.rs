@@ -33,6 +33,8 @@ mod prose;
 mod protocol_steps;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod remedies;
+#[cfg(any(feature = "cli", feature = "playground"))]
+mod repairs;
 mod screen;
 mod served;
 mod shards;
@@ -86,6 +88,8 @@ pub use plot::{Plotted, plots};
 pub(crate) use price::{add_price, price_words};
 #[cfg(feature = "playground")]
 pub(crate) use remedies::remedies_document;
+#[cfg(feature = "playground")]
+pub(crate) use repairs::repairs_document;
 pub use shrunk::{failed_story, shrunk_story};
 pub(crate) use shrunk::{other_run_note, shrunk_steps};
 #[cfg(feature = "cli")]
@@ -108,7 +112,7 @@ pub(crate) use visible::visible;
 #[cfg(feature = "cli")]
 pub(crate) use weaknesses::{ReviewText, finding_file, review_document, review_page};
 #[cfg(feature = "cli")]
-pub(crate) use why::{why_document, why_head, why_remedies};
+pub(crate) use why::{GivenFile, SearchReport, remedies_report, repairs_report, why_document, why_head};
 #[doc(hidden)]
 pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]

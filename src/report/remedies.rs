@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use crate::check::finding::{Finding, Text};
 use crate::check::{Class, Concern, Phase, counted};
 use crate::explore::remedies::{
-    Action, Change, ENOUGH_SEEDS, Edit, Harm, LongerRun, LongerTest, Miss, NearMiss, Remedies, Remedy, SearchEnd,
-    Validation,
+    Action, Change, ENOUGH_SEEDS, Edit, Harm, HuntResult, LongerRun, LongerTest, Miss, NearMiss, Price, Remedies,
+    Remedy, RowHunt, SearchEnd, Validation,
 };
 use crate::scenario::Guarantee;
 
@@ -16,7 +16,9 @@ use super::findings::Printer;
 use super::price::{add_price, guarantee_words};
 use super::values::integer;
 
-/// Describes one or two changes, such as `db: failover.fence false -> true`.
+pub(super) const ONLY_SCRIPTS: &str = "The load is a script, so changes were tested only against its operations.";
+
+/// Describes some changes, such as `db: failover.fence false -> true`.
 pub(super) fn changes_words(changes: &[Change]) -> String {
     let subject = |Change { owner, callee, context, .. }: &Change| match (callee, context) {
         (Some(callee), Some(context)) => format!("{owner}, call to {callee} in {context}"),
@@ -67,7 +69,7 @@ fn guard_words(guard: &Value) -> String {
 }
 
 /// Returns the name of a harm in JSON, and its description.
-const fn harm_names(harm: Harm) -> (&'static str, &'static str) {
+pub(super) const fn harm_names(harm: Harm) -> (&'static str, &'static str) {
     match harm {
         Harm::DamagesData => ("damages_data", "damages data"),
         Harm::LeavesWorkUndone => ("leaves_work_undone", "leaves work undone"),
@@ -81,7 +83,7 @@ const fn harm_names(harm: Harm) -> (&'static str, &'static str) {
 }
 
 /// Lists the harms of a trade-off. It is empty for a remedy.
-pub(super) fn harm_words(Remedy { harms, price, .. }: &Remedy) -> String {
+pub(super) fn harm_words(harms: &[Harm], price: &Price) -> String {
     let mut promises = price.guarantees.iter().filter(|(_, it)| *it != Guarantee::EarlyAcknowledgement);
     let damage =
         price.costs.iter().filter(|cost| cost.concern == Concern::Data).map(|it| it.before.name.replace('_', " "));
@@ -130,11 +132,31 @@ pub(super) fn evidence_words(found: &Remedies, remedy: &Remedy) -> String {
     }
     if remedy.relies_on_timing && !remedy.validation.fails_longer_faults() {
         parts.push("works by timing alone".to_owned());
-    } else if remedy.is_unexplained && remedy.harms.is_empty() {
-        parts.push("the cause points elsewhere, so test it with `hunt`".to_owned());
     }
     parts.extend(remedy.adds_capacity.then(|| "needs more capacity".to_owned()));
     parts.join("; ")
+}
+
+/// Says what the hunt of a design has found.
+pub(super) fn hunt_words(hunt: &HuntResult) -> String {
+    let seeds = counted(hunt.count(), "seed");
+    match &hunt.found {
+        Some((seed, failure)) => format!("a hunt refutes {} ({}) under seed {seed}", failure.name(), failure.class),
+        None if hunt.is_inconclusive => format!("a hunt of {seeds} is inconclusive"),
+        None => format!("a hunt of {seeds} finds no failure"),
+    }
+}
+
+pub(super) fn row_hunt_words(hunt: &RowHunt) -> String {
+    format!("with other faults, {}", hunt_words(&hunt.result))
+}
+
+pub(super) fn hunt_document(hunt: &HuntResult) -> Value {
+    let failure = hunt
+        .found
+        .as_ref()
+        .map(|(seed, it)| json!({ "seed": integer(*seed), "check": it.name(), "class": it.class }));
+    json!({ "first": integer(hunt.seeds.start), "count": hunt.count(), "failure": failure })
 }
 
 fn longer_words(LongerRun { faults, holds, .. }: &LongerRun) -> String {
@@ -220,15 +242,8 @@ pub(super) fn closing_words(found: &Remedies) -> Vec<String> {
         Some(best) if !best.harms.is_empty() => "Only trade-offs were found. ",
         Some(_) => "",
     };
-    let end = match found.end {
-        Some(SearchEnd::Found) => "",
-        Some(SearchEnd::Complete) => "; there are no more candidates",
-        Some(SearchEnd::OutOfRuns) => "; then the budget of runs was spent",
-        Some(SearchEnd::OutOfEvents) => "; then the budget of events was spent",
-        None => "; then it was stopped",
-    };
-    let (tried, runs) = (counted(found.tried, "change"), counted(found.runs, "run"));
-    sentences.push(format!("{verdict}The search tried {tried} in {runs}{end}."));
+    sentences.push(format!("{verdict}{}", effort_words(found.tried, found.runs, found.end)));
+    sentences.extend(found.has_only_scripts.then(|| ONLY_SCRIPTS.to_owned()));
 
     if found.end == Some(SearchEnd::OutOfEvents) && found.failing < ENOUGH_SEEDS {
         let each = found.events / found.runs;
@@ -252,7 +267,28 @@ pub(super) fn closing_words(found: &Remedies) -> Vec<String> {
     sentences
 }
 
-fn edits_document(edits: &[Edit]) -> Vec<Value> {
+pub(super) fn effort_words(tried: u64, runs: u64, end: Option<SearchEnd>) -> String {
+    let end = match end {
+        Some(SearchEnd::Found) => "",
+        Some(SearchEnd::Complete) => "; there are no more candidates",
+        Some(SearchEnd::OutOfRuns) => "; then the budget of runs was spent",
+        Some(SearchEnd::OutOfEvents) => "; then the budget of events was spent",
+        None => "; then it was stopped",
+    };
+    format!("The search tried {} in {}{end}.", counted(tried, "change"), counted(runs, "run"))
+}
+
+pub(super) const fn end_name(end: Option<SearchEnd>) -> &'static str {
+    match end {
+        Some(SearchEnd::Found) => "found",
+        Some(SearchEnd::Complete) => "complete",
+        Some(SearchEnd::OutOfRuns) => "runs",
+        Some(SearchEnd::OutOfEvents) => "events",
+        None => "stopped",
+    }
+}
+
+pub(super) fn edits_document(edits: &[Edit]) -> Vec<Value> {
     edits.iter().map(|Edit { pointer, value }| json!({ "pointer": pointer, "value": value })).collect()
 }
 
@@ -278,7 +314,9 @@ fn remedy_document(found: &Remedies, remedy: &Remedy) -> Value {
         "fresh_seeds": { "count": seeds, "failing": failing_seeds.iter().copied().map(integer).collect::<Vec<_>>() },
         "longer_faults": longer,
         "evidence_words": evidence_words(found, remedy),
-        "harm_words": harm_words(remedy),
+        "harm_words": harm_words(&remedy.harms, &remedy.price),
+        "hunt": remedy.hunt.as_ref().map(|hunt| hunt_document(&hunt.result)),
+        "hunt_words": remedy.hunt.as_ref().map(row_hunt_words),
     });
     add_price(&mut document, &remedy.price);
     document
@@ -318,13 +356,7 @@ pub(crate) fn remedies_document(found: &Remedies) -> Value {
         "tried": found.tried,
         "runs": found.runs,
         "events": integer(found.events),
-        "end": match found.end {
-            Some(SearchEnd::Found) => "found",
-            Some(SearchEnd::Complete) => "complete",
-            Some(SearchEnd::OutOfRuns) => "runs",
-            Some(SearchEnd::OutOfEvents) => "events",
-            None => "stopped",
-        },
+        "end": end_name(found.end),
         "seeds_words": seeds_words(found, false),
         "closing_words": closing_words(found).join(" "),
     })

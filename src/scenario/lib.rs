@@ -66,6 +66,7 @@ pub use {
         turning_points::{Turn, TurnEvent},
     },
     model::guarantee::Guarantee,
+    pipeline::replay::WholeFailure,
 };
 
 /// The earlier name of [`TreeValue`].

@@ -2,6 +2,7 @@
 
 pub(crate) mod choices;
 pub(crate) mod details;
+pub(crate) mod replay;
 mod replica_loads;
 mod snapshots;
 

@@ -310,14 +310,6 @@ const tests = {
         await page.locator('[data-seeds="Next seed"]').click();
     },
 
-    async 'a hunt puts a shrunk failure into the editor'({ page }) {
-        await open(page, 'first/unsynced');
-        await showPanel(page, 'Seeds');
-        const found = await after(page, () => page.locator('[data-seeds="Find a failure"]').click());
-        assert.equal(found.verdict, 'refuted');
-        assert.ok(Object.values(JSON.parse(found.text).clients).every((client) => client.operations.script.length <= 5));
-    },
-
     async 'a panic of a node refutes, another end of the engine does not, and the next run has a new one'({ page, file }) {
         const [, worker] = readFileSync(file, 'utf8').match(/id="worker">(.*?)<\/script>/s);
         const { digest } = await open(page, 'first/one-node');

@@ -1,29 +1,61 @@
 // Searches for remedies with "Why?", and applies one: node remedies.mjs PLAYGROUND.html [test]
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { CHALLENGES } from '../../src/playground/web/challenges/list.js';
 import { Trapped } from '../../src/playground/web/engine.js';
 import { searchRemedies } from '../../src/playground/web/why.js';
-import { after, open, runAlone, showPanel } from './workbench.mjs';
+import { after, open, runAlone, settled, showPanel } from './workbench.mjs';
 
 const tab = (page) => page.locator('[data-panel="Why?"]');
 
 const control = (page, name) => page.locator(`[data-why="${name}"]`);
+
+const verdicts = (page) => page.evaluate(() => window.playground.page.runs.map((run) => run.verdict.name));
+
+async function applyFirstRemedy(page) {
+    await showPanel(page, 'Why?');
+    const remedy = page.locator('[data-remedy="confirmed"]').first();
+    await remedy.waitFor({ timeout: 120_000 });
+    return after(page, () => remedy.locator('[data-why="apply"]').click());
+}
 
 export const remedies = {
     async 'only a refuted run offers Why?, and its remedy can be applied and undone'({ page }) {
         await open(page, { name: 'first/one-node' });
         assert.equal(await tab(page).isVisible(), false);
         await open(page, { name: 'raft/duplicate-append' });
-        await showPanel(page, 'Why?');
-        const remedy = page.locator('[data-remedy="confirmed"]').first();
-        await remedy.waitFor({ timeout: 120_000 });
-        const applied = await after(page, () => remedy.locator('[data-why="apply"]').click());
+        const applied = await applyFirstRemedy(page);
         assert.equal(applied.verdict, 'holds');
         assert.deepEqual(JSON.parse(applied.text).services.store.raft.without, []);
         assert.equal(await tab(page).isVisible(), false);
         assert.equal((await after(page, () => page.locator('[data-dock="Undo"]').click())).verdict, 'refuted');
         assert.equal(await tab(page).isVisible(), true);
+    },
+
+    async 'a found failure appears beside the design, and Apply changes the design'({ page }) {
+        const text = readFileSync(new URL('../cli/repairs/failover-stale.json', import.meta.url), 'utf8');
+        await open(page, { name: 'mine', text });
+        await showPanel(page, 'Seeds');
+        await page.locator('[data-seeds="Find a failure"]').click();
+        await page.locator('.seeds pre').waitFor({ timeout: 120_000 });
+        assert.equal((await settled(page)).text, text);
+        assert.deepEqual(await verdicts(page), ['refuted', 'holds']);
+
+        const repaired = JSON.parse(text);
+        Object.assign(repaired.services.store.primary_replica, { failover: { fence: true }, wait_for: { replicas: 1 } });
+        assert.deepEqual(JSON.parse((await applyFirstRemedy(page)).text), repaired);
+        assert.deepEqual(await verdicts(page), ['holds']);
+        assert.equal(await tab(page).isVisible(), false);
+    },
+
+    async 'the remedy of a shrunk run brings its design back'({ page }) {
+        const design = JSON.parse((await open(page, { name: 'raft/duplicate-append' })).text);
+        await showPanel(page, 'Seeds');
+        await after(page, () => page.locator('[data-seeds="Shrink"]').click());
+
+        const applied = JSON.parse((await applyFirstRemedy(page)).text);
+        assert.deepEqual([applied.clients, applied.services.store.raft.without], [design.clients, []]);
     },
 
     async 'the search leaves the desk free, and can be stopped'({ page }) {

@@ -200,9 +200,6 @@ fn the_right_change_is_listed_even_if_the_run_cannot_confirm_it() {
     // Requests still fail in the first election of the lock service, so the p99 has no verdict.
     assert!(output("why", "lock-never", &["--runs", "100"]).contains("not confirmed api: remove locked.key"));
 
-    // A primary that waits for a replica refuses the only write, so no write can be lost.
-    assert!(output("why", "only-write", &[]).contains(r#"not confirmed db: set wait_for to {"replicas":1}"#));
-
     // With a disk no write is lost, but the backlog outlasts the run.
     assert!(output("why", "volatile-backlog", &["--runs", "300"]).contains("q: durable false -> true"));
 }

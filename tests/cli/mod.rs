@@ -27,6 +27,7 @@ mod paired;
 mod plot;
 mod real_histories;
 mod recordings;
+mod repairs;
 mod results;
 mod shrink;
 mod side_by_side;

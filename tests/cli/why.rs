@@ -182,7 +182,7 @@ struct Flaky {
 }
 
 #[derive(Clone, Debug, Hash)]
-enum NoMessage {}
+pub(super) enum NoMessage {}
 
 impl Message for NoMessage {
     fn kind(&self) -> &'static str {

@@ -16,6 +16,7 @@ use partita::check::{
     Budget, Consistency, Consistent, Guarantees, Linearizability, Register, counter_bounds, linearizable,
     linearizable_as_asked, queue_contract, unique_ids,
 };
+use partita::explore::origin::{FoundBy, Origin};
 use partita::host::Value;
 use partita::import::{Format, Nil, ObjectKind, read};
 use partita::kernel::StableHasher;
@@ -340,6 +341,21 @@ const JSON: &[&str] = &[
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn scenario_files() {
     fuzz(scenarios(), JSON, 100, read_scenario);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn kept_failures() {
+    let file =
+        serde_json::json!({ "version": 1, "title": "", "duration": "1s", "services": { "db": { "single": {} } } });
+    let searches = [FoundBy::Hunt { edition: 1 }, FoundBy::Weaknesses { finding: "a".to_owned() }, FoundBy::Run];
+    let corpus = searches.map(|search| Origin::new(&support::document(&file), search, 7).written_into(&file));
+
+    fuzz(corpus.map(|kept| kept.to_string().into_bytes()).to_vec(), JSON, 50, |bytes| {
+        let stated = Document::parse("fuzz.json", bytes).ok().and_then(|document| Origin::stated_in(&document));
+        let of_design = stated.map(|stated| read_scenario(stated.origin.design.to_string().as_bytes()));
+        read_scenario(bytes) + &of_design.unwrap_or_default()
+    });
 }
 
 #[test]

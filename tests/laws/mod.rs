@@ -24,6 +24,7 @@ mod objects;
 mod products;
 mod reaction;
 mod remedies;
+mod repairs;
 mod replicas;
 mod replication;
 mod requests;

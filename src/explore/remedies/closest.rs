@@ -24,7 +24,6 @@ pub(super) fn closest<'a>(
     };
     let mut helped: Vec<_> = rejected.iter().filter(has_helped).collect();
     helped.arrange_by(|one, other| one.distance.total_cmp(&other.distance));
-    helped.splice(..0, rejected.iter().filter(|it| is_undecided_repair(it, unchanged)));
 
     let mut targets: Vec<_> = remedies.map(|remedy| &remedy.changes[0].target).collect();
     // Beside a trade-off or a change that works by timing, only a near miss that follows the cause is worth a row.
@@ -47,11 +46,4 @@ pub(super) fn closest<'a>(
         }
     };
     helped.into_iter().take(CLOSEST).map(near_miss).collect()
-}
-
-/// Whether a change that the cause names avoids a violation of safety, and leaves its check with nothing to judge. For example, a
-/// shrunk scenario has a single write, which the right design refuses instead of losing it.
-fn is_undecided_repair(Rejected { candidate, outcome, .. }: &Rejected, unchanged: &[Outcome]) -> bool {
-    matches!(&candidate.changes[..], [change] if change.relevance != Relevance::Unnamed)
-        && outcome.is_inconclusive_instead_of_unsafe(&unchanged[candidate.seed])
 }

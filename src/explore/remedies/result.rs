@@ -1,9 +1,12 @@
 //! The result of a search for remedies.
 
-use std::ops::RangeInclusive;
+use std::ops::{Range, RangeInclusive};
 
 use partita_check::Class;
 use partita_check::finding::Finding;
+
+use crate::hunt::Hunt;
+use crate::row::Failure;
 
 use super::change::{Change, Edit};
 use super::merit::Harm;
@@ -28,6 +31,8 @@ pub struct Remedies {
     pub pinned: Vec<(String, bool)>,
     /// The durations that the cause blames and the search never changes, each as its service and its name.
     pub fixed: Vec<(String, String)>,
+    /// Whether all seeds have the same operations, as in a shrunk failure.
+    pub has_only_scripts: bool,
     /// The number of changes and pairs of changes that were run.
     pub tried: u64,
     pub runs: u64,
@@ -75,15 +80,48 @@ pub struct Remedy {
     pub is_confirmed: bool,
     /// Whether it avoids a violation of safety only by durations, thresholds or speed, or has a duration that outlasts the load.
     pub relies_on_timing: bool,
-    /// Whether it avoids a violation of safety although the causes name another change, and not this one. It may only change
-    /// the schedule.
-    pub is_unexplained: bool,
+    /// Its short hunt, if the run violates a check of data and the hunt was conclusive.
+    pub hunt: Option<RowHunt>,
     /// Whether it needs more resources or higher limits.
     pub adds_capacity: bool,
     pub price: Price,
     /// The reasons why it is a trade-off, the worst first.
     pub harms: Vec<Harm>,
     pub validation: Validation,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RowHunt {
+    /// The edits of the remedy, and the one that leaves only the violated checks in the hypothesis.
+    pub edits: Vec<Edit>,
+    pub result: HuntResult,
+}
+
+/// The result that `partita hunt` has for a changed design.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HuntResult {
+    pub seeds: Range<u64>,
+    /// The number of these seeds under which all checks hold.
+    pub holding: u64,
+    pub is_inconclusive: bool,
+    /// The last seed and its failure, if it fails.
+    pub found: Option<(u64, Failure)>,
+}
+
+impl HuntResult {
+    pub(super) fn of(first_seed: u64, hunt: &Hunt) -> Self {
+        Self {
+            seeds: first_seed..first_seed + hunt.runs,
+            holding: hunt.runs - hunt.inconclusive - u64::from(hunt.found.is_some()),
+            is_inconclusive: hunt.is_inconclusive(),
+            found: hunt.found.clone(),
+        }
+    }
+
+    #[must_use]
+    pub const fn count(&self) -> u64 {
+        self.seeds.end - self.seeds.start
+    }
 }
 
 /// Changes that help, but are no remedy.

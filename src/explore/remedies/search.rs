@@ -51,6 +51,24 @@ pub struct SearchBudget {
 
 impl SearchBudget {
     pub const DEFAULT: Self = Self { runs: 1_000, events: 100_000_000 };
+
+    /// Returns the larger of the shares of the runs and of the events that are spent.
+    #[must_use]
+    pub fn share_of(self, spent: Self) -> f64 {
+        let share = |spent: u64, of: u64| spent as f64 / of.max(1) as f64;
+        share(spent.runs, self.runs).max(share(spent.events, self.events))
+    }
+
+    /// Returns the limit that is reached, if any.
+    pub(super) fn end_after(self, spent: Self) -> Option<SearchEnd> {
+        let of_runs = (spent.runs >= self.runs).then_some(SearchEnd::OutOfRuns);
+        of_runs.or((spent.events >= self.events).then_some(SearchEnd::OutOfEvents))
+    }
+
+    pub(super) const fn add_run(&mut self, events: u64) {
+        self.runs += 1;
+        self.events += events;
+    }
 }
 
 /// The purpose of the next runs. Seeds are places in the [`Baseline`].
@@ -84,6 +102,7 @@ pub struct RemedySearch {
     file: Value,
     resolved: Value,
     duration: Span,
+    has_only_scripts: bool,
     budget: SearchBudget,
     spent: SearchBudget,
     /// Whether the refuted run is the whole baseline. It has no checks of data, so changed runs get none either.
@@ -122,6 +141,7 @@ impl RemedySearch {
             plan: Plan::new(&original, scenario, run),
             original: Arc::new(original),
             duration: scenario.duration,
+            has_only_scripts: scenario.has_only_scripts(),
             budget,
             spent: SearchBudget { runs: 1, events: run.events + run.details().epilogue_events },
             is_scarce: false,
@@ -263,8 +283,7 @@ impl RemedySearch {
     /// Returns the larger of the shares of the runs and of the events that are spent.
     #[must_use]
     pub fn progress(&self) -> f64 {
-        let share = |spent: u64, of: u64| spent as f64 / of.max(1) as f64;
-        share(self.spent.runs, self.budget.runs).max(share(self.spent.events, self.budget.events))
+        self.budget.share_of(self.spent)
     }
 
     /// Ends the search if its budget is spent. Returns whether it goes on.
@@ -519,6 +538,7 @@ impl RemedySearch {
             remedies,
             pinned: self.plan.pinned(),
             fixed: self.plan.fixed.clone(),
+            has_only_scripts: self.has_only_scripts,
             tried: self.tried,
             runs: self.spent.runs,
             events: self.spent.events,
@@ -545,9 +565,7 @@ impl RemedySearch {
             is_confirmed: has_all_seeds && unproven.is_none() && self.baseline.failing() >= ENOUGH_SEEDS,
             unproven,
             relies_on_timing: passed.relies_on_timing,
-            is_unexplained: self.baseline.violates_safety()
-                && !passed.follows_cause()
-                && self.shortlist.confirmed.iter().any(Passed::follows_cause),
+            hunt: None,
             adds_capacity: passed.adds_capacity(),
             price: passed.price.clone(),
             harms: passed.harms(),

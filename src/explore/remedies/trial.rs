@@ -139,12 +139,6 @@ impl Outcome {
         refuted.any(|check| self.counterpart(check).is_some_and(Finding::is_refuted))
     }
 
-    /// Whether only checks that the unchanged run refutes for safety fail to hold, and all of those are inconclusive.
-    pub(super) fn is_inconclusive_instead_of_unsafe(&self, unchanged: &Self) -> bool {
-        let was_unsafe = |check| unchanged.counterpart(check).is_some_and(violates_safety);
-        !self.holds() && self.failed.iter().all(|check| !check.1.is_refuted() && was_unsafe(check))
-    }
-
     /// Whether no check has a worse verdict than in the unchanged run.
     pub(super) fn is_no_worse_than(&self, unchanged: &Self) -> bool {
         let was_as_bad = |check: &(usize, Finding)| {

@@ -54,6 +54,8 @@ export class Desk extends EventTarget {
         this.came = this.held;
         /** Shown beside it. @type {Side | null} */
         this.before = null;
+        /** The failure that the last hunt has found, and the text of its design. @type {{ failure: Held, design: string } | null} */
+        this.hunted = null;
         /** @type {Held[]} */
         this.past = [];
         /** @type {Held[]} */
@@ -149,6 +151,7 @@ export class Desk extends EventTarget {
     /** Forgets the scenario and its changes. */
     reset() {
         [this.before, this.past, this.future, this.controls, this.summaries] = [null, [], [], [], []];
+        this.hunted = null;
         this.page?.end();
         this.page = null;
         this.came = { name: '', text: '', seed: '' };
@@ -164,6 +167,24 @@ export class Desk extends EventTarget {
         const isRun = await this.play({ ...before, changes }, touched);
         if (isRun) this.remember(before);
         return isRun;
+    }
+
+    /** The failure that a hunt has found in the scenario as it is now, if any. */
+    get foundFailure() {
+        return this.hunted?.design === this.held.text ? this.hunted.failure : null;
+    }
+
+    /** Shows the run of a failure beside the scenario, until that changes. @param {Held} failure */
+    async showFailure(failure) {
+        this.hunted = { failure, design: this.held.text };
+        this.before = failure;
+        if (await this.play(this.held)) this.page?.show(0);
+    }
+
+    /** Replaces a kept failure by its design with some changes. @param {string} text @param {Change[]} changes */
+    async changeDesign(text, changes) {
+        const before = this.held;
+        if (await this.play({ ...before, text, changes })) this.remember(before);
     }
 
     /** Replaces the text, and the seed if one is given. @param {string} text @param {string} [seed] */
@@ -223,6 +244,9 @@ export class Desk extends EventTarget {
      * @param {Touched | null} [touched]
      */
     async play(side, touched = null) {
+        // A failure says nothing about a changed design.
+        if (this.before === this.hunted?.failure && (side.changes || side.text !== this.hunted.design)) this.before = null;
+
         this.setBusy(true);
         try {
             const sides = this.before ? [this.before, side] : [side];

@@ -96,7 +96,11 @@ export function seeds(desk) {
             if (reply.problems) {
                 says.textContent = reply.problems[0].says;
             } else if (reply.failure) {
-                await showShrunk({ name, text: reply.text, seed: reply.seed });
+                const shrunk = await shrunkFrom({ name, text: reply.text, seed: reply.seed });
+                if (!shrunk || desk.held.text !== text) return;
+
+                await desk.showFailure({ name: 'the failure', text: shrunk.text, seed: shrunk.seed });
+                tellStory(shrunk, 'The failure is shown beside your design, which is unchanged. ');
             } else {
                 const head = reply.doubt ? `The search is inconclusive. ${reply.doubt}` : `No failure in ${reply.runs} seeds.`;
                 const lines = reply.lines.map((/** @type {string[]} */ [label, line]) => element('li', {}, ...withCode(`${label}: ${line}`)));
@@ -106,18 +110,28 @@ export function seeds(desk) {
     }
 
     function shrink() {
-        return work(() => showShrunk({ name: desk.held.name, text: desk.held.text, seed: desk.held.seed }));
+        return work(async () => {
+            const shrunk = await shrunkFrom(desk.held);
+            if (!shrunk) return;
+
+            await desk.write(shrunk.text, shrunk.seed);
+            tellStory(shrunk, '');
+        });
     }
 
-    /** Shrinks a failing run, and puts the result into the editor. @param {{ name: string, text: string, seed: string }} of */
-    async function showShrunk(of) {
+    /** Shrinks a failing run, or says why it cannot and returns null. @param {{ name: string, text: string, seed: string }} of */
+    async function shrunkFrom(of) {
         const reply = await desk.engine.ask({ shrink: { of, budget: BUDGET } }, ({ runs, left }) => (says.textContent = `${runs} runs; left: ${left}`));
         if (reply.problems || reply.refused) {
             says.textContent = reply.refused ?? reply.problems[0].says;
-            return;
+            return null;
         }
-        await desk.write(reply.text, reply.seed);
-        says.replaceChildren(...withCode(shrunkSummary(reply)), element('pre', {}, ...withCode(reply.steps)));
+        return reply;
+    }
+
+    /** @param {import('./failures.js').Shrunk & { steps: string }} shrunk @param {string} opening */
+    function tellStory(shrunk, opening) {
+        says.replaceChildren(opening, ...withCode(shrunkSummary(shrunk)), element('pre', {}, ...withCode(shrunk.steps)));
     }
     return place;
 }

@@ -1,5 +1,5 @@
 // @ts-check
-// The panel "Why?": searches for remedies of a refuted run, and applies one.
+// The panel "Why?": searches for remedies of a refuted run or of a hunt's failure, and applies one to the design.
 
 import { element } from '../../report/page/web/bus.js';
 import { challengeOf } from './challenges/list.js';
@@ -7,11 +7,11 @@ import { isOver } from './challenges/wins.js';
 import { Stopped, Trapped } from './engine.js';
 
 /**
- * The result of a search, as `search` in the JSON of `partita why`.
+ * The result of a search, as `search` in the JSON of `partita why`. If it has the text of a `design`, the edits refer to that.
  * @typedef {{ change: string, edits: { pointer: string, value: any }[], evidence_words: string }} Row
- * @typedef {Row & { confirmed: boolean, harm_words: string, price_words: string }} Remedy
- * @typedef {Row & { undecided: boolean }} NearMiss
- * @typedef {{ remedies: Remedy[], closest: NearMiss[], runs: number, seeds_words: string, closing_words: string }} Search
+ * @typedef {Row & { confirmed: boolean, harm_words: string, price_words: string, hunt_words: string | null }} Remedy
+ * @typedef {Row & { undecided: boolean, hunt?: object }} NearMiss
+ * @typedef {{ remedies: Remedy[], closest: NearMiss[], runs: number, seeds_words: string, closing_words: string, design?: string }} Search
  */
 
 /**
@@ -51,29 +51,39 @@ export function why(desk) {
     const rows = element('ul', { class: 'remedies' });
     const closing = element('p', { class: 'found', role: 'status' });
     const place = element('div', { class: 'why' }, cause, working, rows, closing, again);
-    const isCurrent = () => about?.name === desk.held.name && about.text === desk.held.text && about.seed === desk.held.seed;
+    /** The design that the search changes, if it is about a kept failure. @type {string | undefined} */
+    let design;
+    const subject = () => desk.foundFailure ?? desk.held;
+    const isCurrent = () => about?.name === subject().name && about.text === subject().text && about.seed === subject().seed;
+
+    /** @param {Row['edits']} edits */
+    function apply(edits) {
+        const changes = edits.map(({ pointer, value }) => ({ at: pointer, value }));
+        void (design && !desk.foundFailure ? desk.changeDesign(design, changes) : desk.change(changes));
+    }
 
     /** @param {string} state @param {string} label @param {Row} row @param {string} facts */
     function rowOf(state, label, { change, edits }, facts) {
-        const apply = () => void desk.change(edits.map(({ pointer, value }) => ({ at: pointer, value })));
-        const button = element('button', { class: 'tool', 'data-why': 'apply', 'aria-label': `Apply: ${change}`, onclick: apply }, 'Apply');
+        const button = element('button', { class: 'tool', 'data-why': 'apply', 'aria-label': `Apply: ${change}`, onclick: () => apply(edits) }, 'Apply');
         return element('li', { 'data-remedy': state }, button, element('div', {}, element('strong', {}, `${label}: `), change, element('div', { class: 'quiet' }, facts)));
     }
 
     /** @param {Remedy} remedy */
     function ofRemedy(remedy) {
-        const facts = `${remedy.evidence_words}; price: ${remedy.price_words}`;
+        const facts = [remedy.evidence_words, remedy.hunt_words, `price: ${remedy.price_words}`].filter(Boolean).join('; ');
         if (remedy.harm_words) return rowOf('trade-off', `Trade-off (${remedy.harm_words})`, remedy, facts);
         return remedy.confirmed ? rowOf('confirmed', 'Remedy', remedy, facts) : rowOf('unconfirmed', 'Not confirmed', remedy, facts);
     }
 
     /** @param {NearMiss} near */
     function ofNearMiss(near) {
-        return rowOf('closest', near.undecided ? 'Not confirmed' : 'Not enough', near, near.evidence_words);
+        return rowOf('closest', near.undecided && !near.hunt ? 'Not confirmed' : 'Not enough', near, near.evidence_words);
     }
 
     /** @param {Search} search */
-    function drawRows({ remedies, closest }) {
+    function drawRows(search) {
+        const { remedies, closest } = search;
+        design = search.design;
         const next = element('ul', {}, ...remedies.map(ofRemedy), ...closest.map(ofNearMiss));
         // Unchanged rows stay, so that their buttons keep the focus.
         if (next.textContent !== rows.textContent) rows.replaceChildren(...next.childNodes);
@@ -88,8 +98,10 @@ export function why(desk) {
 
     async function start() {
         clear();
-        const of = (about = { ...desk.held });
-        cause.textContent = desk.page?.runs.at(-1)?.checks.find(({ verdict }) => verdict.name === 'refuted')?.mainCause.join(' ') ?? '';
+        const of = (about = { ...subject() });
+        const isShown = !desk.foundFailure || desk.before === desk.foundFailure;
+        const run = isShown ? desk.page?.runs.at(desk.foundFailure ? 0 : -1) : undefined;
+        cause.textContent = run?.checks.find(({ verdict }) => verdict.name === 'refuted')?.mainCause.join(' ') ?? '';
         [working.hidden, again.hidden, bar.value, runs.textContent] = [false, true, 0, ''];
         /** @type {Search | undefined} */
         let search;
@@ -115,6 +127,6 @@ export function why(desk) {
 
     desk.on(['text', 'hidden'], () => about && !(isCurrent() && desk.isShown) && clear());
     place.addEventListener('shown', () => isCurrent() || void start());
-    const isOffered = () => desk.page !== null && desk.verdict === 'refuted' && desk.problems.length === 0 && (!challengeOf(desk.held.name) || isOver(desk.held.name));
+    const isOffered = () => desk.page !== null && (desk.verdict === 'refuted' || desk.foundFailure !== null) && desk.problems.length === 0 && (!challengeOf(desk.held.name) || isOver(desk.held.name));
     return Object.assign(place, { isOffered });
 }

@@ -1,14 +1,22 @@
 //! The expectations that a deep search judges: safety, invariants, and liveness after healing.
 
+use partita_check::Expectation;
 use partita_host::ReadPreference;
 use partita_store::Promise;
 use serde_json::{Value, json};
 
 use crate::model::deep::SystemProfile;
+use crate::model::descriptor::JudgedBy;
 use crate::model::faults::Heal;
+use crate::model::hypothesis::Clause;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::reader::input::Role;
+
+/// Whether an expectation is about operations or stored objects, and not about the roles of replicas.
+pub(super) fn is_of_data(clause: &Clause) -> bool {
+    !matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::InRole(_)) | JudgedBy::Callers(_))
+}
 
 /// Returns the file's expectations that hold under any load and any tolerated faults; without any, the promises of its kinds.
 pub(super) fn judged(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {

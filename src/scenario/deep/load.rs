@@ -21,6 +21,9 @@ pub(super) const HEAVY: u64 = 10;
 /// A long run has at most about this many generated operations.
 const MOST_OPERATIONS: u64 = 300;
 
+/// The ending of the name of the client that takes over the reads of another.
+pub(super) const READER_SUFFIX: &str = "_reads";
+
 const FEWEST_OPERATIONS: u64 = 40;
 const PATIENT_ATTEMPTS: u32 = 12;
 
@@ -128,7 +131,7 @@ impl LoadRecipe {
             self.set_operations(&mut written, ratio(duration, interval));
             self.set_patience(&mut written, client);
 
-            let name_of_reader = format!("{}_reads", client.name);
+            let name_of_reader = format!("{}{READER_SUFFIX}", client.name);
             let is_split = self.has_separate_readers && may_split(base, client, &written, &name_of_reader);
             self.set_rate(&mut written, client, interval.times(generated), if is_split { 2 } else { 1 });
 

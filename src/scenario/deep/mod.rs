@@ -18,8 +18,9 @@ mod theme;
 mod trace_facts;
 
 use partita_kernel::Span;
+use serde_json::Value;
 
-use crate::format::chaos::subject;
+use crate::format::chaos::{CHAOS, subject};
 use crate::model::deep::{DeepSearch, SystemProfile};
 use crate::model::faults::Chaos;
 use crate::model::registry::Registry;
@@ -50,6 +51,28 @@ impl Scenario {
         let services = self.chaos.as_ref().map(|chaos| chaos.services.clone()).unwrap_or_default();
         self.deep.get_or_insert_with(|| DeepSearch::new(Chaos { services, ..Chaos::DEEP }, registry));
         self
+    }
+
+    /// Returns the name of the client or service of this design for which a name in one of its recipes stands.
+    #[must_use]
+    pub fn owner_behind<'n>(&self, name: &'n str) -> &'n str {
+        let is_own = ["clients", "services"].iter().any(|part| self.resolved[part].get(name).is_some());
+        name.strip_suffix(load::READER_SUFFIX).filter(|_| !is_own).unwrap_or(name)
+    }
+
+    /// Whether it has what shrinking leaves of a hunt's failure: scripts, generated faults, and only expectations that a hunt judges.
+    #[must_use]
+    pub fn looks_hunted_and_shrunk(&self) -> bool {
+        self.has_only_scripts()
+            && self.plan.faults.iter().any(|fault| fault.nemesis.as_deref() == Some(CHAOS))
+            && self.hypothesis.set_aside_under_deep().is_empty()
+    }
+
+    /// Returns the expectations about data that a deep search judges, as they are written, each with its place among all.
+    pub fn expectations_of_data(&self) -> impl Iterator<Item = (usize, &Value)> {
+        let all = self.written_expectations().into_iter().enumerate();
+        all.filter(|(_, (_, it))| it.is_judged_under_deep(&self.hypothesis) && hypothesis::is_of_data(it))
+            .map(|(place, (it, _))| (place, it))
     }
 
     /// Whether `of` leaves a service out of its deep search.

@@ -8,6 +8,7 @@ pub(crate) mod connections;
 pub(crate) mod consumers;
 pub(crate) mod controls;
 pub(crate) mod deep;
+mod demands;
 pub(crate) mod deployable;
 pub(crate) mod descriptor;
 pub(crate) mod expected_verdict;

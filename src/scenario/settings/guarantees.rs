@@ -2,7 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use partita_store::Promise;
+
 use super::callers::{Caller, Guarantor, callers};
+use super::index::IndexedSetting;
 use crate::model::guarantee::Guarantee;
 use crate::model::scenario::Scenario;
 use crate::reader::input::role::{Part, Role};
@@ -28,6 +31,9 @@ impl Scenario {
                 if place == 0 && whole.owner.part == Some(Part::Service) {
                     own.extend(self.declared_guarantees(service));
                     own.extend((!caller.has_on(Role::Siblings)).then_some(Guarantee::SingleValue));
+                    if own.contains(&Guarantee::Promise(Promise::Durable)) && has_only_overlapping_quorums(whole) {
+                        own.push(Guarantee::Promise(Promise::Fresh));
+                    }
                 }
 
                 // The whole has these only if all its calls do, so that a new call without them has a price.
@@ -56,6 +62,15 @@ impl Scenario {
         let repeats = caller.has_on(Role::Resend) || caller.has_on(Role::Rework);
         repeats && !is_safe && self.can_double_writes(callee.unwrap_or(service), *operation)
     }
+}
+
+/// Whether each replica holds every object, and the quorums of reads and writes overlap. A sloppy quorum then has no stand-ins, but its
+/// kind cannot promise fresh reads, because it does not know the number of replicas.
+fn has_only_overlapping_quorums(service: &IndexedSetting<'_>) -> bool {
+    let quorums: u64 = service.with_role(Role::Quorum).filter_map(|it| it.value.as_u64()).sum();
+    service
+        .count_for(Role::Copies)
+        .is_some_and(|copies| quorums > copies && service.count_for(Role::Replicas) == Some(copies))
 }
 
 impl Caller<'_> {

@@ -1,0 +1,118 @@
+//! The runs that a repair asks for, and the loop that makes them on several threads.
+
+use std::ops::{ControlFlow, Range};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::sync::Arc;
+
+use partita_check::Class;
+use partita_scenario::{Run, RunOptions, Scenario, WholeFailure};
+
+use crate::hunt::Hunt;
+use crate::pool::Pool;
+use crate::remedies::path::WitnessPath;
+use crate::remedies::price::PriceSheet;
+use crate::remedies::search::SearchBudget;
+
+/// A search that names its next runs, and advances with the result of each.
+pub trait HuntingSearch {
+    /// Returns the next runs in their order, or none if the search has ended.
+    fn next_runs(&self) -> Vec<PlannedRun>;
+
+    /// Records the result of the next run, which is `None` if it could not be made. Returns whether the others are still the next ones.
+    fn record(&mut self, result: Option<RunResult>) -> bool;
+
+    /// Returns the runs and events so far.
+    fn spent(&self) -> SearchBudget;
+
+    /// Advances the search until it ends or the pool is cancelled. Calls `watch` after each run.
+    fn run(&mut self, pool: &Pool<'_>, watch: &dyn Fn(SearchBudget)) {
+        while let Some(runs) = Some(self.next_runs()).filter(|runs| !runs.is_empty() && !pool.is_cancelled()) {
+            pool.run_in_order(runs.iter(), PlannedRun::make, |result| {
+                // A cancelled run has no result, and must not count against its candidate.
+                let goes_on = !pool.is_cancelled() && self.record(result);
+                watch(self.spent());
+                if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            });
+        }
+    }
+}
+
+/// The part of a run that the search needs.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Wanted {
+    Verdict,
+    /// Also the causes of a failure.
+    Causes,
+    /// Also the causes, and the failure itself for replays.
+    Failure,
+    Price,
+}
+
+#[derive(Clone)]
+pub struct PlannedRun {
+    pub(super) scenario: Arc<Scenario>,
+    pub(super) seed: u64,
+    pub(super) wanted: Wanted,
+}
+
+/// The guidance that a failing run gives for the next change.
+pub(super) struct Lead {
+    pub(super) path: WitnessPath,
+    pub(super) is_of_liveness: bool,
+}
+
+impl Lead {
+    pub(super) fn of(scenario: &Scenario, run: &Run) -> Self {
+        Self { path: WitnessPath::of(scenario, run), is_of_liveness: run.verdict.class() == Some(Class::Liveness) }
+    }
+}
+
+pub struct RunResult {
+    /// The hunt that consists of this run.
+    pub(super) hunt: Hunt,
+    pub(super) digest: u64,
+    /// The names of the refuted checks.
+    pub(super) refuted: Vec<String>,
+    /// The share of the operations that were answered, in parts per billion.
+    pub(super) availability: u64,
+    pub(super) lead: Option<Arc<Lead>>,
+    pub(super) failure: Option<WholeFailure>,
+    pub(super) sheet: Option<PriceSheet>,
+}
+
+impl PlannedRun {
+    pub(super) fn of_seeds(scenario: &Arc<Scenario>, seeds: Range<u64>, wanted: Wanted) -> Vec<Self> {
+        seeds.map(|seed| Self { scenario: Arc::clone(scenario), seed, wanted }).collect()
+    }
+
+    /// Makes the run. Returns `None` if it cannot be made or was cancelled, or if a panic escapes from it.
+    #[must_use]
+    pub fn make(&self) -> Option<RunResult> {
+        catch_unwind(AssertUnwindSafe(|| self.result())).ok().flatten()
+    }
+
+    fn result(&self) -> Option<RunResult> {
+        let Self { scenario, seed, wanted } = self;
+        let explained = || scenario.run(RunOptions { seed: *seed, keep_trace: false });
+        let mut run = if *wanted == Wanted::Causes { explained() } else { scenario.measure(*seed) }.ok()?;
+        let hunt = Hunt::of(&run);
+
+        // Few seeds of a hunt fail, so only those are repeated with their details.
+        let mut failure = None;
+        if hunt.found.is_some() && *wanted == Wanted::Failure {
+            run = explained().ok()?;
+            failure = Some(WholeFailure::new(scenario, *seed, &run.resolved).ok()?);
+        }
+
+        let has_causes = hunt.found.is_some() && matches!(wanted, Wanted::Causes | Wanted::Failure);
+        Some(RunResult {
+            hunt,
+            digest: run.digest().value(),
+            refuted: run.checks.iter().filter(|it| it.verdict.class().is_some()).map(|it| it.name.clone()).collect(),
+            availability: run.metrics.availability().unwrap_or_default(),
+            lead: has_causes.then(|| Arc::new(Lead::of(scenario, &run))),
+            failure,
+            sheet: (*wanted == Wanted::Price).then(|| PriceSheet::of(scenario, &run)),
+        })
+    }
+}

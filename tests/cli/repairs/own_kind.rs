@@ -1,0 +1,76 @@
+//! The repair of a user's kind, which promises nothing and whose causes name no setting.
+
+use partita::prelude::*;
+use partita::scenario::input::boolean;
+use serde_json::{Value as Json, json};
+
+use super::first_remedy;
+use crate::cli::why::NoMessage;
+use crate::support::program::{Folder, run_in_process};
+
+/// A node with two bugs after a restart: it panics unless it `checks`, and answers nothing unless it `resumes`.
+#[derive(Clone)]
+struct Fragile {
+    checks: bool,
+    resumes: bool,
+    /// Switching this off would spare it all restarts.
+    survives: bool,
+    is_restarted: bool,
+}
+
+impl Node for Fragile {
+    type Message = NoMessage;
+    type Timer = ();
+
+    fn start(&mut self, cx: &mut Context<'_, Self>) {
+        assert!(self.checks || !self.is_restarted, "an unchecked log");
+        cx.ready();
+    }
+
+    fn receive(&mut self, _: NodeId, _: &NoMessage, _: &mut Context<'_, Self>) {}
+
+    fn request(&mut self, id: RequestId, _: &Request, cx: &mut Context<'_, Self>) {
+        if self.resumes || !self.is_restarted {
+            cx.reply(id, Reply::Ok(Value::Nil));
+        }
+    }
+}
+
+impl Protocol for Fragile {
+    type Node = Self;
+
+    fn node(&self, birth: Birth) -> Self {
+        Self { is_restarted: birth.incarnation > 0, ..*self }
+    }
+
+    fn tolerates(&self) -> Tolerance {
+        Tolerance::asynchronous(if self.survives { Crashes::All } else { Crashes::None })
+    }
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_panic_and_a_failure_of_liveness_take_one_change_each() {
+    let registry = Registry::standard().with("fragile", "It fails after a restart.", 1..=1, |fields| {
+        let survives = fields.optional("survives", "Whether it may crash.", boolean(), true);
+        let checks = fields.optional("checks", "Whether it checks its log.", boolean(), false);
+        let resumes = fields.optional("resumes", "Whether it answers again.", boolean(), false);
+        Some(Fragile { checks: checks?, resumes: resumes?, survives: survives?, is_restarted: false })
+    });
+    let design = json!({
+        "version": 1, "title": "Fragile", "duration": "1s", "services": { "db": { "fragile": {} } },
+        "clients": { "app": { "calls": "db", "arrivals": { "poisson": "10/s" }, "operations": { "read": 1 } } },
+        "hypothesis": { "always": [{ "liveness": { "within": "5s" } }] },
+    });
+    let folder = Folder::new("repairs-own-kind");
+    folder.write("a.json", design.to_string());
+    let [design, kept] = ["a.json", "b.json"].map(|name| folder.path(name).display().to_string());
+
+    let (_, story, _) = run_in_process(&registry, &["hunt", &design, "--out", &kept]);
+    assert!(story.starts_with("REFUTED (crash)"), "{story}");
+    let (_, report, _) = run_in_process(&registry, &["why", &kept, "--format", "json"]);
+    let found = serde_json::from_str::<Json>(&report).expect("JSON")["search"].take();
+
+    assert_eq!(first_remedy(&found), "/services/db/fragile/checks=true /services/db/fragile/resumes=true");
+    assert_eq!(json!([found["remedies"][0]["guaranteed"], found["remedies"][0]["seeds"]]), json!([false, 1_000]));
+}

@@ -1,0 +1,101 @@
+//! With a remedy applied to the design, no failure that its search has met is refuted, and its command gives the printed result.
+
+use partita::explore::remedies::repair::{HuntingSearch, RepairSearch};
+use partita::explore::{Hunt, Pool};
+use partita::scenario::{Registry, WholeFailure};
+use serde_json::{Value as Json, json};
+
+use super::cases_of_harms;
+use super::remedies::{edited, output_of};
+use crate::support::{self, by_tier, scratch};
+
+/// Returns a design with one or two independent mistakes.
+fn unsafe_design(case: u64) -> Json {
+    let has_second = case / 4 % 2 == 1;
+    let safeguards = ["read_write_back", "quorum_query"];
+    let (store, check) = match case % 4 {
+        0 => (json!({ "quorum": { "replicas": if has_second { 5 } else { 3 }, "r": 1 } }), "stale_reads"),
+        1 => (
+            json!({ "raft": { "reads": "local", "without": Vec::from_iter(has_second.then_some("persist_log")) } }),
+            "linearizable",
+        ),
+        2 => (
+            json!({ "primary_replica": { "failover": { "after": "300ms" } } }),
+            if has_second { "linearizable" } else { "lost_writes" },
+        ),
+        _ => (json!({ "majority_register": { "without": safeguards[..=usize::from(has_second)] } }), "linearizable"),
+    };
+    json!({
+        "version": 1, "title": "Unsafe", "seed": case, "duration": "2s", "services": { "db": store },
+        "network": { "latency": { "exponential": { "mean": format!("{}ms", 1 + case % 3) } } },
+        "clients": { "app": { "calls": "db", "arrivals": { "poisson": format!("{}/s", 20 + case % 17) }, "operations": { "read": 1, "write": 1 } } },
+        "hypothesis": { "always": [check] },
+    })
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_remedy_survives_the_failures_of_its_search_and_its_command() {
+    let registry = Registry::standard();
+    for case in cases_of_harms().step_by(5).take(by_tier(1, 4, 16)) {
+        let file = unsafe_design(case);
+        let [path, kept] =
+            ["design", "kept"].map(|it| scratch(format!("repair-{case}-{it}.json")).display().to_string());
+        std::fs::write(&path, file.to_string()).expect("a file");
+        println!("case {case}: {path}");
+
+        let hunt = output_of(&format!("partita hunt '{path}' --jobs 1 --no-shrink --out '{kept}'"));
+        let row = output_of(&format!("partita why '{kept}' --jobs 1"))["search"]["remedies"][0].take();
+        assert_eq!(json!([row["confirmed"], row["harms"]]), json!([true, []]), "{row:#}");
+
+        let again = output_of(row["design_command"].as_str().expect("a command"));
+        let [runs, inconclusive] = ["runs", "inconclusive"].map(|field| again[field].as_u64().expect("a count"));
+        assert_eq!(
+            json!([again["verdict"], runs, runs - inconclusive]),
+            json!(["holds", row["seeds"], row["holding"]])
+        );
+
+        let seed = hunt["failure"]["seed"].as_u64().expect("a seed");
+        let design = support::read(&file);
+        let story = support::run_file(&hunt["failure"]["scenario"], seed);
+        let mut search =
+            RepairSearch::new(&support::document(&file), &registry, &design, seed, &story, RepairSearch::BUDGET);
+        search.run(&Pool::new(1, [&design], || false), &|_| ());
+
+        let repaired = support::read(&edited(&file, &row["design_edits"]));
+        let kind = repaired.kind_of("db").expect("a kind");
+        let replays = &search.result().rows[0].replays;
+        assert_eq!(replays.len(), row["replayed"]);
+        for replay in replays {
+            assert_eq!(replay.resolved["services"]["db"][kind], repaired.resolved["services"]["db"][kind]);
+            assert_eq!(Hunt::failure_of(&support::run(replay, replay.seed)), None);
+        }
+    }
+}
+
+#[test]
+fn a_replay_repeats_its_run_and_keeps_nothing_of_an_old_design() {
+    let registry = Registry::standard();
+    let mut file = unsafe_design(1);
+    let design = support::read(&file).under_deep_search(&registry);
+    let [logged, leased] = [json!("log"), json!({ "lease": {} })].map(|reads| {
+        file["services"]["db"]["raft"]["reads"] = reads;
+        support::read(&file)
+    });
+
+    for seed in 0..by_tier(2, 60, 400) {
+        let run = support::run(&design, seed);
+        let whole = WholeFailure::new(&design, seed, &run.resolved).expect("it was drawn");
+        let [same, logged, leased] = [&design, &logged, &leased].map(|it| whole.on(it, &registry).expect("it fits"));
+        assert_eq!(support::run(&same, seed).digest().value(), run.digest().value(), "seed {seed}");
+
+        // Faults with other settings copy those of the service. A lease tolerates neither them nor a drift of 50%.
+        assert!(!logged.resolved.to_string().contains("\"local\""), "seed {seed}");
+        assert_eq!(
+            logged.resolved["faults"].as_array().map(Vec::len),
+            run.resolved["faults"].as_array().map(Vec::len)
+        );
+        let faults = leased.resolved["faults"].to_string();
+        assert!(!faults.contains("500000000ppb") && !faults.contains("election_timeout"), "seed {seed}");
+    }
+}
