@@ -11,8 +11,10 @@ use crate::explore::Pool;
 use crate::explore::needed_faults::NeededFaults;
 use crate::explore::origin::FoundBy;
 use crate::explore::remedies::repair::{HuntingSearch, KeptFile, RepairSearch, RowHunts};
-use crate::explore::remedies::{RemedySearch, SearchBudget};
-use crate::report::{Audience, GivenFile, SearchReport, remedies_report, repairs_report, why_document, why_head};
+use crate::explore::remedies::{KeptWeakness, RemedySearch, ReviewedRemedies, SearchBudget};
+use crate::report::{
+    Audience, GivenFile, SearchReport, WeaknessRepairs, remedies_report, repairs_report, why_document, why_head,
+};
 use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
 
 use super::design::{self, FollowedDesign};
@@ -31,13 +33,13 @@ const STEPS: f64 = 1_000.0;
 /// Tries the settings that the cause names, and then other settings of services, guards, probes, retries, the placement in zones and
 /// the policy of a rollout. It never changes the load, the hypothesis or what a fault breaks. Each change is tested under fresh seeds,
 /// longer faults and all checks of data, and is printed with its price. One that does harm is a trade-off, and follows the remedies.
-/// For a failure that `hunt` has kept, it repairs the design instead, and confirms the repair by a hunt.
+/// For a file that `hunt` or `weaknesses` has kept, it repairs the design instead, and confirms the repair by that search.
 /// Exit code: that of the run, so 0 holds, 1 refuted, 3 inconclusive; 130 if interrupted, with the results so far.
 #[derive(Args)]
 pub(super) struct WhyArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// The largest number of runs of the search for remedies; by default 1000, and 5000 after a hunt.
+    /// The largest number of runs of the search for remedies; by default 1000, and 5000 for the design of a kept failure.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     runs: Option<u64>,
     /// The number of simulated events after which the search starts no further run.
@@ -150,7 +152,7 @@ impl Searches<'_> {
         let changes = without_removals(&self.arguments.chosen.changes, document);
         let mut options = set_options(&changes);
 
-        match origin.search {
+        match &origin.search {
             FoundBy::Hunt { .. } => {
                 let budget = self.budget(RepairSearch::BUDGET);
                 let mut search = RepairSearch::new(document, self.registry, scenario, origin.seed, &file.run, budget);
@@ -162,20 +164,53 @@ impl Searches<'_> {
             FoundBy::Run => {
                 let (run, _) = watched(scenario, RunOptions { seed: origin.seed, keep_trace: false })?;
                 if run.verdict.class().is_none() {
-                    let mut report = self.remedies(file, audience, None);
-                    report.text.insert_str(
-                        0,
-                        "  The design is not refuted under its seed, so the search changes this file after all.\n",
-                    );
-                    return Ok(report);
+                    return Ok(self.of_file_instead("The design is not refuted under its seed", file, audience));
                 }
 
                 let name = format!("{}#{}", audience.scenario, files::DESIGN);
                 let audience = Audience { scenario: &name, options: &options, ..*audience };
                 Ok(self.remedies(&Subject::new(self.registry, document, scenario, run), &audience, Some(&given)))
             }
-            FoundBy::Weaknesses { .. } => Ok(self.remedies(file, audience, None)),
+            FoundBy::Weaknesses { finding } => {
+                let seed = origin.seed.to_string();
+                options.insert(0, "--design");
+                options.extend(["--seed", &seed].into_iter().filter(|_| origin.seed != scenario.seed));
+
+                let Some(result) = self.of_weakness(finding, design, file) else {
+                    return Ok(self.of_file_instead("The review of the design has no such weakness", file, audience));
+                };
+                let design = &Audience { options: &options, ..*audience };
+                Ok(WeaknessRepairs { result: &result, file: audience, design }.report())
+            }
         }
+    }
+
+    fn of_file_instead(&self, reason: &str, file: &Subject<'_>, audience: &Audience<'_>) -> SearchReport {
+        let report = self.remedies(file, audience, None);
+        if report.is_interrupted {
+            return report;
+        }
+        SearchReport {
+            text: format!("  {reason}, so the search changes this file after all.\n{}", report.text),
+            ..report
+        }
+    }
+
+    fn of_weakness(&self, id: &str, design: &FollowedDesign, file: &Subject<'_>) -> Option<ReviewedRemedies> {
+        let kept = KeptWeakness {
+            id,
+            document: file.document,
+            scenario: file.scenario,
+            run: &file.run,
+            needed: &file.needed,
+            design_document: &design.document,
+            design: &design.scenario,
+            seed: design.origin.seed,
+        };
+        let budget = self.budget(RepairSearch::BUDGET);
+        self.with_progress(file.scenario, budget, |pool, watch| {
+            crate::explore::quietly(|| kept.repair(self.registry, budget, pool, watch))
+        })
     }
 
     /// Searches for the remedies of a run under hand-written faults.

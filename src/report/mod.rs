@@ -110,7 +110,7 @@ pub(crate) use values::digest;
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
 #[cfg(feature = "cli")]
-pub(crate) use weaknesses::{ReviewText, finding_file, review_document, review_page};
+pub(crate) use weaknesses::{ReviewText, WeaknessRepairs, finding_file, review_document, review_page};
 #[cfg(feature = "cli")]
 pub(crate) use why::{GivenFile, SearchReport, remedies_report, repairs_report, why_document, why_head};
 #[doc(hidden)]

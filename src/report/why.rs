@@ -105,7 +105,7 @@ impl Row<'_> {
     }
 }
 
-fn add_commands(row: &mut Value, command: &str) {
+pub(super) fn add_commands(row: &mut Value, command: &str) {
     row["command"] = command.into();
     row["design_edits"] = row["edits"].clone();
     row["design_command"] = command.into();
@@ -121,7 +121,12 @@ pub(super) fn with_edits(audience: &Audience<'_>, command: &str, flag: &str, edi
 }
 
 /// Returns the command that compares the scenario with its edited form under one seed, or else under all seeds of the search.
-fn compare_command(audience: &Audience<'_>, found: &Remedies, edits: &[Edit], seed: Option<u64>) -> String {
+pub(super) fn compare_command(
+    audience: &Audience<'_>,
+    found: &Remedies,
+    edits: &[Edit],
+    seed: Option<u64>,
+) -> String {
     let command = with_edits(audience, "compare", "--set-b", edits);
     match seed.or((found.seed_count() == 1).then_some(*found.seeds.start())) {
         Some(seed) => format!("{command} --seed {seed}"),

@@ -273,6 +273,7 @@ fn mentions_of_kinds<'t>(text: &'t str, kinds: &[&str]) -> Vec<&'t str> {
 /// Where such a word has another meaning, or is part of an example.
 const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("scenario/format/clients", "single"),
+    ("explore/weaknesses/result", "single"),
     ("scenario/format/network", "queue"),
     ("scenario/format/faults/links", "queue"),
     ("scenario/format/expectations/standard", "queue"),

@@ -129,6 +129,11 @@ impl Passed {
         self.candidate.changes.iter().map(|change| change.relevance).max().unwrap_or(Relevance::Unnamed)
     }
 
+    /// Whether a cause names one of its changes.
+    pub(super) fn follows_cause(&self) -> bool {
+        self.candidate.changes.iter().any(|change| change.relevance != Relevance::Unnamed)
+    }
+
     /// Whether it holds under all fresh seeds that it was run with.
     pub(super) const fn is_reliable(&self) -> bool {
         self.validation.failing_seeds.is_empty()

@@ -9,6 +9,7 @@
 )]
 
 mod baseline;
+mod budget;
 mod candidates;
 mod change;
 mod closest;
@@ -21,17 +22,20 @@ mod plan;
 mod price;
 pub mod repair;
 mod result;
+mod reviewed;
 mod search;
 mod shortlist;
 mod trial;
 mod validation;
 mod values;
 
+pub use budget::SearchBudget;
 pub use change::{Action, Change, Edit};
 pub use merit::Harm;
 pub use parallel::price_of;
 pub use price::{BrokenCheck, Cost, Price};
 pub use result::{Control, HuntResult, Miss, NearMiss, Remedies, Remedy, RowHunt, SearchEnd};
-pub use search::{ENOUGH_SEEDS, RemedySearch, SearchBudget};
+pub use reviewed::{InsufficientChange, KeptWeakness, ReviewedRemedies};
+pub use search::{ENOUGH_SEEDS, RemedySearch};
 pub use trial::{Outcome, Trial};
 pub use validation::{LongerRun, LongerTest, Validation};

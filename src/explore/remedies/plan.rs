@@ -209,6 +209,16 @@ impl Plan {
         services.map(|service| (service.clone(), self.path.names_replicas_of(service))).collect()
     }
 
+    pub(super) fn clear(&mut self) {
+        self.steps.clear();
+    }
+
+    /// Drops all candidates but the single changes that the cause names.
+    pub(super) fn keep_only_named(&mut self) {
+        let is_named = |candidate: &Candidate| Scope::Named.has(&candidate.changes[0]);
+        self.steps.retain(|step| matches!(step, Step::Round(round) if round.iter().all(is_named)));
+    }
+
     /// Whether the next step is a round of the likely single changes.
     pub(super) fn has_likely_round(&self) -> bool {
         matches!(self.steps.front(), Some(Step::Round(_))) && self.has_likely_steps()

@@ -19,6 +19,7 @@ use partita_scenario::{Document, Registry, Run, Scenario};
 use crate::needed_faults::NeededFaults;
 
 use super::baseline::Baseline;
+use super::budget::SearchBudget;
 use super::change::{Change, Edit, Relevance, Versions, edits};
 use super::closest::{CLOSEST, closest};
 use super::merit::{Harm, Merit, Passed};
@@ -41,35 +42,6 @@ const EVENTS_EXTRA: u64 = 1_000_000;
 
 /// The share of the budget from which a run is too costly to be repeated without a change.
 const SCARCE: f64 = 0.25;
-
-/// The limits of a search. No run starts once one of them is reached.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct SearchBudget {
-    pub runs: u64,
-    pub events: u64,
-}
-
-impl SearchBudget {
-    pub const DEFAULT: Self = Self { runs: 1_000, events: 100_000_000 };
-
-    /// Returns the larger of the shares of the runs and of the events that are spent.
-    #[must_use]
-    pub fn share_of(self, spent: Self) -> f64 {
-        let share = |spent: u64, of: u64| spent as f64 / of.max(1) as f64;
-        share(spent.runs, self.runs).max(share(spent.events, self.events))
-    }
-
-    /// Returns the limit that is reached, if any.
-    pub(super) fn end_after(self, spent: Self) -> Option<SearchEnd> {
-        let of_runs = (spent.runs >= self.runs).then_some(SearchEnd::OutOfRuns);
-        of_runs.or((spent.events >= self.events).then_some(SearchEnd::OutOfEvents))
-    }
-
-    pub(super) const fn add_run(&mut self, events: u64) {
-        self.runs += 1;
-        self.events += events;
-    }
-}
 
 /// The purpose of the next runs. Seeds are places in the [`Baseline`].
 enum Stage {
@@ -107,6 +79,8 @@ pub struct RemedySearch {
     spent: SearchBudget,
     /// Whether the refuted run is the whole baseline. It has no checks of data, so changed runs get none either.
     is_scarce: bool,
+    wanted_seeds: u64,
+    fresh_seeds: usize,
     plan: Plan,
     stage: Stage,
     baseline: Baseline,
@@ -145,6 +119,8 @@ impl RemedySearch {
             budget,
             spent: SearchBudget { runs: 1, events: run.events + run.details().epilogue_events },
             is_scarce: false,
+            wanted_seeds: WANTED_SEEDS,
+            fresh_seeds: FRESH_SEEDS,
             stage: Stage::Seeds(0),
             baseline: Baseline { runs: vec![Outcome::of(scenario, run)], harmless: BTreeSet::new() },
             planned_control: None,
@@ -174,6 +150,31 @@ impl RemedySearch {
             self.stage = self.next_stage();
         }
         self
+    }
+
+    /// Makes the search quick, for a caller that confirms its rows itself. If `only_named`, it stops after the settings that the
+    /// cause names.
+    pub(super) fn for_proposals(mut self, only_named: bool) -> Self {
+        self.wanted_seeds = if self.baseline.violates_safety() { ENOUGH_SEEDS } else { 2 };
+        self.fresh_seeds = 1;
+        if only_named {
+            self.plan.keep_only_named();
+        }
+        self
+    }
+
+    /// Makes the search run only the unchanged scenario, and then whatever [`Self::test`] gives it.
+    pub(super) fn without_candidates(mut self) -> Self {
+        self.plan.clear();
+        self.unscreened.clear();
+        self
+    }
+
+    /// Replaces the rows of an ended search by the test of these changes, all of which are known to be needed.
+    pub(super) fn test(&mut self, changes: Vec<Change>) {
+        self.shortlist = Shortlist::default();
+        self.unscreened = [Candidate { changes, seed: 0, is_repair: true }].into();
+        self.stage = Stage::Screen;
     }
 
     /// Allows the faults that the run does not need to miss. Also runs all seeds with the needed faults muted, if all of those are in
@@ -217,7 +218,7 @@ impl RemedySearch {
         let seeds = self.baseline.runs.len();
         match &self.stage {
             Stage::Seeds(next) => {
-                self.trials_with(Vec::new(), *next..seeds + (WANTED_SEEDS - self.baseline.failing()) as usize)
+                self.trials_with(Vec::new(), *next..seeds + (self.wanted_seeds - self.baseline.failing()) as usize)
             }
             Stage::Control { control, seed } => self.trials_with(control.edits.clone(), *seed..seeds),
             Stage::Screen => self
@@ -238,7 +239,7 @@ impl RemedySearch {
                     longer.iter().map(|it| [self.limited(&candidate.changes, it.factor), it.edits.clone()].concat());
                 let fresh = self.trials_with(
                     self.limited(&candidate.changes, 1),
-                    seeds + validation.seeds as usize..seeds + FRESH_SEEDS,
+                    seeds + validation.seeds as usize..seeds + self.fresh_seeds,
                 );
                 longer.flat_map(|edits| self.trials_with(edits, [0])).chain(fresh).collect()
             }
@@ -317,7 +318,7 @@ impl RemedySearch {
 
         // Each confirmation costs as much as these runs.
         let (failing, spent) = (self.baseline.failing(), self.progress());
-        failing < WANTED_SEEDS
+        failing < self.wanted_seeds
             && self.baseline.runs.len() < MOST_SEEDS
             && spent < if failing < ENOUGH_SEEDS { 0.3 } else { 0.15 }
     }
@@ -423,7 +424,7 @@ impl RemedySearch {
         let Some(outcome) = outcome else { return false };
         validation.seeds += 1;
         validation.failing_seeds.extend(is_refuted.then_some(outcome.seed));
-        validation.seeds < FRESH_SEEDS as u64
+        validation.seeds < self.fresh_seeds as u64
     }
 
     /// Whether a candidate avoids a violation of safety only by winning a race, or postpones something beyond the end of the load.
@@ -435,7 +436,7 @@ impl RemedySearch {
 
     /// Whether the rest of the budget pays for this number of confirmations, at the mean cost of the runs so far.
     fn can_afford(&self, confirmations: usize) -> bool {
-        let runs = (confirmations * (self.baseline.runs.len() + FRESH_SEEDS)) as f64;
+        let runs = (confirmations * (self.baseline.runs.len() + self.fresh_seeds)) as f64;
         self.progress() * (1.0 + runs / self.spent.runs as f64) < 1.0
     }
 

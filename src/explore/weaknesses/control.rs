@@ -250,9 +250,11 @@ impl Control {
             None => self.late.iter().copied().enumerate().collect(),
         };
 
-        // A step begins with the fault.
+        // A step begins with the fault, and at least one should fit before it.
         let setup = &run.setup;
-        let step = whole_seconds(seconds(setup.duration - setup.start) / CURVE_STEPS).max(Span::from_secs(1));
+        let step = whole_seconds(seconds(setup.duration - setup.start) / CURVE_STEPS)
+            .min(setup.start)
+            .max(Span::from_secs(1));
         let lead = (setup.start.as_nanos() / step.as_nanos()).min(2);
         let window = setup.start - step.times(lead)..setup.duration;
 

@@ -26,6 +26,7 @@ mod health;
 mod masking;
 mod merge;
 mod objectives;
+mod recheck;
 mod recovery;
 mod remarks;
 mod result;
@@ -39,6 +40,8 @@ mod timing;
 
 pub use experiment::{Experiment, Mode, Place, Strength, Target};
 pub use goal::{Basis, Level, Purpose, Scope, ShareGoal};
+pub use recheck::Recheck;
+pub(crate) use recheck::Rechecker;
 pub use result::{
     Answer, Doubt, ExperimentReport, Grade, Harm, Mechanism, Obstacle, Question, Remark, Review, Weakness, WeaknessId,
 };

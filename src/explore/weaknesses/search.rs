@@ -14,6 +14,7 @@ use super::conduct::{Conducted, conduct, first_setup, untested};
 use super::confirm::{confirm, doubted};
 use super::control::Control;
 use super::experiment::{Experiment, Strength};
+use super::goal::Level;
 use super::merge::{attribute_to_services, merged};
 use super::remarks::remarks;
 use super::result::{Doubt, Grade, Obstacle, Remark, Review, Weakness, WeaknessId};
@@ -35,12 +36,21 @@ pub struct Progress {
     pub is_confirming: bool,
 }
 
+/// The candidates that are confirmed and reported.
+#[derive(Clone, Copy)]
+pub(super) enum Focus<'a> {
+    /// All, with their causes.
+    All { accepted: &'a [String] },
+    /// Those with some ids, except for notes.
+    Only(&'a dyn Fn(&WeaknessId) -> bool),
+}
+
 /// A design whose control run is made, and whose experiments are planned.
 pub struct WeaknessSearch {
-    origin: Origin,
+    pub(super) origin: Origin,
     facts: DesignFacts,
     pub(super) control: Result<Control, Obstacle>,
-    unhealthy: Option<Candidate>,
+    pub(super) unhealthy: Option<Candidate>,
     pub(super) experiments: Vec<Experiment>,
     /// The budget is charged with forecasts. So it is known at the start which experiments fit, on any number of threads.
     budget: u64,
@@ -117,11 +127,49 @@ impl WeaknessSearch {
     /// Makes the experiments. After a cancellation, the findings so far are returned, as unclear unless they were confirmed.
     #[must_use]
     pub fn run(&self, pool: &Pool<'_>, accepted: &[String], mut watch: impl FnMut(Progress)) -> Review {
+        let (affordable, others) = self.experiments.split_at(self.affordable().0);
+        let mut conducted = self.conduct(affordable, pool, &mut watch);
+        if let Ok(control) = &self.control {
+            conducted.extend(others.iter().map(|experiment| untested(control, experiment, Obstacle::Budget)));
+        }
+        self.conclude(&conducted, Focus::All { accepted }, pool, &mut watch)
+    }
+
+    pub(super) fn conduct(
+        &self,
+        experiments: &[Experiment],
+        pool: &Pool<'_>,
+        watch: &mut dyn FnMut(Progress),
+    ) -> Vec<Conducted> {
+        let Ok(control) = &self.control else { return Vec::new() };
+        let mut all = Vec::new();
+        pool.run_in_order(
+            experiments.iter(),
+            |experiment| conduct(control, experiment),
+            |conducted| {
+                all.push(conducted);
+                watch(Progress { done: all.len(), total: experiments.len(), is_confirming: false });
+                ControlFlow::Continue(())
+            },
+        );
+
+        all.extend(experiments[all.len()..].iter().map(|it| untested(control, it, Obstacle::Interrupted)));
+        all
+    }
+
+    /// Confirms, ranks and merges what some experiments have found.
+    pub(super) fn conclude(
+        &self,
+        conducted: &[Conducted],
+        focus: Focus<'_>,
+        pool: &Pool<'_>,
+        watch: &mut dyn FnMut(Progress),
+    ) -> Review {
         let mut review = Review {
             seed: self.origin.seed,
             facts: self.facts.clone(),
             findings: Vec::new(),
-            experiments: Vec::new(),
+            experiments: conducted.iter().map(|it| it.report.clone()).collect(),
             remarks: Vec::new(),
             events_needed: self.events_needed(),
             runs: 0,
@@ -132,18 +180,19 @@ impl WeaknessSearch {
             Err(obstacle) => return Review { remarks: vec![Remark::NoControl(obstacle.clone())], ..review },
         };
 
-        let mut candidates = Vec::from_iter(self.unhealthy.clone());
-        for (index, mut conducted) in self.conduct_all(control, pool, &mut watch).into_iter().enumerate() {
-            conducted.candidates.iter_mut().for_each(|candidate| candidate.finding.triggers = vec![index]);
-            candidates.extend(conducted.candidates);
-            review.experiments.push(conducted.report);
-        }
-        attribute_to_services(&mut candidates);
-        for candidate in &mut candidates {
-            candidate.finding.is_accepted = accepted.contains(&candidate.finding.id.to_string());
+        let mut candidates = candidates_of(self.unhealthy.as_ref(), conducted);
+        match focus {
+            Focus::All { accepted } => {
+                candidates
+                    .iter_mut()
+                    .for_each(|it| it.finding.is_accepted = accepted.contains(&it.finding.id.to_string()));
+            }
+            Focus::Only(is_wanted) => {
+                candidates.retain(|it| it.finding.level != Level::Note && is_wanted(&it.finding.id))
+            }
         }
 
-        let confirmed = confirm_all(control, by_id(candidates), pool, &mut watch);
+        let confirmed = confirm_all(control, by_id(candidates), matches!(focus, Focus::All { .. }), pool, watch);
         review.findings =
             merged(&self.facts, confirmed).into_iter().map(|it| self.with_scenario(control, it)).collect();
         for finding in review.findings.iter().rev() {
@@ -158,29 +207,6 @@ impl WeaknessSearch {
         review
     }
 
-    fn conduct_all(&self, control: &Control, pool: &Pool<'_>, watch: &mut impl FnMut(Progress)) -> Vec<Conducted> {
-        let (total, _) = self.affordable();
-        let mut all = Vec::new();
-        pool.run_in_order(
-            self.experiments[..total].iter(),
-            |experiment| conduct(control, experiment),
-            |conducted| {
-                all.push(conducted);
-                watch(Progress { done: all.len(), total, is_confirming: false });
-                ControlFlow::Continue(())
-            },
-        );
-
-        for (index, experiment) in self.experiments.iter().enumerate().skip(all.len()) {
-            all.push(untested(
-                control,
-                experiment,
-                if index < total { Obstacle::Interrupted } else { Obstacle::Budget },
-            ));
-        }
-        all
-    }
-
     fn with_scenario(&self, control: &Control, candidate: Candidate) -> Weakness {
         let id = candidate.finding.id.to_string();
         let mut file = control.runner.file(&candidate.setup);
@@ -189,6 +215,19 @@ impl WeaknessSearch {
         let origin = Origin { search: FoundBy::Weaknesses { finding: id }, ..self.origin.clone() };
         Weakness { scenario: origin.written_into(&file), ..candidate.finding }
     }
+}
+
+/// Returns the candidates of all experiments, ranked and with their final ids.
+pub(super) fn candidates_of(unhealthy: Option<&Candidate>, conducted: &[Conducted]) -> Vec<Candidate> {
+    let mut all = Vec::from_iter(unhealthy.cloned());
+    for (index, experiment) in conducted.iter().enumerate() {
+        for mut candidate in experiment.candidates.iter().cloned() {
+            candidate.finding.triggers = vec![index];
+            all.push(candidate);
+        }
+    }
+    attribute_to_services(&mut all);
+    all
 }
 
 /// Groups ranked candidates by their ids, and keeps those of the gravest level. Each also gets the triggers of the others.
@@ -219,8 +258,9 @@ fn by_id(candidates: Vec<Candidate>) -> Vec<Vec<Candidate>> {
 fn confirm_all(
     control: &Control,
     groups: Vec<Vec<Candidate>>,
+    wants_causes: bool,
     pool: &Pool<'_>,
-    watch: &mut impl FnMut(Progress),
+    watch: &mut dyn FnMut(Progress),
 ) -> Vec<Candidate> {
     let expected = merged(control.facts(), groups.iter().map(|group| group[0].clone()).collect());
     let is_told =
@@ -229,7 +269,7 @@ fn confirm_all(
     let mut confirmed = Vec::new();
     pool.run_in_order(
         groups.iter(),
-        |group| confirm(control, group, is_told(&group[0].finding.id)),
+        |group| confirm(control, group, wants_causes && is_told(&group[0].finding.id)),
         |candidate| {
             confirmed.extend(candidate);
             watch(Progress { done: confirmed.len(), total: groups.len(), is_confirming: true });

@@ -126,7 +126,9 @@ impl Table<'_> {
             Replication::Lone | Replication::Primary { fails_over: false } => {
                 (Target::Replica(first), &[Mode::ReplicaDown])
             }
-            Replication::Peers => (Target::Replica(first), &[Mode::ReplicaDown, Mode::ReplicaHang]),
+            Replication::Peers => {
+                (Target::Replica(first + self.busy_replica(service, shard)), &[Mode::ReplicaDown, Mode::ReplicaHang])
+            }
             Replication::Elected | Replication::Primary { .. } => {
                 (leader, &[Mode::ReplicaDown, Mode::ReplicaHang, Mode::ReplicaCut])
             }
@@ -153,6 +155,13 @@ impl Table<'_> {
         }
     }
 
+    /// Returns the first replica of a shard that gets about as many calls as any other. Routing by key or by zone may spare some.
+    fn busy_replica(&self, service: &ServiceFacts, shard: usize) -> usize {
+        let rates = || nodes_of_shard(service, shard).map(|node| self.control.contacts.rate(&(node..node + 1)));
+        let highest = rates().fold(0.0, f64::max);
+        rates().position(|rate| rate >= 0.7 * highest).unwrap_or(0)
+    }
+
     /// One crash rarely falls between two steps of a request, and a short outage exhausts no limit on deliveries.
     fn add_faults_for_data(&mut self, index: usize, service: &ServiceFacts) {
         let facts = self.control.facts();
@@ -161,7 +170,12 @@ impl Table<'_> {
             self.add_for(index, Mode::CrashLoop, Target::Whole, Strength::Full);
         }
         if !service.lease.is_zero() && service.lease < LONGEST_WAIT {
-            self.add_for(index, Mode::Pauses, Target::Replica(0), Strength::Time(service.lease + Span::from_secs(1)));
+            self.add_for(
+                index,
+                Mode::Pauses,
+                Target::Replica(self.busy_replica(service, 0)),
+                Strength::Time(service.lease + Span::from_secs(1)),
+            );
         }
 
         let limits = service.upstream.iter().filter_map(|&source| facts.services[source].gives_up_after);

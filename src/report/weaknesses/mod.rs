@@ -2,9 +2,11 @@
 
 mod json;
 mod page;
+mod repairs;
 mod text;
 mod words;
 
 pub(crate) use json::review_document;
 pub(crate) use page::review_page;
+pub(crate) use repairs::WeaknessRepairs;
 pub(crate) use text::{ReviewText, finding_file};

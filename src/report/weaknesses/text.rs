@@ -12,6 +12,7 @@ use crate::report::visible::Paint;
 use super::words;
 
 const BLOCKS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+const COLUMNS: usize = 48;
 const LABELS: usize = 14;
 const OTHER_TRIGGERS: usize = 2;
 
@@ -184,12 +185,18 @@ impl ReviewText<'_> {
 
 /// Draws a curve with the fault in brackets. A step without requests is a dot.
 fn sparkline(curve: &Curve) -> String {
-    let mut line = String::new();
-    for (index, share) in (0..).zip(&curve.good) {
-        let step = curve.from + curve.step.times(index)..curve.from + curve.step.times(index + 1);
-        line.extend(curve.fault.iter().filter(|fault| step.contains(&fault.start)).map(|_| '['));
-        line.push(share.map_or('·', |share| BLOCKS[(7.0 * share + 0.1) as usize]));
-        line.extend(curve.fault.iter().filter(|fault| step.start < fault.end && fault.end <= step.end).map(|_| ']'));
+    let steps_per_column = curve.good.len().div_ceil(COLUMNS).max(1);
+    let draw = |steps: &[Option<f64>]| String::from_iter(steps.chunks(steps_per_column).map(column));
+    let Some(fault) = &curve.fault else { return draw(&curve.good) };
+
+    let [start, end] =
+        [fault.start, fault.end].map(|at| (at - curve.from).as_nanos().div_ceil(curve.step.as_nanos()) as usize);
+    format!("{}[{}]{}", draw(&curve.good[..start]), draw(&curve.good[start..end]), draw(&curve.good[end..]))
+}
+
+fn column(steps: &[Option<f64>]) -> char {
+    match steps.iter().flatten().count() {
+        0 => '·',
+        count => BLOCKS[(7.0 * steps.iter().flatten().sum::<f64>() / count as f64 + 0.1) as usize],
     }
-    line
 }

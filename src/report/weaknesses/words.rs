@@ -263,8 +263,15 @@ fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &st
 /// Returns the first sentences of the cause of a finding.
 pub(super) fn cause(finding: &Weakness) -> Option<String> {
     let explained = finding.explained.as_ref()?;
-    let sentences = Printer::short(&explained.finding).without_asides().sentences(&explained.cause());
-    let first: String = sentences.into_iter().take(CAUSE_SENTENCES).collect();
+    let (text, count) = match (explained.weakness(), explained.account()) {
+        (weakness, _) if !weakness.is_empty() => (weakness, CAUSE_SENTENCES),
+        (_, Some(account)) => (account, CAUSE_SENTENCES),
+        // The causes refer to what the checker says before them.
+        _ => (explained.explanation(), 2 * CAUSE_SENTENCES),
+    };
+
+    let sentences = Printer::short(&explained.finding).without_asides().sentences(&text);
+    let first: String = sentences.into_iter().take(count).collect();
     Some(first.trim_end().to_owned()).filter(|first| !first.is_empty())
 }
 

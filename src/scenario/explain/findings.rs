@@ -43,15 +43,6 @@ impl ExplainedFinding {
         causes::explanation(&self.finding, &self.causes)
     }
 
-    /// Returns the causes without the checker's own explanation, or that explanation if no cause is known.
-    #[must_use]
-    pub fn cause(&self) -> Text {
-        let silent =
-            Finding { explanation: Text::default(), further_explanations: Vec::new(), ..self.finding.clone() };
-        let causes = Text::from(self.account()).then(causes::explanation(&silent, &self.causes));
-        if causes.is_empty() { self.explanation() } else { causes }
-    }
-
     /// Returns the links of the witness, with their causes.
     #[must_use]
     pub fn links(&self) -> Vec<Link> {

@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use partita_scenario::Scenario;
 
+use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::{Change, Edit};
 use crate::remedies::merit::Harm;
 use crate::remedies::price::Price;
 use crate::remedies::result::{HuntResult, SearchEnd};
-use crate::remedies::search::SearchBudget;
 use crate::row::Failure;
 
 use super::redesign::Redesign;

@@ -16,7 +16,7 @@ pub enum Redesign {
 
 impl Redesign {
     /// Returns the pattern against the failure of a run of a design.
-    pub(super) fn against(design: &Scenario, run: &Run) -> Option<Self> {
+    pub(crate) fn against(design: &Scenario, run: &Run) -> Option<Self> {
         let check = run.checks.iter().find(|check| check.verdict == run.verdict)?;
         let explained = run.details().finding(check);
         let given: BTreeSet<_> = design.guarantees().into_iter().flat_map(|(_, own)| own).collect();

@@ -12,9 +12,9 @@ use partita_kernel::Arrange;
 use partita_scenario::{Document, Registry, Run, Scenario};
 
 use crate::hunt::Hunt;
+use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::{Edit, edits};
 use crate::remedies::result::{HuntResult, Remedies, RowHunt};
-use crate::remedies::search::SearchBudget;
 
 use super::runs::{HuntingSearch, PlannedRun, RunResult, Wanted};
 use super::variant::{hunted, original};

@@ -9,9 +9,9 @@ use partita_scenario::{Run, RunOptions, Scenario, WholeFailure};
 
 use crate::hunt::Hunt;
 use crate::pool::Pool;
+use crate::remedies::budget::SearchBudget;
 use crate::remedies::path::WitnessPath;
 use crate::remedies::price::PriceSheet;
-use crate::remedies::search::SearchBudget;
 
 /// A search that names its next runs, and advances with the result of each.
 pub trait HuntingSearch {

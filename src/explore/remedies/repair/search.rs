@@ -12,10 +12,10 @@ use partita_scenario::{Document, Registry, Run, Scenario, WholeFailure};
 
 use crate::hunt::Hunt;
 use crate::origin::Origin;
+use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::edits;
 use crate::remedies::price::Price;
 use crate::remedies::result::{HuntResult, SearchEnd};
-use crate::remedies::search::SearchBudget;
 
 use super::agenda::Agenda;
 use super::outcome::{PartialRepair, Repair, RepairPrice, Repairs};
