@@ -91,7 +91,8 @@ fn the_story_accounts_for_dropped_settings_and_an_early_healing() {
     });
     let folder = Folder::new("shrink-story");
     let story = folder.write("down.json", file.to_string()).run("shrink down.json --out small.json", 0).stdout;
-    assert!(!folder.read("small.json").contains("guards"));
+    let small: serde_json::Value = serde_json::from_str(&folder.read("small.json")).expect("JSON");
+    assert!(["services", "clients"].iter().all(|part| !small[part].to_string().contains("guards")));
     assert!(story.contains("; the setting /clients/u/guards\n"), "{story}");
     assert!(story.contains("is over early: faults heal when the load has ended"), "{story}");
 }

@@ -78,7 +78,7 @@ fn a_replay_repeats_its_run_and_keeps_nothing_of_an_old_design() {
     let registry = Registry::standard();
     let mut file = unsafe_design(1);
     let design = support::read(&file).under_deep_search(&registry);
-    let [logged, leased] = [json!("log"), json!({ "lease": {} })].map(|reads| {
+    let [logged, leased] = [json!("log"), json!({ "lease": { "clock_drift_bound": "1%" } })].map(|reads| {
         file["services"]["db"]["raft"]["reads"] = reads;
         support::read(&file)
     });

@@ -5,7 +5,13 @@ use std::path::{Path, PathBuf};
 use crate::support::{files_with_extension, relative_name, root, text_of};
 
 /// The files whose assertions need all of their many runs.
-const ONLY_SLOW: [&str; 3] = ["tests/faults/touched.rs", "tests/scenarios/papers.rs", "tests/services/strategies.rs"];
+const ONLY_SLOW: [&str; 5] = [
+    "tests/cli/repairs/own_kind.rs",
+    "tests/cli/repairs.rs",
+    "tests/faults/touched.rs",
+    "tests/scenarios/papers.rs",
+    "tests/services/strategies.rs",
+];
 
 /// Returns the file that has to declare the modules in a folder.
 fn parent_module(folder: &Path) -> PathBuf {

@@ -1,5 +1,6 @@
 //! The candidates that hold, and the choice of those that are confirmed and reported.
 
+use partita_check::Class;
 use partita_kernel::Arrange;
 
 use super::change::{Change, Relevance};
@@ -49,6 +50,9 @@ impl Shortlist {
 
         let mut better = self.rows();
         better.retain(|old| old.rank() <= new.rank());
+        if is_further_guess(new, &better) {
+            return false;
+        }
 
         // Each row costs about thirty runs.
         if is_of_figure(new.verdict) && new.screening.events >= CHEAP_RUN && self.answers_cause() {
@@ -80,6 +84,7 @@ impl Shortlist {
             let merit = passed.merit();
             if rows.iter().filter(|row| row.merit() == merit).count() < merit.wanted()
                 && !rows.iter().any(|row| row.covers(passed))
+                && !is_further_guess(passed, &rows)
             {
                 rows.push(passed);
             }
@@ -123,4 +128,15 @@ impl Shortlist {
         change.is_capacity && self.remedies().any(|it| it.merit() == Merit::Capacity && !it.relies_on_timing)
             || rows.any(|changes| matches!(changes, [only] if only.is_like(change)))
     }
+}
+
+/// Whether a remedy for a violation of safety is the second one that no cause names, after one that a cause does name. Such changes may
+/// only alter the schedule, so they must not crowd out another setting of the cause, such as a longer visibility timeout.
+fn is_further_guess(new: &Passed, better: &[&Passed]) -> bool {
+    let remedies = || better.iter().filter(|row| row.merit() != Merit::TradeOff);
+    new.verdict.class() == Some(Class::Safety)
+        && new.merit() != Merit::TradeOff
+        && !new.follows_cause()
+        && remedies().any(|row| row.follows_cause())
+        && remedies().any(|row| !row.follows_cause() && row.merit() == new.merit())
 }

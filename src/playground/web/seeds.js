@@ -100,7 +100,7 @@ export function seeds(desk) {
                 if (!shrunk || desk.held.text !== text) return;
 
                 await desk.showFailure({ name: 'the failure', text: shrunk.text, seed: shrunk.seed });
-                tellStory(shrunk, 'The failure is shown beside your design, which is unchanged. ');
+                tellStory(shrunk, 'Run A is the failure, and run B is your unchanged design. ');
             } else {
                 const head = reply.doubt ? `The search is inconclusive. ${reply.doubt}` : `No failure in ${reply.runs} seeds.`;
                 const lines = reply.lines.map((/** @type {string[]} */ [label, line]) => element('li', {}, ...withCode(`${label}: ${line}`)));

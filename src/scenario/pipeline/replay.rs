@@ -10,7 +10,6 @@ use serde_json::Value;
 
 use crate::explain::notes::is_beyond;
 use crate::format::chaos::CHAOS;
-use crate::format::variants;
 use crate::model::deep::DeepRun;
 use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
@@ -62,12 +61,12 @@ impl WholeFailure {
             faults.retain_mut(|fault| self.merge_settings_of(fault, changed));
         }
 
-        let mut scenario = variants::read(&Document::without_text(&file), registry)?;
+        let mut scenario = read(&file, registry)?;
         let excused = scenario.plan.faults.iter().filter(|fault| self.exceeds_new_clock_bound(fault, changed));
         let excused: Vec<_> = excused.map(|fault| Value::from(fault.id.as_str())).collect();
         if let Some(faults) = file["faults"].as_array_mut().filter(|_| !excused.is_empty()) {
             faults.retain(|fault| !excused.contains(&fault["id"]));
-            scenario = variants::read(&Document::without_text(&file), registry)?;
+            scenario = read(&file, registry)?;
         }
 
         scenario.deep_run = self.deep_run;
@@ -124,6 +123,12 @@ impl WholeFailure {
             && fault.nemesis.as_deref() == Some(CHAOS)
             && changed.services().any(|(name, new)| is_beyond(demand, new.tolerates()) && was_tolerated(name))
     }
+}
+
+/// The error is only the first problem, because dozens of faults may name the same missing node.
+fn read(file: &Value, registry: &Registry) -> Result<Scenario, String> {
+    let scenario = Scenario::read(&Document::without_text(file), registry);
+    scenario.map_err(|problems| problems.iter().next().map(|first| first.says.clone()).unwrap_or_default())
 }
 
 fn field_names<'a>(old: &'a Value, new: &'a Value) -> Vec<&'a str> {
