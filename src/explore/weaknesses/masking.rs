@@ -16,10 +16,13 @@ use super::result::{Harm, Mechanism, Obstacle, Question, WeaknessId};
 use super::runner::Observation;
 use super::setup::Setup;
 use super::suspicion::{is_clear_miss, is_deteriorating, is_suspect};
-use super::timeline::seconds;
+use super::timeline::{seconds, whole_seconds};
+use super::timing::LONGEST_WAIT;
 
 /// A close case is judged for at least this long, which covers the return of an ejected replica.
 const LONG_WINDOW: Span = Span::from_secs(30);
+/// A flow with fewer requests in a window has not been tested.
+const FEWEST_REQUESTS: f64 = 5.0;
 const MONTH: Span = Span::from_secs(30 * 24 * 3_600);
 /// A shorter outage is not worth a note.
 const SHORTEST_TRANSITION: f64 = 0.5;
@@ -77,8 +80,8 @@ impl<'a> HeldRuns<'a> {
         }
 
         let mut open: Vec<_> = claim.goals.iter().filter(|goal| is_open(control, first, claim, goal)).collect();
-        let mut window =
-            worst.map(|goal| control.window_for(goal)).or(open.iter().map(|it| control.window_for(it)).min());
+        let shortest = open.iter().map(|goal| wanted_window(control, first, Span::ZERO, claim, goal)).min();
+        let mut window = worst.map(|goal| control.window_for(goal)).or(shortest);
         while let Some(length) = window {
             let run = self.run(length)?;
             let is_judged = |goal: &&Goal| control.window_for(goal) <= length;
@@ -87,7 +90,7 @@ impl<'a> HeldRuns<'a> {
             // A clear miss leaves open only the goals that would make a graver finding.
             let settled = worst.filter(|goal| is_clear_miss(run, goal)).map(|goal| goal.level);
             open.retain(|goal| settled.is_none_or(|level| goal.level < level));
-            let wanted = open.iter().map(|goal| wanted_window(control, run, claim, goal));
+            let wanted = open.iter().map(|goal| wanted_window(control, run, length, claim, goal));
             window = wanted.filter(|&wanted| wanted > length).min();
 
             if let Some(goal) = worst.filter(|_| window.is_none()) {
@@ -103,7 +106,7 @@ fn is_open(control: &Control, first: &Observation, claim: &Claim, goal: &Goal) -
     let seen = first.setup.window(Phase::During);
     let requests = |flows: &[usize]| first.timeline.tally(flows, None, &seen).due as f64;
     let is_thin = requests(&Scope::all(control.facts()).flows) < 0.75 * JUDGED_REQUESTS
-        || goal.share().is_some_and(|share| requests(&share.scope.flows) < 5.0);
+        || goal.share().is_some_and(|share| requests(&share.scope.flows) < FEWEST_REQUESTS);
 
     is_thin && has_endless_load(control.facts())
         || matches!(goal.concern(), Some(Concern::Completion(_)))
@@ -117,15 +120,25 @@ fn grows_with_time(claim: &Claim, goal: &Goal) -> bool {
     claim.mechanism == Mechanism::Single && (goal.is_stated() || goal.share().is_some())
 }
 
-fn wanted_window(control: &Control, run: &Observation, claim: &Claim, goal: &Goal) -> Span {
+/// Returns the window that decides a goal, after a run with a window of this `length`.
+fn wanted_window(control: &Control, run: &Observation, length: Span, claim: &Claim, goal: &Goal) -> Span {
     let usual = control.window_for(goal);
-    let is_close = is_suspect(control, run, Phase::During, goal) && !is_clear_miss(run, goal);
-    if grows_with_time(claim, goal) {
-        usual.max(LONG_WINDOW.times(3))
+    let is_suspect = is_suspect(control, run, Phase::During, goal);
+    let is_close = is_suspect && !is_clear_miss(run, goal);
+
+    if is_suspect && length < usual {
+        usual
     } else if is_close || is_deteriorating(control, run, goal) {
         // The sessions of a stalled closed loop show their failures only when they time out.
         let patience = control.facts().clients.iter().map(|client| client.timeout).max().unwrap_or_default();
-        usual.times(3).max(patience.times(3)).clamp(LONG_WINDOW, LONGEST_WINDOW)
+        let of_all = control.window_for_rate(control.total_rate());
+        usual.max(of_all.times(3)).max(patience.times(3)).clamp(LONG_WINDOW, LONGEST_WINDOW)
+    } else if grows_with_time(claim, goal) {
+        usual.max(LONGEST_WAIT)
+    } else if let Some(share) = goal.share() {
+        // A rare flow fills a window of its own only if its first few requests give a reason.
+        let for_a_few = whole_seconds(2.0 * FEWEST_REQUESTS / control.rate(&share.scope.flows));
+        for_a_few.max(control.window_for_rate(control.total_rate())).min(usual)
     } else {
         usual
     }
