@@ -29,6 +29,7 @@ mod real_histories;
 mod recordings;
 mod repairs;
 mod results;
+mod reviewed_repairs;
 mod shrink;
 mod side_by_side;
 #[cfg(unix)]
