@@ -82,8 +82,8 @@ use output::{CommandError, Output, Terminal, wants_colours};
 
 /// A deterministic simulator of distributed systems.
 ///
-/// A scenario file describes services, clients, faults and a hypothesis. `run` tests what you thought of, `hunt` finds what you
-/// did not, `weaknesses` reviews a design of services, and `why` says what to change.
+/// A scenario file describes services, clients, faults and a hypothesis. `run` tests what you thought of, `weaknesses` and `hunt`
+/// find what you did not, `weaknesses` reviews a design of services, and `why` says what to change.
 /// Wherever a command reads a scenario, a history or a trace, `-` stands for standard input.
 ///
 /// Exit codes: 0 the hypothesis holds; 1 it is refuted; 2 the command line or a file is invalid, or a result could not be written;

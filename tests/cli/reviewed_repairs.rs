@@ -73,7 +73,10 @@ fn a_lone_store_needs_another_kind() {
     let bench = Workbench::of_file("one-server");
     let search = bench.search("redundancy:store.single", "");
 
-    assert_eq!(json!([search["accept"], search["remedies"], search["tried"]]), json!(["redundancy:store.single", [], 0]));
+    assert_eq!(
+        json!([search["accept"], search["remedies"], search["tried"]]),
+        json!(["redundancy:store.single", [], 0])
+    );
     assert!(text(&search["closing_words"]).contains("`primary_replica`"));
     bench.folder.run("weaknesses found/redundancy-store-single.json --design --accept redundancy:store.single", 0);
 }
@@ -95,7 +98,8 @@ fn a_second_replica_is_not_enough_without_a_defence_against_a_bad_one() {
     let mut bench = Workbench::of_file("healthy-shared-workers");
     assert!(bench.repair("isolation:ledger.hang", 1).contains("bulkhead"));
 
-    let mut lone: Value = serde_json::from_str(&text_of("tests/cli/untested_goals/recovery-goal.json")).expect("JSON");
+    let mut lone: Value =
+        serde_json::from_str(&text_of("tests/cli/untested_goals/recovery-goal.json")).expect("JSON");
     lone["services"]["web"]["handler"]["replicas"] = json!(1);
     let edits = Workbench::new("lone", &lone.to_string()).repair("redundancy:web.single", 0);
     assert!(edits.contains("/replicas") && edits.contains("/clients/users"), "{edits}");
@@ -117,6 +121,27 @@ fn the_repair_of_a_hang_also_survives_slow_answers() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_small_budget_confirms_no_remedy() {
-    let search = Workbench::new("budget", &text_of("tests/cli/untested_goals/optional.json")).search("isolation:recs.hang", "--runs 20");
+    let search = Workbench::new("budget", &text_of("tests/cli/untested_goals/optional.json"))
+        .search("isolation:recs.hang", "--runs 20");
     assert_eq!(json!([search["end"], search["remedies"]]), json!(["runs", []]));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_zone_that_also_holds_a_lone_store_is_repaired_by_placement() {
+    let design = json!({
+        "version": 1, "title": "Crowded", "duration": "10s",
+        "hosts": { "zones": { "a": {}, "b": {} }, "placement": { "web": ["a"], "db": ["a"] } },
+        "services": { "web": { "handler": { "replicas": 2, "steps": [{ "call": "db" }] } }, "db": { "single": {} } },
+        "clients": { "app": { "calls": "web", "arrivals": { "poisson": "60/s" }, "operations": { "read": 1 }, "guards": [] } },
+    });
+    let mut bench = Workbench::new("zone", &design.to_string());
+
+    let finding = bench.review(1)["findings"][0].take();
+    assert_eq!(
+        finding["scenario"]["faults"][0]["crash"]["where"],
+        json!({ "zone": { "name": "a", "except": ["db-0"] } })
+    );
+    assert!(text(&finding["cause"]).contains("zone"), "{}", finding["cause"]);
+    assert!(bench.repair("redundancy:a.zone", 0).contains("/hosts/placement"));
 }

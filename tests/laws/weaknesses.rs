@@ -4,18 +4,32 @@
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use partita::explore::weaknesses::{Doubt, Level, Obstacle, Remark, Review};
+use partita::explore::weaknesses::{Doubt, Level, Obstacle, Remark, Review, WeaknessSearch};
+use partita::scenario::Registry;
 use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;
 use super::{duration_millis, generator, healthy};
 use crate::support::reviews::{ids, review};
+use crate::support::{document, read};
 
-/// Many generated systems refuse some requests without any fault, so the objective is modest.
+/// The review of a larger system takes minutes.
+const MOST_EVENTS: u64 = 1_000_000;
+
+/// Returns the first of some generated systems that is small enough. Many refuse some requests without any fault, so the objective
+/// is modest.
 fn design(case: u64) -> Json {
-    let mut file = healthy(&generator::scenario(case));
-    file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "50%" } }] });
-    file
+    let mut files = (1_000 * case..).map(|case| {
+        let mut file = healthy(&generator::scenario(case));
+        file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "50%" } }] });
+        file["limits"] = json!({ "events": MOST_EVENTS / 4 });
+        file
+    });
+
+    let forecast = |file: &Json| {
+        WeaknessSearch::new(&document(file), &Registry::standard(), &read(file), 1, MOST_EVENTS).events_needed()
+    };
+    files.find(|file| (1..MOST_EVENTS).contains(&forecast(file))).expect("endless cases")
 }
 
 fn assert_all_runs_valid(review: &Review) {
@@ -34,7 +48,7 @@ fn assert_all_runs_valid(review: &Review) {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn weaknesses_are_refuted_scenarios_that_no_idle_service_or_duration_changes() {
     let (cases, found) = (AtomicU64::new(0), AtomicU64::new(0));
-    for_a_sample(8, design, |file| {
+    for_a_sample(10, design, |file| {
         let plain = review(file);
         assert_all_runs_valid(&plain);
 

@@ -14,7 +14,7 @@ use crate::pool::Pool;
 use crate::weaknesses::{DEFAULT_EVENTS, Mechanism, Question, Recheck, Rechecker, WeaknessId, WeaknessSearch};
 
 use super::budget::SearchBudget;
-use super::change::{Change, Edit, Versions, edits};
+use super::change::{Change, Edit, Versions, edits, is_within};
 use super::repair::Redesign;
 use super::result::{Remedies, Remedy, SearchEnd};
 use super::search::RemedySearch;
@@ -206,20 +206,54 @@ impl Repair<'_> {
             }
 
             let changes = continued(made, proposal);
-            let Some((document, scenario)) = self.design.edited(&edits(&changes)) else { continue };
-            let recheck =
-                self.rechecker.recheck(&document, &self.design.registry, &self.cancellable(scenario), self.pool);
-            self.spent = self.spent + SearchBudget { runs: recheck.review.runs, events: recheck.review.events };
-            (self.watch)(self.total());
-
+            let Some(recheck) = self.recheck(&changes) else { continue };
             match recheck.remaining().map(|finding| finding.id.question) {
                 // A change that breaks the healthy design is no step towards a repair.
                 Some(Question::Health) if self.rechecker.target.question != Question::Health => {}
                 Some(_) => insufficient.push(InsufficientChange { edits: edits(&changes), changes, recheck }),
-                None => self.confirm(changes, recheck),
+                None => {
+                    let (changes, recheck) = self.without_needless(changes, made.len(), recheck);
+                    self.confirm(changes, recheck);
+                }
             }
         }
         insufficient
+    }
+
+    /// Reviews the design with some changes; `None` if they make it invalid.
+    fn recheck(&mut self, changes: &[Change]) -> Option<Recheck> {
+        let (document, scenario) = self.design.edited(&edits(changes))?;
+        let recheck =
+            self.rechecker.recheck(&document, &self.design.registry, &self.cancellable(scenario), self.pool);
+
+        self.spent = self.spent + SearchBudget { runs: recheck.review.runs, events: recheck.review.events };
+        (self.watch)(self.total());
+        Some(recheck)
+    }
+
+    /// Drops those of the `earlier` changes that later ones have made needless. For example, a call without a timeout survives
+    /// a hang, but an outage then leads to a late acknowledgement, which repairs both.
+    fn without_needless(
+        &mut self,
+        mut changes: Vec<Change>,
+        earlier: usize,
+        mut recheck: Recheck,
+    ) -> (Vec<Change>, Recheck) {
+        for place in (0..earlier).rev() {
+            let own = &changes[place].edit.pointer;
+            let builds_on_it =
+                |later: &Change| is_within(own, &later.edit.pointer) || is_within(&later.edit.pointer, own);
+            if changes.len() == 1 || changes[place + 1..].iter().any(builds_on_it) || self.has_to_stop() {
+                continue;
+            }
+
+            let fewer = [&changes[..place], &changes[place + 1..]].concat();
+            if let Some(clean) = self.recheck(&fewer).filter(|it| it.review.exit_code() == 0) {
+                changes = fewer;
+                recheck = clean;
+            }
+        }
+        (changes, recheck)
     }
 
     fn confirm(&mut self, changes: Vec<Change>, recheck: Recheck) {

@@ -38,7 +38,9 @@ pub(super) fn claims(control: &Control, experiment: &Experiment) -> Vec<Claim> {
 
 fn isolation(control: &Control, experiment: &Experiment) -> Option<(Mechanism, Vec<Goal>)> {
     let (mechanism, mut goals) = match (experiment.mode, experiment.place) {
-        (Mode::Hang | Mode::Stall, Place::Service(it)) => (Mechanism::Hang, containment(control, experiment, it)),
+        (Mode::Hang | Mode::Stall | Mode::Cut, Place::Service(it)) => {
+            (Mechanism::Hang, containment(control, experiment, it))
+        }
         (Mode::Down, Place::Service(it)) => (Mechanism::Down, containment(control, experiment, it)),
         (Mode::Slow, Place::Service(it)) => (Mechanism::Slow, containment(control, experiment, it)),
         (Mode::Resets, Place::Service(it)) => (Mechanism::Resets, containment(control, experiment, it)),

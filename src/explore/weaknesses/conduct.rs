@@ -10,11 +10,11 @@ use super::claims::claims;
 use super::control::Control;
 use super::experiment::Experiment;
 use super::goal::Scope;
-use super::masking::{HeldRuns, transition};
+use super::masking::HeldRuns;
 use super::result::{ExperimentReport, Grade, Mechanism, Obstacle, Question, WeaknessId};
 use super::setup::Setup;
 use super::timeline::{Curve, whole_seconds};
-use super::{data, recovery};
+use super::{data, recovery, transition};
 
 /// Most designs have recovered this soon after a fault, and their experiment ends there.
 const FIRST_LOOK: Span = Span::from_secs(3);
@@ -71,7 +71,7 @@ fn ask_questions(control: &Control, experiment: &Experiment, conducted: &mut Con
     let setup = first_setup(control, experiment)
         .checking(Phase::During, claims.iter().flat_map(|claim| &claim.goals))
         .checking(Phase::After, &of_recovery)
-        .checking(Phase::Always, &of_data);
+        .checking(Phase::Always, of_data.iter().chain(transition::watched_goals(&claims)));
     let first = control.runner.measure(setup)?;
     report.curve = control.curve(&first, None, None);
 
@@ -87,7 +87,7 @@ fn ask_questions(control: &Control, experiment: &Experiment, conducted: &mut Con
 
     // A fault may be over before the judged window, and a closed loop that hangs sends nothing in it.
     let has_requests = |window| first.timeline.tally(&Scope::all(control.facts()).flows, None, window).due > 0;
-    let judged = first.setup.window(Phase::During);
+    let judged = first.setup.start + experiment.reaction..first.setup.fault_end();
     let from_start = first.setup.start - Span::from_secs(1)..first.setup.window(Phase::After).start;
     report.harmed = control.harmed_flows(&first, if has_requests(&judged) { &judged } else { &from_start });
 
@@ -105,7 +105,7 @@ fn ask_questions(control: &Control, experiment: &Experiment, conducted: &mut Con
         match held.candidate(&first, claim)? {
             Some(candidate) => candidates.push(candidate),
             None if claim.question == Question::Redundancy && report.harmed.is_empty() => {
-                candidates.extend(transition(control, experiment, &first));
+                candidates.extend(transition::note(control, experiment, &first, &claims));
             }
             None => {}
         }

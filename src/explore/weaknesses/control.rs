@@ -57,10 +57,13 @@ fn steady_from(scenario: &Scenario, facts: &DesignFacts) -> Span {
     let used = || facts.services.iter().filter(|service| service.is_used);
     let elections = used().filter_map(|it| it.declaration.election_timeout()).map(|timeout| timeout.times(2));
     let caches = used().filter(|it| it.declaration.is_cache()).map(|_| CACHE_WARMING);
-    let peaks = facts.clients.iter().map(|client| client.peak);
+    let (finite, endless): (Vec<_>, Vec<_>) =
+        facts.clients.iter().partition(|client| client.pacing == Pacing::Finite);
+    let peaks = endless.iter().map(|client| client.peak);
 
     let times = elections.chain(caches).chain(peaks).chain([scenario.warm_up, Span::from_secs(1)]);
-    whole_seconds(seconds(times.max().unwrap_or_default())) + LEAD
+    let settled = whole_seconds(seconds(times.max().unwrap_or_default())) + LEAD;
+    finite.iter().map(|client| client.peak).fold(settled, Span::max)
 }
 
 /// Runs the design until it has had enough requests to estimate their rate.
@@ -78,7 +81,7 @@ fn pilot(runner: &Runner, seed: u64, from: Span) -> Result<(Observation, f64), O
 }
 
 impl Control {
-    pub(super) fn new(runner: Runner, scenario: &Scenario, seed: u64) -> Result<Self, Obstacle> {
+    pub(super) fn new(mut runner: Runner, scenario: &Scenario, seed: u64) -> Result<Self, Obstacle> {
         let facts = &runner.facts;
         if facts.flows.is_empty() {
             return Err(Obstacle::NoRequests);
@@ -121,6 +124,7 @@ impl Control {
             let mut sizes = objectives::backlogs(facts, &pilot).zip(objectives::backlogs(facts, &run));
             sizes.any(|((.., early), (.., late))| late > early + early / 4 + 10)
         });
+        runner.event_rate = Some(run.events as f64 / seconds(run.setup.duration));
         Ok(Self { runner, run, contacts, start, window, goals, late, has_growing_backlog })
     }
 

@@ -45,6 +45,7 @@ pub enum Mode {
     Surge,
     Slow,
     Stall,
+    Cut,
     Resets,
     ZoneDown,
     ShardHang,
@@ -74,11 +75,9 @@ pub enum Target {
         shard: Option<usize>,
     },
     Shard(usize),
-    /// The machines of a zone, without its single points of failure, or the clients of a surge.
-    Nodes {
-        hit: Vec<String>,
-        spared: Vec<String>,
-    },
+    /// A zone without these machines, which are single points of failure.
+    Except(Vec<String>),
+    Clients(Vec<String>),
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -101,6 +100,7 @@ impl Mode {
             Self::Surge => "surge",
             Self::Slow => "slow",
             Self::Stall => "stall",
+            Self::Cut => "cut",
             Self::Resets => "resets",
             Self::ZoneDown => "zone_down",
             Self::ShardHang => "shard_hang",
@@ -132,7 +132,7 @@ impl Mode {
             Self::Slow | Self::Lag => "latency",
             Self::Stall => "clog",
             Self::Resets => "connections",
-            Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut => "partition",
+            Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut => "partition",
             Self::ReplicaErrors => "errors",
             Self::ReplicaSlow => "slow",
             Self::CrashLoop => "crash_loop",
@@ -174,7 +174,8 @@ impl Experiment {
             Mode::Surge | Mode::Growth | Mode::Spike => json!({ "where": nodes, "factor": strength }),
             Mode::Slow | Mode::Lag => json!({ "links": self.links_to_callers(facts), "add": strength }),
             Mode::Stall => json!({ "links": self.links_to_callers(facts) }),
-            Mode::Resets => json!({ "links": { "to": nodes }, "how": "reset", "share": RESET_SHARE }),
+            Mode::Cut => json!({ "links": self.links_from_callers(facts) }),
+            Mode::Resets => json!({ "links": self.links_from_callers(facts), "how": "reset", "share": RESET_SHARE }),
             Mode::ReplicaCut | Mode::FollowerCut => json!({ "groups": [nodes, "rest"] }),
             Mode::ZoneCut => {
                 let others = facts.zones.iter().filter(|&zone| *zone != self.part && is_occupied(facts, zone));
@@ -197,6 +198,14 @@ impl Experiment {
             .collect()
     }
 
+    /// The consumers of a queue are not among its callers.
+    fn links_from_callers(&self, facts: &DesignFacts) -> Value {
+        let services = self.service().into_iter().flat_map(|service| &facts.services[service].callers);
+        let services = services.map(|&caller| json!({ "all": { "of": facts.services[caller].name } }));
+        let clients = facts.clients.iter().filter(|it| Some(it.service) == self.service()).map(|it| json!([it.name]));
+        services.chain(clients).map(|callers| json!({ "from": callers, "to": self.selector() })).collect()
+    }
+
     fn selector(&self) -> Value {
         let part = &self.part;
         match &self.target {
@@ -206,7 +215,8 @@ impl Experiment {
             Target::Leader { shard: None } => json!({ "leader": { "of": part } }),
             Target::Leader { shard: Some(shard) } => json!({ "leader": { "of": part, "shard": shard } }),
             Target::Shard(shard) => json!({ "all": { "of": part, "shard": shard } }),
-            Target::Nodes { hit, .. } => json!(hit),
+            Target::Except(spared) => json!({ "zone": { "name": part, "except": spared } }),
+            Target::Clients(names) => json!(names),
         }
     }
 }

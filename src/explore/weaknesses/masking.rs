@@ -4,15 +4,14 @@
 
 use partita_check::Phase;
 use partita_kernel::Span;
-use partita_scenario::settings::design::{Concern, DesignFacts};
+use partita_scenario::settings::design::Concern;
 
 use super::candidate::{Candidate, missed};
 use super::claims::Claim;
 use super::control::{Control, JUDGED_REQUESTS, LONGEST_WINDOW, has_endless_load};
 use super::experiment::{Experiment, Mode, Target};
-use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
-use super::objectives::allowed_shares;
-use super::result::{Harm, Mechanism, Obstacle, Question, WeaknessId};
+use super::goal::{Goal, Level, Scope};
+use super::result::{Mechanism, Obstacle, WeaknessId};
 use super::runner::Observation;
 use super::setup::Setup;
 use super::suspicion::{is_clear_miss, is_deteriorating, is_suspect};
@@ -23,9 +22,6 @@ use super::timing::LONGEST_WAIT;
 const LONG_WINDOW: Span = Span::from_secs(30);
 /// A flow with fewer requests in a window has not been tested.
 const FEWEST_REQUESTS: f64 = 5.0;
-const MONTH: Span = Span::from_secs(30 * 24 * 3_600);
-/// A shorter outage is not worth a note.
-const SHORTEST_TRANSITION: f64 = 0.5;
 
 /// The runs of an experiment in which its fault stays on. The claims of the experiment share them.
 pub(super) struct HeldRuns<'a> {
@@ -62,6 +58,20 @@ impl<'a> HeldRuns<'a> {
         Ok(&self.runs[self.runs.len() - 1].1)
     }
 
+    /// Returns a stated goal that the first requests after the stated time miss by more than chance, and the end of their window.
+    fn late_reaction<'c>(&self, first: &Observation, claim: &'c Claim) -> Option<(&'c Goal, Span)> {
+        self.control.facts().time_to_mask.filter(|&stated| stated < self.experiment.reaction)?;
+        let seen = first.setup.window(Phase::During);
+
+        claim.goals.iter().filter(|goal| goal.is_stated() && goal.level == Level::Weakness).find_map(|goal| {
+            let share = goal.share()?;
+            let end = seen.start + self.control.window_for(goal);
+            let bad = first.timeline.tally_for(share, &(seen.start..end.min(seen.end))).bad() as f64;
+            let allowed = share.allowed * self.control.rate(&share.scope.flows) * seconds(end - seen.start);
+            (bad > allowed + 3.0 * allowed.sqrt()).then_some((goal, end))
+        })
+    }
+
     /// Judges a claim with as few runs as decide it. In the `first` run of the experiment the fault has ended.
     pub(super) fn candidate(&mut self, first: &Observation, claim: &Claim) -> Result<Option<Candidate>, Obstacle> {
         let control = self.control;
@@ -70,11 +80,17 @@ impl<'a> HeldRuns<'a> {
         let gravest = claim.goals.iter().map(|goal| goal.level).min();
         let is_decisive = |run: &Observation, goal: &Goal| Some(goal.level) == gravest && is_clear_miss(run, goal);
 
+        // A longer window would dilute the failures between a stated time and the design's own, later reaction.
+        if let Some((goal, end)) = self.late_reaction(first, claim) {
+            let setup = Setup { duration: end, ..self.setup(Span::ZERO) };
+            return Ok(describe(control, experiment, first, claim, goal, setup));
+        }
+
         let worst = missed(first, Phase::During, &claim.goals).first().copied();
         if let Some(goal) = worst.filter(|goal| goal.share().is_some() && is_decisive(first, goal)) {
             // The confirmation makes the run in which the fault stays, so it is needed here only if its window is much longer.
             let window = control.window_for(goal);
-            if window <= (seen.end - seen.start).times(2) {
+            if experiment.wait <= experiment.reaction && window <= (seen.end - seen.start).times(2) {
                 return Ok(describe(control, experiment, first, claim, goal, self.setup(window)));
             }
         }
@@ -167,49 +183,4 @@ fn describe(
     candidate.setup = setup.judging(Phase::During, [goal].into_iter().chain(others));
     candidate.finding.fault_stays = true;
     Some(candidate)
-}
-
-/// Returns a note on the requests that failed before the fault was masked.
-pub(super) fn transition(control: &Control, experiment: &Experiment, first: &Observation) -> Option<Candidate> {
-    let facts = control.facts();
-    let scope = Scope::all(facts);
-    let setup = &first.setup;
-    let noise = control.run.timeline.tally(&scope.flows, None, &control.window).bad_share();
-    let failed = first.timeline.tally(&scope.flows, None, &(setup.start..setup.fault_end())).bad_share() - noise;
-    let outage = failed * seconds(experiment.length);
-    if outage < SHORTEST_TRANSITION {
-        return None;
-    }
-
-    let share = ShareGoal { scope, latency: None, allowed: noise + failed / 2.0, basis: Basis::Default };
-    let goal = Goal { kind: GoalKind::Share(share), level: Level::Note };
-    let id = WeaknessId {
-        question: Question::Redundancy,
-        part: experiment.part.clone(),
-        mechanism: Mechanism::Transition,
-    };
-    let mut candidate = Candidate::new(control, id, first, Phase::During, &goal)?;
-
-    candidate.setup.time_to_mask = Span::ZERO;
-    candidate.extent = outage;
-    candidate.finding.curve.judged = None;
-    candidate.finding.harmed = control.harmed_flows(first, &candidate.setup.window(Phase::During));
-    candidate.finding.harm = Harm::Transition {
-        outage: Span::from_millis(100 * (10.0 * outage).round() as u64),
-        budget: monthly_budget(facts),
-    };
-    Some(candidate)
-}
-
-/// Returns the full outage that the stated availability of all requests allows in a month.
-fn monthly_budget(facts: &DesignFacts) -> Option<Span> {
-    let overall = facts.expectations.iter().filter(|it| {
-        let has_all_clients = it.subject.iter().all(|name| facts.clients.iter().all(|client| client.name == *name));
-        let is_availability = matches!(it.concern, Concern::Answers { within: None, .. });
-        is_availability && has_all_clients && it.endpoint.is_none() && it.phase == Phase::Always
-    });
-
-    let shares = overall.filter_map(|expectation| allowed_shares(expectation.concern));
-    let budgets = shares.map(|(stated, _)| Span::from_millis((1e3 * stated * seconds(MONTH)).round() as u64));
-    budgets.min().filter(|budget| !budget.is_zero())
 }

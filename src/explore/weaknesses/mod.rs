@@ -37,6 +37,7 @@ mod suspicion;
 mod table;
 mod timeline;
 mod timing;
+mod transition;
 
 pub use experiment::{Experiment, Mode, Place, Strength, Target};
 pub use goal::{Basis, Level, Purpose, Scope, ShareGoal};

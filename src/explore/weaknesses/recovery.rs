@@ -70,7 +70,7 @@ pub(super) fn candidate(
     open.extend(unfinished.map(|goal| goal.clone().at_most(level_of_backlog(experiment))));
 
     let mut note = None;
-    let mut next = Some(experiment.deadline).filter(|_| !open.is_empty());
+    let mut next = Some(experiment.deadline.min(LONGEST_WAIT)).filter(|_| !open.is_empty());
     while let Some(time) = next {
         // With the warm-up up to the deadline, the loads of the replicas are those of the judged window.
         let usual = control.setup(experiment);
@@ -94,7 +94,7 @@ pub(super) fn candidate(
         }
 
         open.retain(|goal| deadline(experiment, goal) > time && run.misses(Phase::After, goal));
-        next = open.iter().map(|goal| deadline(experiment, goal)).min();
+        next = open.iter().map(|goal| deadline(experiment, goal).min(time.max(LONGEST_WAIT).times(4))).min();
     }
     Ok(note)
 }

@@ -4,13 +4,13 @@ use partita_check::{Phase, Verdict};
 use partita_scenario::settings::design::{Concern, Pacing};
 
 use super::control::Control;
-use super::experiment::Experiment;
 use super::goal::Level;
 use super::objectives::{self, allowed_shares};
-use super::result::Remark;
-use super::timing::LONGEST_WAIT;
+use super::result::{ExperimentReport, Obstacle, Remark};
+use super::setup::Peaks;
+use super::timing::{LONGEST_WAIT, SHORTEST_FAULT};
 
-pub(super) fn remarks(control: &Control, experiments: &[Experiment]) -> Vec<Remark> {
+pub(super) fn remarks(control: &Control, experiments: &[ExperimentReport]) -> Vec<Remark> {
     let facts = control.facts();
     let mut remarks = Vec::from_iter(facts.has_faults.then_some(Remark::FaultsLeftOut));
 
@@ -35,13 +35,16 @@ pub(super) fn remarks(control: &Control, experiments: &[Experiment]) -> Vec<Rema
         remarks.push(Remark::SetAside(set_aside));
     }
 
+    let ineffective = experiments.iter().filter(|report| matches!(report.obstacle, Some(Obstacle::NoEffect))).count();
+    remarks.extend((ineffective > 0).then_some(Remark::NoEffect(ineffective)));
+    remarks.extend(control.runner.design.peaks.map(|peaks| Remark::Schedule { stays_at_peak: peaks == Peaks::Held }));
+
     let idle: Vec<_> = facts.services.iter().filter(|it| !it.is_used).map(|it| it.name.clone()).collect();
     if !idle.is_empty() {
         remarks.push(Remark::Idle(idle));
     }
 
-    let is_rare = |&flow: &usize| control.default_goals(Phase::During, flow, Level::Note).is_empty();
-    let rare: Vec<_> = (0..facts.flows.len()).filter(is_rare).collect();
+    let rare: Vec<_> = (0..facts.flows.len()).filter(|&flow| is_untested(control, flow)).collect();
     if !rare.is_empty() {
         remarks.push(Remark::RareFlows(rare));
     }
@@ -59,4 +62,12 @@ pub(super) fn remarks(control: &Control, experiments: &[Experiment]) -> Vec<Rema
         remarks.push(Remark::NoSurge);
     }
     remarks
+}
+
+/// Whether a flow is too rare for a window, or belongs to a job or a script that sends nothing while the faults last.
+fn is_untested(control: &Control, flow: usize) -> bool {
+    let facts = control.facts();
+    let is_finite = facts.clients[facts.flows[flow].client].pacing == Pacing::Finite;
+    let exposed = control.run.timeline.tally(&[flow], None, &(control.start..control.start + SHORTEST_FAULT)).due;
+    is_finite && exposed == 0 || control.default_goals(Phase::During, flow, Level::Note).is_empty()
 }

@@ -205,6 +205,12 @@ pub enum Remark {
     RareFlows(Vec<usize>),
     /// The timers that react to faults of these parts are longer than the longest wait.
     LongTimers(Vec<String>, Span),
+    /// The faults of this many experiments touched nothing.
+    NoEffect(usize),
+    /// A schedule falls after its peak. It stays at the peak unless the design cannot carry that for long.
+    Schedule {
+        stays_at_peak: bool,
+    },
     /// No client has an open loop, so the load cannot be raised.
     NoSurge,
 }

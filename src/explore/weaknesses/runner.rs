@@ -13,16 +13,22 @@ use serde_json::Value;
 
 use super::goal::{Goal, GoalKind};
 use super::result::{Harm, Obstacle};
-use super::setup::{DesignFile, Setup};
-use super::timeline::Timeline;
+use super::setup::{DesignFile, Peaks, Setup};
+use super::timeline::{Timeline, seconds};
+
+/// A run may have this many times the events of the healthy design, and this many more.
+const STORM_FACTOR: f64 = 100.0;
+const SPARE_EVENTS: f64 = 2e6;
 
 pub(super) struct Runner {
     pub(super) facts: DesignFacts,
-    design: DesignFile,
+    pub(super) design: DesignFile,
     registry: Registry,
     cancelled: Option<&'static AtomicBool>,
     /// The events after which a run is given up, so that a busy loop of retries cannot stall the search.
-    pub(super) event_limit: u64,
+    event_limit: u64,
+    /// The events per second of the healthy design, once they are known.
+    pub(super) event_rate: Option<f64>,
     runs: AtomicU64,
     events: AtomicU64,
 }
@@ -41,14 +47,21 @@ pub(super) struct Observation {
 }
 
 impl Runner {
-    pub(super) fn new(document: &Document, registry: &Registry, scenario: &Scenario, event_limit: u64) -> Self {
+    pub(super) fn new(
+        document: &Document,
+        registry: &Registry,
+        scenario: &Scenario,
+        event_limit: u64,
+        peaks: Peaks,
+    ) -> Self {
         let facts = scenario.design_facts();
         Self {
-            design: DesignFile::new(document, scenario, &facts),
+            design: DesignFile::new(document, scenario, &facts, peaks),
             facts,
             registry: registry.clone(),
             cancelled: scenario.cancelled(),
             event_limit,
+            event_rate: None,
             runs: AtomicU64::new(0),
             events: AtomicU64::new(0),
         }
@@ -71,8 +84,10 @@ impl Runner {
 
     pub(super) fn scenario(&self, setup: &Setup) -> Result<Scenario, Obstacle> {
         let read = Scenario::read(&Document::without_text(&self.file(setup)), &self.registry);
-        let scenario =
-            read.map_err(|problems| Obstacle::Invalid(problems.to_string()))?.with_event_limit(self.event_limit);
+        let scenario = read.map_err(|problems| Obstacle::Invalid(problems.to_string()))?;
+        let healthy = self.event_rate.map(|rate| rate * seconds(setup.duration + scenario.settle));
+        let in_proportion = healthy.map_or(u64::MAX, |events| (STORM_FACTOR * events + SPARE_EVENTS) as u64);
+        let scenario = scenario.with_event_limit(self.event_limit.min(in_proportion));
         Ok(self.cancelled.into_iter().fold(scenario, Scenario::cancelled_by))
     }
 

@@ -19,6 +19,7 @@ use super::merge::{attribute_to_services, merged};
 use super::remarks::remarks;
 use super::result::{Doubt, Grade, Obstacle, Remark, Review, Weakness, WeaknessId};
 use super::runner::Runner;
+use super::setup::Peaks;
 use super::timeline::seconds;
 use super::{health, table};
 
@@ -60,7 +61,25 @@ impl WeaknessSearch {
     /// Makes the control run of a design. `scenario` is the one that `document` describes.
     #[must_use]
     pub fn new(document: &Document, registry: &Registry, scenario: &Scenario, seed: u64, budget: u64) -> Self {
-        let runner = Runner::new(document, registry, scenario, budget.max(DEFAULT_EVENTS) / 4);
+        let search = Self::with_peaks(Peaks::Held, document, registry, scenario, seed, budget);
+
+        // A design may be built to absorb a short burst that it could not carry for long.
+        let has_peaks = search.control.as_ref().is_ok_and(|control| control.runner.design.peaks.is_some());
+        if has_peaks && search.unhealthy.is_some() {
+            return Self::with_peaks(Peaks::AsWritten, document, registry, scenario, seed, budget);
+        }
+        search
+    }
+
+    fn with_peaks(
+        peaks: Peaks,
+        document: &Document,
+        registry: &Registry,
+        scenario: &Scenario,
+        seed: u64,
+        budget: u64,
+    ) -> Self {
+        let runner = Runner::new(document, registry, scenario, budget.max(DEFAULT_EVENTS) / 4, peaks);
         let mut search = Self {
             origin: Origin::new(document, FoundBy::Run, seed),
             facts: runner.facts.clone(),
@@ -83,7 +102,7 @@ impl WeaknessSearch {
     /// Returns the forecast of the events of each experiment, together with all before it.
     fn cumulative_costs(&self) -> Vec<u64> {
         let Ok(control) = &self.control else { return Vec::new() };
-        let events_per_second = control.run.events as f64 / seconds(control.run.setup.duration);
+        let events_per_second = control.runner.event_rate.unwrap_or_default();
 
         let costs = self.experiments.iter().scan(0.0, |sum, experiment| {
             let added_load = match experiment.strength {
@@ -94,7 +113,7 @@ impl WeaknessSearch {
             };
             *sum += FOLLOW_UP_FACTOR
                 * events_per_second
-                * (seconds(first_setup(control, experiment).duration) + added_load);
+                * (seconds(first_setup(control, experiment).duration.max(experiment.wait)) + added_load);
             Some(*sum as u64)
         });
         costs.collect()
@@ -203,7 +222,7 @@ impl WeaknessSearch {
         }
 
         (review.runs, review.events) = control.runner.spent();
-        review.remarks = remarks(control, &self.experiments);
+        review.remarks = remarks(control, &review.experiments);
         review
     }
 

@@ -5,7 +5,7 @@ use std::ops::Range;
 use partita_check::Phase;
 use partita_kernel::Span;
 use partita_scenario::settings::design::{DesignFacts, FlowSelector};
-use partita_scenario::{Document, Scenario};
+use partita_scenario::{Document, Scenario, duration};
 use serde_json::{Value, json};
 
 use super::experiment::Experiment;
@@ -128,16 +128,26 @@ impl Setup {
     }
 }
 
+/// What the schedules of clients do after their highest rate.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Peaks {
+    /// They stay at it. Otherwise a design would seem to mask a fault just because the load has dropped.
+    Held,
+    AsWritten,
+}
+
 /// The design as its author wrote it, so that a change of a finding's scenario also fits the author's file.
 pub(super) struct DesignFile {
     fields: Value,
     resolved_clients: Value,
     settle: Span,
     final_reads: bool,
+    /// `None` if no schedule goes on after its peak.
+    pub(super) peaks: Option<Peaks>,
 }
 
 impl DesignFile {
-    pub(super) fn new(document: &Document, scenario: &Scenario, facts: &DesignFacts) -> Self {
+    pub(super) fn new(document: &Document, scenario: &Scenario, facts: &DesignFacts, peaks: Peaks) -> Self {
         let mut fields = document.self_contained();
         if let Some(fields) = fields.as_object_mut() {
             fields.retain(|name, _| DESIGN_FIELDS.contains(&name.as_str()));
@@ -145,14 +155,26 @@ impl DesignFile {
 
         let used = facts.services.iter().filter(|service| service.is_used);
         let redelivery = used.map(|it| it.redelivery.max(it.declaration.session_timeout())).max().unwrap_or_default();
-        Self {
+        let mut design = Self {
+            peaks: None,
             fields,
             resolved_clients: scenario.resolved["clients"].clone(),
             settle: scenario.settle.max(redelivery.min(LONGEST_SETTLE) + Span::from_secs(3)),
             // Only a read shows the sum of a counter.
             final_reads: scenario.final_reads
                 || facts.implied_checks.iter().any(|it| it.get("counter_bounds").is_some()),
+        };
+
+        for client in &facts.clients {
+            let Some(arrivals) = until_peak(&design.resolved_clients[&client.name]["arrivals"], client.peak) else {
+                continue;
+            };
+            design.peaks = Some(peaks);
+            if peaks == Peaks::Held {
+                written_client(&mut design.fields, &design.resolved_clients, &client.name)["arrivals"] = arrivals;
+            }
         }
+        design
     }
 
     pub(super) fn with(&self, setup: &Setup, facts: &DesignFacts) -> Value {
@@ -186,16 +208,30 @@ impl DesignFile {
 
     /// Gives the reads and the writes of a client an endpoint each.
     fn add_endpoints(&self, file: &mut Value, name: &str) {
-        // The client, or all clients, may be a parameter.
-        if !file["clients"][name].is_object() {
-            file["clients"] = self.resolved_clients.clone();
-        }
-
         let mut writes = self.resolved_clients[name]["operations"].as_object().cloned().unwrap_or_default();
         let reads = json!({ "read": writes.shift_remove("read") });
-        if let Some(client) = file["clients"][name].as_object_mut() {
+        if let Some(client) = written_client(file, &self.resolved_clients, name).as_object_mut() {
             client.shift_remove("operations");
             client.insert("endpoints".to_owned(), json!({ READS: reads, WRITES: writes }));
         }
     }
+}
+
+/// Returns the settings of a client for a change. If they are a parameter, or all clients are, they are written out first.
+fn written_client<'f>(file: &'f mut Value, resolved_clients: &Value, name: &str) -> &'f mut Value {
+    if !file["clients"].is_object() {
+        file["clients"] = resolved_clients.clone();
+    } else if !file["clients"][name].is_object() {
+        file["clients"][name] = resolved_clients[name].clone();
+    }
+    &mut file["clients"][name]
+}
+
+/// Returns a schedule without its rates after the peak; `None` if it has none, or the arrivals have no schedule.
+fn until_peak(arrivals: &Value, peak: Span) -> Option<Value> {
+    let mut arrivals = arrivals.clone();
+    let rates = arrivals.pointer_mut("/schedule/rates")?.as_array_mut()?;
+    let later = rates.iter().position(|rate| rate["at"].as_str().and_then(|at| duration(at).ok()) > Some(peak))?;
+    rates.truncate(later);
+    Some(arrivals).filter(|_| later > 0)
 }

@@ -97,6 +97,11 @@ impl Table<'_> {
             self.add_for(index, Mode::Empty, Target::Whole, Strength::Full);
         }
 
+        // A cache that hangs gets its invalidations late, and one that crashes needs none. Only a cut makes it miss them.
+        if service.declaration.is_cache_beside() {
+            self.add_for(index, Mode::Cut, Target::Whole, Strength::Full);
+        }
+
         // An answer just within the timeout fails no call and opens no breaker, but holds the caller's workers.
         if !service.callers.is_empty() {
             let within_timeout = service.timeout.map(|timeout| Span::from_nanos(timeout.as_nanos().div_ceil(5) * 4));
@@ -208,7 +213,7 @@ impl Table<'_> {
             }
 
             if !hit.is_empty() {
-                let target = if spared.is_empty() { Target::Whole } else { Target::Nodes { hit, spared } };
+                let target = if spared.is_empty() { Target::Whole } else { Target::Except(spared) };
                 self.add(zone, Place::Zone, Mode::ZoneDown, target, Strength::Full);
             }
             if occupied.len() > 1 {
@@ -221,10 +226,8 @@ impl Table<'_> {
         let control = self.control;
         let facts = control.facts();
         let open: Vec<_> = (0..facts.clients.len()).filter(|&it| facts.clients[it].pacing == Pacing::Open).collect();
-        let target = |clients: &[usize]| Target::Nodes {
-            hit: clients.iter().map(|&client| facts.clients[client].name.clone()).collect(),
-            spared: Vec::new(),
-        };
+        let target =
+            |clients: &[usize]| Target::Clients(clients.iter().map(|&it| facts.clients[it].name.clone()).collect());
         if open.is_empty() {
             return;
         }

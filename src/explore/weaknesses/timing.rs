@@ -12,7 +12,7 @@ use super::timeline::{seconds, whole_seconds};
 const SHORTEST_WAIT: Span = Span::from_secs(5);
 pub(super) const LONGEST_WAIT: Span = Span::from_secs(90);
 
-const SHORTEST_FAULT: Span = Span::from_secs(10);
+pub(super) const SHORTEST_FAULT: Span = Span::from_secs(10);
 const LONGEST_FIRST_WINDOW: Span = Span::from_secs(9);
 /// Under a light load, a fault lasts for this many requests, but at most a minute.
 const FAULT_REQUESTS: f64 = 40.0;
@@ -90,7 +90,7 @@ fn reaction(control: &Control, experiment: &Experiment) -> Span {
         Mode::Growth => {
             faulty.filter_map(|service| service.scale_time).map(|step| step.times(2) + SHORTEST_FAULT).max()
         }
-        Mode::Hang | Mode::Stall | Mode::Down | Mode::Slow | Mode::Resets | Mode::ShardHang => {
+        Mode::Hang | Mode::Stall | Mode::Cut | Mode::Down | Mode::Slow | Mode::Resets | Mode::ShardHang => {
             faulty.map(|service| reaction_to_outage(control, service)).max()
         }
         mode => faulty.map(|service| reaction_to_replica(control, service, mode)).max(),

@@ -106,8 +106,10 @@ impl ReviewText<'_> {
         }
 
         let others = finding.triggers.get(1..).unwrap_or_default();
-        let named =
-            others.iter().take(OTHER_TRIGGERS).map(|&index| words::fault(&self.review.experiments[index].experiment));
+        let named = others
+            .iter()
+            .take(OTHER_TRIGGERS)
+            .map(|&index| words::trigger(&self.review.experiments[index].experiment, finding.fault_stays));
         let rest = others.len().checked_sub(OTHER_TRIGGERS).filter(|&rest| rest > 0);
         let clauses: Vec<_> =
             named.chain(rest.map(|rest| format!("and under {}", counted(rest, "more fault")))).collect();

@@ -45,7 +45,7 @@ pub(super) const fn mode(mode: Mode) -> &'static str {
         Mode::CrashLoop => "crash loop",
         Mode::Pauses => "pauses",
         Mode::LongOutage => "long outage",
-        Mode::ZoneCut => "cut off",
+        Mode::Cut | Mode::ZoneCut => "cut off",
         Mode::Lag => "lags",
         Mode::Growth => "growth",
         Mode::Spike => "spike",
@@ -75,7 +75,7 @@ fn percent(share: f64) -> String {
 pub(super) fn fault(experiment: &Experiment) -> String {
     let part = &experiment.part;
     let subject = match &experiment.target {
-        Target::Nodes { spared, .. } if !spared.is_empty() => {
+        Target::Except(spared) => {
             format!("the zone \"{part}\" (except for {})", list(spared.clone()))
         }
         _ if experiment.place == Place::Zone => format!("the zone \"{part}\""),
@@ -83,7 +83,7 @@ pub(super) fn fault(experiment: &Experiment) -> String {
         Target::Leader { shard: None } => format!("the leader of \"{part}\""),
         Target::Leader { shard: Some(shard) } => format!("the leader of shard {shard} of \"{part}\""),
         Target::Shard(shard) => format!("shard {shard} of \"{part}\""),
-        Target::Whole | Target::Nodes { .. } => format!("\"{part}\""),
+        Target::Whole | Target::Clients(_) => format!("\"{part}\""),
     };
     let strength = match experiment.strength {
         Strength::Full => String::new(),
@@ -97,6 +97,7 @@ pub(super) fn fault(experiment: &Experiment) -> String {
         Mode::Empty => format!("{subject} restarts empty"),
         Mode::Slow | Mode::Lag => format!("{subject} answers {strength} later than usual"),
         Mode::Stall => format!("{subject} passes its probes but stops answering"),
+        Mode::Cut => format!("no call reaches {subject}"),
         Mode::Resets => format!("a fifth of the calls to {subject} are reset"),
         Mode::ReplicaCut => format!("{subject} is cut off from its peers"),
         Mode::ReplicaErrors => format!("{subject} answers with errors"),
@@ -152,20 +153,7 @@ pub(super) fn description(review: &Review, finding: &Weakness) -> String {
         }
     };
 
-    let wait = finding.wait;
-    let when = match finding.id.question {
-        Question::Recovery => match finding.harm {
-            Harm::Requests { window, .. } => format!(" between {wait} and {} after its end", wait + window),
-            _ => format!(" {wait} after its end"),
-        },
-        Question::Redundancy
-            if finding.id.mechanism != Mechanism::Single && finding.curve.judged.is_some() && !wait.is_zero() =>
-        {
-            format!(" after {wait}")
-        }
-        _ => String::new(),
-    };
-
+    let when = judged_time(finding);
     let harm = match &finding.harm {
         Harm::Requests { goal, tally, window } => harm_to_requests(review, finding, (goal, *tally, *window), &when),
         Harm::Check { finding, purpose } => refuted_check(review, finding, *purpose, &when),
@@ -189,6 +177,23 @@ pub(super) fn description(review: &Review, finding: &Weakness) -> String {
         None => String::new(),
     };
     format!("{condition}, {harm}{lasts}")
+}
+
+/// Says when the harm was measured, with a leading space. It is empty where the time does not matter.
+fn judged_time(finding: &Weakness) -> String {
+    let wait = finding.wait;
+    let time = match finding.harm {
+        Harm::Requests { window, .. } => format!("between {wait} and {}", wait + window),
+        _ => wait.to_string(),
+    };
+
+    match (finding.id.question, finding.id.mechanism) {
+        (Question::Recovery, _) => format!(" {time} after its end"),
+        (_, Mechanism::Transition) => " before the design has masked that".to_owned(),
+        (_, Mechanism::Single) => String::new(),
+        (Question::Redundancy, _) if finding.curve.judged.is_some() && !wait.is_zero() => format!(" {time} later"),
+        _ => String::new(),
+    }
 }
 
 fn harm_to_requests(
@@ -266,8 +271,8 @@ pub(super) fn cause(finding: &Weakness) -> Option<String> {
     let (text, count) = match (explained.weakness(), explained.account()) {
         (weakness, _) if !weakness.is_empty() => (weakness, CAUSE_SENTENCES),
         (_, Some(account)) => (account, CAUSE_SENTENCES),
-        // The causes refer to what the checker says before them.
-        _ => (explained.explanation(), 2 * CAUSE_SENTENCES),
+        // Here the causes come last, and refer to what the checker says before them.
+        _ => (explained.explanation(), 4 * CAUSE_SENTENCES),
     };
 
     let sentences = Printer::short(&explained.finding).without_asides().sentences(&text);
@@ -299,10 +304,10 @@ pub(super) fn obstacle(obstacle: &Obstacle) -> String {
 
 pub(super) fn remark(review: &Review, remark: &Remark) -> String {
     match remark {
-        Remark::NoControl(it @ Obstacle::Incomplete(finding)) => format!(
-            "Nothing was tested, because the run without a fault did not end: {}. {}",
-            obstacle(it),
-            Printer::short(finding).print(&finding.explanation)
+        Remark::NoControl(it @ Obstacle::Incomplete(_)) => format!(
+            "Nothing was tested, because the run without a fault did not end: {}. A large design needs lower rates, a shorter \
+             warm-up, or higher `limits` and --events.",
+            obstacle(it)
         ),
         Remark::NoControl(it) => format!("Nothing was tested, because {}.", obstacle(it)),
         Remark::FaultsLeftOut => "The file's own faults were left out.".to_owned(),
@@ -314,11 +319,14 @@ pub(super) fn remark(review: &Review, remark: &Remark) -> String {
         }
         Remark::Idle(services) => format!("Not tested, because no request reaches it: {}.", quoted(services)),
         Remark::RareFlows(flows) => {
-            format!("Too few answered requests to be judged by themselves: {}.", list(flows.iter().map(|&it| flow(review, it))))
+            format!("Not judged by themselves, because too few of their requests meet the faults: {}.", list(flows.iter().map(|&it| flow(review, it))))
         }
         Remark::LongTimers(services, wait) => {
             format!("The timers of {} need more than the {wait} that a fault is given; `during.within` sets another time.", quoted(services))
         }
+        Remark::NoEffect(count) => format!("{} tested nothing, because no call or work met the fault.", counted(*count, "experiment")),
+        Remark::Schedule { stays_at_peak: true } => "Each schedule of arrivals was held at its peak.".to_owned(),
+        Remark::Schedule { stays_at_peak: false } => "The design cannot carry the peak of its schedule for long, so faults were partly judged at the load after it.".to_owned(),
         Remark::NoSurge => "More load was not tested, because no client has a rate of arrivals.".to_owned(),
     }
 }

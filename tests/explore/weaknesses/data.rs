@@ -57,3 +57,12 @@ fn dead_letters_are_lost_unless_a_queue_keeps_them() {
     file["hypothesis"]["always"] = json!([{ "of": "api", "figure": { "name": "dead_letters", "at_most": 0 } }]);
     assert_weakness(&file, "data:db.dead_letters");
 }
+
+#[test]
+fn faults_meet_a_script_that_starts_late() {
+    let mut file = design(json!({ "api": { "single": {} } }));
+    let append = |it| json!({ "number": it, "at": format!("{}ms", 25_000 + 50 * it), "append": { "key": 900, "element": it } });
+    let script = Json::from_iter((0..60).map(append));
+    file["clients"]["late"] = json!({ "calls": "api", "operations": { "script": script }, "resend_writes": true });
+    assert_weakness(&file, "data:api.doubled");
+}

@@ -47,7 +47,6 @@ fn a_retry_storm_has_a_small_trigger_and_keeps_the_full_one() {
 }
 
 #[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_breaker_has_to_close_by_the_deadline() {
     let mut file = design(json!({ "api": handler(1, json!([{ "wait": "1ms" }])) }));
     file["clients"]["users"]["guards"] = json!([{ "circuit_breaker": { "open_for": "25s" } }]);
@@ -64,4 +63,17 @@ fn a_backlog_has_to_clear() {
     assert_eq!(ids(&review(&with_workers("155ms")), Level::Weakness)[0], "recovery:api.backlog");
     assert_passes(&with_workers("50ms"), Question::Recovery);
     assert_eq!(ids(&review(&with_workers("200ms")), Level::Weakness), ["health:design.no_fault"]);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn missed_invalidations_last_as_long_as_the_cache_keeps_its_entries() {
+    let api = handler(1, json!([{ "call": "db", "cache": { "service": "memo", "timeout": "50ms" } }]));
+    let mut file = design(json!({ "api": api, "db": { "single": {} }, "memo": { "cache": { "ttl": "10m" } } }));
+    file["clients"]["users"]["operations"] = json!({ "read": 14, "write": 1 });
+    file["hypothesis"] = json!({ "always": [{ "age": { "at_most": "3s" } }] });
+    assert_eq!(finding(&review(&file), "recovery:memo.stale").level, Level::Weakness);
+
+    file["services"]["memo"]["cache"]["ttl"] = json!("2s");
+    assert_passes(&file, Question::Recovery);
 }

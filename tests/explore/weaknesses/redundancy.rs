@@ -123,3 +123,32 @@ fn a_batch_job_has_to_end_despite_a_failover() {
     file["clients"]["users"]["guards"] = json!([{ "retry": { "attempts": 30 } }, { "timeout": "200ms" }]);
     assert_passes(&file, Question::Redundancy);
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_failover_that_is_slightly_too_slow_is_not_diluted() {
+    let mut file = with_failover("6s");
+    file["hypothesis"] = json!({ "during": { "within": "5s", "hold": [{ "availability": { "at_least": "95%" } }] } });
+
+    // At least one of the five seconds in which 300 requests come is an outage.
+    assert_bad_share(&review(&file), "redundancy:api.down", 0.3, 0.15);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_short_peak_is_held_while_a_fault_is_judged() {
+    let api =
+        json!({ "handler": { "replicas": 2, "max_concurrent": 4, "max_waiting": 0, "steps": [{ "work": "20ms" }] } });
+    let mut file = design(json!({ "api": api }));
+    let rates = [("0s", "30/s"), ("5s", "80/s"), ("9s", "30/s")].map(|(at, rate)| json!({ "at": at, "rate": rate }));
+    file["clients"]["users"]["arrivals"] = json!({ "schedule": { "rates": rates, "spacing": "constant" } });
+    assert_bad_share(&review(&file), "redundancy:api.down", 1.0 - 50.0 / 80.0, 0.03);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_bad_replica_is_one_that_gets_requests() {
+    let mut file = design(json!({ "api": handler(2, json!([{ "wait": "2ms" }])) }));
+    file["clients"]["users"]["prefer"] = json!("api-1");
+    assert_bad_share(&review(&file), "redundancy:api.bad_replica", 1.0, 0.0);
+}

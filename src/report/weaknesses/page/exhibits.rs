@@ -101,7 +101,8 @@ fn loses_machine(service: &ServiceFacts, experiment: &Experiment) -> bool {
 
 fn hits(experiment: &Experiment, node: &str) -> bool {
     match &experiment.target {
-        Target::Nodes { hit, .. } => hit.iter().any(|name| name == node),
+        Target::Clients(hit) => hit.iter().any(|name| name == node),
+        Target::Except(spared) => spared.iter().all(|name| name != node),
         _ => true,
     }
 }

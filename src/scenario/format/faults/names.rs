@@ -44,7 +44,7 @@ impl<T> Unresolved<T> {
 pub(super) enum Where {
     Names(Vec<Spanned<String>>),
     Replicas { of: WrittenGroup, which: Which },
-    Zone(Spanned<String>),
+    Zone { name: Spanned<String>, except: Vec<Spanned<String>> },
 }
 
 impl Names<'_> {
@@ -73,7 +73,12 @@ impl Names<'_> {
         match written {
             Where::Names(names) => Selector::Nodes(names.iter().filter_map(|name| self.listed_node(name)).collect()),
             Where::Replicas { of, which } => Selector::Replicas { of: self.service(of), which: *which },
-            Where::Zone(zone) => Selector::Nodes(self.layout.nodes_in(zone, self.problems)),
+            Where::Zone { name, except } => {
+                let spared: Vec<_> = except.iter().filter_map(|name| self.node(name)).collect();
+                let mut nodes = self.layout.nodes_in(name, self.problems);
+                nodes.retain(|node| !spared.contains(node));
+                Selector::Nodes(nodes)
+            }
         }
     }
 
@@ -81,7 +86,7 @@ impl Names<'_> {
     pub(super) fn targets(&mut self, written: &Where, what: NodeEffect) -> Selector {
         let selector = self.nodes(written);
         match (written, selector) {
-            (Where::Zone(_), Selector::Nodes(mut nodes)) if what.spares_clients_of_zones() => {
+            (Where::Zone { .. }, Selector::Nodes(mut nodes)) if what.spares_clients_of_zones() => {
                 nodes.retain(|&node| self.layout.service_of(node).is_some());
                 Selector::Nodes(nodes)
             }
@@ -174,9 +179,15 @@ fn selectors() -> Vec<Kind<Where>> {
         kind(
             "zone",
             "Every node in a zone, clients included; crashes and disk faults spare the clients.",
-            name().spanned().map(Where::Zone),
+            either(name().spanned().map(|name| Where::Zone { name, except: Vec::new() }), object(part_of_zone)),
         ),
     ]
+}
+
+fn part_of_zone(fields: &mut Fields<'_>) -> Option<Where> {
+    let zone = fields.required("name", "The zone.", name().spanned());
+    let except = fields.required("except", "The nodes that are spared.", list(name().spanned()));
+    Some(Where::Zone { name: zone?, except: except? })
 }
 
 /// A side of a partition.

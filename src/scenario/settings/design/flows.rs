@@ -20,7 +20,7 @@ pub struct ClientFacts {
     pub service: usize,
     pub pacing: Pacing,
     pub timeout: Span,
-    /// When its load is at its height: the peak of a schedule, or the start of a job.
+    /// When its load is at its height: the peak of a schedule, the first second of a job, or a third of a script.
     pub peak: Span,
     /// The last instant that it names, which the `duration` of a run has to exceed.
     pub last_instant: Span,
@@ -73,8 +73,15 @@ pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFa
     let peak = written.schedule.as_ref().map(|schedule| schedule.peak_before(horizon));
     let job_start = written.batch.map(|job| job.start);
 
+    let mut instants = Vec::new();
+    if let Workload::Scripted(script) = &written.workload {
+        instants.extend(script.iter().map(|operation| operation.at));
+        instants.sort_unstable();
+    }
+    let under_way = job_start.map(|start| start + Span::from_secs(1)).or(instants.get(instants.len() / 3).copied());
+
     let (pacing, last_instant) = match &written.workload {
-        Workload::Scripted(script) => (Pacing::Finite, script.iter().map(|operation| operation.at).max()),
+        Workload::Scripted(_) => (Pacing::Finite, instants.last().copied()),
         Workload::Generated(_) if job_start.is_some() => (Pacing::Finite, job_start),
         Workload::Generated(load) if matches!(load.arrivals, Arrivals::Open { .. }) => (Pacing::Open, None),
         Workload::Generated(_) => (Pacing::Closed, None),
@@ -86,7 +93,7 @@ pub(super) fn client_facts(scenario: &Scenario, client: &ClientSpec) -> ClientFa
         service: client.service,
         pacing,
         timeout: written.timeout,
-        peak: peak.or(job_start).unwrap_or(Time::ZERO).since(Time::ZERO),
+        peak: peak.or(under_way).unwrap_or(Time::ZERO).since(Time::ZERO),
         last_instant: last_instant.unwrap_or(Time::ZERO).since(Time::ZERO),
     }
 }

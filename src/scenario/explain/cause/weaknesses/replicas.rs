@@ -110,7 +110,7 @@ impl<'a> Diagnosis<'_, 'a> {
         }
     }
 
-    /// Finds that faults stopped exactly the replicas of one zone, among them at least half of a node's peers.
+    /// Finds that faults stopped the replicas of one zone, among them at least half of a node's peers.
     pub(crate) fn crowded_zone(&self, node: NodeId, faults: &[&FaultReport]) -> Option<Weakness> {
         let explainer = self.explainer;
         let zone_of = |node: NodeId| &explainer.run.homes[node.0 as usize].zone;
@@ -121,7 +121,14 @@ impl<'a> Diagnosis<'_, 'a> {
         let zone = Some(zone_of(*stopped.first()?)).filter(|zone| !zone.is_empty())?;
 
         let mut replicas = explainer.run.simulation.nodes().filter(|&it| explainer.service(it).is_some());
-        let is_of_zone = replicas.all(|replica| is_stopped(replica) == (zone_of(replica) == zone));
+        let is_of_zone = replicas.all(|replica| match is_stopped(replica) {
+            true => zone_of(replica) == zone,
+            // A review spares the single points of failure in a zone: lone machines and primaries.
+            false => {
+                zone_of(replica) != zone
+                    || !peers.contains(&replica) && explainer.peers(replica).first() == Some(&replica)
+            }
+        });
         (is_of_zone && stopped.len() > 1 && stopped.len() * 2 >= peers.len()).then(|| Weakness::CrowdedZone {
             zone: zone.clone(),
             group: explainer.node_name(node).group,
