@@ -48,7 +48,7 @@ fn assert_all_runs_valid(review: &Review) {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn weaknesses_are_refuted_scenarios_that_no_idle_service_or_duration_changes() {
     let (cases, found) = (AtomicU64::new(0), AtomicU64::new(0));
-    for_a_sample(10, design, |file| {
+    for_a_sample(16, design, |file| {
         let plain = review(file);
         assert_all_runs_valid(&plain);
 
