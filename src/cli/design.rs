@@ -56,7 +56,7 @@ pub(super) fn followed(
 ) -> Result<(Option<FollowedDesign>, Vec<String>), CommandError> {
     let Some(stated) = Origin::stated_in(&files::document(name)?) else { return Ok((None, Vec::new())) };
     if !is_refuted {
-        let remark = "This is a kept failure, and its run says little about its design, which `hunt --design` tests.";
+        let remark = "This is a kept failure, and its run says little about its design.";
         return Ok((None, vec![remark.to_owned()]));
     }
 

@@ -317,7 +317,8 @@ impl HuntOutcome<'_> {
             return String::new();
         }
         let changes = self.arguments.changes.iter().flat_map(|change| ["--set", change]);
-        let words = [program, "weaknesses", &self.arguments.scenario].into_iter().chain(changes);
+        let options = self.arguments.design.then_some("--design").into_iter().chain(changes);
+        let words = [program, "weaknesses", &self.arguments.scenario].into_iter().chain(options);
         format!("review:   {}\n", words.map(shell_word).collect::<Vec<_>>().join(" "))
     }
 

@@ -9,7 +9,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use crate::check::counted;
 use crate::explore::Pool;
 use crate::explore::needed_faults::NeededFaults;
-use crate::explore::origin::FoundBy;
+use crate::explore::origin::{FoundBy, Origin};
 use crate::explore::remedies::repair::{HuntingSearch, KeptFile, RepairSearch, RowHunts};
 use crate::explore::remedies::{KeptWeakness, RemedySearch, ReviewedRemedies, SearchBudget};
 use crate::report::{
@@ -75,7 +75,8 @@ pub(super) fn why(
     let file = Subject::new(registry, &document, &scenario, run);
     let is_human = arguments.format == OutputFormat::Human;
     if is_human {
-        output.say_in_colour(&why_head(&file.run, &remarks, &audience));
+        let found_by = Origin::stated_in(&document).map(|stated| stated.origin.search);
+        output.say_in_colour(&why_head(&file.run, found_by.as_ref(), &remarks, &audience));
     }
 
     let searches = Searches { registry, arguments };

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::check::Verdict;
 use crate::explore::needed_faults::{NeededFaults, RepeatOutcome};
+use crate::explore::origin::FoundBy;
 use crate::explore::remedies::repair::{KeptFile, Repairs};
 use crate::explore::remedies::{Change, Edit, HuntResult, Remedies};
 use crate::scenario::Run;
@@ -139,16 +140,21 @@ fn hunt_command(audience: &Audience<'_>, edits: &[Edit], hunt: &HuntResult) -> S
 }
 
 /// Returns the part of the report that is known before the search for remedies. `remarks` say which file the search works on.
-pub(crate) fn why_head(run: &Run, remarks: &[String], audience: &Audience<'_>) -> String {
+pub(crate) fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String], audience: &Audience<'_>) -> String {
     let (paint, width) = (Paint(audience.colour), audience.width);
     let mut text: String =
         failure_lines(run, (width, paint)).into_iter().flat_map(|part| part.forms.into_iter().next()).collect();
     text.extend(note_lines(run, width).forms.into_iter().next());
 
     let (headline, seed) = (verdict(run.verdict, paint), run.seed);
-    match run.verdict {
-        Verdict::Refuted(_) => {}
-        Verdict::Holds => {
+    match (run.verdict, found_by.filter(|&search| *search != FoundBy::Run)) {
+        (Verdict::Refuted(_), _) => {}
+        (Verdict::Holds, Some(search)) => {
+            let _ =
+                writeln!(text, "{headline}  Nothing fails in this file with seed {seed}. Its design may still fail:");
+            let _ = writeln!(text, "  {} --design", typed(audience, search.name(), None));
+        }
+        (Verdict::Holds, None) => {
             let _ = writeln!(text, "{headline}  Nothing fails with seed {seed}. Other seeds may:");
             let _ = writeln!(text, "  {} --seeds 0..100", typed(audience, "sweep", None));
         }

@@ -79,6 +79,10 @@ fn a_lone_store_needs_another_kind() {
     );
     assert!(text(&search["closing_words"]).contains("`primary_replica`"));
     bench.folder.run("weaknesses found/redundancy-store-single.json --design --accept redundancy:store.single", 0);
+
+    // A kept file that holds has not cleared its design.
+    let replicated = r#"found/redundancy-store-single.json --set /services/store={"raft":{}}"#;
+    bench.folder.check(&format!("why {replicated}"), 0, "--design\n", "");
 }
 
 #[test]
