@@ -1,13 +1,13 @@
 //! What a design should still do while a fault lasts: the questions of isolation and redundancy, as goals for each experiment.
 
 use partita_check::Phase;
-use partita_scenario::settings::design::{Concern, Pacing, Replication, ServiceFacts};
+use partita_scenario::settings::design::{Concern, Flow, Pacing, Replication, ServiceFacts};
 use serde_json::json;
 
 use super::control::Control;
 use super::experiment::{Experiment, Mode, Place, RESET_SHARE, Strength, Target};
-use super::goal::{Basis, Goal, Level, Purpose, Scope, ShareGoal};
-use super::objectives::{DEFAULT_LIMIT, backlog_goals};
+use super::goal::{Basis, Goal, GoalKind, Level, Purpose, Scope, ShareGoal};
+use super::objectives::{DEFAULT_LIMIT, backlog_goals, flows_of_check};
 use super::result::{Mechanism, Question};
 use super::table::{LAG, is_single_point, nodes_of_shard};
 
@@ -107,7 +107,29 @@ fn containment(control: &Control, experiment: &Experiment, service: usize) -> Ve
     let flows = &control.facts().flows;
     let bystanders = (0..flows.len()).filter(|&flow| !flows[flow].needs.contains(&service));
     let goals = bystanders.flat_map(|flow| goals_of_flow(control, flow, |_| Level::Weakness));
-    goals.chain(fair_shares(control, experiment, service)).collect()
+
+    // A figure such as the attempts may grow with an optional service that fails, but a job still has to end in time.
+    let checks = checks_of_flows(control, |flow, concern| match concern {
+        Concern::Completion(_) => !flow.needs.contains(&service),
+        _ => !flow.reaches.contains(&service),
+    });
+    goals.chain(checks).chain(fair_shares(control, experiment, service)).collect()
+}
+
+/// Returns the stated checks of load that cover only flows for which `is_bystander` holds.
+fn checks_of_flows(control: &Control, is_bystander: impl Fn(&Flow, Concern) -> bool) -> Vec<Goal> {
+    let facts = control.facts();
+    let applies = |goal: &&Goal| match &goal.kind {
+        // An answer may be old because of a service that only the writes reach.
+        GoalKind::Check { concern: Concern::Quality, .. } | GoalKind::Share(_) => false,
+        GoalKind::Check { written, concern, .. } => {
+            let flows = flows_of_check(facts, written);
+            !goal.is_of_data()
+                && !flows.is_empty()
+                && flows.iter().all(|&it| is_bystander(&facts.flows[it], *concern))
+        }
+    };
+    control.goals_in(Phase::During).filter(applies).cloned().collect()
 }
 
 /// Returns the objectives that cover a flow, each for this flow alone, and its default goals.
@@ -177,7 +199,10 @@ fn neighbours(control: &Control, noisy: usize) -> Vec<Goal> {
 
     let others = (0..flows.len()).filter(|&flow| flows[flow].client != noisy);
     let goals = others.flat_map(|flow| goals_of_flow(control, flow, level_of));
-    goals.map(|goal| if goal.is_stated() { goal } else { goal.at_most(Level::Note) }).collect()
+    goals
+        .map(|goal| if goal.is_stated() { goal } else { goal.at_most(Level::Note) })
+        .chain(checks_of_flows(control, |flow, _| flow.client != noisy))
+        .collect()
 }
 
 /// Returns the goals that more load does not mean far fewer answers.

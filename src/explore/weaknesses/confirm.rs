@@ -70,7 +70,7 @@ fn confirmed(control: &Control, candidate: &Candidate, is_told: bool) -> Result<
     let longer = recovery::watched_longer(candidate).map(observe).transpose()?;
     let share = goal.as_ref().and_then(Goal::share);
     result.finding.lasts =
-        longer.as_ref().zip(share).map(|(run, share)| recovery::length_of_harm(control, run, share));
+        longer.as_ref().zip(share).and_then(|(run, share)| recovery::length_of_harm(control, run, share));
     let run = longer.filter(|run| shows(run, candidate)).map_or_else(|| observe(candidate.setup.clone()), Ok)?;
     result.setup = run.setup.clone();
     if !shows(&run, candidate) {

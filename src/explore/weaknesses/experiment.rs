@@ -40,6 +40,7 @@ pub enum Place {
 pub enum Mode {
     Hang,
     Down,
+    Blip,
     Empty,
     ReplicaDown,
     Surge,
@@ -95,6 +96,7 @@ impl Mode {
         match self {
             Self::Hang => "hang",
             Self::Down => "down",
+            Self::Blip => "blip",
             Self::Empty => "empty",
             Self::ReplicaDown => "replica_down",
             Self::Surge => "surge",
@@ -125,9 +127,13 @@ impl Mode {
     pub(super) const fn family(self) -> &'static str {
         match self {
             Self::Hang | Self::ShardHang | Self::ReplicaHang | Self::FollowerHang => "pause",
-            Self::Down | Self::Empty | Self::LongOutage | Self::ReplicaDown | Self::FollowerDown | Self::ZoneDown => {
-                "crash"
-            }
+            Self::Down
+            | Self::Blip
+            | Self::Empty
+            | Self::LongOutage
+            | Self::ReplicaDown
+            | Self::FollowerDown
+            | Self::ZoneDown => "crash",
             Self::Surge | Self::Growth | Self::Spike => "surge",
             Self::Slow | Self::Lag => "latency",
             Self::Stall => "clog",

@@ -1,8 +1,8 @@
 //! Turns the hypothesis of a design into goals that a window of a few hundred requests can judge.
 
 use partita_check::{BILLION, Phase};
-use partita_scenario::settings::design::{Concern, DesignFacts, FlowSelector, StatedExpectation};
-use serde_json::json;
+use partita_scenario::settings::design::{Concern, DesignFacts, FlowSelector, Pacing, StatedExpectation};
+use serde_json::{Value, json};
 
 use super::goal::{Basis, Goal, GoalKind, Level, Purpose, Scope, ShareGoal, write_limit};
 use super::runner::Observation;
@@ -60,6 +60,19 @@ fn scope_of(facts: &DesignFacts, expectation: &StatedExpectation) -> Option<Scop
         scope.selector = selector(*scope.flows.first()?).clone();
     }
     Some(scope)
+}
+
+/// Returns the flows that a stated check covers; none if it is about a service.
+pub(super) fn flows_of_check(facts: &DesignFacts, written: &Value) -> Vec<usize> {
+    let Some(expectation) = facts.expectations.iter().find(|it| it.written == *written) else { return Vec::new() };
+    let mut flows = scope_of(facts, expectation).map(|scope| scope.flows).unwrap_or_default();
+
+    match expectation.concern {
+        Concern::Completion(_) => flows.retain(|&it| facts.clients[facts.flows[it].client].pacing == Pacing::Finite),
+        _ if expectation.subject.is_none() => flows.clear(),
+        _ => {}
+    }
+    flows
 }
 
 /// Returns a limit for the messages of each queue and consumer group, well above those of the control run.

@@ -145,8 +145,9 @@ pub(super) fn watched_longer(candidate: &Candidate) -> Option<Setup> {
     is_of_requests.then(|| Setup { duration: duration.max(setup.duration), ..setup.clone() })
 }
 
-/// Returns for how long after the fault a run misses a goal, and whether that has ended within the run.
-pub(super) fn length_of_harm(control: &Control, run: &Observation, share: &ShareGoal) -> (Span, bool) {
+/// Returns for how long after the fault a run misses a goal, and whether that has ended within the run; `None` if
+/// too few requests follow the last bad one to tell.
+pub(super) fn length_of_harm(control: &Control, run: &Observation, share: &ShareGoal) -> Option<(Span, bool)> {
     const SECOND: Span = Span::from_secs(1);
 
     // A second with bad requests counts only if the time before it was bad too, and not if it has a stray failure.
@@ -158,5 +159,9 @@ pub(super) fn length_of_harm(control: &Control, run: &Observation, share: &Share
     while last > judged.start && !(is_bad(last - SECOND..last) && is_bad(last - recent..last)) {
         last = last - SECOND;
     }
-    (last - run.setup.fault_end(), last + recent <= judged.end)
+
+    let has_ended = last + SECOND.times(3) <= judged.end;
+    let rest = run.timeline.tally_for(share, &(last..judged.end));
+    let is_known = !has_ended || rest.due >= 20 && rest.bad_share() <= share.allowed;
+    is_known.then_some((last - run.setup.fault_end(), has_ended))
 }

@@ -97,6 +97,12 @@ impl Table<'_> {
             self.add_for(index, Mode::Empty, Target::Whole, Strength::Full);
         }
 
+        // A breaker delays recovery most if the fault ends just after it has opened.
+        let has_breaker = service.counted_calls > 0 || !service.counted_time.is_zero();
+        if has_breaker && self.control.facts().time_to_recover.is_some() {
+            self.add_for(index, Mode::Blip, Target::Whole, Strength::Full);
+        }
+
         // A cache that hangs gets its invalidations late, and one that crashes needs none. Only a cut makes it miss them.
         if service.declaration.is_cache_beside() {
             self.add_for(index, Mode::Cut, Target::Whole, Strength::Full);

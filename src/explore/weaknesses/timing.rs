@@ -68,6 +68,9 @@ fn length(control: &Control, experiment: &Experiment) -> Span {
     let usual = whole_seconds(FAULT_REQUESTS / control.total_rate()).clamp(SHORTEST_FAULT, Span::from_secs(60));
     match (experiment.mode, experiment.strength) {
         (Mode::Empty, _) => Span::from_millis(100),
+        (Mode::Blip, _) => faulty_services(control, experiment)
+            .map(|it| time_to_open(control, it))
+            .fold(Span::from_secs(1), Span::max),
         (Mode::CrashLoop, _) => usual.times(2),
         (Mode::Pauses, Strength::Time(pause)) => pause.times(20).min(LONGEST_OUTAGE),
         (Mode::LongOutage, Strength::Time(limit)) => whole_seconds(seconds(with_margin(limit))) + SHORTEST_FAULT,
@@ -85,7 +88,9 @@ fn reaction(control: &Control, experiment: &Experiment) -> Span {
     let used = control.facts().services.iter().filter(|service| service.is_used);
 
     let longest = match experiment.mode {
-        Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage | Mode::Lag | Mode::Spike => None,
+        Mode::Blip | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage | Mode::Lag | Mode::Spike => {
+            None
+        }
         Mode::Surge => used.map(|service| with_margin(service.probe_time)).max(),
         Mode::Growth => {
             faulty.filter_map(|service| service.scale_time).map(|step| step.times(2) + SHORTEST_FAULT).max()
@@ -104,9 +109,7 @@ fn reaction_to_outage(control: &Control, service: &ServiceFacts) -> Span {
     let polls = upstream().filter_map(|it| it.declaration.max_poll()).filter(|&limit| limit < LONGEST_WAIT);
     let timers = upstream().map(|it| with_margin(it.deep_probe_time)).chain(polls);
 
-    let breakers = upstream()
-        .chain([service])
-        .map(|it| it.counted_time.max(time_for_calls(control, it, it.counted_calls as usize)));
+    let breakers = upstream().chain([service]).map(|it| time_to_open(control, it));
     timers.fold(breakers.max().unwrap_or_default() + time_to_fail(service), Span::max)
 }
 
@@ -135,6 +138,11 @@ fn reaction_to_replica(control: &Control, service: &ServiceFacts, mode: Mode) ->
     } else {
         masked
     }
+}
+
+/// Returns the time in which failures fill the window of each breaker in front of a service.
+fn time_to_open(control: &Control, service: &ServiceFacts) -> Span {
+    service.counted_time.min(LONGEST_WAIT).max(time_for_calls(control, service, service.counted_calls as usize))
 }
 
 fn time_to_fail(service: &ServiceFacts) -> Span {

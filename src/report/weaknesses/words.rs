@@ -28,6 +28,7 @@ pub(super) const fn mode(mode: Mode) -> &'static str {
     match mode {
         Mode::Hang => "hangs",
         Mode::Down | Mode::ZoneDown => "down",
+        Mode::Blip => "briefly down",
         Mode::Empty => "restarts empty",
         Mode::ReplicaDown => "one replica down",
         Mode::Surge => "surge",
@@ -93,7 +94,9 @@ pub(super) fn fault(experiment: &Experiment) -> String {
 
     match experiment.mode {
         Mode::Hang | Mode::ShardHang | Mode::ReplicaHang => format!("{subject} hangs"),
-        Mode::Down | Mode::ReplicaDown | Mode::ZoneDown | Mode::LongOutage => format!("{subject} is down"),
+        Mode::Down | Mode::Blip | Mode::ReplicaDown | Mode::ZoneDown | Mode::LongOutage => {
+            format!("{subject} is down")
+        }
         Mode::Empty => format!("{subject} restarts empty"),
         Mode::Slow | Mode::Lag => format!("{subject} answers {strength} later than usual"),
         Mode::Stall => format!("{subject} passes its probes but stops answering"),
@@ -268,11 +271,10 @@ fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &st
 /// Returns the first sentences of the cause of a finding.
 pub(super) fn cause(finding: &Weakness) -> Option<String> {
     let explained = finding.explained.as_ref()?;
-    let (text, count) = match (explained.weakness(), explained.account()) {
-        (weakness, _) if !weakness.is_empty() => (weakness, CAUSE_SENTENCES),
-        (_, Some(account)) => (account, CAUSE_SENTENCES),
+    let (text, count) = match explained.account() {
+        Some(account) => (account, CAUSE_SENTENCES),
         // Here the causes come last, and refer to what the checker says before them.
-        _ => (explained.explanation(), 4 * CAUSE_SENTENCES),
+        None => (explained.explanation(), 4 * CAUSE_SENTENCES),
     };
 
     let sentences = Printer::short(&explained.finding).without_asides().sentences(&text);

@@ -106,3 +106,18 @@ fn a_noisy_neighbour_is_a_weakness_if_an_objective_names_its_victim() {
     file["clients"]["crawler"]["guards"] = json!([{ "rate_limit": { "rate": "35/s", "burst": 10 } }]);
     assert_passes(&file, Question::Isolation);
 }
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_job_that_shares_the_workers_has_to_end_in_time() {
+    let mut file =
+        with_dependency(json!({ "by_request": { "reads": [{ "call": "extra" }], "writes": [{ "wait": "10ms" }] } }));
+    file["services"]["api"]["handler"]["max_concurrent"] = json!(10);
+    file["clients"]["job"] = json!({ "calls": "api", "arrivals": { "batch": { "items": 600 } }, "operations": { "write": 1 }, "timeout": "5s" });
+    file["hypothesis"] = json!({ "always": [{ "completion_time": { "at_most": "11s" } }] });
+    assert_eq!(finding(&review(&file), "isolation:extra.hang").level, Level::Weakness);
+
+    file["services"]["api"]["handler"]["steps"][0]["by_request"]["reads"][0]["guards"] =
+        json!([{ "bulkhead": { "max_concurrent": 8 } }]);
+    assert_passes(&file, Question::Isolation);
+}

@@ -52,7 +52,8 @@ fn a_breaker_has_to_close_by_the_deadline() {
     file["clients"]["users"]["guards"] = json!([{ "circuit_breaker": { "open_for": "25s" } }]);
     assert_passes(&file, Question::Recovery);
 
-    file["hypothesis"]["after"] = json!({ "within": "5s", "hold": [{ "availability": { "at_least": "99%" } }] });
+    // It closes 17s after an outage of 10s, but 24s after one that has just opened it.
+    file["hypothesis"]["after"] = json!({ "within": "20s", "hold": [{ "availability": { "at_least": "99%" } }] });
     assert_eq!(ids(&review(&file), Level::Weakness)[0], "recovery:api.outage");
 }
 
