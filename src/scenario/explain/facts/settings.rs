@@ -408,6 +408,8 @@ impl Settings {
             WriteCause::KeyForgotten(service, _) => self.cause(Of(&service.0), &["deduplicate", "deduplicate_for"]),
             WriteCause::Doubled(duplication) => self.of_duplicates(&duplication.store),
             WriteCause::Fate(store, WriteFate::Kept(_)) => self.defence(CallsTo(&store.0), &["undo"]),
+            // Only a worker that acknowledges after its work gets another chance to finish a write.
+            WriteCause::Fate(..) => self.defence(Anywhere, &["acknowledge"]),
             _ => {}
         }
     }
