@@ -19,7 +19,9 @@ const WRITTEN_SEEDS: usize = 3;
 const FAILURE_SEEDS: usize = 5;
 
 /// Without faults, a repair has to keep this percentage of the design's availability. A system that answers nothing is safe too.
-const LEAST_ANSWERS: u64 = 90;
+const LEAST_ANSWERS: u64 = 50;
+/// With less it is a trade-off. A saga that acknowledges only after its work rightly fails the requests that it aborts.
+const USUAL_ANSWERS: u64 = 90;
 
 /// Returns pairs of runs of the unchanged and the changed design: without faults, as written, and under the failure.
 pub(super) fn price_runs(design: &Design, changed: &Scenario, failure: &WholeFailure) -> Option<Vec<PlannedRun>> {
@@ -62,10 +64,14 @@ pub(super) fn measured_price(results: &[RunResult]) -> Option<RepairPrice> {
     let broken =
         checks.into_iter().filter(|check| refutations(0, check) == 0 && refutations(1, check) * 2 > WRITTEN_SEEDS);
 
+    let mut price = with_harms(price_of(written)?);
+    if after.availability * 100 < before.availability * USUAL_ANSWERS {
+        price.harms.push(Harm::SacrificesClient);
+    }
     Some(RepairPrice {
         under_faults: Price { costs, ..Price::default() },
         broken: broken.cloned().collect(),
-        ..with_harms(price_of(written)?)
+        ..price
     })
 }
 
