@@ -43,8 +43,8 @@ fn belongs_to(facts: &DesignFacts, group: &[Candidate], later: &Candidate) -> bo
         && group[..1].iter().chain(explained).any(|it| share_a_cause(facts, it, later))
 }
 
-/// Ranks the candidates, and gives the damage and the lasting harm from the fault of a zone or the load the id of a service that shows the same. Which zone
-/// shows them depends on where a leader happens to be, and an id must not.
+/// Ranks the candidates. If the fault of a zone or the load does the same damage or lasting harm as that of a service, it gets
+/// the id of that service: which zone shows the harm depends on where a leader happens to be, and an id must not.
 pub(super) fn attribute_to_services(candidates: &mut [Candidate]) {
     let is_diffuse = |it: &Candidate| {
         let is_named_after = |fault: &Experiment| fault.service().is_none() && fault.part == it.finding.id.part;
