@@ -96,7 +96,9 @@ impl WholeFailure {
         }
         let mut fields = fault.as_object_mut().into_iter().flat_map(|fields| fields.values_mut());
         let Some(family) = fields.find(|it| it["to"].is_object()) else { return true };
-        let node = family["where"][0].as_str().and_then(|node| node.rsplit_once('-'));
+        // A resolved rolling upgrade names its nodes in its steps.
+        let node = family["where"][0].as_str().or_else(|| family["steps"][0]["node"].as_str());
+        let node = node.and_then(|node| node.rsplit_once('-'));
         let service =
             node.map(|(service, _)| service).or_else(|| family["where"].as_object()?.values().next()?["of"].as_str());
         let Some((name, old)) = self.design.services().find(|(name, _)| Some(*name) == service) else { return true };
