@@ -73,11 +73,7 @@ impl KeptWeakness<'_> {
 
         let confirmation = RemedySearch::new(self.document, registry, self.scenario, self.run, budget);
         let mut repair = Repair {
-            design: Original {
-                document: self.design_document.clone(),
-                registry: registry.clone(),
-                cancelled: self.design.cancelled(),
-            },
+            design: Original::new(self.design_document.clone(), registry, self.design),
             confirmation: confirmation.with_needed_faults(self.run, self.needed).without_candidates(),
             rechecker,
             pool,

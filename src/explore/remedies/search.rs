@@ -108,7 +108,7 @@ impl RemedySearch {
     ) -> Self {
         // Controls do not affect a run, and the reader tries each of their values.
         let document = document.set("/controls", "null").unwrap_or_else(|_| document.clone());
-        let original = Original { document, registry: registry.clone(), cancelled: scenario.cancelled() };
+        let original = Original::new(document, registry, scenario);
         let mut search = Self {
             file: original.document.tree().to_value(),
             resolved: scenario.resolved.clone(),

@@ -23,6 +23,10 @@ pub(super) struct Original {
 }
 
 impl Original {
+    pub(super) fn new(document: Document, registry: &Registry, scenario: &Scenario) -> Self {
+        Self { document, registry: registry.clone(), cancelled: scenario.cancelled() }
+    }
+
     /// Returns the file with some edits, and its scenario; `None` if that is invalid.
     pub(super) fn edited(&self, edits: &[Edit]) -> Option<(Document, Scenario)> {
         let texts: Vec<_> = edits.iter().map(|edit| (edit.pointer.as_str(), edit.value.to_string())).collect();

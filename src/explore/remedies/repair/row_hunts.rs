@@ -15,9 +15,10 @@ use crate::hunt::Hunt;
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::{Edit, edits};
 use crate::remedies::result::{HuntResult, Remedies, RowHunt};
+use crate::remedies::trial::Original;
 
 use super::runs::{HuntingSearch, PlannedRun, RunResult, Wanted};
-use super::variant::{hunted, original};
+use super::variant::hunted;
 
 /// The limits of the hunt of one row.
 const SHORT_HUNT: SearchBudget = SearchBudget { runs: 50, events: 500_000 };
@@ -56,7 +57,7 @@ impl RowHunts {
             return Self { found, budget, open: Vec::new() };
         }
 
-        let original = original(document, registry, scenario);
+        let original = Original::new(document.clone(), registry, scenario);
         let hypothesis = Edit { pointer: "/hypothesis".to_owned(), value: json!({ "always": violated }) };
         let has_remedy = found.remedies.iter().any(|remedy| remedy.harms.is_empty());
 

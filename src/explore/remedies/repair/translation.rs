@@ -9,7 +9,7 @@ use partita_scenario::{Document, Registry, Scenario};
 use crate::remedies::change::{Action, Change, Edit, Versions, edits, is_within};
 use crate::remedies::trial::Original;
 
-use super::variant::{original, single_changes};
+use super::variant::single_changes;
 
 /// A kept failure, and the design in which it was found.
 pub struct KeptFile<'a> {
@@ -21,7 +21,7 @@ pub struct KeptFile<'a> {
 impl<'a> KeptFile<'a> {
     #[must_use]
     pub fn new(document: &Document, registry: &Registry, scenario: &'a Scenario, design: &'a Scenario) -> Self {
-        Self { file: original(document, registry, scenario), scenario, design }
+        Self { file: Original::new(document.clone(), registry, scenario), scenario, design }
     }
 
     /// Whether a pointer names a setting of a design that a repair could change.

@@ -51,7 +51,7 @@ impl Variant {
 impl Design {
     pub(super) fn new(document: &Document, registry: &Registry, scenario: &Scenario) -> Self {
         Self {
-            original: original(document, registry, scenario),
+            original: Original::new(document.clone(), registry, scenario),
             scenario: Arc::new(scenario.clone().under_deep_search(registry)),
             guarantees: scenario.guarantees(),
             demanded: Vec::new(),
@@ -81,10 +81,6 @@ impl Design {
             largest_quorum,
         })
     }
-}
-
-pub(super) fn original(document: &Document, registry: &Registry, scenario: &Scenario) -> Original {
-    Original { document: document.clone(), registry: registry.clone(), cancelled: scenario.cancelled() }
 }
 
 /// Returns an edited file under the deep search. All seeds of a hunt share it, and so its probe.
