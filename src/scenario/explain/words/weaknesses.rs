@@ -27,6 +27,7 @@ fn sentence(weakness: &Weakness) -> Text {
             counted_rate(*finished, "message"),
             arriving
         ),
+
         Weakness::SlowProbe(service, delay) => text!(
             "The probes of {} needed {} to notice a bad replica, and its callers have no `outlier_detection`.",
             service,
@@ -36,6 +37,7 @@ fn sentence(weakness: &Weakness) -> Text {
             let kind = if *is_liveness { "liveness" } else { "readiness" };
             text!("The {} probe of {} {}.", kind, service, probe_flaw(flaw))
         }
+
         Weakness::LostCache { cache, service, is_empty } => {
             let state = if *is_empty { "was empty after a restart" } else { "did not answer" };
             text!("The cache {} {}, and {} cannot carry the load without it.", cache, state, service)
@@ -52,6 +54,7 @@ fn sentence(weakness: &Weakness) -> Text {
         }
         Weakness::NoHeadroom(service) => text!("The remaining replicas of {} cannot carry its load.", service),
         Weakness::NoShedding(service) => text!("{} sheds no load: nothing limits its waiting line.", service),
+
         Weakness::HeldWorkers { hop, lacks_bulkhead } => text!(
             "The calls to {} held most workers of {}{}.",
             &hop.callee,
@@ -69,6 +72,7 @@ fn sentence(weakness: &Weakness) -> Text {
         Weakness::BreakerIgnoresSlowAnswers(hop) => {
             text!("The circuit breaker of the {} ignores slow answers: it has no `slow_after`.", call(hop))
         }
+
         Weakness::AwaitedOptionalCall { hop, timeout: None } => {
             text!("The {} has no timeout, although requests can do without it.", call(hop))
         }
@@ -83,6 +87,7 @@ fn sentence(weakness: &Weakness) -> Text {
         Weakness::SerialCalls { caller, calls } => {
             text!("The calls of {} run one after the other, {} of them for a typical late answer.", caller, calls)
         }
+
         Weakness::CrowdedZone { zone, group, held, replicas } => {
             let part = match held * 2 {
                 _ if held == replicas => "all",
