@@ -1,7 +1,10 @@
 """An experiment: a template with some changes, the configuration of the real program, and the figures to compare."""
 
+import argparse
+import fnmatch
 import json
 import re
+from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -89,5 +92,18 @@ def read_results(name: str) -> dict[str, Json]:
 def write_results(name: str, results: dict[str, Json]) -> None:
     """Writes one line for each experiment, in the order of `experiments.json`."""
     names = [experiment.name for experiment in experiments() if experiment.name in results]
-    lines = [f"  {json.dumps(key)}: {json.dumps(results[key])}" for key in names]
-    (FOLDER / name).write_text("{\n" + ",\n".join(lines) + "\n}\n")
+    write_lines(FOLDER / name, {key: results[key] for key in names})
+
+
+def write_lines(path: Path, members: dict[str, Json]) -> None:
+    """Writes a JSON object with one line for each member."""
+    lines = [f"  {json.dumps(key)}: {json.dumps(value)}" for key, value in members.items()]
+    path.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+
+
+def matching(parser: argparse.ArgumentParser, names: Collection[str], patterns: list[str]) -> list[str]:
+    """Returns the names that match any pattern. A pattern that matches none is an error of the command line."""
+    for pattern in patterns:
+        if not fnmatch.filter(names, pattern):
+            parser.error(f"{pattern!r} matches none of: {', '.join(names)}")
+    return [name for name in names if any(fnmatch.fnmatch(name, pattern) for pattern in patterns)]

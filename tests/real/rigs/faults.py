@@ -45,10 +45,10 @@ def inject(number: int, fault: Json, product: Product, clock: Clock) -> float:
 
 def pause(nodes: list[str], product: Product, clock: Clock, until: float) -> None:
     for node in nodes:
-        product.processes[node].send_signal(signal.SIGSTOP)
+        product.send_signal(node, signal.SIGSTOP)
     clock.sleep_until(until)
     for node in nodes:
-        product.processes[node].send_signal(signal.SIGCONT)
+        product.send_signal(node, signal.SIGCONT)
 
 
 def select(selector: Json, product: Product) -> list[str]:

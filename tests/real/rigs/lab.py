@@ -84,6 +84,10 @@ class Lab:
                 command("ip", "netns", "del", namespace)
         shutil.rmtree(self.folder, ignore_errors=True)
 
+    def pids(self, machine: str) -> list[int]:
+        """Returns the processes on a machine. They are all programs of this lab, or children of those."""
+        return [int(word) for word in command("ip", "netns", "pids", self.namespace(machine)).split()]
+
     def configure(self, machine: str, lines: list[str]) -> None:
         command("ip", "-n", self.namespace(machine), "-batch", "-", input="\n".join(lines) + "\n")
 

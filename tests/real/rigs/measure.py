@@ -4,6 +4,7 @@ import json
 import subprocess
 import sys
 from collections import defaultdict
+from collections.abc import Callable
 
 from .experiment import FOLDER, Experiment, Json, read_results, seconds, write_results
 
@@ -21,7 +22,8 @@ def measure(chosen: list[Experiment], jobs: int) -> None:
     done: dict[str, list[Json]] = defaultdict(list)
     for first in range(0, len(pending), jobs):
         batch = pending[first : first + jobs]
-        for (experiment, _), result in zip(batch, run_together(batch), strict=True):
+        results = run_together([trial_arguments(experiment, run) for experiment, run in batch])
+        for (experiment, _), result in zip(batch, results, strict=True):
             print(experiment.name, json.dumps(result["figures"]), flush=True)
             done[experiment.name].append(result)
             if len(done[experiment.name]) == experiment.runs:
@@ -29,13 +31,18 @@ def measure(chosen: list[Experiment], jobs: int) -> None:
                 write_results(MEASUREMENTS, {**read_results(MEASUREMENTS), experiment.name: entry})
 
 
-def run_together(batch: list[tuple[Experiment, int]]) -> list[Json]:
+def trial_arguments(experiment: Experiment, run: int) -> list[str]:
+    is_kept = run == 0 and experiment.real.get("keeps_history")
+    history = [str(FOLDER / "histories" / f"{experiment.name}.json")] if is_kept else []
+    return ["rigs.trial", experiment.name, *history]
+
+
+def run_together(batch: list[list[str]]) -> list[Json]:
+    """Runs modules with their arguments, each in a process that calls `take_turn`, and returns their results."""
     trials: list[subprocess.Popen[str]] = []
     try:
-        for experiment, run in batch:
-            is_kept = run == 0 and experiment.real.get("keeps_history")
-            history = [str(FOLDER / "histories" / f"{experiment.name}.json")] if is_kept else []
-            words = [*ISOLATED, sys.executable, "-m", "rigs.trial", experiment.name, *history]
+        for arguments in batch:
+            words = [*ISOLATED, sys.executable, "-m", *arguments]
             trials.append(subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
         for trial in trials:
             next_line(trial)
@@ -47,6 +54,14 @@ def run_together(batch: list[tuple[Experiment, int]]) -> list[Json]:
             trial.terminate()
         for trial in trials:
             trial.wait()
+
+
+def take_turn(run: Callable[[], Json]) -> None:
+    """Waits until all trials of the batch are ready, prints the result of `run`, and waits until all have finished."""
+    print("ready", flush=True)
+    if sys.stdin.readline():
+        print(json.dumps(run()), flush=True)
+        sys.stdin.readline()
 
 
 def next_line(trial: subprocess.Popen[str]) -> str:

@@ -4,10 +4,8 @@ It prints a line when its programs are ready, begins when it has read a line, an
 when it has read another line, so that neither starts nor stops disturb the runs beside it.
 """
 
-import json
 import sys
 import threading
-from concurrent.futures import Future, wait
 from pathlib import Path
 
 from .experiment import Experiment, Json, experiments, seconds
@@ -15,23 +13,10 @@ from .faults import inject
 from .figures import Record, figure
 from .history import Clock, write_history
 from .lab import Lab, handle_interruptions, interrupt_once
-from .load import Load, started
-from .products import PRODUCTS
+from .load import Load, in_background, results
+from .measure import take_turn
+from .products.catalog import PRODUCTS
 from .products.product import Product
-
-
-def in_background(function: Json, *arguments: object) -> Future[Json]:
-    """Runs a function in a thread that does not delay the exit after an interruption."""
-    future: Future[Json] = Future()
-
-    def run() -> None:
-        try:
-            future.set_result(function(*arguments))
-        except Exception as error:  # noqa: BLE001 - the main thread raises it
-            future.set_exception(error)
-
-    started(run)
-    return future
 
 
 def measure(experiment: Experiment, product: Product, history: Path | None) -> Json:
@@ -40,12 +25,7 @@ def measure(experiment: Experiment, product: Product, history: Path | None) -> J
     load = Load(product, clock)
     faults = [in_background(inject, number, fault, product, clock) for number, fault in enumerate(scenario.get("faults", []))]
     others = [in_background(load.run_client, name) for name in scenario["clients"]] + [in_background(product.operate, clock)]
-    # Another thread may take a signal, and Python handles it only when this one wakes up.
-    while wait(faults + others, timeout=0.2).not_done:
-        pass
-    healed = max((fault.result() for fault in faults), default=0.0)
-    for other in others:
-        other.result()
+    healed = max(results(faults + others)[: len(faults)], default=0.0)
     for crash in crashes:
         raise crash.exc_value
     clock.sleep_until(clock.now() + seconds(scenario.get("settle", "1s")))
@@ -53,10 +33,9 @@ def measure(experiment: Experiment, product: Product, history: Path | None) -> J
     if history:
         write_history(history, load.operations + further)
     record = Record(load.operations, seconds(scenario.get("warm_up", "0s")), load.duration, healed, own)
-    lateness = sorted(it.invoked - it.due for it in load.operations)
     return {
         "version": product.version(),
-        "late_start_p99": lateness[len(lateness) * 99 // 100],
+        "late_start_p99": load.lateness(99),
         "figures": {name: figure(record, name) for name in experiment.figures},
     }
 
@@ -67,10 +46,7 @@ def main(name: str, history: str | None = None) -> None:
     product = PRODUCTS[experiment.template](experiment.scenario(), experiment.real)
     with Lab([*product.nodes, *product.scenario["clients"]]) as product.lab:
         product.set_up()
-        print("ready", flush=True)
-        if sys.stdin.readline():
-            print(json.dumps(measure(experiment, product, Path(history) if history else None)), flush=True)
-            sys.stdin.readline()
+        take_turn(lambda: measure(experiment, product, Path(history) if history else None))
 
 
 if __name__ == "__main__":

@@ -1,14 +1,13 @@
 """Measures series of tests/real/calls.json, and records their figures there."""
 
 import argparse
-import fnmatch
 import json
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from importlib.metadata import version
 from typing import Any
 
-from ..experiment import FOLDER
+from ..experiment import FOLDER, matching, write_lines
 from ..lab import command
 
 SERIES = FOLDER / "calls.json"
@@ -26,11 +25,7 @@ def main() -> None:
     patterns = parser.parse_args().names
 
     all_series = json.loads(SERIES.read_text())
-    for pattern in patterns:
-        if not fnmatch.filter(all_series, pattern):
-            parser.error(f"no series in tests/real/calls.json matches {pattern!r}")
-
-    for name in [name for name in all_series if any(fnmatch.fnmatch(name, pattern) for pattern in patterns)]:
+    for name in matching(parser, all_series, patterns):
         series = all_series[name]
         with ThreadPoolExecutor(RUNS) as threads:
             runs = list(threads.map(run_once, [series["settings"]] * RUNS))
@@ -39,9 +34,7 @@ def main() -> None:
         series["library"] = f"{library} {version(library)}"
         series["figures"] = {figure: [run[figure] for run in runs] for figure in runs[0]}
         print(name, json.dumps(series["figures"]), flush=True)
-
-        lines = [f"  {json.dumps(key)}: {json.dumps(value)}" for key, value in all_series.items()]
-        SERIES.write_text("{\n" + ",\n".join(lines) + "\n}\n")
+        write_lines(SERIES, all_series)
 
 
 try:

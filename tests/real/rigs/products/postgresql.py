@@ -10,21 +10,15 @@ import shutil
 import signal
 import subprocess
 import threading
-from pathlib import Path
 
 import psycopg
 
 from ..experiment import Json, seconds
 from ..history import Clock, Operation, RefusedError
 from ..lab import NETWORK, command, wait_for
-from .product import Ending, Product, Session, numbered, with_final_read
+from .product import Ending, Product, Session, numbered, postgresql_program, with_final_read
 
 PRIMARY = "db-0"
-
-
-def program(name: str) -> list[str]:
-    newest = max(Path("/usr/lib/postgresql").glob(f"*/bin/{name}"))
-    return ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", str(newest)]
 
 
 def statement(operation: Operation) -> str:
@@ -43,14 +37,14 @@ class PostgreSql(Product):
         return numbered("db", self.scenario["services"]["db"]["primary_replica"]["replicas"])
 
     def version(self) -> str:
-        return command(*program("postgres"), "--version", cwd="/").strip()
+        return command(*postgresql_program("postgres"), "--version", cwd="/").strip()
 
     def connect(self, node: str) -> psycopg.Connection[Json]:
         return psycopg.connect(host=self.lab.address[node], user="postgres", autocommit=True, sslmode="disable", connect_timeout=2)
 
     def spawn(self, node: str) -> subprocess.Popen[bytes]:
         # SIGKILL would leave shared memory behind.
-        words = [*program("postgres"), "-D", node, "-h", self.lab.address[node], "-k", ""]
+        words = [*postgresql_program("postgres"), "-D", node, "-h", self.lab.address[node], "-k", ""]
         return self.lab.spawn(node, *words, stop=signal.SIGQUIT)
 
     def kill(self, node: str) -> None:
@@ -64,7 +58,7 @@ class PostgreSql(Product):
 
     def set_up(self) -> None:
         shutil.chown(self.lab.folder, "postgres")
-        command(*program("initdb"), "-N", "-A", "trust", PRIMARY, cwd=self.lab.folder)
+        command(*postgresql_program("initdb"), "-N", "-A", "trust", PRIMARY, cwd=self.lab.folder)
         self.append(PRIMARY, "pg_hba.conf", [f"host {database} all {NETWORK} trust" for database in ("all", "replication")])
         self.append(PRIMARY, "postgresql.conf", ["shared_buffers = 16MB", *self.settings.get("primary", [])])
         self.start(PRIMARY)
@@ -74,7 +68,7 @@ class PostgreSql(Product):
             admin.execute("create table registers as select k, null::int v from generate_series(0, 99) k")
             for node in self.nodes[1:]:
                 source = ["-h", self.lab.address[PRIMARY], "-U", "postgres"]
-                command(*program("pg_basebackup"), "-N", "-R", "-c", "fast", *source, "-D", node, cwd=self.lab.folder)
+                command(*postgresql_program("pg_basebackup"), "-N", "-R", "-c", "fast", *source, "-D", node, cwd=self.lab.folder)
                 self.append(node, "postgresql.conf", self.settings.get("standby", []))
                 self.start(node)
             streaming = "select from pg_stat_replication where state = 'streaming'"

@@ -1,6 +1,7 @@
 """What the load and the faults need of a real system."""
 
 import abc
+import signal
 import subprocess
 import sys
 from collections.abc import Callable, Iterable
@@ -53,6 +54,9 @@ class Product(abc.ABC):
         self.processes[node].kill()
         self.processes[node].wait()
 
+    def send_signal(self, node: str, sent: signal.Signals) -> None:
+        self.processes[node].send_signal(sent)
+
     def leader(self) -> str:
         raise ValueError(f"{type(self).__name__} has no leader")
 
@@ -72,6 +76,11 @@ class Product(abc.ABC):
         """Starts one of the rigs' own `programs`."""
         path = Path(__file__).resolve().parent.parent / "programs" / f"{program}.py"
         return self.lab.spawn(node, sys.executable, str(path), *map(str, arguments))
+
+
+def postgresql_program(name: str) -> list[str]:
+    newest = max(Path("/usr/lib/postgresql").glob(f"*/bin/{name}"))
+    return ["setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", str(newest)]
 
 
 def numbered(service: str, count: int) -> list[str]:
