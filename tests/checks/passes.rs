@@ -140,6 +140,37 @@ fn a_crash_reports_the_writes_that_it_destroys() {
     assert_eq!(run(&file("wiped-and-read")).verdict, UNSAFE);
 }
 
+/// The last write before the wipe reaches the store only after it, and a cache goes on showing older ones.
+#[test]
+fn a_buffer_in_front_of_a_wiped_store_does_not_hide_the_loss() {
+    let write = |number, at| json!({ "number": number, "at": at, "write": { "key": 0, "value": number } });
+    let read = |number, at| json!({ "number": number, "at": at, "read": { "key": 0 } });
+    let script = [write(0, "1s"), write(1, "2990ms"), read(2, "4500ms"), write(3, "5s")];
+
+    let by_request = json!({ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "call": "jobs" }] } });
+    let queue = json!({
+        "jobs": { "queue": { "visibility_timeout": "500ms" } },
+        "worker": { "handler": { "from": { "queue": "jobs" }, "steps": [{ "wait": "200ms" }, { "call": "db" }] } },
+        "front": { "handler": { "steps": [by_request] } },
+    });
+    let behind = json!({ "front": { "cache": { "of": "db", "ttl": "9s", "writes": { "behind": "700ms" } } } });
+    let through = json!({ "front": { "cache": { "of": "db", "ttl": "9s", "writes": "through" } } });
+
+    for mut services in [queue, behind, through] {
+        services["db"] = json!({ "majority_register": {} });
+        let mut file = json!({
+            "version": 1, "title": "Wiped", "duration": "6s", "settle": "3s", "services": services,
+            "clients": { "app": { "calls": "front", "operations": { "script": script } } },
+            "faults": [{ "crash": { "where": { "all": { "of": "db" } }, "at": "3s", "for": "10ms", "disk_keeps": "wiped" } }],
+            "hypothesis": { "always": ["lost_writes"] },
+        });
+        assert_eq!(doubts(&run(&file)), ["overwritten_after_crash"], "{services}");
+
+        file["faults"][0]["crash"]["disk_keeps"] = json!("nothing");
+        assert_eq!(run(&file).verdict, Verdict::Holds, "{services}");
+    }
+}
+
 #[test]
 fn a_program_that_works_on_its_own_jobs_has_each_write_once() {
     let mut file = file("sound/own-worker");

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita_fault::{Demand, Fault, FaultReport};
 use partita_host::{Key, NodeId, NodeSet, Request};
-use partita_kernel::Time;
-use partita_load::{History, Outcome};
+use partita_kernel::{Span, Time};
+use partita_load::Outcome;
 use partita_store::{Crashes, Declaration};
 
 use crate::format::faults::{Harm, harm};
@@ -19,7 +19,7 @@ impl ServiceEvidence<'_> {
     pub(super) fn doubts(&self) -> BTreeMap<usize, Doubt> {
         let mut doubts = BTreeMap::new();
         for crash in self.forgetful_crashes(|it| !it.writes_behind() && !it.reports_destroyed_writes()) {
-            let writes = unconfirmed_writes(self.history(), crash);
+            let writes = self.unconfirmed_writes(crash);
             doubts.extend(writes.into_iter().map(|write| (write, Doubt::OverwrittenAfterCrash)));
         }
         doubts.extend(self.unread_after_crash().into_iter().map(|write| (write, Doubt::UnreadAfterCrash)));
@@ -112,6 +112,76 @@ impl ServiceEvidence<'_> {
         });
         outdated.collect()
     }
+
+    /// Returns the last write that each register had in its store at a crash, if it was overwritten later and nothing shows that it
+    /// survived.
+    fn unconfirmed_writes(&self, crash: Time) -> Vec<usize> {
+        let operations = &self.history().operations;
+        let is_deferred = self.defers_writes();
+        let mut last_writes = BTreeMap::new();
+        let mut last_overwrites = BTreeMap::new();
+        let mut repeated = BTreeSet::new();
+
+        for write in self.acknowledged_writes() {
+            let operation = &operations[write];
+            let (Request::Write { key, value } | Request::CompareAndSet { key, new: value, .. }) = &operation.request
+            else {
+                continue;
+            };
+
+            let (first, last) = self.times_of_storing(write, is_deferred);
+            // The acknowledgement of a write may outlive the store that sent it. A write that is certainly earlier comes first.
+            let stored = (first <= crash).then_some(first);
+            if stored.is_some() || !is_deferred && operation.invoked <= crash {
+                let known = last_writes.entry(key).or_insert((stored, write, value));
+                *known = (*known).max((stored, write, value));
+            }
+            if last > crash {
+                last_overwrites.insert(key, write);
+                repeated.extend(stored.map(|_| write));
+            }
+        }
+
+        let fresh_from = crash + self.longest_cache_age();
+        let mut seen = BTreeSet::new();
+        for read in operations.iter().filter(|it| it.invoked > fresh_from) {
+            if let (Request::Read { key }, Outcome::Ok(found)) = (&read.request, &read.outcome) {
+                seen.insert((key, found));
+            }
+        }
+
+        last_writes.retain(|&key, &mut (_, write, value)| {
+            let is_overwritten = last_overwrites.get(key).is_some_and(|&later| later != write);
+            is_overwritten && !repeated.contains(&write) && !seen.contains(&(key, value))
+        });
+        last_writes.into_values().map(|(_, write, _)| write).collect()
+    }
+
+    /// Whether a queue or a cache may acknowledge a write before its store has it.
+    fn defers_writes(&self) -> bool {
+        let writes_behind = |&service: &usize| self.scenario.may_lose_buffer(&self.scenario.services[service]);
+        !self.consumers_on_route().is_empty() || self.behind().iter().any(writes_behind)
+    }
+
+    /// Returns the first and the last time at which a store has acknowledged a write.
+    fn times_of_storing(&self, write: usize, is_deferred: bool) -> (Time, Time) {
+        let completed = self.history().operations[write].completed;
+        if !is_deferred {
+            return (completed, completed);
+        }
+
+        let deliveries = self.deliveries().of(self.write_id(write)).iter();
+        let at_stores = deliveries.filter(|it| self.scope.stores.contains(&it.to) && it.may_count());
+        let times = at_stores.filter_map(|delivery| delivery.call.answered);
+        times.clone().min().zip(times.max()).unwrap_or((completed, completed))
+    }
+
+    /// Returns for how long the caches on the route may go on answering with a value that their store has lost.
+    fn longest_cache_age(&self) -> Span {
+        let behind = self.behind().into_iter().map(|service| self.scenario.services[service].what.declaration());
+        let ages = behind.filter(|it| it.is_cache()).map(|cache| cache.max_age().unwrap_or(Span::MAX));
+        ages.fold(Span::ZERO, |sum, age| sum + age)
+    }
 }
 
 /// Whether a fault has killed a process.
@@ -122,28 +192,4 @@ fn is_kill(fault: &FaultReport) -> bool {
 /// Returns the highest timestamp that an object had received before an instant.
 fn highest_before(highest: &BTreeMap<(Key, Time), u64>, key: Key, at: Time) -> u64 {
     highest.range((key, Time::ZERO)..(key, at)).next_back().map_or(0, |(_, &reading)| reading)
-}
-
-/// Returns the last acknowledged write of each register before a crash, if it was overwritten later and no read after the crash saw it.
-fn unconfirmed_writes(history: &History, crash: Time) -> Vec<usize> {
-    let mut last_writes = BTreeMap::new();
-    let mut overwritten = BTreeSet::new();
-    let mut seen = BTreeSet::new();
-
-    for (index, operation) in history.operations.iter().enumerate() {
-        let Outcome::Ok(found) = &operation.outcome else { continue };
-        match &operation.request {
-            Request::Write { key, value } | Request::CompareAndSet { key, new: value, .. }
-                if operation.completed <= crash =>
-            {
-                _ = last_writes.insert(key, (index, value))
-            }
-            Request::Write { key, .. } | Request::CompareAndSet { key, .. } => _ = overwritten.insert(key),
-            Request::Read { key } if operation.invoked > crash => _ = seen.insert((key, found)),
-            _ => {}
-        }
-    }
-
-    last_writes.retain(|key, (_, value)| overwritten.contains(key) && !seen.contains(&(*key, *value)));
-    last_writes.into_values().map(|(index, _)| index).collect()
 }
