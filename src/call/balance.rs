@@ -37,6 +37,8 @@ pub struct BalanceSpec {
     pub keeps_replica: bool,
     /// The count of failures that replaces `consecutive_failures`, and the time after which a success resets it.
     pub counted_failures: Option<(u32, Span)>,
+    /// Whether an attempt that ends with the time of its whole call says nothing about its replica.
+    pub ignores_abandoned: bool,
     /// The calls whose error replies are passed on as they are, as by a proxy.
     pub passes_errors: Option<PassedErrors>,
 }

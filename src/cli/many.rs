@@ -10,7 +10,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::explore::{Discord, Measure, Row, Sweep, SweepError};
-use crate::report::{omissions_sentence, shell_word, starvation_sentence};
+use crate::report::{default_timeouts_sentence, omissions_sentence, shell_word, starvation_sentence};
 use crate::scenario::Scenario;
 
 use super::ending::interrupted;
@@ -142,20 +142,27 @@ pub(super) fn stopped(
     }
 }
 
-/// Warns if runs hold although a check left something out, with the command that shows the first. `origin` is as for [`stopped`].
+/// Warns if runs hold although a check left something out, or depend on a default limit, with the command that shows the first.
+/// `origin` is as for [`stopped`].
 pub(super) fn warn_of_omissions<'r>(
     rows: impl Iterator<Item = &'r Row> + Clone,
-    origin: impl FnOnce(usize) -> (String, Vec<String>),
+    origin: impl Fn(usize) -> (String, Vec<String>),
     output: &mut Output<'_>,
 ) {
-    let partial = rows.clone().filter(|row| row.measure(Row::NOT_JUDGED) != Measure::Nothing);
-    let Some(first) = partial.clone().next() else { return };
-    let ((name, changes), seed) = (origin(first.point), first.seed.to_string());
-    let changes = changes.iter().flat_map(|change| ["--set", change]);
-    let words = [&output.program, "run", &name, "--seed", &seed].into_iter().chain(changes);
-    let command = words.map(shell_word).collect::<Vec<_>>().join(" ");
-    let sentence = omissions_sentence(partial.count() as u64, rows.count() as u64);
-    output.hint(&format!("warning: {sentence}; see {command}"));
+    let mut warn = |mark: &str, sentence: fn(u64, u64) -> String| {
+        let marked = rows.clone().filter(|row| row.measure(mark) != Measure::Nothing);
+        let Some(first) = marked.clone().next() else { return };
+
+        let ((name, changes), seed) = (origin(first.point), first.seed.to_string());
+        let changes = changes.iter().flat_map(|change| ["--set", change]);
+        let words = [&output.program, "run", &name, "--seed", &seed].into_iter().chain(changes);
+        let command = words.map(shell_word).collect::<Vec<_>>().join(" ");
+
+        let sentence = sentence(marked.count() as u64, rows.clone().count() as u64);
+        output.hint(&format!("warning: {sentence}; see {command}"));
+    };
+    warn(Row::NOT_JUDGED, omissions_sentence);
+    warn(Row::DEFAULT_TIMEOUTS, default_timeouts_sentence);
 }
 
 /// Warns if the faults of most runs left nothing running.

@@ -242,6 +242,14 @@ impl Row {
     #[doc(hidden)]
     pub const STARVED: &'static str = "starved";
 
+    /// The mark of a run in which the default limit has ended a call that had no timeout.
+    #[doc(hidden)]
+    pub const DEFAULT_TIMEOUTS: &'static str = "default_timeouts";
+
+    /// The entries of `figures` that are no figures.
+    #[doc(hidden)]
+    pub const MARKS: [&'static str; 3] = [Self::NOT_JUDGED, Self::STARVED, Self::DEFAULT_TIMEOUTS];
+
     /// The row of a run.
     #[must_use]
     pub fn new(index: u64, point: usize, run: &Run, detail: Detail) -> Self {
@@ -250,8 +258,7 @@ impl Row {
         let partial = run.details().checks_with_decisive_omissions().count() as u64;
         let not_judged = (run.verdict == Verdict::Holds && partial > 0)
             .then(|| (Self::NOT_JUDGED.to_owned(), Measure::Count(partial)));
-        let starved =
-            (run.details().exposure.starved_runs > 0).then(|| (Self::STARVED.to_owned(), Measure::Count(1)));
+        let mark = |name: &str, applies: bool| applies.then(|| (name.to_owned(), Measure::Count(1)));
 
         Self {
             index,
@@ -273,7 +280,8 @@ impl Row {
                 .iter()
                 .map(|figure| (column(figure), figure.quantity.into()))
                 .chain(not_judged)
-                .chain(starved)
+                .chain(mark(Self::STARVED, run.details().exposure.starved_runs > 0))
+                .chain(mark(Self::DEFAULT_TIMEOUTS, run.details().has_default_timeouts))
                 .collect(),
             latency,
             served,
@@ -324,7 +332,7 @@ impl Row {
 /// Returns the columns of all figures that any of these runs measured, in order of first appearance.
 #[must_use]
 pub fn figure_columns<'a>(rows: impl IntoIterator<Item = &'a Row>) -> Vec<&'a str> {
-    let (mut columns, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED, Row::STARVED]));
+    let (mut columns, mut known) = (Vec::new(), BTreeSet::from(Row::MARKS));
     let names = rows.into_iter().flat_map(|row| &row.figures).map(|(name, _)| name.as_str());
     columns.extend(names.filter(|&name| known.insert(name)));
     columns

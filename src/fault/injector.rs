@@ -6,7 +6,6 @@ use partita_host::{Cut, MessageDeed, MessageFault, NodeId, NodeSet, Simulation, 
 use partita_kernel::{EventClass, Gather, Purpose, Span, Stream, Streams, Time};
 
 use super::budget::{Keep, Out, cut_off, granted, within};
-use super::drain::Drain;
 use super::found::{Found, hit_by_cut, note_states};
 use super::link_hit::LinkHit;
 use super::links::{LinkEffect, Swizzle};
@@ -16,6 +15,7 @@ use super::partition::{PartitionShape, nothing_of};
 use super::plan::{Effect, Fault, Plan};
 use super::profile::Targets;
 use super::reaction::Reaction;
+use super::rollout::Rollout;
 use super::selector::Selector;
 use super::staged::{Stage, Stages};
 use super::staged_hit::StagedHit;
@@ -90,7 +90,7 @@ pub(super) struct Tracked {
     is_permanent: bool,
     /// Whether it ends when the next exclusive fault has started.
     is_exclusive: bool,
-    drain: Option<Drain>,
+    rollout: Rollout,
 }
 
 /// The targets of a fault that has started.
@@ -99,7 +99,7 @@ pub(super) enum Hit {
     Links(Cut),
     Disturbed(LinkHit),
     Nodes(NodeSet),
-    Staged(StagedHit),
+    Staged(Box<StagedHit>),
     /// A muted fault has no targets.
     Muted,
 }
@@ -145,11 +145,13 @@ impl Injector {
         self
     }
 
-    /// Lets the rolling faults with these ids drain each replica before they stop it.
+    /// Gives the rolling faults with these ids their policies.
     #[doc(hidden)]
     #[must_use]
-    pub fn draining(mut self, drains: &BTreeMap<String, Drain>) -> Self {
-        self.faults.iter_mut().for_each(|tracked| tracked.drain = drains.get(&tracked.fault.id).copied());
+    pub fn rolling_out(mut self, rollouts: &BTreeMap<String, Rollout>) -> Self {
+        for tracked in &mut self.faults {
+            tracked.rollout = rollouts.get(&tracked.fault.id).cloned().unwrap_or_default();
+        }
         self
     }
 
@@ -310,9 +312,27 @@ impl Injector {
         self.request_token(simulation, class::FAULT_END, end, number);
     }
 
+    /// Ends the unfinished rollouts whose spares a starting one needs, as a new revision does in Kubernetes.
+    fn supersede_rollouts(&mut self, simulation: &mut Simulation, number: usize) {
+        let Some(&spare) = self.faults[number].rollout.spares.first() else { return };
+        for earlier in 0..self.faults.len() {
+            let tracked = &mut self.faults[earlier];
+            if tracked.is_at_work()
+                && tracked.rollout.spares.contains(&spare)
+                && let Some(Hit::Staged(hit)) = &mut tracked.hit
+            {
+                hit.yield_spares(tracked.fault.host_id(), simulation);
+                self.end(simulation, earlier);
+            }
+        }
+    }
+
     fn start(&mut self, simulation: &mut Simulation, number: usize) {
         if self.faults[number].is_exclusive {
             self.end_exclusive_fault(simulation);
+        }
+        if !self.faults[number].is_muted {
+            self.supersede_rollouts(simulation, number);
         }
 
         let budget = self.budget(simulation, number);
@@ -359,10 +379,11 @@ impl Injector {
             }
             Effect::Staged { stages, program } => {
                 let lasts = tracked.fault.lasts.map(|lasts| lasts.min(self.horizon.since(now)));
-                let turns = program.timetable(stages, lasts, budget.as_ref(), simulation, &mut tracked.stream);
-                let mut hit = StagedHit::new(program.effect(), turns, tracked.drain, now);
+                let planned = (stages, &tracked.rollout);
+                let turns = program.timetable(planned, lasts, budget.as_ref(), simulation, &mut tracked.stream);
+                let mut hit = StagedHit::new(program, turns, tracked.rollout.clone(), simulation);
                 hit.step(id, None, simulation, &mut tracked.found);
-                tracked.hit = Some(Hit::Staged(hit));
+                tracked.hit = Some(Hit::Staged(Box::new(hit)));
             }
         }
         // A fault of a single message waits for it without a limit.
@@ -450,7 +471,7 @@ impl Injector {
         })
     }
 
-    /// Returns the replica for which an upgrade with `wait_for_ready` waits, or waited when it healed.
+    /// Returns the replica for which a rollout waits until it is ready, or waited when it ended.
     #[doc(hidden)]
     #[must_use]
     pub fn awaited_replica(&self, id: &str) -> Option<NodeId> {
@@ -458,6 +479,14 @@ impl Injector {
             Some(Hit::Staged(hit)) => hit.awaited_replica(),
             _ => None,
         }
+    }
+
+    /// Whether a later rollout of the same service has cancelled this one.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_superseded(&self, id: &str) -> bool {
+        let mut meant = self.faults.iter().filter(|tracked| tracked.fault.id == id);
+        meant.any(|tracked| matches!(&tracked.hit, Some(Hit::Staged(hit)) if hit.is_superseded))
     }
 
     /// The report on each fault so far, in the order of the plan.
@@ -523,7 +552,7 @@ impl Injector {
 }
 
 impl Tracked {
-    pub(super) const fn new(fault: Fault, stream: Stream, hit: Option<Hit>) -> Self {
+    pub(super) fn new(fault: Fault, stream: Stream, hit: Option<Hit>) -> Self {
         Self {
             fault,
             stream,
@@ -535,7 +564,7 @@ impl Tracked {
             is_muted: false,
             is_permanent: false,
             is_exclusive: false,
-            drain: None,
+            rollout: Rollout::default(),
         }
     }
 
@@ -551,10 +580,11 @@ impl Tracked {
             }
             // A rolling fault ends with its last turn.
             what @ Effect::Staged { stages, program } if what.ends_by_itself() => {
-                let turns = program.timetable(stages, None, budget, simulation, &mut self.stream);
+                let turns = program.timetable((stages, &self.rollout), None, budget, simulation, &mut self.stream);
                 let starts: BTreeSet<_> = turns.iter().map(|turn| turn.from).gather();
-                let draining = self.drain.map_or(Span::ZERO, Drain::shortest).times(starts.len() as u64);
-                Some(turns.iter().map(|turn| turn.until).max().unwrap_or_default() + draining)
+                let (down, gap) = program.pace();
+                let delay = self.rollout.shortest_delay(starts.len() as u64, down + gap);
+                Some(turns.iter().map(|turn| turn.until).max().unwrap_or_default() + delay)
             }
             _ => self.fault.span(),
         }
@@ -566,7 +596,7 @@ impl Tracked {
     }
 
     fn is_draining(&self) -> bool {
-        matches!(&self.hit, Some(Hit::Staged(hit)) if hit.work_check().is_some())
+        matches!(&self.hit, Some(Hit::Staged(hit)) if hit.is_draining())
     }
 
     const fn is_at_work(&self) -> bool {

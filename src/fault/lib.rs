@@ -32,6 +32,7 @@ mod partition;
 mod plan;
 mod profile;
 mod reaction;
+mod rollout;
 mod selector;
 mod staged;
 mod staged_hit;
@@ -65,6 +66,7 @@ pub use {
     drain::{Drain, Termination},
     profile::{Demand, FaultEnd, Profile, Targets},
     reaction::Reaction,
+    rollout::Rollout,
 };
 
 /// The earlier name of [`PartitionShape`].

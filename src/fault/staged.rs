@@ -6,7 +6,7 @@ use partita_kernel::{Draw, Sampler, Span};
 use super::budget::{Out, within, within_by_turns};
 use super::family::{DISK_KEEPS, Family, Parameter, SILENT, TO, WHERE, parameter};
 use super::profile::{FaultEnd, Profile};
-use super::{Keep, NodeEffect, Selector};
+use super::{Keep, NodeEffect, Rollout, Selector};
 
 /// The effect of a staged fault, and the order of its turns.
 #[derive(Clone, Debug, PartialEq)]
@@ -97,6 +97,12 @@ const DRAIN: Parameter = parameter(
     "Shuts each replica of a handler down gracefully: callers start to learn that it leaves, it serves for `delay`, and then it only \
      finishes its work, at most until `grace`. Later turns wait for that. By default the process is killed at once.",
 );
+const MAX_SURGE: Parameter = parameter(
+    "max_surge",
+    "count",
+    "The number of spare replicas of a handler that start first, and of the replicas that are then replaced at a time. No process is \
+     stopped until as many new ones are ready, and the spares leave at the end. By default 0; Kubernetes takes a quarter, rounded up.",
+);
 const STEPS: Parameter = parameter(
     "steps",
     "list of `node`, `from`, `until`",
@@ -136,7 +142,7 @@ pub(super) const FAMILIES: &[Family] = &[
     Family {
         name: "rolling_restart",
         does: "Restarts processes one after the other; the fault ends with the last restart.",
-        parameters: &[WHERE, DOWN, EVERY, DRAIN, STEPS, SILENT, DISK_KEEPS],
+        parameters: &[WHERE, DOWN, EVERY, DRAIN, MAX_SURGE, STEPS, SILENT, DISK_KEEPS],
         touches: "processes killed, messages lost at them",
         elsewhere: "FoundationDB",
     },
@@ -150,6 +156,7 @@ pub(super) const FAMILIES: &[Family] = &[
             DOWN,
             EVERY,
             DRAIN,
+            MAX_SURGE,
             parameter(
                 "wait_for_ready",
                 "boolean",
@@ -245,18 +252,32 @@ impl Program {
         matches!(self.profile().ends, FaultEnd::Turns(_))
     }
 
-    /// Returns the turns of a fault that starts now.
+    /// Returns how long a rolling fault keeps each process down, and how long it then waits.
+    pub(super) fn pace(&self) -> (Span, Span) {
+        match *self {
+            Self::RollingRestart { down, gap, .. } | Self::RollingUpgrade { down, gap, .. } => {
+                (down.max(LEAST_TURN), gap)
+            }
+            Self::Pauses { .. }
+            | Self::CrashLoop { .. }
+            | Self::CorrelatedCrash { .. }
+            | Self::ClockStrobe { .. } => (Span::ZERO, Span::ZERO),
+        }
+    }
+
+    /// Returns the turns of a fault that starts now. The spares of its rollout get none.
     pub(super) fn timetable(
         &self,
-        stages: &Stages,
+        (stages, rollout): (&Stages, &Rollout),
         lasts: Option<Span>,
         budget: Option<&(Keep, Out)>,
         simulation: &Simulation,
         draws: &mut impl Draw,
     ) -> Vec<Stage> {
+        let is_regular = |node: &NodeId| !rollout.spares.contains(node);
         match stages {
             Stages::Explicit(stages) => {
-                let listed = stages.iter().map(|stage| stage.node).collect();
+                let listed = stages.iter().map(|stage| stage.node).filter(is_regular).collect();
                 let nodes = self.within(budget, listed, simulation, draws);
                 stages.iter().copied().filter(|stage| nodes.contains(stage.node)).collect()
             }
@@ -264,11 +285,11 @@ impl Program {
                 let mut nodes = self.effect().targets(selector, simulation, draws);
                 if self.is_rolling() {
                     // A zone includes its parked replicas, which have no process to restart.
-                    nodes = nodes.iter().filter(|&node| !simulation.is_parked(node)).collect();
+                    nodes = nodes.iter().filter(|&node| !simulation.is_parked(node)).filter(is_regular).collect();
                 }
 
                 let nodes = self.within(budget, nodes, simulation, draws);
-                self.draw(&nodes, lasts.unwrap_or_default(), draws)
+                self.draw(&nodes, lasts.unwrap_or_default(), rollout, draws)
             }
         }
     }
@@ -286,7 +307,7 @@ impl Program {
     }
 
     /// The timetable for these nodes in a fault of this length. Nodes take their draws in ascending order.
-    fn draw(&self, nodes: &NodeSet, lasts: Span, draws: &mut impl Draw) -> Vec<Stage> {
+    fn draw(&self, nodes: &NodeSet, lasts: Span, rollout: &Rollout, draws: &mut impl Draw) -> Vec<Stage> {
         let mut stages = Vec::new();
         match self {
             Self::Pauses { gap, length } => {
@@ -305,13 +326,8 @@ impl Program {
                     again_and_again(&mut stages, node, Span::ZERO, lasts, || (*period, *period));
                 }
             }
-            Self::RollingRestart { down, gap, .. } | Self::RollingUpgrade { down, gap, .. } => {
-                let mut from = Span::ZERO;
-                for node in nodes.iter() {
-                    let until = from + (*down).max(LEAST_TURN);
-                    stages.push(Stage { node, from, until });
-                    from = until + *gap;
-                }
+            Self::RollingRestart { .. } | Self::RollingUpgrade { .. } => {
+                stages = rolling_turns(nodes, self.pace(), rollout);
             }
             Self::CorrelatedCrash { likelihood_ppb, within, .. } => {
                 for node in nodes.iter() {
@@ -325,6 +341,22 @@ impl Program {
         }
         stages
     }
+}
+
+/// Returns one turn for each node: one after the other, or `max_surge` at a time.
+pub(super) fn rolling_turns(nodes: &NodeSet, (down, gap): (Span, Span), rollout: &Rollout) -> Vec<Stage> {
+    let at_once = rollout.max_surge.max(1);
+    let rounds = nodes.len().div_ceil(at_once);
+
+    let mut stages = Vec::new();
+    for (place, node) in nodes.iter().enumerate() {
+        let round = place / at_once;
+        let from = turn(down, gap).times(round as u64);
+        let is_replaced_by_spare = rollout.max_surge > 0 && round + 1 == rounds;
+        let down = if is_replaced_by_spare { down.min(rollout.callers_learn_after).max(LEAST_TURN) } else { down };
+        stages.push(Stage { node, from, until: from + down });
+    }
+    stages
 }
 
 /// Adds a node's turns from `first` until the fault ends. `turn` draws the length of each, and the gap after it.

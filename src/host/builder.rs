@@ -389,6 +389,8 @@ impl Builder {
             listed: BTreeMap::new(),
             limits_callers: false,
             has_returns: false,
+            has_keepalive: false,
+            default_timeouts: Vec::new(),
             tcp: Default::default(),
             lookouts: TriggerWatches::default(),
             client_turns: Vec::new(),

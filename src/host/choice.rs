@@ -125,7 +125,7 @@ impl Simulation {
             | Event::Revive { node, .. } => Some(node),
             Event::CallTimeout { call } => self.core.calls.get_mut(call).map(|call| call.caller),
             Event::Resend(stall) => Some(stall.from),
-            Event::Reconnect { callee, .. } => Some(callee),
+            Event::Reconnect { callee, .. } | Event::Ping { callee, .. } => Some(callee),
             Event::Token(_) => None,
         }
     }

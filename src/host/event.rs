@@ -70,6 +70,11 @@ pub(crate) enum Event {
         caller: NodeId,
         callee: NodeId,
     },
+    /// The timer for the keepalive pings of a connection.
+    Ping {
+        caller: NodeId,
+        callee: NodeId,
+    },
     /// A host polls its time server.
     ClockPoll {
         node: NodeId,

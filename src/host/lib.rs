@@ -109,7 +109,7 @@ pub use network::links::{
 pub use network::message_log::{Passage, SentMessage};
 pub use network::priorities::PrioritySettings;
 #[doc(hidden)]
-pub use network::tcp::{RETRANSMISSIONS, TcpSettings};
+pub use network::tcp::{Keepalive, RETRANSMISSIONS, TcpSettings};
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;

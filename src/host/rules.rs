@@ -28,7 +28,8 @@ impl Simulation {
     #[doc(hidden)]
     pub fn declare_rules(&mut self, service: &str, rules: ServiceRules) {
         self.core.has_returns |= rules.returns_messages.contains(&true);
-        if rules.tcp.is_some() {
+        if let Some(tcp) = rules.tcp {
+            self.core.has_keepalive |= tcp.keepalive.is_some();
             self.replicas(service).for_each(|replica| self.core.add(replica, RETRANSMISSIONS, 0));
         }
 

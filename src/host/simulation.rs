@@ -167,6 +167,7 @@ impl Simulation {
         core.misuse.iter_mut().for_each(|misuse| *misuse = Default::default());
         core.panic = None;
         core.remarks.clear();
+        core.default_timeouts.clear();
         core.notes.iter_mut().for_each(Vec::clear);
         core.outages = Default::default();
         core.directory.reset();
@@ -329,6 +330,7 @@ impl Simulation {
             Event::CallTimeout { call } => self.give_up(call),
             Event::Resend(stall) => self.core.resend(stall),
             Event::Reconnect { caller, callee } => self.core.reconnect(caller, callee),
+            Event::Ping { caller, callee } => self.ping(caller, callee),
             Event::ClockPoll { node } => self.by_itself().poll_clock(node),
             Event::SlewEnd { node } => self.by_itself().end_slew(node),
             Event::Die { node } => self.by_itself().die(node),
@@ -449,6 +451,9 @@ impl Simulation {
                     return;
                 }
                 let CallPacket::Answer { call, result, seen } = self.core.posts.take(slot) else { return };
+                if self.core.has_keepalive {
+                    self.core.note_sign_of_life(packet.to, packet.from);
+                }
                 self.core.census.delivered += 1;
                 let about = (packet.to, packet.from, call.0, stable_hash(&(&result, &seen)));
                 self.core.record(Tag::Answer, about, packet.cause, || answer_label(&result));

@@ -14,6 +14,7 @@ pub(crate) struct Caveats {
     not_judged: Tally,
     ended_early: Tally,
     starved: u64,
+    with_default_timeouts: u64,
     has_faults: bool,
     has_effective_faults: bool,
 }
@@ -55,6 +56,7 @@ impl Caveats {
             not_judged: Tally::of(run, partial.map(|check| check.name.clone()).collect()),
             ended_early: Tally::of(run, of_early_end.map(|check| check.name.clone()).into_iter().collect()),
             starved: run.details().exposure.starved_runs,
+            with_default_timeouts: run.details().has_default_timeouts.into(),
             has_faults: !run.faults.is_empty(),
             has_effective_faults: run.faults.iter().any(|fault| fault.touched > 0),
         }
@@ -65,28 +67,36 @@ impl Caveats {
         self.not_judged.merge(other.not_judged);
         self.ended_early.merge(other.ended_early);
         self.starved += other.starved;
+        self.with_default_timeouts += other.with_default_timeouts;
         self.has_faults |= other.has_faults;
         self.has_effective_faults |= other.has_effective_faults;
     }
 
-    /// Returns a sentence for each caveat, including that of [`Self::omissions`].
+    /// Returns a sentence for each caveat, including those of [`Self::omissions`].
     pub(crate) fn warnings(&self, expects_early_end: bool) -> Vec<String> {
         let ended_early = self.ended_early.details().filter(|_| !expects_early_end).map(|details| {
             format!("{} of {} ended early ({details})", self.ended_early.runs, counted(self.runs, "run"))
         });
         let is_undisturbed = self.has_faults && !self.has_effective_faults;
         let undisturbed = is_undisturbed.then(|| "no fault had an effect in any run".to_owned());
-        [self.omissions(), ended_early, undisturbed, starvation_sentence(self.starved, self.runs)]
-            .into_iter()
-            .flatten()
-            .collect()
+        let others = [ended_early, undisturbed, starvation_sentence(self.starved, self.runs)];
+        self.omissions().into_iter().chain(others.into_iter().flatten()).collect()
     }
 
-    /// Returns the sentence on the runs that hold although a check left something out, if there are any.
-    pub(crate) fn omissions(&self) -> Option<String> {
-        let details = self.not_judged.details()?;
-        Some(format!("{} ({details})", omissions_sentence(self.not_judged.runs, self.runs)))
+    /// Returns the sentences on the runs that hold although a check left something out, and on those that depend on a default limit.
+    pub(crate) fn omissions(&self) -> Vec<String> {
+        let partial = self.not_judged.details();
+        let partial =
+            partial.map(|details| format!("{} ({details})", omissions_sentence(self.not_judged.runs, self.runs)));
+        let limited = self.with_default_timeouts;
+        partial.into_iter().chain((limited > 0).then(|| default_timeouts_sentence(limited, self.runs))).collect()
     }
+}
+
+/// Returns the sentence that the default limit has ended calls in `limited` of `all` runs.
+pub(crate) fn default_timeouts_sentence(limited: u64, all: u64) -> String {
+    let runs = if all == 1 { "the run".to_owned() } else { format!("{limited} of {all} runs") };
+    format!("in {runs}, Partita's default limit ended calls without a timeout, which would really wait longer")
 }
 
 /// Returns the sentence that `partial` of `all` runs hold although a check left something out.

@@ -16,7 +16,7 @@ use super::json::digest;
 /// of means within a run.
 #[must_use]
 pub fn results(runs: Runs<'_>, confidence: f64) -> String {
-    let (mut measured, mut known) = (Vec::new(), BTreeSet::from([Row::NOT_JUDGED, Row::STARVED]));
+    let (mut measured, mut known) = (Vec::new(), BTreeSet::from(Row::MARKS));
     for row in runs.rows() {
         let columns = row.figures.iter().map(|(column, _)| column.as_str());
         measured.extend(

@@ -70,7 +70,7 @@ pub(crate) fn details_with_needed(
 
 fn happened(text: &mut String, scenario: &Scenario, run: &Run) {
     for (name, service) in scenario.services() {
-        let replicas = service.replicas() / service.shards().unwrap_or(1);
+        let replicas = (service.replicas() - service.spares()) / service.shards().unwrap_or(1);
         let shards = service.shards().map_or(String::new(), |shards| format!("{} with ", counted(shards, "shard")));
         let _ = writeln!(
             text,

@@ -360,6 +360,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         waiting_tasks,
         only_reorders_tasks: finished.scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
         exposure,
+        has_default_timeouts: !finished.simulation.default_timeouts().is_empty(),
         ample_settle,
         findings,
         expectations,

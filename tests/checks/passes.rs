@@ -223,3 +223,29 @@ fn a_price_includes_the_agreement_of_stores() {
     let bulkhead = rows.as_array().unwrap().iter().find(|row| row["edits"].to_string().contains("bulkhead"));
     assert!(bulkhead.expect("a row")["price_words"].as_str().unwrap().contains("agree"), "{rows:#}");
 }
+
+#[test]
+fn dead_letters_that_come_after_the_run_has_settled_keep_their_bound_from_holding() {
+    // Each of the ten messages fails its only delivery, and dies when its visibility timeout ends.
+    let file = |visibility: &str, settle: &str, share: &str, limit: u64| {
+        json!({
+            "version": 1, "title": "Late dead letters", "duration": "10s", "settle": settle,
+            "services": {
+                "db": { "single": {} },
+                "q": { "queue": { "visibility_timeout": visibility, "max_receives": 1 } },
+                "worker": { "handler": { "steps": [{ "call": "db" }], "from": { "queue": "q" } } },
+            },
+            "clients": { "c": { "calls": "q", "arrivals": { "constant": "1/s" }, "operations": { "append": 1 } } },
+            "faults": [{ "errors": { "where": ["db-0"], "share": share, "at": "0s" }, "may_miss": true }],
+            "hypothesis": { "always": [{ "of": "q", "figure": { "name": "dead_letters", "at_most": limit } }] },
+        })
+    };
+
+    for visibility in ["60s", "12h"] {
+        let run = run(&file(visibility, "5s", "100%", 9));
+        assert_eq!((run.verdict, doubts(&run)), (Verdict::Inconclusive, vec!["later_dead_letter"]), "{visibility}");
+        assert_eq!(self::run(&file(visibility, "5s", "100%", 10)).verdict, Verdict::Holds, "{visibility}");
+    }
+    assert_eq!(run(&file("60s", "70s", "100%", 9)).verdict, UNAVAILABLE);
+    assert_eq!(run(&file("60s", "5s", "0.0001%", 0)).verdict, Verdict::Holds);
+}

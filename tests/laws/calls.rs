@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use partita::kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
-use super::{assert_alike, each_with, for_all, healthy, members, remove, run, shared};
+use super::{assert_alike, each_with, for_all, generator, healthy, members, remove, run, shared};
 
 /// Gives some generated scenarios TCP, and some handlers dependencies.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -22,6 +22,29 @@ pub fn add_to(file: &mut Json, case: u64) {
             declare_dependencies(handler, |guards| draws.in_range(0..=guards as u64) as usize);
         }
     }
+
+    add_real_clients(file, &mut draws);
+}
+
+/// Adds pings to connections, guards to the calls of caches, and proxies that do not count abandoned requests.
+fn add_real_clients(file: &mut Json, draws: &mut SplitMix64) {
+    let time = |draws: &mut SplitMix64| json!(format!("{}ms", draws.log_uniform(50, 1_000)));
+    each_with(file, "multiplexed", &mut |tcp| {
+        if tcp["multiplexed"] == true && draws.below(2) == 0 {
+            tcp["keepalive"] = json!({ "time": time(draws), "timeout": time(draws) });
+        }
+    });
+    each_with(file, "outlier_detection", &mut |balance| {
+        if draws.below(3) == 0 {
+            balance["outlier_detection"]["count_abandoned"] = json!(false);
+        }
+    });
+    each_with(file, "call", &mut |step| {
+        if step["cache"].is_string() && draws.below(2) == 0 {
+            let guards = generator::cache_guards(draws.next_u64());
+            step["cache"] = json!({ "service": step["cache"], "timeout": time(draws), "guards": guards });
+        }
+    });
 }
 
 fn tcp(draws: &mut SplitMix64) -> Json {
@@ -62,7 +85,9 @@ fn tcp_changes_nothing_unless_a_packet_is_lost_or_refused() {
             return false;
         }
 
-        plain["network"]["tcp"] = json!({ "multiplexed": true, "reconnect_after": "1ms", "reconnect_backoff": {} });
+        let pings = json!({ "time": "50ms", "timeout": "1ms" });
+        plain["network"]["tcp"] =
+            json!({ "multiplexed": true, "reconnect_after": "1ms", "reconnect_backoff": {}, "keepalive": pings });
         assert_eq!(run(&plain).digest().value(), without.digest().value());
         true
     });

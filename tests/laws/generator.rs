@@ -43,6 +43,13 @@ pub fn scenario(case: u64) -> Json {
     file
 }
 
+/// Returns guards for the calls to a cache, which take no fallback.
+pub fn cache_guards(case: u64) -> Json {
+    let mut generator = Generator::new(case);
+    let guards = (0..generator.between(1, 3)).map(|_| generator.guard());
+    guards.filter(|guard| guard.get("fallback").is_none()).collect()
+}
+
 struct Generator {
     draws: SplitMix64,
     seconds: u64,

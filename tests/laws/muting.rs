@@ -6,6 +6,7 @@ use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
 use super::{for_all, run, shared};
+use crate::support::try_read;
 
 /// Adds a muted copy of a fault to some generated scenarios.
 pub fn add_to(file: &mut Json, case: u64) {
@@ -34,16 +35,25 @@ fn muting_gives_the_run_without_the_fault_and_the_windows_of_the_run_with_it() {
         let Some(place) = (with.seed as usize).checked_rem(with.faults.len()) else { return false };
         let (mut muted, mut without) = (with.resolved.clone(), with.resolved.clone());
         muted["faults"][place]["muted"] = json!(true);
-        without["faults"].as_array_mut().expect("a list").remove(place);
+        let removed = without["faults"].as_array_mut().expect("a list").remove(place);
+
+        // The spares of a muted rollout stay as parked nodes, because other faults may name them.
+        let has_spares = ["rolling_upgrade", "rolling_restart"].iter().any(|it| !removed[it]["max_surge"].is_null());
+        if has_spares && try_read(&without).is_err() {
+            return false;
+        }
+
         let (muted, without) = (run(&muted), run(&without));
         assert!(muted.history() == without.history(), "fault {place} reaches the clients");
-        assert_eq!((muted.final_state, &muted.census), (without.final_state, &without.census), "fault {place}");
+        assert_eq!(muted.census, without.census, "fault {place}");
+        assert!(has_spares || muted.final_state == without.final_state, "fault {place}");
         assert_eq!(muted.unavailable_by_design, without.unavailable_by_design);
         assert_eq!((muted.verdict, &muted.notes), (without.verdict, &without.notes));
         // The window of an upgrade that waits for readiness depends on its own restarts, and on the other faults.
         let faults = with.resolved["faults"].as_array().expect("a list");
         if faults.iter().all(|fault| {
-            fault["rolling_upgrade"]["wait_for_ready"] != true && fault["rolling_restart"]["drain"].is_null()
+            let mut rollouts = [&fault["rolling_upgrade"], &fault["rolling_restart"]].into_iter();
+            rollouts.all(|it| it["wait_for_ready"] != true && it["drain"].is_null() && it["max_surge"].is_null())
         }) {
             assert_eq!(phases(&muted), phases(&with));
         }

@@ -156,6 +156,9 @@ fn an_upgrade_to_a_version_that_fails_every_request_never_holds() {
             "where": { "all": { "of": name } }, "to": { "handler": version }, "down": "100ms",
             "at": at, "every": every,
         } }]);
+        if case.is_multiple_of(3) {
+            file["faults"][0]["rolling_upgrade"]["max_surge"] = json!(1);
+        }
         file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
 
         let Some(run) = try_run(&file) else { return false };

@@ -48,7 +48,7 @@ pub fn add_to(file: &mut Json, case: u64) {
     add_deployments(file, draws);
 }
 
-/// Adds the settings of proxies, probes and queues that matter with errors and restarts, and rollouts that drain.
+/// Adds the settings of proxies, probes and queues that matter with errors and restarts, and rollouts that drain or surge.
 fn add_deployments(file: &mut Json, draws: &mut SplitMix64) {
     let settings = [
         ("balance", "pass_errors", json!("all")),
@@ -74,7 +74,27 @@ fn add_deployments(file: &mut Json, draws: &mut SplitMix64) {
             rollouts.push(json!({ "rolling_restart": rollout, "may_miss": true }));
         }
     }
+    for (name, service) in members(&mut file["services"]) {
+        if service.get("handler").is_some() && draws.below(6) == 0 {
+            rollouts.push(surging_rollout(name, draws));
+        }
+    }
     file.get_mut("faults").and_then(Json::as_array_mut).into_iter().for_each(|faults| faults.append(&mut rollouts));
+}
+
+fn surging_rollout(service: &str, draws: &mut SplitMix64) -> Json {
+    let mut rollout = json!({
+        "where": { "all": { "of": service } }, "max_surge": draws.in_range(1..=2), "down": time(draws, 10, 300), "every": "100ms",
+        "at": time(draws, 500, 2_000),
+    });
+    if is_drawn(draws) {
+        rollout["drain"] = json!({ "delay": time(draws, 10, 300), "grace": "600ms" });
+    }
+    if is_drawn(draws) {
+        rollout["to"] = json!({ "host": { "cores": 2 } });
+        return json!({ "rolling_upgrade": rollout, "may_miss": true });
+    }
+    json!({ "rolling_restart": rollout, "may_miss": true })
 }
 
 fn is_drawn(draws: &mut SplitMix64) -> bool {

@@ -45,8 +45,10 @@ fn rows(list: &Json) -> &[Json] {
 
 /// Returns the parts of a resolved scenario that no remedy may change.
 fn world(mut file: Json) -> Vec<Json> {
-    for (part, design) in
-        [("faults", "may_miss"), ("faults", "wait_for_ready"), ("faults", "drain"), ("services", "health")]
+    for (part, design) in ["may_miss", "wait_for_ready", "drain", "max_surge"]
+        .map(|it| ("faults", it))
+        .into_iter()
+        .chain([("services", "health")])
     {
         each_with(&mut file[part], design, &mut |object| remove(object, &[design]));
     }

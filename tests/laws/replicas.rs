@@ -8,10 +8,12 @@ use super::{assert_alike, each_with, for_all, healthy, members, remove, run, sha
 #[test]
 fn scale_that_keeps_n_replicas_behaves_like_n_replicas() {
     for_all(|file| {
-        let (mut scaled, mut fixed) = (file.clone(), file.clone());
-        // A swarm draws its faults for the largest number of replicas.
+        // The largest number of replicas decides the faults of a swarm, and the names of spares, by which they draw their delays.
+        let mut scaled = file.clone();
         remove(&mut scaled, &["swarm"]);
-        remove(&mut fixed, &["swarm"]);
+        each_with(&mut scaled, "max_surge", &mut |rollout| remove(rollout, &["max_surge"]));
+
+        let mut fixed = scaled.clone();
         for (_, service) in members(&mut scaled["services"]).filter(|(_, service)| service.get("scale").is_some()) {
             service["scale"]["target"] = json!({ "requests": 1_000_000 });
             if service["handler"].get("health").is_none() {

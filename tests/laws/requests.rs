@@ -196,6 +196,7 @@ fn a_planted_cause_is_named_and_no_other() {
                 } else {
                     // A connection that is given up would add a second cause.
                     each_with(&mut file, "reconnect_after", &mut |tcp| remove(tcp, &["reconnect_after"]));
+                    each_with(&mut file, "keepalive", &mut |tcp| remove(tcp, &["keepalive"]));
                     "timed out. The longest part of their time was spent waiting for a TCP retransmission"
                 }
             }

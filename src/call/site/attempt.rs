@@ -80,6 +80,11 @@ impl CallSite {
         }
 
         let has_failed = match &outcome {
+            // The client has left before any timeout of this caller ran out. The search for a leader goes on all the same.
+            Conclusion::Failed(FailureKind::Timeout, _) if self.ignores_abandoned && until == call.until => {
+                self.balancer.of(call.shard).forget_leader(replica);
+                None
+            }
             // A follower that names its leader is healthy.
             Conclusion::Failed(..) => Some(redirect.flatten().is_none()),
             Conclusion::Declined(_) => None,

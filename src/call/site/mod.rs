@@ -46,6 +46,8 @@ pub struct CallSite {
     balancer: ShardBalancers,
     /// See [`BalanceSpec::keeps_replica`].
     keeps_replica: bool,
+    /// See [`BalanceSpec::ignores_abandoned`].
+    ignores_abandoned: bool,
     entrances: Vec<Entrance>,
     levels: EntranceLevels,
     calls: Table<u64, ActiveCall>,
@@ -81,6 +83,7 @@ impl CallSite {
             guards,
             balancer: ShardBalancers::new(Balancer::new(replicas, balance, first)),
             keeps_replica: false,
+            ignores_abandoned: false,
             entrances: vec![Entrance { level: 0, passes_errors: None }],
             levels: EntranceLevels::default(),
             calls: Table::new(),
@@ -107,6 +110,7 @@ impl CallSite {
         let mut site = Self::new(guards, replicas, balance.common.clone(), first);
         site.balancer.of(0).configure(caller, balance);
         site.keeps_replica = balance.keeps_replica;
+        site.ignores_abandoned = balance.ignores_abandoned;
         site.entrances[0] = Entrance::new(0, &*site.guards, balance);
         site
     }

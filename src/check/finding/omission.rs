@@ -73,6 +73,7 @@ pub enum Reason {
     FailingWrites,
     LateAtDeadline,
     NothingAfterFault,
+    LaterDeadLetter,
 }
 
 enum Side {
@@ -128,6 +129,7 @@ impl Reason {
             Self::FailingWrites => ("failing_writes", Side::Undecided),
             Self::LateAtDeadline => ("late_at_deadline", Side::Undecided),
             Self::NothingAfterFault => ("nothing_after_fault", Side::Undecided),
+            Self::LaterDeadLetter => ("later_dead_letter", Side::Undecided),
         }
     }
 
@@ -157,6 +159,9 @@ impl Reason {
                 "Use `insert` or `append`, whose loss no later write hides."
             }
             Self::NoAnswer => "A longer `settle` gives late answers time to arrive.",
+            Self::LaterDeadLetter => {
+                "A `settle` that outlasts their deliveries and the `visibility_timeout` decides it."
+            }
             Self::Expired => "Keep the messages for longer, or judge `lost_writes`.",
             Self::KindOfObject => "Use each key for one kind of object, and `counter_bounds` for counters.",
             Self::OutdatedByClock => "The expectation `stale_reads` shows whether clients notice.",

@@ -135,10 +135,12 @@ pub(super) fn candidates(
     versions: Versions<'_>,
     pinned: &BTreeSet<String>,
 ) -> Vec<Change> {
-    fitted_candidates(index, versions, pinned, &[])
+    let mut changes = fitted_candidates(index, versions, pinned, &[]);
+    changes.retain(|change| !change.only_balances());
+    changes
 }
 
-/// Returns the [`candidates`], and also the guards that are fitted to the calls of a run.
+/// Returns the [`candidates`], and also the balancers of clients and the guards that are fitted to the calls of a run.
 pub(super) fn fitted_candidates(
     index: &IndexedSetting<'_>,
     versions: Versions<'_>,
@@ -491,6 +493,10 @@ impl Walk<'_> {
                 let action = Action::Swap { outer: (*kind).to_owned(), inner: (*inner).to_owned() };
                 self.add(place, action, changed.into(), Tier::Structure);
             }
+        }
+
+        if slot.outline.replaces().is_some() && resolved.is_none() {
+            self.add(place, Action::Set { from: None, to: Some(json!([])) }, json!([]), Tier::Structure);
         }
 
         let profile =

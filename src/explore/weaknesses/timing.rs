@@ -145,6 +145,7 @@ fn reaction_to_replica(control: &Control, service: &ServiceFacts, mode: Mode) ->
         timers.extend([
             service.failover_time,
             service.lease,
+            time_to_disconnect(service, mode),
             service.probe_time + service.scale_time.unwrap_or_default(),
         ]);
     }
@@ -162,6 +163,14 @@ fn reaction_to_replica(control: &Control, service: &ServiceFacts, mode: Mode) ->
     } else {
         masked
     }
+}
+
+/// Returns the time after which callers give up their connection to a faulty replica, and avoid it. The 15 minutes of plain TCP are
+/// no reaction of the design.
+fn time_to_disconnect(service: &ServiceFacts, mode: Mode) -> Span {
+    let Some(tcp) = service.tcp else { return Span::ZERO };
+    let time = tcp.time_to_avoid(mode == Mode::ReplicaHang);
+    time.filter(|&time| tcp.keepalive.is_some() || time < LONGEST_WAIT).unwrap_or_default()
 }
 
 /// Returns the time in which failures fill the window of each breaker in front of a service.

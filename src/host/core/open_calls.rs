@@ -43,6 +43,9 @@ impl Core {
             trail: None,
         };
         self.calls.open(call, open);
+        if self.has_keepalive {
+            self.keep_call_alive(call, caller, callee);
+        }
         self.span_call(call, (caller, callee), &request);
         self.measure_call(call, (caller, callee), &request);
         self.calls.kept.note_asked(call, (caller, callee), &request, now);

@@ -228,6 +228,7 @@ impl Simulation {
         self.record_external(Tag::Resume, node, 0, 0);
         match released {
             Release::Free => {
+                self.core.complete_handshakes(node);
                 self.core.schedule(self.core.now(), class::START, node, Event::GoOn { node });
             }
             Release::PassedTo(next) => {

@@ -33,8 +33,6 @@ pub struct MachineUpgrade {
     pub size: MachineSize,
     /// Whether only the machine changes, so that the process keeps the settings of its kind.
     pub is_alone: bool,
-    /// Whether a rolling upgrade goes on only when the upgraded replica is ready.
-    pub waits_for_ready: bool,
 }
 
 /// The machines of one service.
@@ -140,13 +138,11 @@ impl Simulation {
         }
     }
 
-    /// Returns whether a replica is unready, if a rolling upgrade to the settings of this number waits for readiness.
+    /// Whether a replica that is not parked has yet to finish its start, or to pass a readiness probe.
     #[doc(hidden)]
     #[must_use]
-    pub fn holds_up_upgrade(&self, node: NodeId, settings: u32) -> Option<bool> {
-        let part = &self.core.parts[node.0 as usize];
-        let upgrade = part.machine.plan.as_ref()?.upgrades.get(settings.checked_sub(1)? as usize)?;
-        upgrade.waits_for_ready.then(|| !self.is_parked(node) && (part.is_unready || !self.is_ready(node)))
+    pub fn is_unready(&self, node: NodeId) -> bool {
+        !self.is_parked(node) && (self.core.parts[node.0 as usize].is_unready || !self.is_ready(node))
     }
 
     /// Notes whether a replica has yet to pass a readiness probe.

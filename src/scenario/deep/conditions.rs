@@ -134,7 +134,7 @@ fn add_drift(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>,
     draft.describe(format!("drifting clocks in {}", target.name));
 
     if !stage.has_leader(target) {
-        let nodes = (0..service.what.replicas()).map(|replica| format!("{}-{replica}", target.name));
+        let nodes = (0..service.regular_replicas()).map(|replica| format!("{}-{replica}", target.name));
         let (slow, fast): (Vec<_>, Vec<_>) = nodes.partition(|_| dice.one_in(2));
         for (nodes, is_slow) in [(slow, true), (fast, false)].into_iter().filter(|(nodes, _)| !nodes.is_empty()) {
             draft.add_standing_fault(&stage.window, "clock_drift", json!({ "where": nodes, "rate": rate(is_slow) }));

@@ -71,7 +71,7 @@ fn spread(base: &Scenario, clients: &mut Clients) -> bool {
     let before = clients.len();
     for client in divisible(base).filter(|client| client.prefer.is_none() && client.written.guarded.is_none()) {
         let service = &base.services[client.service];
-        let count = service.what.replicas().min(MOST_COPIES);
+        let count = service.regular_replicas().min(MOST_COPIES);
         if service.what.shards().is_some() || client.targets.len() != service.what.replicas() as usize {
             continue;
         }

@@ -58,7 +58,7 @@ pub(super) fn crash(nodes: &[String], at: Span) -> Value {
 
 /// Returns the names of the replicas of each shard.
 pub(super) fn groups(service: &ServiceSpec) -> impl Iterator<Item = Vec<String>> {
-    let size = service.group_size().max(1);
-    (0..service.what.replicas() / size)
+    let size = service.regular_group_size().max(1);
+    (0..service.regular_replicas() / size)
         .map(move |shard| replica_names(&service.name, shard * size..(shard + 1) * size))
 }

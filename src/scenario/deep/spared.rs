@@ -50,7 +50,7 @@ fn untolerated(service: &ServiceSpec) -> Vec<String> {
         return vec!["all faults".to_owned()];
     }
 
-    let has_minority = tolerance.crashes == Crashes::Minority && service.group_size() > 2;
+    let has_minority = tolerance.crashes == Crashes::Minority && service.regular_group_size() > 2;
     let drift = match tolerance.drift_ppb {
         0 => "clock drift".to_owned(),
         bound => format!("clock drift above {}%", bound as f64 / 1e7),

@@ -30,6 +30,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
         )
     }));
     notes.extend(unfinished_rollouts(run).filter_map(|rollout| rollout_note(&rollout, simulation)));
+    notes.extend(default_timeout_notes(run));
     notes.extend(run.figures().iter().filter_map(lost_locks_note));
     notes.extend(warnings::sentences(&scenario.warnings));
     notes.extend(chaos_note(run.unmuted_faults()));
@@ -120,7 +121,8 @@ fn rollout_note(rollout: &UnfinishedRollout<'_>, simulation: &Simulation) -> Opt
     match rollout.stalled_at {
         Some(replica) => {
             let name = simulation.name(replica);
-            Some(format!("The upgrade \"{id}\" did not get past {name}, which was not ready (`wait_for_ready`)."))
+            let noun = if rollout.report.kind == "rolling_upgrade" { "upgrade" } else { "rollout" };
+            Some(format!("The {noun} \"{id}\" did not get past {name}, which was not ready."))
         }
         None if rollout.is_gap => None,
         None if rollout.is_unasked => Some(format!("No request reached a new process of the upgrade \"{id}\".")),
@@ -128,6 +130,21 @@ fn rollout_note(rollout: &UnfinishedRollout<'_>, simulation: &Simulation) -> Opt
             "The rollout \"{id}\" had not finished when the load ended, so its last turns were not tested under load."
         )),
     }
+}
+
+/// Returns the notes on calls without a timeout that the model's own limit has ended.
+fn default_timeout_notes<'r>(run: &'r FinishedRun<'_>) -> impl Iterator<Item = String> + 'r {
+    run.simulation.default_timeouts().iter().map(|calls| {
+        format!(
+            "Partita's default limit of {} ended {} from \"{}\" to \"{}\", first at {}. A real call without a timeout waits longer: \
+             give it a `timeout` guard with the real wait.",
+            calls.limit,
+            counted(usize::try_from(calls.count).unwrap_or(usize::MAX), "call"),
+            run.homes[calls.caller.0 as usize].service.as_deref().unwrap_or_default(),
+            calls.callee,
+            rounded_instant(calls.first),
+        )
+    })
 }
 
 /// Returns the note on the requests of a service that lost their lock. A caller's retries can hide them behind a timeout.

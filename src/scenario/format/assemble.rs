@@ -1,6 +1,7 @@
 //! Assembly of a scenario from the parts of a file, including name resolution.
 
-use std::collections::BTreeSet;
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use serde_json::Value;
@@ -25,7 +26,7 @@ use crate::model::holders::holders;
 use crate::model::registry::Registry;
 use crate::model::routes::Routes;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
-use crate::model::service::WrittenService;
+use crate::model::service::{OperatingRules, WrittenService};
 use crate::model::variation::WrittenVariation;
 use crate::reader::document::Document;
 use crate::reader::input::Spanned;
@@ -119,10 +120,11 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
     flow.find_wrong_dead_letters(problems);
     flow.find_refused_probes(problems);
     flow.find_idle(&mut warnings);
-    let mut services = services(written_services, &placement, &mut layout, problems);
-    for ServiceSpec { name, what, machine, operated, .. } in &services {
-        if let Some(scale) = &operated.scale {
-            scale.value.warn(&scale.place, (name, &**what), machine, &mut warnings);
+    let spares = spares(&written, &placement, &layout, problems);
+    let mut services = services(written_services, &placement, &spares, &mut layout, problems);
+    for (name, deployed) in written_services {
+        if let Some((what, machine, OperatingRules { scale: Some(scale), .. })) = deployed {
+            scale.value.warn(&scale.place, (&name.value, &**what), machine, &mut warnings);
         }
     }
     let clients = clients(written_clients, written_services, &mut layout, problems);
@@ -132,7 +134,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
     let link = written.network.base.applied_to(&Link::default());
     let (zone_links, node_links) = links(&written.network, &link, &layout, problems);
     let names: Vec<_> = written.breaks.nemeses.iter().map(|(name, _)| name.value.as_str()).collect();
-    let plan = faults::plan(&written.breaks.faults, &names, &mut layout, problems);
+    let (plan, rollouts) = faults::plan(&written.breaks.faults, &names, &mut layout, problems);
     let times = (written.warm_up, Some(written.seed));
     let nemeses = nemesis::generators(&written.breaks.nemeses, &resolved["nemesis"], times, &mut layout, problems);
     roles(&written.hypothesis.roles, written.services.as_deref(), problems);
@@ -194,7 +196,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         services,
         clients,
         muted: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_muted),
-        drains: faults::drains(&written.breaks.faults, &plan),
+        rollouts,
         permanent: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_permanent),
         plan,
         nemeses,
@@ -271,9 +273,38 @@ fn home<'p>(placement: &'p [(&str, Vec<ZoneId>)], service: &str) -> Option<&'p [
     zones.filter(|zones| !zones.is_empty())
 }
 
+/// Returns the number of spares that the rollouts of each service need. Spares are nodes, so this comes before the real `layout`.
+fn spares(
+    written: &WrittenFile,
+    placement: &[(&str, Vec<ZoneId>)],
+    layout: &Layout,
+    problems: &Problems,
+) -> BTreeMap<String, u32> {
+    let listed = written.breaks.faults.iter().map(|fault| (&fault.rollout, &fault.what));
+    let nemeses = written.breaks.nemeses.iter().filter_map(|(_, nemesis)| nemesis.as_ref());
+    let rollouts = listed.chain(nemeses.map(|nemesis| (&nemesis.rollout, &nemesis.what)));
+
+    let without_spares = LazyCell::new(|| {
+        let mut layout = layout.clone();
+        let written = written.services.as_deref().unwrap_or_default();
+        services(written, placement, &BTreeMap::new(), &mut layout, &mut problems.of_same_source());
+        layout
+    });
+
+    let mut spares = BTreeMap::new();
+    for (rollout, what) in rollouts.filter(|(rollout, _)| rollout.has_surge()) {
+        if let Some((service, count)) = rollout.needed_spares(what, &without_spares, problems) {
+            let known: &mut u32 = spares.entry(service).or_default();
+            *known = count.max(*known);
+        }
+    }
+    spares
+}
+
 fn services(
     written: &[(Spanned<String>, Option<WrittenService>)],
     placement: &[(&str, Vec<ZoneId>)],
+    spares: &BTreeMap<String, u32>,
     layout: &mut Layout,
     problems: &mut Problems,
 ) -> Vec<ServiceSpec> {
@@ -283,16 +314,21 @@ fn services(
             layout.add_broken_service(&name.value);
             continue;
         };
+        if let Some(scale) = &operated.scale {
+            scale.value.check(&scale.place, (&name.value, &**what), problems);
+        }
+
+        // A rollout never needs more spares than it has replicas to replace.
+        let spares = spares.get(&name.value).map_or(0, |&count| count.min(what.replicas()));
+        let what = what.with_spares(spares).unwrap_or_else(|| Arc::clone(what));
         let zones = home(placement, &name.value).unwrap_or(&[ZoneId(0)]);
         let placement: Vec<_> = zones.iter().copied().cycle().take(what.replicas() as usize).collect();
         if !layout.add_service(&name.value, &placement) {
             problems.add(name_taken(name));
         }
-        layout.set_kind(&name.value, what);
-        if let Some(scale) = &operated.scale {
-            scale.value.check(&scale.place, (&name.value, &**what), problems);
-        }
-        let (what, machine, operated) = (Arc::clone(what), machine.clone(), operated.clone());
+        layout.set_kind(&name.value, &what);
+
+        let (machine, operated) = (machine.clone(), operated.clone());
         let (name, others) = (name.value.clone(), Vec::new());
         services.push(ServiceSpec { name, what, machine, operated, placement, others, upgrades: Vec::new() });
     }

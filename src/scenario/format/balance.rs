@@ -63,13 +63,13 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
                 one_of([("none", None), ("non_idempotent", Some(PassedErrors::NonIdempotent)), ("all", Some(PassedErrors::All))]).tuned(Tuning::NeverAdded),
             );
 
-            let (outlier_detection, counted_failures) = outlier_detection?.unzip();
+            let ejections = outlier_detection?.unwrap_or_default();
             Some(BalanceSpec {
-                common: Balance { by: by?, outlier_detection, slow_start: slow_start? },
+                common: Balance { by: by?, slow_start: slow_start?, ..ejections.common },
                 prefers_zone: prefers_zone?.unwrap_or(false),
                 keeps_replica: redispatch? == Some(false),
-                counted_failures: counted_failures.flatten(),
                 passes_errors: passes_errors?.flatten(),
+                ..ejections
             })
         });
         let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());
@@ -77,7 +77,8 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
     }).tuned(Tuning::AmongReplicas)
 }
 
-fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Option<(u32, Span)>)> {
+/// Returns the default settings with those of `outlier_detection`.
+fn outlier_detection(fields: &mut Fields<'_>) -> Option<BalanceSpec> {
     let usual = OutlierDetection::default();
     let consecutive_failures = fields.optional(
         "consecutive_failures",
@@ -125,6 +126,13 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Optio
         ratio(),
         0.5,
     );
+    let counts_abandoned = fields.maybe(
+        "count_abandoned",
+        "Whether an attempt counts as a failure if the deadline of its request ends it before any `timeout` guard does, as by \
+         default. nginx counts no failure when its client leaves.",
+        boolean().tuned(Tuning::NeverAdded),
+    );
+
     let detection = OutlierDetection {
         consecutive_failures: consecutive_failures?,
         success_rate: success_rate?,
@@ -133,7 +141,11 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<(OutlierDetection, Optio
         max_ejected: max_ejected?,
         panic_below: panic_below?,
     };
-    Some((detection, counted_failures?))
+    Some(BalanceSpec {
+        counted_failures: counted_failures?,
+        ignores_abandoned: counts_abandoned? == Some(false),
+        ..Balance { outlier_detection: Some(detection), ..Balance::default() }.into()
+    })
 }
 
 fn counted_failures(fields: &mut Fields<'_>) -> Option<(u32, Span)> {

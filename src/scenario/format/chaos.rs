@@ -72,7 +72,7 @@ pub(crate) fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> C
     let clients = scenario.clients.iter().filter(calls_it);
     let objects = clients.clone().map(|client| client.written.workload.objects()).max().unwrap_or_default();
     let mut zones: BTreeMap<ZoneId, Vec<String>> = BTreeMap::new();
-    for (replica, &zone) in service.placement.iter().enumerate() {
+    for (replica, &zone) in service.placement.iter().enumerate().take(service.regular_replicas() as usize) {
         zones.entry(zone).or_default().push(format!("{}-{replica}", service.name));
     }
     let host = &service.machine.host;
@@ -82,7 +82,7 @@ pub(crate) fn subject<'a>(service: &'a ServiceSpec, scenario: &'a Scenario) -> C
         has_time_servers: host.clock_sync.is_some(),
         claims_errors: host.clock_sync.is_some() || !host.clock_error_bound.is_zero(),
         reads_wall_clock: service.what.reads_wall_clock(),
-        replicas: service.group_size(),
+        replicas: service.regular_group_size(),
         memory: service.what.memory_bytes(objects),
         zones: if zones.len() > 1 { zones.into_values().collect() } else { Vec::new() },
         clients: clients.map(|client| client.name.as_str()).collect(),

@@ -1,6 +1,5 @@
 //! The `faults` part of a scenario. Each family of faults has an [`FamilyEntry`].
 
-mod drain;
 mod entry;
 mod explicit;
 mod links;
@@ -8,12 +7,13 @@ mod names;
 mod nodes;
 mod partition;
 mod replicas;
+mod rollout;
 mod settings;
 mod staged;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_fault::{Drain, Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
+use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Rollout, Stages};
 use partita_kernel::{Gather, Span, Time};
 
 use crate::format::layout::Layout;
@@ -24,22 +24,22 @@ use crate::reader::input::{
     Fields, Kind, Part, Role, Shape, Spanned, boolean, count, either, list, name, object, one_of,
 };
 use crate::reader::problem::{Place, Problem, Problems};
-pub(crate) use drain::{check_drain, drain_times};
 pub(crate) use entry::{FamilyEntry, FaultSettings, Harm, Timing};
 pub(crate) use explicit::explicit;
 pub(crate) use names::{Names, Unresolved};
+pub(crate) use rollout::{WrittenRollout, drain_times};
 
 /// A fault as written, with its names not yet resolved.
 #[derive(Clone)]
 pub(crate) struct WrittenFault {
     id: Option<Spanned<String>>,
-    what: Unresolved<Effect>,
+    pub(super) what: Unresolved<Effect>,
     begins: Begins,
     lasts: Option<Span>,
     may_miss: bool,
     pub(super) is_muted: bool,
     pub(super) is_permanent: bool,
-    drain: Option<Spanned<Drain>>,
+    pub(super) rollout: WrittenRollout,
     nemesis: Option<String>,
     keep: Option<Spanned<Keep>>,
     pub(super) place: Place,
@@ -92,7 +92,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
         let read = fields.kind_among("fault", &families);
         let mut place = None;
         fields.check(|here, _| place = Some(here.clone()));
-        let FaultSettings { what, when: (begins, lasts), is_permanent, drain } = read?;
+        let FaultSettings { what, when: (begins, lasts), is_permanent, rollout } = read?;
         let (may_miss, nemesis, keep) = (may_miss?.unwrap_or_default(), nemesis?, keep?);
         let is_muted = muted?.unwrap_or_default();
         Some(WrittenFault {
@@ -103,7 +103,7 @@ pub(crate) fn faults(services: Services) -> Shape<Vec<Option<WrittenFault>>> {
             may_miss,
             is_muted,
             is_permanent,
-            drain,
+            rollout,
             nemesis,
             keep,
             place: place?,
@@ -132,14 +132,20 @@ pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
     )
 }
 
-/// Builds the fault plan from the written faults. Reports unknown names, duplicate ids, and ids that could collide with
+/// Builds the fault plan from the written faults, and the policies of its rollouts by their ids. Reports unknown names, duplicate ids, and ids that could collide with
 /// those of the faults that one of the `nemeses` generates.
-pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layout, problems: &mut Problems) -> Plan {
+pub(crate) fn plan(
+    written: &[WrittenFault],
+    nemeses: &[&str],
+    layout: &mut Layout,
+    problems: &mut Problems,
+) -> (Plan, BTreeMap<String, Rollout>) {
     let mut ids = BTreeSet::new();
     let explicit_ids: BTreeSet<_> =
         written.iter().filter_map(|fault| Some(fault.id.as_ref()?.value.clone())).gather();
     let mut last_numbers = BTreeMap::new();
     let mut faults = Vec::new();
+    let mut rollouts = BTreeMap::new();
     for fault in written {
         let before = problems.len();
         // The settings of a muted upgrade are checked, but do not become a version of their service.
@@ -194,24 +200,19 @@ pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layo
         let (may_miss, nemesis) = (fault.may_miss, fault.nemesis.clone());
         let planned = Fault { id, what, start, lasts: fault.lasts, may_miss, nemesis, keep };
         if problems.len() == before {
-            check_drain(fault.drain.as_ref(), &planned.what, layout, problems);
+            let rollout = fault.rollout.resolve(&planned.what, layout, problems);
+            rollouts.extend(rollout.map(|rollout| (planned.id.clone(), rollout)));
             check(&planned, &fault.place, layout, problems);
         }
         faults.push(planned);
     }
-    Plan { faults }
+    (Plan { faults }, rollouts)
 }
 
 /// Returns the ids of the selected faults of a plan that was built from `written`.
 pub(crate) fn ids(written: &[WrittenFault], plan: &Plan, is_selected: fn(&WrittenFault) -> bool) -> BTreeSet<String> {
     let faults = written.iter().zip(&plan.faults);
     faults.filter(|(written, _)| is_selected(written)).map(|(_, fault)| fault.id.clone()).gather()
-}
-
-/// Returns the `drain` of the faults of a plan that was built from `written`, by their ids.
-pub(crate) fn drains(written: &[WrittenFault], plan: &Plan) -> BTreeMap<String, Drain> {
-    let faults = written.iter().zip(&plan.faults);
-    faults.filter_map(|(written, fault)| Some((fault.id.clone(), written.drain.as_ref()?.value))).gather()
 }
 
 /// Reports inconsistencies between the fields of a fault.

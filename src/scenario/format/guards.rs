@@ -65,6 +65,12 @@ pub(crate) fn guards() -> Shape<Arc<[Guard]>> {
         .tuned(Tuning::Stack { order: ORDER, additions: ADDITIONS })
 }
 
+/// The guards of the calls to a cache beside a store, outermost first. That store is their fallback.
+pub(crate) fn cache_guards() -> Shape<Arc<[Guard]>> {
+    remarking(list_of("cache_guard", || [timing_guards(), gates()].concat()), |guards| of_call(guards))
+        .tuned(Tuning::Stack { order: ORDER, additions: &[] })
+}
+
 /// The guards at the entry of a service, outermost first: those that let requests through or refuse them.
 pub(crate) fn entry_guards() -> Shape<Arc<[Guard]>> {
     remarking(list_of("entry_guard", gates), |guards| of_gates(guards))

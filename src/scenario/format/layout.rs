@@ -86,11 +86,12 @@ impl Layout {
         if !other.is_like(&*settings[0]) {
             return Err("is a different kind of service".to_owned());
         }
-        let shards = settings[0].shards();
+        let (shards, spares) = (settings[0].shards(), settings[0].spares());
         let other = shards.and_then(|count| other.in_shards(count)).unwrap_or_else(|| Arc::clone(other));
+        let other = other.with_spares(spares).unwrap_or(other);
         if other.replicas() != settings[0].replicas() {
             let (replicas, each) =
-                (settings[0].replicas() / shards.unwrap_or(1), shards.map_or("", |_| " per shard"));
+                ((settings[0].replicas() - spares) / shards.unwrap_or(1), shards.map_or("", |_| " per shard"));
             return Err(format!(
                 "has {}{each}, and these settings need the same number",
                 counted(replicas, "replica")
@@ -137,6 +138,12 @@ impl Layout {
     pub(crate) fn is_interchangeable(&self, node: NodeId) -> bool {
         let versions = self.service_of(node).and_then(|service| self.settings.get(&service));
         versions.is_some_and(|versions| versions[0].scales())
+    }
+
+    /// Returns the replicas of a service that only rollouts start.
+    pub(crate) fn spares_of(&self, service: &str) -> Vec<NodeId> {
+        let end = self.services[service].end;
+        (end - self.settings[service][0].spares()..end).map(NodeId).collect()
     }
 
     /// Whether all zones, services and clients could be read. Only then is a mismatch with the layout certain to be an error.

@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use partita_fault::{Drain, Effect, Fault, FaultEnd, Keep, Nemesis, NodeEffect, PlanError, Stages, Start};
+use partita_fault::{Effect, Fault, FaultEnd, Keep, Nemesis, NodeEffect, PlanError, Stages, Start};
 use partita_host::NodeId;
 use partita_kernel::{Sampler, Span, Streams, Time};
 
 use crate::format::distribution::distribution;
 use crate::format::faults;
-use crate::format::faults::{FaultSettings, Names, Timing, Unresolved, budget, check_drain, entries, keep, kinds};
+use crate::format::faults::{FaultSettings, Names, Timing, Unresolved, WrittenRollout, budget, entries, keep, kinds};
 use crate::format::layout::Layout;
 use crate::model::faults::Generator;
 use crate::model::registry::Services;
@@ -19,14 +19,14 @@ use crate::reader::problem::{Place, Problem, Problems};
 
 /// A nemesis as written, with its names not yet resolved.
 pub(crate) struct WrittenNemesis {
-    what: Unresolved<Effect>,
+    pub(super) what: Unresolved<Effect>,
     every: Sampler,
     lasts: Option<Sampler>,
     gap: Option<Sampler>,
     start: Option<Span>,
     stop: Option<Span>,
     keep: Option<Spanned<Keep>>,
-    drain: Option<Spanned<Drain>>,
+    pub(super) rollout: WrittenRollout,
     place: Place,
 }
 
@@ -66,10 +66,10 @@ fn nemesis(fields: &mut Fields<'_>, families: &[Kind<FaultSettings>]) -> Option<
     let read = fields.kind_among("fault", families);
     let mut place = None;
     fields.check(|here, _| place = Some(here.clone()));
-    let FaultSettings { what, drain, .. } = read?;
+    let FaultSettings { what, rollout, .. } = read?;
     Some(WrittenNemesis {
         what,
-        drain,
+        rollout,
         every: every?,
         lasts: lasts?,
         gap: gap?,
@@ -144,8 +144,9 @@ pub(crate) fn generators(
             stop: Time::ZERO + stop,
             keep,
         };
+        let mut rollout = None;
         if problems.len() == before {
-            check_drain(written.drain.as_ref(), &nemesis.what, layout, problems);
+            rollout = written.rollout.resolve(&nemesis.what, layout, problems);
             check_made(&nemesis, seed, &written.place, layout, problems);
         }
         generators.push(Generator {
@@ -155,7 +156,7 @@ pub(crate) fn generators(
             over_by: Time::MAX,
             surged,
             reaction: None,
-            drain: written.drain.as_ref().map(|drain| drain.value),
+            rollout,
         });
     }
     generators

@@ -2,11 +2,12 @@
 
 use serde_json::Value;
 
-use partita_host::TcpSettings;
+use partita_host::{Keepalive, TcpSettings};
 use partita_kernel::Span;
 
 use crate::model::service::WrittenService;
 use crate::reader::input::{Fields, Role, Shape, Spanned, Tuning, boolean, object, positive_duration};
+use crate::reader::problem::Problem;
 
 pub(crate) const TCP: &str = "tcp";
 
@@ -31,21 +32,57 @@ fn settings(fields: &mut Fields<'_>) -> Option<TcpSettings> {
     );
     let reconnect_after = fields.maybe(
         "reconnect_after",
-        "The time without a successful retransmission after which a connection is reset; by default 15 minutes.",
+        "The time without a successful retransmission after which a connection is reset; by default 15 minutes, or the \
+         `timeout` of `keepalive`.",
         timer().tuned(Tuning::OnlyValues(r#"["20s", "10s", "3s", "1s"]"#)),
     );
     let reconnect_backoff = fields.maybe(
         "reconnect_backoff",
-        "Lets a caller wait between its attempts to connect to a replica that was not listening. Meanwhile its calls go to other \
-         replicas, or fail. Each wait is 1.6 times the last, give or take 20%. By default every call tries to connect.",
+        "Lets a caller wait between its attempts to connect to a replica that was not listening, or whose connection it has given \
+         up. Meanwhile its calls go to other replicas, or fail. Each wait is 1.6 times the last, give or take 20%. By default every call tries to connect.",
         object(backoff).tuned(Tuning::NeverAdded),
     );
+    let keepalive = fields.maybe(
+        "keepalive",
+        "The keepalive pings of gRPC on a `multiplexed` connection, which also notice a paused server. By default there are none.",
+        object(keepalive).tuned(Tuning::Values(r#"[{"time": "10s", "timeout": "5s"}]"#)),
+    );
 
+    let (is_multiplexed, reconnect_backoff, keepalive) = (is_multiplexed?, reconnect_backoff?, keepalive?);
+    if keepalive.is_some() && !is_multiplexed {
+        let says = "these are the pings of gRPC, so they need \"multiplexed\": true; for the timers of TCP itself, set \"reconnect_after\"";
+        fields.refuse("keepalive", says);
+        return None;
+    }
+    if keepalive.is_some() && reconnect_backoff.is_none() {
+        let says = "after an unanswered ping, callers go straight back to the same replica";
+        let help = "add `\"reconnect_backoff\": {}`, with which they avoid it as gRPC does";
+        fields.check(|place, problems| problems.remark(Problem::new(place, says).help(help)));
+    }
+
+    // gRPC also sets the TCP_USER_TIMEOUT of its socket to the timeout of its pings.
+    let usual = keepalive.map_or(USUAL_RECONNECT_AFTER, |keepalive| keepalive.timeout);
     Some(TcpSettings {
-        is_multiplexed: is_multiplexed?,
-        reconnect_after: reconnect_after?.unwrap_or(USUAL_RECONNECT_AFTER),
-        reconnect_backoff: reconnect_backoff?,
+        is_multiplexed,
+        reconnect_after: reconnect_after?.unwrap_or(usual),
+        reconnect_backoff,
+        keepalive,
     })
+}
+
+fn keepalive(fields: &mut Fields<'_>) -> Option<Keepalive> {
+    let time = fields.required(
+        "time",
+        "The time without anything from the server after which a caller with an open call sends a ping.",
+        timer().tuned(Tuning::OnlyValues(r#"["60s", "20s", "10s"]"#)),
+    );
+    let timeout = fields.optional(
+        "timeout",
+        "The time after which an unanswered ping closes the connection, and fails its calls.",
+        timer().tuned(Tuning::OnlyValues(r#"["10s", "5s", "1s"]"#)),
+        "20s",
+    );
+    Some(Keepalive { time: time?, timeout: timeout? })
 }
 
 fn timer() -> Shape<Span> {

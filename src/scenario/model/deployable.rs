@@ -21,7 +21,7 @@ pub struct Watched {
 
 /// A configured service, ready to be deployed, whatever its protocol.
 pub trait Deployable: Send + Sync {
-    /// Returns the total number of replicas in all shards.
+    /// Returns the total number of replicas in all shards, with the spares of rollouts that have `max_surge`.
     fn replicas(&self) -> u32;
 
     /// The number of its shards, if it has any.
@@ -32,6 +32,18 @@ pub trait Deployable: Send + Sync {
     /// Returns a copy of the service with `count` shards.
     #[doc(hidden)]
     fn in_shards(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
+        None
+    }
+
+    /// Returns how many of its replicas are spares, which have the highest numbers and run only during a rollout.
+    #[doc(hidden)]
+    fn spares(&self) -> u32 {
+        0
+    }
+
+    /// Returns a copy of the service with `count` spares; `None` if it has as many already.
+    #[doc(hidden)]
+    fn with_spares(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
         None
     }
 
@@ -182,11 +194,22 @@ struct Deployment<P: Protocol> {
     declaration: Declaration,
     /// The number of replicas in each shard.
     replicas: u32,
+    spares: u32,
     shards: Option<u32>,
     model: Option<AnyModel>,
 }
 
 impl<P: Protocol> Deployment<P> {
+    fn copy(&self) -> Self {
+        Self {
+            protocol: Arc::clone(&self.protocol),
+            build: Arc::clone(&self.build),
+            declaration: self.declaration.clone(),
+            model: self.model.clone(),
+            ..*self
+        }
+    }
+
     /// Returns the members of `replicas` that are in the same shard as `replica`.
     fn shard_of<'r>(&self, replica: NodeId, replicas: &'r [NodeId]) -> &'r [NodeId] {
         let shard = |_| replicas.chunks(self.replicas as usize).find(|shard| shard.contains(&replica));
@@ -196,7 +219,7 @@ impl<P: Protocol> Deployment<P> {
 
 impl<P: Protocol> Deployable for Deployment<P> {
     fn replicas(&self) -> u32 {
-        self.replicas * self.shards.unwrap_or(1)
+        self.replicas * self.shards.unwrap_or(1) + self.spares
     }
 
     fn shards(&self) -> Option<u32> {
@@ -204,14 +227,15 @@ impl<P: Protocol> Deployable for Deployment<P> {
     }
 
     fn in_shards(&self, count: u32) -> Option<Arc<dyn Deployable>> {
-        Some(Arc::new(Self {
-            protocol: Arc::clone(&self.protocol),
-            build: Arc::clone(&self.build),
-            declaration: self.declaration.clone(),
-            replicas: self.replicas,
-            shards: Some(count),
-            model: self.model.clone(),
-        }))
+        Some(Arc::new(Self { shards: Some(count), ..self.copy() }))
+    }
+
+    fn spares(&self) -> u32 {
+        self.spares
+    }
+
+    fn with_spares(&self, count: u32) -> Option<Arc<dyn Deployable>> {
+        if count == self.spares { None } else { Some(Arc::new(Self { spares: count, ..self.copy() })) }
     }
 
     fn as_any(&self) -> &dyn Any {
@@ -395,6 +419,14 @@ impl<P: Protocol> Extended<P> {
     /// A service with a number of replicas that the protocol accepts.
     pub(crate) fn deployed(self, replicas: u32, model: Option<AnyModel>) -> Arc<dyn Deployable> {
         let Self { protocol, declaration, build } = self;
-        Arc::new(Deployment { protocol: Arc::new(protocol), build, declaration, replicas, shards: None, model })
+        Arc::new(Deployment {
+            protocol: Arc::new(protocol),
+            build,
+            declaration,
+            replicas,
+            spares: 0,
+            shards: None,
+            model,
+        })
     }
 }

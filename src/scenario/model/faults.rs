@@ -1,6 +1,6 @@
 //! The faults that a run draws from its seed, and the faults that heal after its load.
 
-use partita_fault::{Drain, Nemesis, Reaction};
+use partita_fault::{Nemesis, Reaction, Rollout};
 use partita_host::NodeId;
 use partita_kernel::Time;
 use partita_store::Crashes;
@@ -22,7 +22,7 @@ pub(crate) struct Generator {
     pub(crate) surged: Vec<NodeId>,
     /// The event that each of its faults waits for. Only the deep search sets one.
     pub(crate) reaction: Option<Reaction>,
-    pub(crate) drain: Option<Drain>,
+    pub(crate) rollout: Option<Rollout>,
 }
 
 /// The generated faults of a scenario.
@@ -52,7 +52,7 @@ impl Chaos {
 
     /// Whether a service that tolerates crashes gets none, because the level spares a majority and that takes all its replicas.
     pub(crate) fn lacks_spare_replica(&self, service: &str, what: &dyn Deployable) -> bool {
-        let is_too_small = what.replicas() / what.shards().unwrap_or(1) < 3;
+        let is_too_small = (what.replicas() - what.spares()) / what.shards().unwrap_or(1) < 3;
         self.targets(service)
             && self.level != Intensity::Harsh
             && is_too_small

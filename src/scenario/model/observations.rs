@@ -32,12 +32,17 @@ pub struct Observations<'a> {
     pub(crate) batches: &'a [BatchProgress<'a>],
     /// Returns the largest lag of the subject's consumer groups in the phase, and a service in that group.
     pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
+    /// Returns the number of the subject's messages that have become dead letters after the figures ended, or still may.
+    pub(crate) later_dead_letters: &'a dyn Fn() -> u64,
     /// The nodes in their final state.
     pub(crate) simulation: &'a Simulation,
 }
 
 /// The name of the expectation about a batch job's completion time, and of the corresponding figure.
 pub(crate) const COMPLETION_TIME: &str = "completion_time";
+
+/// The figure that counts the messages that a queue has given up.
+pub const DEAD_LETTERS: &str = "dead_letters";
 
 /// The name of the figure of the messages that were deleted before a group had committed them.
 pub(crate) const EXPIRED_MESSAGES: &str = "expired_messages";

@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde_json::Value;
 
 use partita_check::Budget;
-use partita_fault::{Drain, Fault, Plan};
+use partita_fault::{Fault, Plan, Rollout};
 use partita_host::{Limits, Link, MachineUpgrade, NodeId, PrioritySettings, ZoneId};
 use partita_kernel::{Gather, Span, Time};
 use partita_load::Workload;
@@ -96,8 +96,8 @@ pub struct Scenario {
     pub(crate) muted: BTreeSet<String>,
     /// The ids of the crashes whose machines never come back.
     pub(crate) permanent: BTreeSet<String>,
-    /// The `drain` of rolling faults, by their ids.
-    pub(crate) drains: BTreeMap<String, Drain>,
+    /// The policies of the rolling faults that have one, by their ids.
+    pub(crate) rollouts: BTreeMap<String, Rollout>,
     pub(crate) nemeses: Vec<Generator>,
     pub(crate) chaos: Option<Chaos>,
     /// The kinds of service, which are needed to read the new settings that a fault gives a service.

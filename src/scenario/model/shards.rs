@@ -12,6 +12,16 @@ impl ServiceSpec {
         self.what.replicas() / self.what.shards().unwrap_or(1)
     }
 
+    /// Returns the number of replicas that the file gives the service, without the spares of its rollouts.
+    pub(crate) fn regular_replicas(&self) -> u32 {
+        self.what.replicas() - self.what.spares()
+    }
+
+    /// Like [`Self::group_size`], without the spares. Only a service without shards has any.
+    pub(crate) fn regular_group_size(&self) -> u32 {
+        self.group_size() - self.what.spares()
+    }
+
     /// Splits the service's replicas into shards. A service without shards has one group.
     pub(crate) fn groups<'r>(&self, replicas: &'r [NodeId]) -> std::slice::Chunks<'r, NodeId> {
         replicas.chunks(self.group_size().max(1) as usize)

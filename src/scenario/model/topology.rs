@@ -233,7 +233,7 @@ impl Scenario {
         let clients = self.clients.iter().map(|known| client(&known.name));
         let services = self.services.iter().map(|service| Participant {
             name: service.name.clone(),
-            replicas: Some(service.what.replicas()),
+            replicas: Some(service.regular_replicas()),
             team: service.operated.team.clone(),
             callers: service
                 .operated

@@ -13,7 +13,7 @@ use crate::observe::finished::FinishedRun;
 pub(crate) struct UnfinishedRollout<'r> {
     pub(crate) report: &'r FaultReport,
     pub(crate) load_end: Time,
-    /// The unready replica at which `wait_for_ready` has stopped an upgrade.
+    /// The unready replica at which `wait_for_ready` or `max_surge` has stopped the rollout.
     pub(crate) stalled_at: Option<NodeId>,
     pub(crate) untested: Vec<NodeId>,
     /// Whether the untested replicas make the run inconclusive.
@@ -22,7 +22,7 @@ pub(crate) struct UnfinishedRollout<'r> {
     pub(crate) is_unasked: bool,
 }
 
-/// Returns the upgrades and the draining restarts that the end of the load cut short.
+/// Returns the upgrades, and the restarts with `drain` or `max_surge`, that the end of the load cut short.
 pub(crate) fn unfinished_rollouts<'r>(run: &'r FinishedRun<'_>) -> impl Iterator<Item = UnfinishedRollout<'r>> {
     let faults = run.scenario.plan.faults.iter().zip(&run.faults).zip(run.injector.turns());
     faults
@@ -36,21 +36,22 @@ fn unfinished_rollout<'r>(
     report: &'r FaultReport,
     turns: &[Stage],
 ) -> Option<UnfinishedRollout<'r>> {
-    let drains = run.scenario.drains.contains_key(&fault.id);
-    let upgrade = match fault.what {
-        Effect::Staged { program: Program::RollingUpgrade { settings, .. }, .. } => Some(settings),
-        _ if drains => None,
-        _ => return None,
-    };
+    let is_upgrade = matches!(fault.what, Effect::Staged { program: Program::RollingUpgrade { .. }, .. });
+    if !is_upgrade && !run.scenario.rollouts.contains_key(&fault.id) {
+        return None;
+    }
 
-    let is_still_awaited =
-        |&node: &NodeId| upgrade.is_some_and(|it| run.simulation.holds_up_upgrade(node, it) == Some(true));
-    let stalled_at = run.injector.awaited_replica(&fault.id).filter(is_still_awaited);
+    // If a later rollout has superseded this one, the replica no longer runs the version that held it up.
     let duration = Time::ZERO + run.scenario.duration;
+    let is_superseded = run.injector.is_superseded(&fault.id);
+    let is_still_awaited = |&node: &NodeId| {
+        is_upgrade && is_superseded || run.simulation.is_unready(node) || is_down_before(run, node, duration)
+    };
+    let stalled_at = run.injector.awaited_replica(&fault.id).filter(is_still_awaited);
 
     // Generated faults are cut short by chance.
     if fault.nemesis.is_some() {
-        return stalled_at.map(|_| UnfinishedRollout {
+        return stalled_at.filter(|_| is_upgrade).map(|_| UnfinishedRollout {
             report,
             load_end: duration,
             stalled_at,
@@ -61,20 +62,20 @@ fn unfinished_rollout<'r>(
     }
 
     // A drain runs to its end even without load, so the checks of data see what a restart does to unfinished work.
-    let needs_requests =
-        upgrade.is_some() || run.scenario.hypothesis.clauses().iter().any(|it| it.what.depends_on_load);
+    let needs_requests = is_upgrade || run.scenario.hypothesis.clauses().iter().any(|it| it.what.depends_on_load);
     let load_end = needs_requests.then(|| last_request(run, &report.targets)).flatten().unwrap_or(duration);
     let progress = Progress { run, report, start: report.start?, turns, load_end, needs_requests };
 
     // A replica that is merely slow to start also holds up an upgrade, but nothing has tested it yet.
     let has_caught_bad_version = progress
         .restarts()
-        .any(|(node, restart)| stalled_at == Some(node) && progress.has_failed_probe(node, restart));
-    let mut untested = if has_caught_bad_version { Vec::new() } else { progress.untested() };
+        .any(|(node, restart)| is_upgrade && stalled_at == Some(node) && progress.has_failed_probe(node, restart));
+    // A rollback makes the remaining turns needless, once requests have reached a new process.
+    let is_rolled_back = is_superseded && progress.restarts().any(|(node, at)| progress.is_tested(node, at));
+    let mut untested = if has_caught_bad_version || is_rolled_back { Vec::new() } else { progress.untested() };
 
-    let is_unasked = upgrade.is_some()
-        && untested.is_empty()
-        && progress.restarts().all(|(node, at)| progress.is_unasked(node, at));
+    let is_unasked =
+        is_upgrade && untested.is_empty() && progress.restarts().all(|(node, at)| progress.is_unasked(node, at));
     if is_unasked {
         untested.clone_from(&report.targets);
     }
@@ -88,6 +89,12 @@ fn unfinished_rollout<'r>(
         is_gap,
         is_unasked,
     })
+}
+
+/// Whether a replica was down or paused in the last instant before a time.
+fn is_down_before(run: &FinishedRun<'_>, node: NodeId, time: Time) -> bool {
+    let last_instant = Time::ZERO + time.since(Time::ZERO + Span::from_nanos(1));
+    run.simulation.time_responsive(node, last_instant, time).is_zero()
 }
 
 /// Returns when a client sent the last request that can reach some replicas, or the earliest such time if they belong to several
@@ -178,8 +185,7 @@ impl Progress<'_> {
 
     /// Whether an autoscaler had removed a replica by the end of the load, or something other than its turn kept it down.
     fn is_out_for_other_reason(&self, node: NodeId) -> bool {
-        let last_instant = Time::ZERO + self.load_end.since(Time::ZERO + Span::from_nanos(1));
         let has_open_turn = || self.begun_turns().any(|turn| turn.node == node && !self.has_ended(turn));
-        self.run.life_cycles.is_scaled_in(node) || !self.was_responsive(node, last_instant) && !has_open_turn()
+        self.run.life_cycles.is_scaled_in(node) || is_down_before(self.run, node, self.load_end) && !has_open_turn()
     }
 }

@@ -14,7 +14,7 @@ use crate::format::nemesis;
 use crate::model::faults::{Generator, Heal};
 use crate::model::memory::ExpectedLoad;
 use crate::model::points::Switch;
-use crate::model::scenario::Scenario;
+use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::run::clients::client_settings;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
@@ -23,7 +23,7 @@ use crate::run::life_cycles::LifeCycles;
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
 use crate::run::recovery::{Probing, freeze, lost_machines};
-use crate::run::replica_set::SCALE;
+use crate::run::replica_set::{SCALE, callers_learn_after};
 use crate::run::settling::Settling;
 
 /// The tokens that this layer schedules, in class [`class::CHECK`].
@@ -159,16 +159,24 @@ impl<'a> ActiveRun<'a> {
             chaos.map_or_else(Default::default, |chaos| (Some(chaos.description), chaos.points, chaos.generators));
         let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(of_chaos).collect();
         let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
-        let mut drains = scenario.drains.clone();
+        let mut rollouts = scenario.rollouts.clone();
         for (generator, faults) in generators.into_iter().zip(drawn) {
-            drains.extend(faults.iter().filter_map(|fault| generator.drain.map(|drain| (fault.id.clone(), drain))));
+            if let Some(rollout) = &generator.rollout {
+                rollouts.extend(faults.iter().map(|fault| (fault.id.clone(), rollout.clone())));
+            }
             generated.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
-        let draining =
-            plan.faults.iter().filter(|it| drains.contains_key(&it.id) && !scenario.muted.contains(&it.id));
-        let drained: Vec<_> =
-            draining.map(|fault| (fault.what.may_hit(&simulation), drains[&fault.id].grace)).collect();
+        for rollout in rollouts.values_mut() {
+            let has_spares =
+                |it: &&ServiceSpec| simulation.replicas(&it.name).last() == rollout.spares.last().copied();
+            if let Some(service) = scenario.services.iter().find(has_spares) {
+                rollout.callers_learn_after = callers_learn_after(service);
+            }
+        }
+        let unmuted = plan.faults.iter().filter(|fault| !scenario.muted.contains(&fault.id));
+        let draining = unmuted.filter_map(|fault| Some((fault, rollouts.get(&fault.id)?.drain?)));
+        let drained: Vec<_> = draining.map(|(fault, drain)| (fault.what.may_hit(&simulation), drain.grace)).collect();
 
         let expected = ExpectedLoad::new(scenario, &plan);
         // A memory limit of zero ends the run before its first event.
@@ -179,7 +187,7 @@ impl<'a> ActiveRun<'a> {
         let mut injector = injector
             .up_to(horizon)
             .muting(&scenario.muted)
-            .draining(&drains)
+            .rolling_out(&rollouts)
             .never_healing(&scenario.permanent)
             .exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
         let mut first = scenario.plan.faults.len();

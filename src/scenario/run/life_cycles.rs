@@ -1,4 +1,4 @@
-//! The life cycles of replicas in services that have autoscaling or health probes, or that a rollout drains.
+//! The life cycles of replicas in services that have autoscaling or health probes, or that a rollout drains or gives spares.
 
 use partita_host::{NodeId, NodeSet, Simulation};
 use partita_kernel::{Span, Time};
@@ -40,7 +40,7 @@ impl LifeCycles {
                 drained.iter().filter(|(nodes, _)| simulation.replicas(&spec.name).any(|node| nodes.contains(node)));
             let grace_of_rollouts = rollouts.map(|&(_, grace)| grace).max();
             let is_drained = grace_of_rollouts.is_some();
-            if spec.operated.scale.is_none() && spec.health().is_none() && !is_drained {
+            if spec.operated.scale.is_none() && spec.health().is_none() && !is_drained && spec.what.spares() == 0 {
                 continue;
             }
 

@@ -6,6 +6,8 @@
 //!
 //! A replica that is shut down with `drain`, by a rollout or by the autoscaler, stays ready or unready until its process stops. It is
 //! off the list, but its readiness decides whether callers may fall back on it.
+//!
+//! A rollout with `max_surge` starts and parks the spares itself. They are in service meanwhile, and the autoscaler leaves them alone.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -28,9 +30,17 @@ const DRAIN_CHECK: Span = Span::from_secs(1);
 /// The default of `callers_learn_after` for a service without `scale`.
 const CALLERS_LEARN_AFTER: Span = Span::from_secs(1);
 
+/// Returns the time until the callers of a service learn that a replica has come or gone.
+pub(super) fn callers_learn_after(service: &ServiceSpec) -> Span {
+    let of_scale = service.operated.scale.as_ref().map(|scale| scale.value.callers_learn_after);
+    of_scale.or_else(|| service.health()?.callers_learn_after).unwrap_or(CALLERS_LEARN_AFTER)
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum ReplicaStage {
     Parked,
+    /// A spare that no rollout uses.
+    Spare,
     /// A replica that was still draining keeps its process.
     Starting {
         ready_at: Time,
@@ -63,6 +73,8 @@ struct Removal {
 pub(crate) struct ReplicaSet {
     service: String,
     replicas: Vec<(NodeId, ReplicaStage)>,
+    /// The number of the replicas before the spares.
+    pub(super) regular: usize,
     ready_after: Span,
     pub(crate) callers_learn_after: Span,
     /// Whether a new replica is unready until it passes a probe.
@@ -88,9 +100,14 @@ impl ReplicaSet {
     /// The first `min` replicas are ready, and the others are parked. Without `scale` all are ready.
     pub(crate) fn new(service: &ServiceSpec, simulation: &mut Simulation) -> Self {
         let (scale, health) = (service.operated.scale.as_ref().map(|scale| &scale.value), service.health());
-        let min = scale.map_or(service.what.replicas(), |scale| scale.min);
+        let regular = service.regular_replicas();
+        let min = scale.map_or(regular, |scale| scale.min);
         let ready = ReplicaStage::Ready { since: Time::ZERO, unready_until: Time::ZERO };
-        let stage = |index| if index < min { ready } else { ReplicaStage::Parked };
+        let stage = |index| match index {
+            _ if index < min => ready,
+            _ if index < regular => ReplicaStage::Parked,
+            _ => ReplicaStage::Spare,
+        };
         let replicas: Vec<_> = simulation.replicas(&service.name).zip((0..).map(stage)).collect();
         replicas.iter().skip(min as usize).for_each(|&(node, _)| simulation.park(node));
         simulation.list(&service.name, min);
@@ -98,13 +115,12 @@ impl ReplicaSet {
         let mut listings = Listings::default();
         listings.record(Time::ZERO, replicas.iter().take(min as usize).map(|&(node, _)| node).collect());
 
-        let callers_learn_after =
-            scale.map(|scale| scale.callers_learn_after).or_else(|| health?.callers_learn_after);
         Self {
             service: service.name.clone(),
             replicas,
+            regular: regular as usize,
             ready_after: scale.map_or(Span::ZERO, |scale| scale.ready_after),
-            callers_learn_after: callers_learn_after.unwrap_or(CALLERS_LEARN_AFTER),
+            callers_learn_after: callers_learn_after(service),
             is_probed: health.is_some(),
             lists_all_if_none: health.is_some_and(|health| health.lists_all_if_none),
             drain: scale.and_then(|scale| scale.drain),
@@ -182,13 +198,14 @@ impl ReplicaSet {
                 ReplicaStage::Starting { ready_at } if ready_at <= now => {
                     simulation.unpark(*node);
                     simulation.set_draining(*node, false);
-                    simulation.set_unready(*node, self.is_probed);
-                    *stage = match self.is_probed {
-                        true => ReplicaStage::Unready { since: now },
-                        false => ReplicaStage::Ready { since: now, unready_until: Time::ZERO },
-                    };
+                    *stage = enter_service(*node, self.is_probed, simulation);
                     started.push(index);
                 }
+                ReplicaStage::Spare if !simulation.is_parked(*node) => {
+                    *stage = enter_service(*node, self.is_probed, simulation);
+                    started.push(index);
+                }
+                _ if index >= self.regular && simulation.is_parked(*node) => *stage = ReplicaStage::Spare,
                 ReplicaStage::Draining { check_at } if check_at <= now && simulation.has_work_in_progress(*node) => {
                     *stage = ReplicaStage::Draining { check_at: now + DRAIN_CHECK };
                     simulation.schedule_token(now + DRAIN_CHECK, class::CHECK, SCALE);
@@ -235,10 +252,12 @@ impl ReplicaSet {
         }
     }
 
-    /// Schedules [`Self::advance`] if a rollout has begun or ended the departure of a replica. The token comes after that of the
+    /// Schedules [`Self::advance`] if a rollout has started a spare, or has begun or ended the departure of a replica. The token comes after that of the
     /// prober, so a new process is never announced before it is marked as unready.
     pub(crate) fn notice_departures(&self, simulation: &mut Simulation) {
-        if self.has_new_departures(simulation) {
+        let mut spares = self.replicas[self.regular..].iter();
+        let has_new_spare = spares.any(|&(node, stage)| stage == ReplicaStage::Spare && !simulation.is_parked(node));
+        if has_new_spare || self.has_new_departures(simulation) {
             simulation.schedule_token(simulation.now(), class::CHECK, SCALE);
             simulation.schedule_token(simulation.now() + self.callers_learn_after, class::CHECK, SCALE);
         }
@@ -310,9 +329,9 @@ impl ReplicaSet {
                 let is_out = !simulation.is_responsive(node) || simulation.is_departing(node);
                 Some((u8::from(is_out), since, index))
             }
-            ReplicaStage::Parked | ReplicaStage::Draining { .. } => None,
+            ReplicaStage::Parked | ReplicaStage::Spare | ReplicaStage::Draining { .. } => None,
         };
-        let mut ranked: Vec<_> = self.replicas.iter().enumerate().filter_map(rank).collect();
+        let mut ranked: Vec<_> = self.replicas[..self.regular].iter().enumerate().filter_map(rank).collect();
         ranked.sort_unstable();
 
         for (.., index) in ranked.into_iter().rev().take(count as usize) {
@@ -336,6 +355,13 @@ impl ReplicaSet {
         simulation.schedule_token(check_at, class::CHECK, SCALE);
         simulation.schedule_token(now + self.callers_learn_after, class::CHECK, SCALE);
     }
+}
+
+/// Returns the stage of a replica whose process has just started.
+fn enter_service(node: NodeId, is_probed: bool, simulation: &mut Simulation) -> ReplicaStage {
+    let since = simulation.now();
+    simulation.set_unready(node, is_probed);
+    if is_probed { ReplicaStage::Unready { since } } else { ReplicaStage::Ready { since, unready_until: Time::ZERO } }
 }
 
 /// Adds a step to a count. It replaces a change of the same instant, as when a restarted replica is ready until the prober has

@@ -150,7 +150,7 @@ impl Autoscaler {
         let at_most =
             if was_starved { wanted } else { needed(load + missing.sum::<u128>() * full / time).min(wanted) };
         let recommended = u32::try_from(needed(load).max(at_most)).unwrap_or(u32::MAX);
-        Some(recommended.clamp(self.settings.min, replicas.nodes().len() as u32))
+        Some(recommended.clamp(self.settings.min, replicas.regular as u32))
     }
 }
 

@@ -34,9 +34,13 @@ impl HandlerNode {
         let Some(strand) = self.strands.get_mut(number) else { return };
         let Some(job) = self.jobs.get(strand.job) else { return };
         let CallStep { guards, reads, .. } = &self.program.calls[place];
-        let patience = match self.deadlines {
-            Deadlines::Propagate if job.expires < u64::MAX => Span::from_nanos(job.expires.saturating_sub(now)),
-            _ => patience_without_deadline(guards, DEFAULT_TIMEOUT),
+        strand.default_limit = None;
+        let patience = if self.deadlines == Deadlines::Propagate && job.expires < u64::MAX {
+            Span::from_nanos(job.expires.saturating_sub(now))
+        } else {
+            let patience = patience_without_deadline(guards, DEFAULT_TIMEOUT);
+            strand.default_limit = (patience < Span::MAX).then(|| now + patience.as_nanos());
+            patience
         };
         let has_grace = self.program.calls[place].lock.is_some() && !patience.is_zero();
         let patience =
@@ -75,6 +79,12 @@ impl HandlerNode {
         }
         while let Some(directive) = self.sites[site].as_mut().and_then(CallSite::next_directive) {
             match directive {
+                Directive::Send { call, ticket, timeout, .. } if self.program.is_cache_site(site) => {
+                    self.send_to_cache((site, call, ticket), timeout, cx);
+                }
+                Directive::Finish { call, done, .. } if self.program.is_cache_site(site) => {
+                    self.finish_cache_call((site, call), done, cx);
+                }
                 Directive::Send { call, ticket, to, timeout } => self.send((site, call, ticket), to, timeout, cx),
                 Directive::Wake { ticket, after } => cx.set_timer(timer(ticket), after),
                 Directive::Forget { ticket } => {
@@ -112,7 +122,11 @@ impl HandlerNode {
             Some((strand, self.jobs.get(strand.job)?, place))
         };
         let of_strand = |call| caller(call).map(|(_, job, place)| span_of(&self.program.calls[place], job));
-        state.record(cx, |call| of_strand(call).or_else(|| Some(self.releases.get(&(site, call))?.1)));
+        let detached = |call| {
+            let release = self.releases.get(&(site, call)).map(|(release, span)| (release, *span));
+            release.or_else(|| self.guarded_cache_calls.get(site, call))
+        };
+        state.record(cx, |call| of_strand(call).or_else(|| Some(detached(call)?.1)));
         measure_waits(state, site, cx);
         for (call, callee, reason) in state.take_withheld() {
             let of_strand = || {
@@ -123,8 +137,7 @@ impl HandlerNode {
                         .map_or_else(|| outgoing(&self.program.calls[place], (place, 0), job, cx), Clone::clone),
                 )
             };
-            let release = self.releases.get(&(site, call)).map(|(release, _)| release.clone());
-            if let Some(unsent) = release.or_else(of_strand) {
+            if let Some(unsent) = detached(call).map(|(outgoing, _)| outgoing.clone()).or_else(of_strand) {
                 note_withheld((callee, (site, call)), (unsent.request, &unsent.terms, unsent.headers), &reason, cx);
             }
         }
@@ -190,6 +203,14 @@ impl HandlerNode {
         Some(span_of(&self.program.calls[place], self.jobs.get(self.strands.get(strand)?.job)?))
     }
 
+    /// Tells the host if it was the default limit that has ended the call of a strand.
+    fn note_default_limit(&self, (number, place): (u64, usize), cx: &mut Context<'_, Self>) {
+        let limit = self.strands.get(number).and_then(|strand| strand.default_limit);
+        if limit.is_some_and(|limit| cx.monotonic_now() >= limit) {
+            cx.internals().note_default_timeout(&self.program.calls[place].service, DEFAULT_TIMEOUT);
+        }
+    }
+
     fn take_answer(
         &mut self,
         (number, place): (u64, usize),
@@ -198,6 +219,9 @@ impl HandlerNode {
         seen: Option<&CausalContext>,
         cx: &mut Context<'_, Self>,
     ) {
+        if failure.is_some() || is_degraded {
+            self.note_default_limit((number, place), cx);
+        }
         if self.program.calls[place].lock.is_some() {
             return self.take_lock_answer((number, place), (done, failure), cx);
         }

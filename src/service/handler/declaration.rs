@@ -1,6 +1,6 @@
 //! The [`Declaration`] of a handler, derived from its steps.
 
-use partita_call::refusal_counts;
+use partita_call::{Balance, refusal_counts};
 use partita_host::EXPIRED_AT_WORK;
 use partita_store::{Declaration, SideCalls};
 
@@ -82,7 +82,9 @@ fn with_call(declaration: Declaration, call: &CallStep) -> Declaration {
         .with_read_preference(&call.service, call.reads)
         .with_slow_after(circuits::slow_after(&call.guards))
         .using_caches(call.cache.iter().map(|cache| &cache.service))
+        .with_slow_after(circuits::slow_after(&call.cache_guards))
         .counting(refusal_counts(&call.guards, &call.balance.common))
+        .counting(refusal_counts(&call.cache_guards, &Balance::default()))
         .counting(call.is_optional().then_some(OPTIONAL_FAILURES))
         .with_endpoints(call.endpoint.iter().map(|endpoint| endpoint.name.clone()))
         .counting(call.undo.iter().flat_map(|_| [COMPENSATIONS, FAILED_COMPENSATIONS]))

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use partita_call::{FailureKind, Fallback, Guard};
 use partita_host::{IdempotencyKey, Request, Value};
+use partita_kernel::Span;
 use partita_store::{CallPlan, CallSelection, Dependency, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 
 use super::{Aside, CallStep, GeneratedKind, StepSpec};
@@ -39,12 +40,7 @@ pub(super) fn all_calls(steps: &[StepSpec]) -> Vec<Dependency> {
     for step in StepSpec::flattened(steps) {
         let Some(call) = step.call() else { continue };
         dependencies.push(dependency(call));
-        dependencies.extend(call.cache.iter().map(|Aside { service, timeout }| Dependency {
-            service: service.clone(),
-            attempts: most_repetitions(call),
-            patience: Some(*timeout),
-            attempt: Some(*timeout),
-        }));
+        dependencies.extend(cache_dependency(call));
     }
     dependencies
 }
@@ -73,7 +69,7 @@ pub(super) fn call_plan(steps: &[StepSpec]) -> CallPlan {
 fn planned_calls(call: &CallStep) -> impl Iterator<Item = CallPlan> {
     let kind = call.side.as_ref().and_then(|side| side.kind);
     let is_read = if call.lock.is_some() { Some(false) } else { kind.map(|kind| kind == GeneratedKind::Read) };
-    let cache = call.cache.iter().map(|cache| (cache.service.clone(), most_repetitions(call)));
+    let cache = cache_dependency(call).map(|cache| (cache.service, cache.attempts));
     let calls = std::iter::once((call.service.clone(), dependency(call).attempts)).chain(cache);
     calls.map(move |(service, attempts)| CallPlan::Call { service, attempts, is_read, endpoint: call.endpoint_id() })
 }
@@ -89,6 +85,17 @@ fn dependency(call: &CallStep) -> Dependency {
         patience: Guard::longest(&call.guards),
         attempt: Guard::longest_attempt(&call.guards),
     }
+}
+
+fn cache_dependency(call: &CallStep) -> Option<Dependency> {
+    let Aside { service, timeout } = call.cache.as_ref()?;
+    let within_timeout = |time: Option<Span>| Some(time.unwrap_or(Span::MAX).min(*timeout));
+    Some(Dependency {
+        service: service.clone(),
+        attempts: Guard::most_attempts(&call.cache_guards).saturating_mul(most_repetitions(call)),
+        patience: within_timeout(Guard::longest(&call.cache_guards)),
+        attempt: within_timeout(Guard::longest_attempt(&call.cache_guards)),
+    })
 }
 
 /// Returns the selected calls that pass a request on unchanged.

@@ -13,6 +13,7 @@ mod draws;
 mod entry;
 mod frozen;
 mod group_link;
+mod guarded_cache;
 mod health;
 mod heartbeat;
 mod locked;

@@ -17,6 +17,7 @@ use super::aside::CacheCall;
 use super::consumer::{Consumer, ConsumerSpec};
 use super::draws::site_draws;
 use super::group_link::GroupLink;
+use super::guarded_cache::GuardedCacheCalls;
 use super::heartbeat::Heartbeats;
 use super::pool::PooledAttempt;
 use super::program::HandlerProgram;
@@ -79,8 +80,9 @@ pub struct HandlerNode {
     pub(super) renewals: Renewals,
     /// The releases and renewals of locks, by place and by the number of the call there. No strand waits for them.
     pub(super) releases: BTreeMap<(usize, u64), (OutgoingRequest, SpanId)>,
-    /// The open calls to caches. Their strands may have ended.
+    /// The awaited calls to caches without guards. Their strands may have ended.
     pub(super) looks: Table<CallId, CacheCall>,
+    pub(super) guarded_cache_calls: GuardedCacheCalls,
     pub(super) work: Option<Work>,
     /// The open calls to the queue.
     pub(super) takes: Table<CallId, QueueCall>,
@@ -187,6 +189,7 @@ impl HandlerNode {
             renewals: Renewals::default(),
             releases: BTreeMap::new(),
             looks: Table::new(),
+            guarded_cache_calls: GuardedCacheCalls::default(),
             work: settings.work.clone(),
             takes: Table::new(),
             queue: None,
@@ -315,15 +318,29 @@ impl HandlerNode {
                 Awaited::Call(place, call) => {
                     let site = self.program.sites.route(place).site;
                     if self.calling[site].remove(call).is_some() {
-                        let mut draws = site_draws(&self.program.sites, site, key, cx);
-                        refreshed(&mut self.sites[site], cx)
-                            .into_iter()
-                            .for_each(|state| state.give_up(call, now, &mut draws));
-                        self.follow(site, None, cx);
+                        self.give_up_call((site, call), (key, now), cx);
+                    }
+                }
+                Awaited::Lookup(site, call) => {
+                    if self.guarded_cache_calls.forget(site, call) {
+                        self.give_up_call((site, call), (key, now), cx);
                     }
                 }
             }
         }
+    }
+
+    fn give_up_call(
+        &mut self,
+        (site, call): (usize, u64),
+        (key, now): (Option<IdempotencyKey>, Time),
+        cx: &mut Context<'_, Self>,
+    ) {
+        let mut draws = site_draws(&self.program.sites, site, key, cx);
+        if let Some(state) = refreshed(&mut self.sites[site], cx) {
+            state.give_up(call, now, &mut draws);
+        }
+        self.follow(site, None, cx);
     }
 }
 
@@ -391,7 +408,10 @@ impl Node for HandlerNode {
             self.take_cached((call, asked), result, cx);
             return self.admit_waiting(cx);
         }
-        let Some((site, ticket)) = self.asked.remove(call) else { return };
+        let Some((site, ticket)) = self.asked.remove(call).or_else(|| self.end_cache_attempt(call, result, cx))
+        else {
+            return;
+        };
         let has_pool = self.sites[site].as_ref().is_some_and(|state| state.pool().is_some());
         if has_pool && self.waits_for_connection((call, result.err()), (site, ticket), cx) {
             return;

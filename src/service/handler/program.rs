@@ -51,7 +51,10 @@ pub(super) enum Instruction {
 #[derive(Clone, Debug, Default)]
 pub(super) struct HandlerProgram {
     pub(super) instructions: Vec<Instruction>,
+    /// The calls of the steps, followed by one for each cache with guards.
     pub(super) calls: Vec<CallStep>,
+    /// By the number of a step's call: the site of the guards of its cache, if that has any.
+    cache_sites: Vec<Option<usize>>,
     pub(super) sites: SitePlan,
     /// The first instruction of the compensation of each call that has one.
     pub(super) compensations: BTreeMap<usize, usize>,
@@ -88,13 +91,32 @@ impl HandlerProgram {
     }
 
     /// Assigns the calls to their sites, once all have been added.
-    pub(super) fn with_sites(self) -> Self {
+    pub(super) fn with_sites(mut self) -> Self {
+        for place in 0..self.calls.len() {
+            let CallStep { cache, cache_guards, .. } = &self.calls[place];
+            let guarded = cache.as_ref().filter(|_| !cache_guards.is_empty());
+            let call =
+                guarded.map(|cache| CallStep { guards: cache_guards.clone(), ..CallStep::to(cache.service.clone()) });
+
+            self.cache_sites.push(call.is_some().then_some(self.calls.len()));
+            self.calls.extend(call);
+        }
         Self { sites: SitePlan::of(&self.calls), ..self }
+    }
+
+    /// Returns the site of the guards of the cache beside a call, if that has any.
+    pub(super) fn cache_site(&self, place: usize) -> Option<usize> {
+        self.cache_sites[place]
+    }
+
+    #[inline]
+    pub(super) const fn is_cache_site(&self, site: usize) -> bool {
+        site >= self.cache_sites.len()
     }
 
     /// Whether a circuit breaker guards one of its calls.
     pub(super) fn has_breaker(&self) -> bool {
-        self.calls.iter().any(|call| has_breaker(&call.guards))
+        self.calls.iter().any(|call| has_breaker(&call.guards) || has_breaker(&call.cache_guards))
     }
 
     /// The number of the call that an instruction makes.

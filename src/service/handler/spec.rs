@@ -92,6 +92,8 @@ pub struct CallStep {
     /// `None` keeps the version of the request.
     pub version: Option<u32>,
     pub cache: Option<Aside>,
+    /// The guards of the calls to that cache.
+    pub cache_guards: Arc<[Guard]>,
     /// `None` keeps the endpoint of the request.
     pub endpoint: Option<EndpointName>,
     /// `None` keeps the read preference of the request.

@@ -50,6 +50,8 @@ pub(super) struct Strand {
     pub(super) answer: PartialAnswer,
     /// Its lease to fill a cache.
     pub(super) lease: Option<Lease>,
+    /// When the default limit ends its call, on the monotonic clock; `None` if a timeout or a deadline does.
+    pub(super) default_limit: Option<u64>,
 }
 
 impl Strand {
@@ -118,8 +120,10 @@ pub(super) enum Awaited {
     Computation(ComputationId),
     /// A call, by the number of the place and of the call there.
     Call(usize, u64),
-    /// The answer of a cache.
+    /// The answer of a cache, to a call that goes on without the strand.
     Cache,
+    /// A lookup in a cache with guards, by the number of the site and of the call there.
+    Lookup(usize, u64),
 }
 
 /// The answer to a request so far.
@@ -149,6 +153,7 @@ impl HandlerNode {
             awaits: None,
             answer: PartialAnswer::default(),
             lease: None,
+            default_limit: None,
         });
         let number = self.number();
         self.jobs.get_mut(job).into_iter().for_each(|job| job.strands.push(number));
@@ -339,6 +344,7 @@ impl HandlerNode {
         let mut may_change = false;
         cx.resume(span);
         for &strand in below {
+            let Some(job) = self.jobs.get(number) else { break };
             let Some(place) = self.changing_call(strand, job) else { continue };
             may_change = true;
             if self.strands.get(strand).is_some_and(|strand| !strand.asks(job).0.is_read()) {

@@ -1,9 +1,10 @@
 //! Calls over TCP: a packet that the wire loses is resent, and a caller may wait before it connects again.
 //!
 //! The mechanism is the stall, a line of packets behind a lost one. There are no handshakes, acknowledgements or congestion windows.
-//! So a healthy link has no state, and a run in which nothing is lost or refused is the same with and without TCP.
+//! So a healthy link has no state except for its pings, and a run in which nothing is lost or refused is the same with and without TCP.
 
 mod holding;
+mod keepalive;
 mod reconnection;
 mod resending;
 mod stall;
@@ -14,6 +15,8 @@ use partita_kernel::Span;
 
 use crate::NodeId;
 use crate::core::Core;
+pub use keepalive::Keepalive;
+use keepalive::PingedConnection;
 use reconnection::Reconnection;
 use stall::Stall;
 pub(crate) use stall::{StallId, WireLoss};
@@ -31,9 +34,19 @@ pub struct TcpSettings {
     pub reconnect_after: Span,
     /// The first and the longest wait between attempts to connect to a replica that is not listening.
     pub reconnect_backoff: Option<(Span, Span)>,
+    /// The pings that a caller sends on a silent connection.
+    pub keepalive: Option<Keepalive>,
 }
 
 impl TcpSettings {
+    /// Returns the time after which callers avoid a replica that is paused, or else silent or cut off; `None` if they never do.
+    #[must_use]
+    pub fn time_to_avoid(&self, is_paused: bool) -> Option<Span> {
+        self.reconnect_backoff?;
+        let by_ping = self.keepalive.map(|keepalive| keepalive.time + keepalive.timeout);
+        if is_paused { by_ping } else { Some(by_ping.unwrap_or(Span::MAX).min(self.reconnect_after)) }
+    }
+
     /// Returns the time from a loss to the first retransmission that is not earlier than `elapsed`.
     #[must_use]
     pub fn retransmission_from(elapsed: Span) -> Span {
@@ -41,7 +54,7 @@ impl TcpSettings {
     }
 }
 
-/// The connections that are not healthy.
+/// The connections that are not healthy, and those with pings.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TcpState {
     stalls: BTreeMap<StallId, Stall>,
@@ -49,6 +62,8 @@ pub(crate) struct TcpState {
     held: usize,
     /// By caller and callee.
     reconnections: BTreeMap<(NodeId, NodeId), Reconnection>,
+    /// By caller and callee.
+    pinged: BTreeMap<(NodeId, NodeId), PingedConnection>,
     /// Whether the run has healed its faults. From then on, callers reconnect at once.
     is_healed: bool,
 }

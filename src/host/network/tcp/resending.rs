@@ -37,6 +37,7 @@ impl Core {
         let stall = self.take_stall(id);
         if self.now() >= stall.timer.reset_time() {
             self.reset_line(stall, CallLoss::SilentConnection);
+            self.replace_connection(id.caller(), id.callee(), CallLoss::SilentConnection);
         } else {
             self.resend_line(id, stall);
         }
@@ -141,13 +142,27 @@ impl Core {
         }
     }
 
+    /// Drops the lines of a connection in both directions.
+    pub(super) fn reset_stalls_between(&mut self, caller: NodeId, callee: NodeId, reason: CallLoss) {
+        let requests = StallId { from: caller, to: callee, carries_requests: true, number: 0 };
+        let answers = StallId { from: callee, to: caller, carries_requests: false, number: 0 };
+
+        for direction in [requests, answers] {
+            while let Some((&id, _)) = self.tcp.stalls.range(direction.neighbours()).next() {
+                let stall = self.take_stall(id);
+                self.reset_line(stall, reason);
+            }
+        }
+    }
+
     fn is_cancelled(&self, held: &HeldPacket) -> bool {
         held.is_cancellable && self.call_packet(held.packet).call().is_some_and(|call| !self.calls.is_open(call))
     }
 
     /// Ends the connections of a process that has died. Its callers learn of that only from their next retransmission.
     pub(crate) fn close_tcp(&mut self, node: NodeId) {
-        self.end_reconnections(|caller| caller == node);
+        self.end_reconnections(|caller, _| caller == node);
+        self.end_pings_of(node);
 
         let mut closed = Vec::new();
         for (&id, stall) in &mut self.tcp.stalls {
@@ -167,7 +182,7 @@ impl Core {
     /// Resends all lines and ends all backoffs. Otherwise a write could arrive minutes after the final reads of a run.
     pub(crate) fn heal_tcp(&mut self) {
         self.tcp.is_healed = true;
-        self.end_reconnections(|_| true);
+        self.end_reconnections(|_, _| true);
 
         for id in Vec::from_iter(self.tcp.stalls.keys().copied()) {
             let mut stall = self.take_stall(id);

@@ -23,6 +23,10 @@ impl StallId {
         if self.carries_requests { self.to } else { self.from }
     }
 
+    pub(super) const fn caller(self) -> NodeId {
+        if self.carries_requests { self.from } else { self.to }
+    }
+
     /// Returns the ids of all stalls between the same caller and callee, in the same direction.
     pub(super) const fn neighbours(self) -> RangeInclusive<Self> {
         Self { number: 0, ..self }..=Self { number: u64::MAX, ..self }

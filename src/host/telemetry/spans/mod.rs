@@ -219,6 +219,8 @@ pub enum CallLoss {
     SilentConnection,
     /// The connection was reset because the process at its other end had died.
     DeadConnection,
+    /// The caller closed the connection, because a keepalive ping had no answer.
+    UnansweredPing,
 }
 
 /// The time in which the request or the reply of a call waited for a retransmission.

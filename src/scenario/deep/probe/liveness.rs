@@ -61,7 +61,7 @@ fn ample_limit(probe: &Probe<'_>, profile: &SystemProfile) -> Span {
 /// Runs the system without each minority that `"heal": "core"` could leave down.
 pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Result<Minorities, RunError> {
     let base = probe.base;
-    let services: Vec<_> = base.services.iter().filter(|service| service.group_size() > 2).collect();
+    let services: Vec<_> = base.services.iter().filter(|service| service.regular_group_size() > 2).collect();
     let judges_liveness = base.hypothesis.needs().probes.is_some() || profile.liveness_within.is_some();
     if services.is_empty() || base.heal != Heal::Everything || !judges_liveness {
         return Ok(Minorities::Irrelevant);
@@ -69,7 +69,7 @@ pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Resu
     if let Some(service) = services.iter().find(|service| !is_suitable(probe, service)) {
         return Ok(Minorities::Unsuitable(service.name.clone()));
     }
-    if base.varied.is_some() || services.iter().any(|service| service.group_size() > LARGEST_GROUP) {
+    if base.varied.is_some() || services.iter().any(|service| service.regular_group_size() > LARGEST_GROUP) {
         return Ok(Minorities::TooManyToProbe);
     }
 
@@ -79,7 +79,7 @@ pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Resu
         let mut is_new = false;
         for service in &services {
             let outside = random_minorities(seed, &service.name, minority::groups(service), |_| false);
-            for of_shard in outside.chunks((service.group_size() as usize - 1) / 2) {
+            for of_shard in outside.chunks((service.regular_group_size() as usize - 1) / 2) {
                 is_new |= tried.insert(of_shard.iter().cloned().collect::<BTreeSet<_>>());
             }
             down.extend(outside);

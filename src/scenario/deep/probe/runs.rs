@@ -247,11 +247,11 @@ impl Probe<'_> {
 pub(super) fn outage_of(service: &ServiceSpec, selector: &str) -> Option<(&'static str, Value)> {
     let replica = json!({ selector: { "of": service.name } });
     let tolerance = service.what.tolerates();
-    let may_crash =
-        tolerance.crashes == Crashes::All || tolerance.crashes == Crashes::Minority && service.group_size() > 2;
+    let may_crash = tolerance.crashes == Crashes::All
+        || tolerance.crashes == Crashes::Minority && service.regular_group_size() > 2;
 
     match () {
-        () if service.group_size() < 2 => None,
+        () if service.regular_group_size() < 2 => None,
         () if tolerance.partitions => Some(("partition", json!({ "links": { "of": replica } }))),
         () if tolerance.pauses => Some(("pause", json!({ "where": replica }))),
         () => may_crash.then(|| ("crash", json!({ "where": replica, "silent": true }))),

@@ -207,9 +207,11 @@ impl<'a> Explainer<'a> {
                 (CauseKind::Died, serve)
             }
             (SpanOutcome::ConnectionRefused | SpanOutcome::TimedOut, Some(loss), _)
-            | (_, Some(loss @ (CallLoss::SilentConnection | CallLoss::DeadConnection)), _) => {
-                (CauseKind::Lost(loss), call)
-            }
+            | (
+                _,
+                Some(loss @ (CallLoss::SilentConnection | CallLoss::DeadConnection | CallLoss::UnansweredPing)),
+                _,
+            ) => (CauseKind::Lost(loss), call),
             (SpanOutcome::TimedOut, ..) => return self.search_timeout(index, request),
             (SpanOutcome::ConnectionReset | SpanOutcome::Redirected | SpanOutcome::Unavailable, ..) => {
                 (CauseKind::Ended(call.outcome), call)

@@ -102,9 +102,9 @@ impl<'a> Diagnosis<'_, 'a> {
             CauseKind::Lost(loss) => self.loss(loss, group, population),
             CauseKind::Died => {
                 let faults = self.faults_named_by(group);
-                let drain =
-                    if let [only] = faults[..] { self.explainer.run.scenario.drains.get(&only.id) } else { None };
-                let expired = drain.map(|it| FailureCause::GraceExpired(it.grace));
+                let rollout =
+                    if let [only] = faults[..] { self.explainer.run.scenario.rollouts.get(&only.id) } else { None };
+                let expired = rollout.and_then(|it| it.drain).map(|drain| FailureCause::GraceExpired(drain.grace));
                 (FailureMode::Died(fault_names(&faults)), expired.or_else(|| self.kills_by_autoscaler(group)).into())
             }
             CauseKind::TooFewReplicas(reached) | CauseKind::Unconfirmed(reached) => {

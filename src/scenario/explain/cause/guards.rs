@@ -126,6 +126,7 @@ impl<'a> Diagnosis<'_, 'a> {
                 let RequestCause { node, behind, .. } = group[0];
                 if behind != node {
                     self.weaknesses.note(|| self.endpoint_holding_slots(&group[0], &calls));
+                    self.weaknesses.note(|| self.stuck_calls(&group[0], &calls));
                 }
 
                 let Account { mut causes, signature } = self.time_behind(&calls, group, Timed::Admitted(admitter))?;

@@ -8,6 +8,7 @@ use partita_load::Operation;
 use crate::explain::facts::writes::{Failover, Obstacle, Progress, WriteLoss};
 use crate::model::faults::Heal;
 use crate::model::indices::StoreIndex;
+use crate::model::observations::DEAD_LETTERS;
 use crate::model::observations::EXPIRED_MESSAGES;
 use crate::model::required_stores::RequiredStores;
 use crate::model::routes::keeps_messages;
@@ -19,7 +20,6 @@ use crate::observe::ledger::{Fate, Loss};
 use crate::observe::write_ids::WriteId;
 
 /// The names of the events that workers and queues count when a message is not passed on.
-const DEAD_LETTERS: &str = "dead_letters";
 const SKIPPED_MESSAGES: &str = "skipped_messages";
 
 impl ServiceEvidence<'_> {

@@ -126,7 +126,7 @@ impl<'a> Explainer<'a> {
     }
 
     /// Returns the share of an interval in which the cores of these nodes worked, in percent.
-    fn utilization(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<u128> {
+    pub(crate) fn utilization(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<u128> {
         let is_meant = self.among(nodes);
         let work = self.trees.all().iter().filter(|span| span.kind == SpanKind::Work && is_meant(span.node));
         let computed: u128 =

@@ -27,6 +27,9 @@ impl<'a> Diagnosis<'_, 'a> {
                     return overload;
                 }
                 self.weaknesses.note(|| self.lost_cache(nodes, places));
+                if used == TimeUse::Within(SpanKind::CoreWait) {
+                    self.weaknesses.note(|| self.piled_sessions(places));
+                }
                 behind = self.stampede(nodes, places).into();
             }
             TimeUse::Retransmission => {

@@ -63,7 +63,11 @@ impl Diagnosis<'_, '_> {
 
         self.note_overload((nodes, places), excess.as_ref(), &triggers);
         let has_outlasted = self.weaknesses.note(|| {
-            let ended = ended.filter(|_| self.phase == Phase::After)?;
+            // The settings of an upgrade stay in force after its end.
+            if self.phase != Phase::After || triggers.iter().any(|fault| fault.kind == "rolling_upgrade") {
+                return None;
+            }
+            let ended = ended?;
             Some(Weakness::Outlasted { harm: LastingHarm::Overload(fault_names(&triggers)), ended })
         });
 
@@ -138,8 +142,8 @@ impl Diagnosis<'_, '_> {
         let mut raises = decided.windows(2).filter(|pair| pair[0].1 < pair[1].1).map(|pair| pair[1].0);
         let decision = if let Some(at) = raises.find(|&at| from < at + ready_after && at <= to) {
             ScalingDecision::Raised { at, ready_after }
-        } else if decided.iter().rfind(|&&(at, _)| at <= from)?.1 == spec.what.replicas() {
-            ScalingDecision::AtMaximum(spec.what.replicas())
+        } else if decided.iter().rfind(|&&(at, _)| at <= from)?.1 == spec.regular_replicas() {
+            ScalingDecision::AtMaximum(spec.regular_replicas())
         } else {
             ScalingDecision::Unchanged(match target {
                 Target::Busy(_) => ScalingSignal::Busy,

@@ -137,6 +137,13 @@ impl Settings {
                 self.cause(Of(&service.0), &["period"]);
                 self.defence(CallsTo(&service.0), &["outlier_detection"]);
             }
+            Weakness::SlowDisconnect { service, setting, .. } => {
+                self.cause(Of(&service.0), &[setting]);
+                self.defence(CallsTo(&service.0), &["outlier_detection"]);
+            }
+            Weakness::UncountedTimeouts(service) => self.cause(CallsTo(&service.0), &["timeout"]),
+            Weakness::PiledSessions { client, .. } => self.cause(Of(&client.0), &["guards"]),
+            Weakness::StuckCalls { hop, .. } => self.cause(On(hop), &["timeout"]),
             Weakness::Probe { service, .. } => self.defence(Of(&service.0), &["failure_threshold"]),
             Weakness::LostCache { cache, service, .. } => {
                 self.defence(Of(&cache.0), &["coalesce", "replicas"]);
@@ -185,7 +192,7 @@ impl Settings {
             Weakness::SlowFailover(timers) => self.cause(Of(&timers.service.0), &[&timers.detector, "promote_after"]),
             Weakness::NoSpareReplica(group) => self.defence(Of(&group.owner.0), &["replicas", "witnesses"]),
             Weakness::BadReplicaStays { service, .. } => {
-                self.defence(Of(&service.0), &["readiness"]);
+                self.defence(Of(&service.0), &["readiness", "keepalive"]);
                 self.defence(CallsTo(&service.0), &["outlier_detection"]);
             }
             Weakness::SingleReplica(group) => {
@@ -213,7 +220,7 @@ impl Settings {
             FailureCause::BreakerStayedOpen { caller, .. } => self.cause(Of(&caller.0), &["open_for"]),
             FailureCause::PoolsHeldConnections { node, .. } => self.cause(CallsTo(&node.group.owner.0), &["pool"]),
             FailureCause::HastyRollout(_) | FailureCause::RolloutLeft { .. } => {
-                self.cause(Anywhere, &["wait_for_ready"])
+                self.cause(Anywhere, &["wait_for_ready", "max_surge"])
             }
             FailureCause::GraceExpired(_) | FailureCause::KilledByAutoscaler(_) => self.cause(Anywhere, &["grace"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
@@ -236,8 +243,8 @@ impl Settings {
         match mode {
             FailureMode::Lost(CallLoss::NoConnection, _) => self.defence(Of(service), &["max_connections"]),
             FailureMode::Lost(CallLoss::Reconnecting, _) => self.cause(Of(service), &["reconnect_backoff"]),
-            FailureMode::Lost(CallLoss::SilentConnection, _) => {
-                self.defence(Of(service), &["reconnect_after"]);
+            FailureMode::Lost(CallLoss::SilentConnection | CallLoss::UnansweredPing, _) => {
+                self.defence(Of(service), &["reconnect_after", "keepalive"]);
                 self.defence(CallsTo(service), &["outlier_detection", "retry", "attempts"]);
             }
             FailureMode::Lost(CallLoss::Lost | CallLoss::Corrupted, _) => {

@@ -3,7 +3,15 @@
 use partita_kernel::{Span, Time};
 
 use super::load::{Rate, RepeatKind};
-use super::names::{Faults, Group, Owner};
+use super::names::{Faults, Group, NodeName, Owner};
+
+/// The percentage that shows that one replica of a service was crowded.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum CrowdedShare {
+    Requests(u64),
+    /// Of the time that requests waited for a core.
+    Waiting(u64),
+}
 
 /// The calls from a service to another one.
 #[derive(Clone, Debug)]
@@ -42,6 +50,13 @@ pub(crate) enum Weakness {
     AbandonedWork(Owner),
     /// The replicas that a fault left were overloaded.
     NoHeadroom(Owner),
+    /// The sessions of a client without guards have left other replicas for the overloaded one, while the rest had time to spare.
+    PiledSessions {
+        client: Owner,
+        replica: NodeName,
+        share: CrowdedShare,
+        running: usize,
+    },
     /// An overloaded service has no limit on the requests that wait.
     NoShedding(Owner),
     /// The requests in a full service spent most of their time in these calls.
@@ -82,6 +97,12 @@ pub(crate) enum Weakness {
     /// Requests waited for a cache beside their store.
     AwaitedCache(Hop),
     NoTimeout(Hop),
+    /// Calls without a timeout held the places of a pool or a limit until the model's default limit ended them.
+    StuckCalls {
+        hop: Hop,
+        guard: String,
+        limit: Span,
+    },
     NoRetry(Owner),
     /// A typical late request made this many calls in a row.
     SerialCalls {
@@ -107,6 +128,14 @@ pub(crate) enum Weakness {
     },
     /// The time from the start of a fault until a probe took its replica out of service.
     SlowProbe(Owner, Span),
+    /// No caller ejected a silent replica, because their clients left before any timeout of their own ran out.
+    UncountedTimeouts(Owner),
+    /// Callers avoid a replica only after its connection has been silent for this long.
+    SlowDisconnect {
+        service: Owner,
+        setting: &'static str,
+        after: Span,
+    },
     /// The rates of messages since the end of the faults.
     SlowDrain {
         arriving: Rate,
@@ -170,6 +199,8 @@ impl Weakness {
             Self::Probe { .. }
             | Self::LostCache { .. }
             | Self::HeldWorkers { .. }
+            | Self::StuckCalls { .. }
+            | Self::PiledSessions { .. }
             | Self::EndpointHoldsSlots { .. }
             | Self::EndpointOpensBreaker { .. }
             | Self::SharedBreaker(_)
@@ -185,6 +216,8 @@ impl Weakness {
             | Self::NoSpareReplica(_)
             | Self::BadReplicaStays { .. }
             | Self::SlowProbe(..)
+            | Self::SlowDisconnect { .. }
+            | Self::UncountedTimeouts(_)
             | Self::SlowDrain { .. }
             | Self::SingleReplica(_) => Effect::Exposes,
             Self::NoShedding(_) | Self::BreakerIgnoresSlowAnswers(_) | Self::NoTimeout(_) | Self::NoRetry(_) => {

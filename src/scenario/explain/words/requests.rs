@@ -252,6 +252,9 @@ fn lost_call(Failure { count, nodes, .. }: &Failure, loss: CallLoss, faults: &Fa
                 fault
             )
         }
+        CallLoss::UnansweredPing => {
+            text!("lost the connection to {}, because a `keepalive` ping had no answer{}.", nodes, fault)
+        }
         CallLoss::DeadConnection => text!(
             "waited for a retransmission{}, and {} then reset, because the process of {} had died.",
             fault_clause(" after", faults),

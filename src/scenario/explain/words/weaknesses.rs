@@ -4,7 +4,9 @@ use partita_check::finding::{Text, text};
 
 use super::load::repeats;
 use super::names::{counted_rate, guard_name, percent, rounded};
-use crate::explain::facts::weaknesses::{FailoverTimers, Hop, LastingHarm, ProbeFlaw, TcpTimer, Weakness};
+use crate::explain::facts::weaknesses::{
+    CrowdedShare, FailoverTimers, Hop, LastingHarm, ProbeFlaw, TcpTimer, Weakness,
+};
 
 /// The largest number of weaknesses that an explanation names.
 const TOLD: usize = 2;
@@ -33,6 +35,14 @@ fn sentence(weakness: &Weakness) -> Text {
             service,
             rounded(*delay)
         ),
+        Weakness::UncountedTimeouts(service) => text!(
+            "No caller ejects a silent replica of {}: requests are abandoned before their calls time out, and that is no failure \
+             (`count_abandoned`).",
+            service
+        ),
+        Weakness::SlowDisconnect { service, setting, after } => {
+            text!("The callers of {} avoid a silent replica only after {} (`{}`).", service, after, *setting)
+        }
         Weakness::Probe { service, is_liveness, flaw } => {
             let kind = if *is_liveness { "liveness" } else { "readiness" };
             text!("The {} probe of {} {}.", kind, service, probe_flaw(flaw))
@@ -53,6 +63,16 @@ fn sentence(weakness: &Weakness) -> Text {
             text!("{} mostly worked for callers that had already given up.", service)
         }
         Weakness::NoHeadroom(service) => text!("The remaining replicas of {} cannot carry its load.", service),
+        Weakness::PiledSessions { client, replica, share, running } => text!(
+            "The client {} has no `guards`, so the sessions that lose their replica all move to the next one: for a time {}, although \
+             {} replicas ran.",
+            client,
+            match *share {
+                CrowdedShare::Requests(share) => text!("{} got {} of the requests", replica, percent(share)),
+                CrowdedShare::Waiting(share) => text!("{} had {} of the waiting for a core", replica, percent(share)),
+            },
+            running
+        ),
         Weakness::NoShedding(service) => text!("{} sheds no load: nothing limits its waiting line.", service),
 
         Weakness::HeldWorkers { hop, lacks_bulkhead } => text!(
@@ -84,7 +104,7 @@ fn sentence(weakness: &Weakness) -> Text {
             text!("The circuit breaker of the {} stays open for {}.", call(hop), open_for)
         }
         Weakness::LongTcpBackoff { service, timer, longest } => text!(
-            "{}, so calls to {} suffered for up to {} after the fault had ended.",
+            "{}, so calls to {} still suffered {} after the fault had ended.",
             match timer {
                 TcpTimer::Retransmission => "TCP doubles its wait after each failed retransmission",
                 TcpTimer::Reconnection => "A caller waits between its attempts to connect (`reconnect_backoff`)",
@@ -106,6 +126,12 @@ fn sentence(weakness: &Weakness) -> Text {
             text!("{} waits too long for the cache {} before it asks the store (`cache.timeout`).", caller, callee)
         }
         Weakness::NoTimeout(hop) => text!("The {} has no timeout.", call(hop)),
+        Weakness::StuckCalls { hop, guard, limit } => text!(
+            "The {} has no timeout, so the calls that got no answer held its {} until Partita's default limit of {} ended them.",
+            call(hop),
+            guard_name(guard),
+            limit
+        ),
         Weakness::NoRetry(service) => text!("No call to {} has a retry.", service),
         Weakness::SerialCalls { caller, calls } => {
             text!("The calls of {} run one after the other, {} of them for a typical late answer.", caller, calls)

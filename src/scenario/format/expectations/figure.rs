@@ -3,12 +3,12 @@
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use partita_check::finding::{CheckTraits, Finding, Limit, Measure, Number, Text, text};
+use partita_check::finding::{CheckTraits, Finding, Limit, Measure, Number, Omission, Reason, Text, text};
 use partita_check::{BILLION, Class, FigureSpec, FigureUnit, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
 use crate::model::descriptor::{Descriptor, PerEndpoint};
-use crate::model::observations::{Assessment, Judge, Observations, Suspect};
+use crate::model::observations::{Assessment, DEAD_LETTERS, Judge, Observations, Suspect};
 use crate::reader::input::{self, Amount, Fields, Kind, amount, object};
 use crate::reader::problem::closest;
 
@@ -178,7 +178,8 @@ impl FigureBounds {
         let lower = self.at_least.map(|bound| Limit::at_least(measure_of(bound)));
         let upper = self.at_most.map(|bound| Limit::at_most(measure_of(bound)));
         let finding = match [lower, upper].into_iter().flatten().find(|limit| limit.is_exceeded_by(measured.value)) {
-            None => Finding { limit: upper.or(lower), ..Finding::holds(observed, says) },
+            None => Finding { limit: upper.or(lower), ..Finding::holds(observed, says) }
+                .omitting(self.undecided_messages(observations, value)),
             Some(limit) => {
                 let side = if limit.is_upper { "above" } else { "below" };
                 let says = says.then(text!("That is {} the bound of {}.", side, Number::exact(limit.bound)));
@@ -189,6 +190,23 @@ impl FigureBounds {
             }
         };
         finding.measuring(measured)
+    }
+
+    /// Returns the doubt about a bound on dead letters. A message that has failed for the last time counts only when its visibility
+    /// timeout ends, which may be long after the run has settled.
+    fn undecided_messages(&self, observations: &Observations<'_>, value: FigureValue) -> Option<Omission> {
+        let (DEAD_LETTERS, FigureValue::Count(counted), Some(most)) = (self.name.as_str(), value, self.at_most)
+        else {
+            return None;
+        };
+
+        let count = (observations.later_dead_letters)();
+        Some(Omission {
+            reason: Reason::LaterDeadLetter,
+            count,
+            words: text!("{} that had not left the queue when the run had settled", Text::count(count, "message")),
+            could_change_verdict: FigureValue::Count(counted + count).compare(most) == Some(Ordering::Greater),
+        })
     }
 
     /// Explains that the subject has no such figure, and suggests the figure or subject that the user may have meant.

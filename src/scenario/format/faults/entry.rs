@@ -5,13 +5,13 @@ use serde_json::Value;
 use crate::format::intensity::FaultTemplate;
 use crate::format::trigger::{Begins, begins};
 use crate::model::registry::Services;
-use crate::reader::input::{Fields, Kind, Role, Shape, Spanned, boolean, kind, list, object, positive_duration};
-use partita_fault::{Drain, Effect, Family, LinkEffect, LinkSelector, NodeEffect};
+use crate::reader::input::{Fields, Kind, Role, Shape, boolean, kind, list, object, positive_duration};
+use partita_fault::{Effect, Family, LinkEffect, LinkSelector, NodeEffect};
 use partita_host::LinkFault;
 use partita_kernel::{Span, Time};
 
-use super::drain::drain;
 use super::names::{Names, Timetable, Turn, Unresolved, Where, links, selector};
+use super::rollout::{WrittenRollout, drain, max_surge};
 
 /// A family of faults.
 pub(crate) struct FamilyEntry {
@@ -37,7 +37,7 @@ pub(crate) struct FaultSettings {
     pub(crate) what: Unresolved<Effect>,
     pub(crate) when: When,
     pub(crate) is_permanent: bool,
-    pub(crate) drain: Option<Spanned<Drain>>,
+    pub(crate) rollout: WrittenRollout,
 }
 
 /// The source of a fault's start and length.
@@ -74,16 +74,16 @@ impl FamilyEntry {
     pub(super) fn kind(&'static self, timing: Timing, services: &Services) -> Kind<FaultSettings> {
         let (family, services) = (self.family, services.clone());
         let read = move |fields: &mut Fields<'_>| {
-            let mut fault = FaultFields { fields, family, timing, services: &services };
+            let mut fault = FaultFields { fields, family, timing, services: &services, waits_for_ready: None };
             let timed = (self.read)(&mut fault);
             let is_permanent = fault.permanent();
-            let drain = if fault.says("drain").is_empty() { Some(None) } else { fault.maybe("drain", drain()) };
+            let rollout = fault.rollout();
 
             let (what, when) = timed?;
             if is_permanent? && when.1.is_some() {
                 return fault.refuse("for", "a permanent crash never ends: leave out \"for\" or \"permanent\"");
             }
-            Some(FaultSettings { what, when, is_permanent: is_permanent?, drain: drain? })
+            Some(FaultSettings { what, when, is_permanent: is_permanent?, rollout: rollout? })
         };
         kind(family.name, family.does, object(read))
     }
@@ -96,6 +96,8 @@ pub(super) struct FaultFields<'a, 'b> {
     timing: Timing,
     /// The kinds of service, for faults that replace a service's settings.
     pub(super) services: &'a Services,
+    /// The field `wait_for_ready`, if the family has it and the file gives it.
+    pub(super) waits_for_ready: Option<bool>,
 }
 
 impl FaultFields<'_, '_> {
@@ -133,6 +135,22 @@ impl FaultFields<'_, '_> {
             return Some(false);
         }
         self.maybe("permanent", boolean()).map(Option::unwrap_or_default)
+    }
+
+    /// Reads the policy of a rolling fault.
+    fn rollout(&mut self) -> Option<WrittenRollout> {
+        if self.says("drain").is_empty() {
+            return Some(WrittenRollout::default());
+        }
+        let drain = self.maybe("drain", drain());
+        let max_surge = self.maybe("max_surge", max_surge())?.filter(|count| count.value > 0);
+
+        if max_surge.is_some() && self.waits_for_ready == Some(false) {
+            let says =
+                "a rollout with \"max_surge\" always waits until a new process is ready: leave one of them out";
+            return self.refuse("wait_for_ready", says);
+        }
+        Some(WrittenRollout { drain: drain?, waits_for_ready: self.waits_for_ready == Some(true), max_surge })
     }
 
     /// Reports a bad field.

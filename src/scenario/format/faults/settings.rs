@@ -48,7 +48,6 @@ pub(super) fn slow_timings(of: &ChaosTarget<'_>) -> bool {
 pub(super) struct Replacement {
     kind: Option<Arc<dyn Deployable>>,
     host: MachineSize,
-    pub(super) waits_for_ready: bool,
 }
 
 /// The settings that replace a service's own.
@@ -64,7 +63,7 @@ pub(super) fn other_settings(fault: &mut FaultFields<'_, '_>) -> Option<Spanned<
                  out, and then keeps its settings.",
                 upgraded_machine(),
             );
-            Some(Replacement { kind: kind?, host: host?.unwrap_or_default(), waits_for_ready: false })
+            Some(Replacement { kind: kind?, host: host?.unwrap_or_default() })
         })
     });
     fault.required("to", other.spanned())
@@ -77,8 +76,8 @@ pub(super) fn number(nodes: &[NodeId], to: &Spanned<Replacement>, names: &mut Na
     services.dedup();
     let added = match &services[..] {
         [service] => {
-            let Replacement { kind, host, waits_for_ready } = to.value.clone();
-            let upgrade = MachineUpgrade { size: host, is_alone: kind.is_none(), waits_for_ready };
+            let Replacement { kind, host } = to.value.clone();
+            let upgrade = MachineUpgrade { size: host, is_alone: kind.is_none() };
             let added = names.layout.add_upgrade(service, kind.as_ref(), upgrade);
             added.map_err(|why| format!("\"{service}\" {why}"))
         }

@@ -13,7 +13,7 @@ use super::undo::{undo, with_pivot_last};
 use crate::format::balance::balance;
 use crate::format::clients::MOST_ENDPOINTS;
 use crate::format::distribution::distribution;
-use crate::format::guards::guards;
+use crate::format::guards::{cache_guards, guards};
 use crate::format::read_preference::read_preference;
 use crate::reader::input::{
     Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name, named,
@@ -41,15 +41,27 @@ const TUNED: &[&str] = &[
     "locked",
 ];
 
-fn aside(fields: &mut Fields<'_>) -> Option<Aside> {
+/// Returns a time that cuts no guard short. An attempt that no guard limits is reckoned at the usual timeout.
+fn default_cache_timeout(guards: &[Guard]) -> Span {
+    let longest = Guard::longest(guards).or_else(|| Guard::longest(&[guards, &[Guard::Timeout(ASIDE)]].concat()));
+    longest.unwrap_or(ASIDE).clamp(ASIDE, Span::from_secs(24 * 60 * 60))
+}
+
+fn aside(fields: &mut Fields<'_>) -> Option<(Aside, Arc<[Guard]>)> {
     let service = fields.required("service", "The cache.", service_name());
+    let guards = fields.maybe(
+        "guards",
+        "The guards of the lookups, fills and invalidations, the outermost first. Every attempt goes to the replica of its object.",
+        cache_guards(),
+    );
     let timeout = fields.optional(
         "timeout",
-        "The time after which the call proceeds without the cache.",
+        "The time for all attempts together, after which the call proceeds without the cache. The default grows to the time that \
+         `guards` can take.",
         positive_duration().role(Role::Timeout),
-        ASIDE.to_string(),
+        default_cache_timeout(guards.as_ref().and_then(Option::as_deref).unwrap_or_default()).to_string(),
     );
-    Some(Aside { service: service?, timeout: timeout? })
+    Some((Aside { service: service?, timeout: timeout? }, guards?.unwrap_or_default()))
 }
 
 pub(super) fn pool() -> Shape<Guard> {
@@ -88,9 +100,12 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
         "cache",
         "A `cache` beside the service of a `call`: it is asked first, then the service, whose answer is put into it; \
          writes invalidate the object.",
-        either(service_name().map(|service| Aside { service, timeout: ASIDE }), object(aside))
-            .tuned(Tuning::NeverAdded)
-            .tuned(Tuning::ShortFor("service")),
+        either(
+            service_name().map(|service| (Aside { service, timeout: ASIDE }, Arc::default())),
+            object(aside).part(Part::Call("service")),
+        )
+        .tuned(Tuning::NeverAdded)
+        .tuned(Tuning::ShortFor("service")),
     );
     let endpoint = fields.maybe(
         "endpoint",
@@ -163,7 +178,10 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
             call.reads = reads;
             call.balance = balance.map(|it| it.value).unwrap_or_default();
             (call.inserts_by_caller, call.is_fenced) = (inserts_by_caller == Some(true), is_fenced == Some(true));
-            (call.version, call.cache) = (version, cache);
+            call.version = version;
+            if let Some((cache, guards)) = cache {
+                (call.cache, call.cache_guards) = (Some(cache), guards);
+            }
             (call.endpoint, call.side, call.undo) = (endpoint, side.call, undo);
             fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));
             Some(StepSpec::Call(call))

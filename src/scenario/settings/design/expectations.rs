@@ -6,11 +6,9 @@ use serde_json::Value;
 
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
+use crate::model::observations::DEAD_LETTERS;
 use crate::model::scenario::Scenario;
 use crate::reader::units;
-
-/// The figure that counts the messages that a queue has given up.
-pub const DEAD_LETTERS: &str = "dead_letters";
 
 #[derive(Clone, Debug)]
 pub struct StatedExpectation {

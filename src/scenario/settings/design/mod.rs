@@ -15,7 +15,8 @@ use serde_json::Value;
 
 use crate::model::scenario::Scenario;
 
-pub use expectations::{Concern, DEAD_LETTERS, StatedExpectation};
+pub use crate::model::observations::DEAD_LETTERS;
+pub use expectations::{Concern, StatedExpectation};
 pub use flows::{ClientFacts, Flow, FlowSelector, Pacing};
 pub use services::{Replication, ServiceFacts};
 

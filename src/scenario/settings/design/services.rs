@@ -98,7 +98,7 @@ fn own_facts(scenario: &Scenario, place: usize, settings: &IndexedSetting<'_>, f
     let spec = &scenario.services[place];
     let declaration = spec.what.declaration();
     let scale = spec.operated.scale.as_ref().map(|scale| &scale.value);
-    let running = scale.map_or_else(|| spec.group_size(), |scale| scale.min) as usize;
+    let running = scale.map_or_else(|| spec.regular_group_size(), |scale| scale.min) as usize;
     let consumers = [scenario.routes.workers(place), scenario.routes.followers(place)].concat();
     let leases = declaration.locks().iter().filter_map(|name| scenario.declaration(name)?.lease());
 

@@ -6,7 +6,7 @@ use super::super::{CallLoss, CallStall, NONE, SpanOutcome};
 use crate::core::Core;
 use crate::event::{Body, Packet};
 use crate::network::tcp::WireLoss;
-use crate::{CallId, DropCause};
+use crate::{CallId, DropCause, FaultId};
 
 impl Core {
     /// Records that a packet waits for a retransmission from now on, or that its wait has this `end`.
@@ -25,6 +25,16 @@ impl Core {
         // A fault that prolongs the stall after the caller has given up is not to blame for the call.
         if call.outcome == SpanOutcome::Open {
             *stall = CallStall { start: stall.start, ..latest };
+        }
+    }
+
+    /// Records that a caller has closed the connection of an open call, because of this fault if it is known.
+    pub(crate) fn span_reset(&mut self, call: CallId, loss: CallLoss, fault: Option<FaultId>) {
+        let Some(spans) = &mut self.spans else { return };
+        let name = fault.and_then(|fault| self.fault_names.get(&fault)).map_or(NONE, |name| spans.name(name));
+        if let Some(span) = spans.get(spans.of_call(call)[0]) {
+            span.loss = Some(loss);
+            span.name = name;
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
+use partita_host::{CallLoss, NodeId, RequestSpan, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Span};
 
 use super::design::Design;
@@ -11,6 +11,7 @@ use crate::explain::cause::explainer::Explainer;
 use crate::explain::cause::failure::{CauseKind, RequestCause, nodes_of, places_of};
 use crate::explain::cause::faults::{active_at, hits};
 use crate::explain::cause::time_shares::{TimeShare, TimeShares};
+use crate::explain::facts::time::TimeUse;
 use crate::explain::facts::weaknesses::{Hop, Weakness};
 
 /// The smallest number of calls in a row that counts as a weakness.
@@ -57,6 +58,11 @@ impl<'a> Diagnosis<'_, 'a> {
 
     /// Notes why requests kept waiting, if they spent most of their time on one activity that a fault prolonged.
     pub(crate) fn note_long_waits(&self, shares: &TimeShares<'_>) {
+        let core_waits = shares.0.iter().find(|it| it.used == TimeUse::Within(SpanKind::CoreWait));
+        if let Some(core_waits) = core_waits.filter(|it| it.nanos * 4 > shares.total()) {
+            self.weaknesses.note(|| self.piled_sessions(&core_waits.long_segments()));
+        }
+
         let Some(largest) = shares.0.first().filter(|it| it.nanos * 2 > shares.total()) else { return };
         let places = largest.long_segments();
         let (faults, _) = self.prolonging_faults(largest.used, &largest.nodes(), &places);
@@ -75,15 +81,11 @@ impl<'a> Diagnosis<'_, 'a> {
         for (depth, &call) in route.iter().enumerate() {
             let call = &explainer.trees.all()[call];
             let hop = explainer.hop(call.node, call.peer);
-            let Some(settings) = design.calls(&hop) else {
-                let is_cache = explainer.declaration_of(call.node)?.caches().contains(&hop.callee.0);
-                let mut steps = design.member(&hop.caller)?.all().filter(|it| it.owner.callee.is_some());
-                return if is_cache && steps.any(|it| *it.value == hop.callee.0) {
-                    Some(Weakness::AwaitedCache(hop))
-                } else {
-                    innermost
-                };
-            };
+            let is_cache = explainer.declaration_of(call.node)?.caches().contains(&hop.callee.0);
+            if is_cache && design.member(&hop.caller)?.call_steps().next().is_some() {
+                return Some(Weakness::AwaitedCache(hop));
+            }
+            let Some(settings) = design.calls(&hop) else { return innermost };
 
             let timeout = settings.timeout();
             if call.outcome == SpanOutcome::Done && settings.has("circuit_breaker") && !settings.has("slow_after") {
@@ -117,6 +119,22 @@ impl<'a> Diagnosis<'_, 'a> {
         let design = Design::of(explainer.run.scenario);
         let lacks_bulkhead = design.calls(&hop).is_some_and(|it| !it.has("bulkhead") && !it.has("adaptive_limit"));
         Some(Weakness::HeldWorkers { hop, lacks_bulkhead })
+    }
+
+    /// Finds that a guard was full mostly with calls that only the default limit has ended. `admitted` has the calls that it let pass.
+    pub(crate) fn stuck_calls(&self, refusal: &RequestCause<'a>, admitted: &[usize]) -> Option<Weakness> {
+        let explainer = self.explainer;
+        let hop = explainer.hop(refusal.node, refusal.behind);
+        let mut ended = explainer.run.simulation.default_timeouts().iter();
+        let limit = ended.find(|it| explainer.owner(it.caller) == hop.caller && it.callee == hop.callee.0)?.limit;
+
+        let calls = admitted.iter().map(|&call| &explainer.trees.all()[call]);
+        let nanos = |call: &RequestSpan| u128::from(call.end.since(call.start).as_nanos());
+        let in_vain: u128 = calls.clone().filter(|call| call.outcome == SpanOutcome::TimedOut).map(nanos).sum();
+        let has_timeout = Design::of(explainer.run.scenario).calls(&hop)?.timeout().is_some();
+
+        let guard = refusal.name?.to_owned();
+        (!has_timeout && in_vain * 2 > calls.map(nanos).sum()).then_some(Weakness::StuckCalls { hop, guard, limit })
     }
 
     /// Finds that single calls to a service failed among successful ones, and that no caller repeats them.

@@ -1,5 +1,7 @@
 //! The weaknesses behind an overload: a lost cache, repeated calls, abandoned work, and no reserve or limit.
 
+use std::collections::BTreeMap;
+
 use partita_fault::FaultReport;
 use partita_host::{NodeId, SpanKind, SpanOutcome};
 use partita_kernel::Time;
@@ -7,7 +9,7 @@ use partita_kernel::Time;
 use super::design::Design;
 use crate::explain::cause::diagnosis::Diagnosis;
 use crate::explain::cause::faults::{Whereabouts, active_at_any, hits};
-use crate::explain::cause::overload::{FEWEST, RECENT};
+use crate::explain::cause::overload::{BUSY, FEWEST, RECENT};
 use crate::explain::facts::load::{MissReason, RepeatKind, SenderName, Workload};
 use crate::explain::facts::weaknesses::Weakness;
 use crate::format::faults::Harm;
@@ -15,6 +17,18 @@ use crate::settings::Role;
 
 /// The smallest percentage of the work from which repeated calls are a weakness.
 const MANY_REPEATS: u64 = 33;
+
+/// Returns the node with the most of these places, and the period from the first of its own to the last.
+fn most_awaited(places: &[Whereabouts]) -> Option<(NodeId, (Time, Time))> {
+    let mut by_node = BTreeMap::new();
+    for &(node, (from, to)) in places {
+        let (count, (first, last)) = by_node.entry(node).or_insert((0, (from, to)));
+        *count += 1;
+        *first = from.min(*first);
+        *last = to.max(*last);
+    }
+    by_node.into_iter().max_by_key(|&(_, (count, _))| count).map(|(node, (_, period))| (node, period))
+}
 
 impl Diagnosis<'_, '_> {
     /// Notes why some nodes were overloaded while requests waited at `places`.
@@ -26,6 +40,7 @@ impl Diagnosis<'_, '_> {
     ) {
         self.weaknesses.note(|| self.lost_cache(nodes, places));
         self.weaknesses.note(|| self.repeated_work(workload?));
+        self.weaknesses.note(|| self.piled_sessions(places));
 
         // Without a trigger, the load is simply above the capacity.
         if !triggers.is_empty() {
@@ -117,7 +132,13 @@ impl Diagnosis<'_, '_> {
             self.explainer.peers(nodes[0]).iter().copied().filter(|it| !nodes.contains(it)).collect();
         let intervals: Vec<_> = places.iter().map(|&(_, interval)| interval).collect();
         let stops = active_at_any(triggers, &others, &intervals, |_, harm| matches!(harm, Harm::Kills | Harm::Halts));
-        (stops.len() == triggers.len()).then(|| Weakness::NoHeadroom(self.explainer.owner(nodes[0])))
+
+        // One replica may be overloaded although the others could take its excess.
+        let (replica, period) = most_awaited(places)?;
+        let has_time = |nodes: &[NodeId]| self.explainer.utilization(nodes, period).is_some_and(|busy| busy < BUSY);
+        let has_idle_peers = has_time(self.explainer.peers(replica)) && has_time(&others);
+        (stops.len() == triggers.len() && !has_idle_peers)
+            .then(|| Weakness::NoHeadroom(self.explainer.owner(nodes[0])))
     }
 
     fn lack_of_shedding(&self, node: NodeId) -> Option<Weakness> {

@@ -8,6 +8,7 @@ mod endpoints;
 mod load;
 mod recovery;
 mod replicas;
+mod sessions;
 
 use std::cell::{Cell, RefCell};
 use std::mem::discriminant;
@@ -54,6 +55,23 @@ impl WeaknessLog {
         // A second replica is beside the point if the requests should not have depended on the first.
         if found.iter().any(|weakness| weakness.effect() == Effect::Spreads) {
             found.retain(|weakness| !matches!(weakness, Weakness::SingleReplica(_) | Weakness::NoRetry(_)));
+        }
+
+        // An even spread of the sessions would have avoided the overload.
+        if found.iter().any(|weakness| matches!(weakness, Weakness::PiledSessions { .. })) {
+            found.retain(|weakness| {
+                !matches!(weakness, Weakness::NoHeadroom(_) | Weakness::NoShedding(_) | Weakness::AbandonedWork(_))
+            });
+        }
+
+        // Stuck calls outlast a quick failover, and their sentence already names the missing timeout.
+        let stuck =
+            found.iter().find_map(|it| if let Weakness::StuckCalls { limit, .. } = it { Some(*limit) } else { None });
+        if let Some(limit) = stuck {
+            found.retain(|weakness| match weakness {
+                Weakness::SlowFailover(timers) => timers.detection + timers.promotion.unwrap_or_default() >= limit,
+                other => !matches!(other, Weakness::NoTimeout(_)),
+            });
         }
 
         // A call that gives up sooner still has to wait for the new leader.

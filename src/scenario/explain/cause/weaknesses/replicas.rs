@@ -1,10 +1,12 @@
 //! The weaknesses in the number, the placement, the probes and the replacement of replicas.
 
+use std::collections::BTreeSet;
+
 use partita_check::finding::{Finding, Measure};
 use partita_check::{BILLION, LEADER};
 use partita_fault::FaultReport;
 use partita_host::{CallLoss, NodeId, SpanKind, SpanOutcome};
-use partita_kernel::Time;
+use partita_kernel::{Gather, Time};
 
 use super::design::Design;
 use crate::explain::cause::diagnosis::Diagnosis;
@@ -20,6 +22,10 @@ use crate::settings::Role;
 
 fn stops_machines(fault: &FaultReport) -> bool {
     matches!(harm(fault.kind), Some(Harm::Kills | Harm::Halts))
+}
+
+fn may_silence(fault: &FaultReport) -> bool {
+    stops_machines(fault) || harm(fault.kind) == Some(Harm::Cuts)
 }
 
 fn began_mostly_by(places: &[Whereabouts], instant: Time) -> bool {
@@ -69,6 +75,8 @@ impl<'a> Diagnosis<'_, 'a> {
                 let start = faults.iter().filter_map(|fault| fault.start).min()?;
                 self.hanging_leader(node, start, places)
                     .filter(|_| faults.iter().all(|fault| stops_machines(fault)))
+                    .or_else(|| self.slow_disconnect(node, faults, places))
+                    .or_else(|| self.uncounted_timeouts(node, faults))
                     .or_else(|| self.remaining_bad_replicas(&faulty, start, places))
             }
         }
@@ -85,6 +93,42 @@ impl<'a> Diagnosis<'_, 'a> {
         let end = successor.map(|it| it.at).or_else(|| places.iter().map(|&(_, (_, to))| to).max())?;
         let gap = Gap { start, length: end.since(start), shorter: 0 };
         self.slow_failover(node, gap).filter(|_| began_mostly_by(places, end))
+    }
+
+    /// Finds that most requests went to a silent replica before their callers gave up its connection.
+    fn slow_disconnect(&self, node: NodeId, faults: &[&FaultReport], places: &[Whereabouts]) -> Option<Weakness> {
+        let explainer = self.explainer;
+        let tcp = explainer.run.scenario.services[explainer.service(node)?].operated.tcp?;
+        if !faults.iter().all(|fault| may_silence(fault)) || !explainer.declaration_of(node)?.is_router() {
+            return None;
+        }
+
+        let after = tcp.time_to_avoid(faults.iter().any(|fault| harm(fault.kind) == Some(Harm::Halts)))?;
+        let start = faults.iter().filter_map(|fault| fault.start).min()?;
+        let is_configured = tcp.keepalive.is_some() || start + after < explainer.run.simulation.now();
+        (is_configured && began_mostly_by(places, start + after)).then(|| Weakness::SlowDisconnect {
+            service: explainer.owner(node),
+            setting: if tcp.keepalive.is_some() { "keepalive" } else { "reconnect_after" },
+            after,
+        })
+    }
+
+    /// Finds that callers which do not count abandoned requests never ejected a replica whose calls timed out.
+    fn uncounted_timeouts(&self, node: NodeId, faults: &[&FaultReport]) -> Option<Weakness> {
+        let explainer = self.explainer;
+        let service = explainer.owner(node);
+        let design = Design::of(explainer.run.scenario);
+        let ignores_abandoned =
+            design.calls_to(&service)?.0.iter().any(|it| it.name == "count_abandoned" && !it.is_on());
+        if !ignores_abandoned || !faults.iter().all(|fault| may_silence(fault)) {
+            return None;
+        }
+
+        let calls = explainer.trees.all().iter().filter(|span| span.kind == SpanKind::Call && span.peer == node);
+        let callers: BTreeSet<_> =
+            calls.filter(|call| call.outcome == SpanOutcome::TimedOut).map(|call| call.node).gather();
+        let has_ejected = callers.iter().any(|&caller| explainer.has_counted(caller, "ejections"));
+        (!callers.is_empty() && !has_ejected).then_some(Weakness::UncountedTimeouts(service))
     }
 
     /// Finds that neither a probe nor a caller avoided the faulty replicas of a service in which any replica can serve any request.
