@@ -202,6 +202,7 @@ pub(crate) const SCENARIOS: &[Bundled] = bundled![
     "products/nginx-limit-req",
     "products/grpc",
     "products/gunicorn",
+    "products/shop",
     "papers/partial-quorums",
     "papers/raft-elections",
     "papers/redundant-requests",

@@ -2,6 +2,8 @@
 //! `docs/products.md`. `tests/real/run` records the figures and prints the table.
 
 mod calls;
+mod channels;
+mod shop;
 
 use partita::check::{Figure, Quantity, Subject};
 use partita::scenario::{Run, Scenario};

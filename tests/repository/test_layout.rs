@@ -5,13 +5,15 @@ use std::path::{Path, PathBuf};
 use crate::support::{files_with_extension, relative_name, root, text_of};
 
 /// The files whose assertions need all of their many runs.
-const ONLY_SLOW: [&str; 8] = [
+const ONLY_SLOW: [&str; 10] = [
     "tests/cli/calls.rs",
     "tests/cli/repairs/own_kind.rs",
     "tests/cli/repairs.rs",
     "tests/explore/weaknesses/pairs.rs",
     "tests/laws/weaknesses.rs",
     "tests/real/calls.rs",
+    "tests/real/channels.rs",
+    "tests/real/shop.rs",
     "tests/scenarios/papers.rs",
     "tests/services/strategies.rs",
 ];
