@@ -47,7 +47,13 @@ fn every_figure_can_be_bounded_exactly() {
         let second = with(&[&exact[..], &beyond].concat());
         assert_eq!(first.digest().value(), second.digest().value());
         for (place, check) in second.checks[..2 * exact.len()].iter().enumerate() {
-            assert_eq!(check.verdict.name(), if place < exact.len() { "holds" } else { "refuted" }, "{check:#?}");
+            // Messages that are still in their queue may become further dead letters.
+            let finding = &second.details().finding(check).finding;
+            let may_grow =
+                finding.not_judged.iter().any(|it| it.is_doubt() && it.reason.name() == "later_dead_letter");
+
+            let within = if may_grow { "inconclusive" } else { "holds" };
+            assert_eq!(check.verdict.name(), if place < exact.len() { within } else { "refuted" }, "{check:#?}");
         }
         true
     });

@@ -103,7 +103,11 @@ fn sessions_are_named_when_their_timeouts_drive_them_from_replica_to_replica() {
         let refuted = (1..9).map(|seed| run_file(&file, seed)).find(|run| run.verdict != Verdict::Holds);
         let explanation = refuted.unwrap().checks.remove(0).explanation;
         assert_eq!(explanation.contains("has no `guards`"), is_named, "{explanation}");
-        assert_eq!(explanation.contains("cannot carry its load"), !is_named, "{explanation}");
+        if is_named {
+            assert!(!explanation.contains("cannot carry its load"), "{explanation}");
+        } else {
+            assert!(explanation.contains("and the capacity 150."), "{explanation}");
+        }
 
         file["clients"]["c"]["guards"] = json!([]);
         assert_eq!(run_file(&file, 1).verdict == Verdict::Holds, is_named);

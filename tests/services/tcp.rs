@@ -210,7 +210,7 @@ fn a_long_cut_outlasts_its_end_on_a_shared_connection() {
 
     let run = run_file(&file(grpc()), 1);
     assert!(last_failure_millis(&run).abs_diff(1_000 + 51_510 - 300) <= 50);
-    assert_explains(&run, &["TCP retransmission", "after the fault \"cut\"", "suffered for up to 21."]);
+    assert_explains(&run, &["TCP retransmission", "after the fault \"cut\"", "still suffered 21."]);
     assert!(run.unavailable_by_design.iter().filter(|&&excused| excused).count() <= 30 * 20 + 1);
 }
 
