@@ -93,15 +93,19 @@ impl Caveats {
     }
 }
 
+fn some_of_runs(some: u64, all: u64) -> String {
+    if all == 1 { "the run".to_owned() } else { format!("{some} of {all} runs") }
+}
+
 /// Returns the sentence that the default limit has ended calls in `limited` of `all` runs.
 pub(crate) fn default_timeouts_sentence(limited: u64, all: u64) -> String {
-    let runs = if all == 1 { "the run".to_owned() } else { format!("{limited} of {all} runs") };
+    let runs = some_of_runs(limited, all);
     format!("in {runs}, Partita's default limit ended calls without a timeout, which would really wait longer")
 }
 
 /// Returns the sentence that `partial` of `all` runs hold although a check left something out.
 pub(crate) fn omissions_sentence(partial: u64, all: u64) -> String {
-    let runs = if all == 1 { "the run".to_owned() } else { format!("{partial} of {all} runs") };
+    let runs = some_of_runs(partial, all);
     let hold = by_number(partial, "holds", "hold");
     format!("{runs} {hold}, but a check left out something that could have changed the verdict")
 }

@@ -64,8 +64,8 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, 
 /// Counts the dead letters of some replicas since the final reads began, and the messages that they hold in the last state if those
 /// have a limit of deliveries.
 fn later_dead_letters(run: &FinishedRun<'_>, nodes: &[NodeId]) -> u64 {
-    let last = run.ending.epilogue.as_ref().map_or(&run.simulation, |epilogue| &epilogue.simulation);
-    let counts = last.counts().filter(|(node, name, _)| *name == DEAD_LETTERS && nodes.contains(node));
+    let counts =
+        run.latest_simulation().counts().filter(|(node, name, _)| *name == DEAD_LETTERS && nodes.contains(node));
     let all: u64 = counts.map(|(.., count)| count).sum();
 
     let until_final_reads = [Range { start: Time::ZERO, end: run.final_reads_start }];

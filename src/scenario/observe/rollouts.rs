@@ -41,8 +41,9 @@ fn unfinished_rollout<'r>(
         return None;
     }
 
-    // If a later rollout has superseded this one, the replica no longer runs the version that held it up.
     let duration = Time::ZERO + run.scenario.duration;
+
+    // If a later rollout has superseded this one, the replica no longer runs the version that held it up.
     let is_superseded = run.injector.is_superseded(&fault.id);
     let is_still_awaited = |&node: &NodeId| {
         is_upgrade && is_superseded || run.simulation.is_unready(node) || is_down_before(run, node, duration)

@@ -94,8 +94,9 @@ impl Diagnosis<'_, '_> {
     /// Returns a replica's percentage of the time that the requests of its service waited for a core in an interval.
     fn share_of_waiting(&self, replica: NodeId, (from, to): (Time, Time)) -> Option<u64> {
         let [own, all] = [&[replica], self.explainer.peers(replica)].map(|nodes| {
+            let is_meant = self.explainer.among(nodes);
             let spans = self.explainer.trees.all().iter();
-            let waits = spans.filter(|span| span.kind == SpanKind::CoreWait && nodes.contains(&span.node));
+            let waits = spans.filter(|span| span.kind == SpanKind::CoreWait && is_meant(span.node));
             waits.map(|wait| u128::from(wait.end.min(to).since(wait.start.max(from)).as_nanos())).sum::<u128>()
         });
         Some((own * 100).checked_div(all)? as u64)
