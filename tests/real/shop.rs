@@ -9,7 +9,7 @@ use partita::scenario::Run;
 use serde_json::{Value, json};
 
 use super::{entries, typical};
-use crate::support::{bundled_file, in_parallel, read, run, text_of};
+use crate::support::{bundled_file, in_parallel, read, root, run, text_of};
 
 const ENDPOINTS: [&str; 4] = ["home", "product", "orders", "checkout"];
 const FAULT_START: u64 = 17;
@@ -138,14 +138,15 @@ fn cells(figures: &Figures) -> impl Iterator<Item = f64> {
     figures.failed_percent.iter().copied().chain([figures.aftermath_seconds, figures.payments_without_order])
 }
 
-/// Prints the predictions of the experiments that have no series yet, to be kept as their `first_prediction`.
 #[test]
-#[ignore = "prints the predictions for new experiments"]
-fn predict_new_experiments() {
-    for (name, experiment) in entries("shop/experiments") {
-        if !crate::support::root().join(format!("tests/real/shop/series/{name}.json")).exists() {
-            println!("{name}: {:.0?}", Vec::from_iter(cells(&predicted(&experiment))));
-        }
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_experiment_is_predicted_before_it_is_measured() {
+    let is_new = |name: &str| !root().join(format!("tests/real/shop/series/{name}.json")).exists();
+
+    for (name, experiment) in entries("shop/experiments").into_iter().filter(|(name, _)| is_new(name)) {
+        let prediction = format!("{:.0?}", Vec::from_iter(cells(&predicted(&experiment))));
+        let expected: Value = serde_json::from_str(&prediction).unwrap();
+        assert!(experiment["first_prediction"] == expected, "give {name} the \"first_prediction\": {prediction}");
     }
 }
 
