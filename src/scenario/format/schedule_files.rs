@@ -24,7 +24,8 @@ impl Document {
     }
 
     /// Returns the document with a folder put in front of the relative names of its schedules, for a file that extends it from elsewhere.
-    pub(super) fn with_schedules_in(mut self, folder: &str) -> Result<Self, String> {
+    #[doc(hidden)]
+    pub fn with_schedules_in(mut self, folder: &str) -> Result<Self, String> {
         let mut names = self.files_in_use();
         let written = |name: &Tree| parse(&self.source().text[name.span.clone()]).ok().map(|tree| tree.node);
 

@@ -39,6 +39,15 @@ pub(crate) fn of_call(guards: &[Guard]) -> Vec<Remark> {
             "guards are listed outermost first: write `fallback` before `retry`",
         ));
     }
+    if let (Some(fallback), Some(breaker)) = (last(is_fallback), place(is_breaker))
+        && fallback > breaker
+    {
+        remarks.push((
+            "the fallback is within the circuit breaker: it turns failures into answers, so the breaker does not count them",
+            "guards are listed outermost first: write `fallback` before `circuit_breaker`",
+        ));
+    }
+
     if let Some(breaker) = last(is_breaker)
         && last(is_timeout).is_some_and(|timeout| timeout < breaker)
     {

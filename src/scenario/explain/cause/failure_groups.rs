@@ -145,11 +145,20 @@ impl<'a> Diagnosis<'_, 'a> {
             _ => {}
         }
 
+        let lack_of_tcp = if population.is_of_clients() { self.lack_of_tcp(loss, &faults, &places) } else { None };
         let behind = match loss {
             CallLoss::NoConnection => self.pool_holders(group),
-            _ => self.lack_of_tcp(loss, &faults, &places).filter(|_| population.is_of_clients()),
+            CallLoss::Down => self.short_drain(group).or(lack_of_tcp),
+            _ => lack_of_tcp,
         };
         (FailureMode::Lost(loss, fault_names(&faults)), behind.into())
+    }
+
+    fn short_drain(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
+        let [only] = self.faults_named_by(group)[..] else { return None };
+        let delay = self.explainer.run.scenario.rollouts.get(&only.id)?.drain?.delay;
+        let notice = self.explainer.health_of(group[0].node)?.callers_learn_after;
+        (delay < notice).then_some(FailureCause::ShortDrain { delay, notice })
     }
 
     fn timeout(&self, used: TimeUse, group: &[RequestCause<'a>], population: Failed) -> (FailureMode, Chain) {

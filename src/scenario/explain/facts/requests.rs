@@ -54,6 +54,11 @@ pub(crate) enum FailureCause {
     LateDiscovery,
     /// A rollout killed a process that had not finished its work within this time.
     GraceExpired(Span),
+    /// A rollout stopped replicas before their callers had learnt that they were leaving.
+    ShortDrain {
+        delay: Span,
+        notice: Span,
+    },
     /// The autoscaler killed a process that had not finished its work within this time.
     KilledByAutoscaler(Span),
     /// These rollouts took a replica out of service while no other was ready.

@@ -179,6 +179,7 @@ impl Settings {
                 TcpTimer::Retransmission => self.cause(Of(&service.0), &["reconnect_after"]),
                 TcpTimer::Reconnection => self.cause(Of(&service.0), &["reconnect_backoff"]),
             },
+            Weakness::FallbackBlindsBreaker(call) => self.cause(On(&call.hop), &["fallback"]),
             Weakness::BreakerIgnoresSlowAnswers(call) => self.cause(On(&call.hop), &["slow_after"]),
             // A breaker spares most requests the wait for an existing timeout.
             Weakness::AwaitedOptionalCall { call, timeout: CallTimeout::After(_) | CallTimeout::Unknown } => {
@@ -227,6 +228,7 @@ impl Settings {
                 self.cause(Anywhere, &["wait_for_ready", "max_surge"])
             }
             FailureCause::GraceExpired(_) | FailureCause::KilledByAutoscaler(_) => self.cause(Anywhere, &["grace"]),
+            FailureCause::ShortDrain { .. } => self.cause(Anywhere, &["delay"]),
             FailureCause::LateDiscovery => self.cause(Anywhere, &["callers_learn_after"]),
             FailureCause::Probes(probes) if probes.is_of_dependency => self.cause(Of(&probes.service.0), &["steps"]),
             FailureCause::Probes(probes) if probes.is_at_entry => {

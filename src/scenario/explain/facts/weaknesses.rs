@@ -108,6 +108,8 @@ pub(crate) enum Weakness {
         longest: Span,
     },
     BreakerIgnoresSlowAnswers(NamedCall),
+    /// The fallback within a breaker turns each timeout into an answer.
+    FallbackBlindsBreaker(NamedCall),
     /// Requests waited for a call that they can do without.
     AwaitedOptionalCall {
         call: NamedCall,
@@ -233,6 +235,7 @@ impl Weakness {
             | Self::EndpointHoldsSlots { .. }
             | Self::EndpointOpensBreaker { .. }
             | Self::SharedBreaker(_)
+            | Self::FallbackBlindsBreaker(_)
             | Self::LongOpenBreaker { .. }
             | Self::LongTcpBackoff { .. }
             | Self::AwaitedOptionalCall { .. }

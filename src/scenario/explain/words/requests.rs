@@ -55,6 +55,11 @@ pub(super) fn sentences(cause: &FailureCause) -> Text {
             Text::count(*ready, "ready replica"),
             fault_clause(":", faults)
         ),
+        FailureCause::ShortDrain { delay, notice } => text!(
+            "Its `drain.delay` is {}, but callers learn only after {} that a replica is leaving.",
+            delay,
+            notice
+        ),
         FailureCause::GraceExpired(grace) => text!("Its `grace` of {} had run out.", grace),
         FailureCause::KilledByAutoscaler(grace) => {
             text!("The autoscaler was scaling in, and its `grace` of {} had run out.", grace)

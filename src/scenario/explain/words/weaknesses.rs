@@ -118,6 +118,12 @@ fn sentence(weakness: &Weakness) -> Text {
             service,
             rounded(*longest)
         ),
+        Weakness::FallbackBlindsBreaker(call) => {
+            text!(
+                "The circuit breaker of the {} sees no timeouts, because the fallback within it turns them into answers.",
+                call_name(call)
+            )
+        }
         Weakness::BreakerIgnoresSlowAnswers(call) => {
             text!("The circuit breaker of the {} ignores slow answers: it has no `slow_after`.", call_name(call))
         }

@@ -102,6 +102,10 @@ impl<'a> Diagnosis<'_, 'a> {
                 None => CallTimeout::Unknown,
             };
             let is_read = explainer.trees.summary(route[depth]).is_read;
+            let is_hidden = is_read && call.outcome == SpanOutcome::TimedOut && ignores_slow_answers;
+            if is_hidden && steps.all(|step| step.nests(&["circuit_breaker", "fallback", "timeout"])) {
+                return Some(Weakness::FallbackBlindsBreaker(steps.name));
+            }
             if steps.all(|step| call.is_incidental && step.is_optional() || is_read && step.has("fallback")) {
                 return Some(Weakness::AwaitedOptionalCall { call: steps.name, timeout });
             }

@@ -79,6 +79,12 @@ impl Settings<'_> {
         self.0.iter().any(|setting| setting.name == name)
     }
 
+    /// Whether these guards lie within each other, the outermost first.
+    pub(super) fn nests(&self, kinds: &[&str]) -> bool {
+        let mut guards = self.0.iter().filter_map(|setting| setting.owner.guard);
+        kinds.iter().all(|&kind| guards.any(|guard| guard == kind))
+    }
+
     /// Returns the duration of this name; `None` if there are several that differ.
     pub(super) fn span(&self, name: &str) -> Option<Span> {
         let mut spans = self.0.iter().filter(|setting| setting.name == name).filter_map(|setting| setting.span());
