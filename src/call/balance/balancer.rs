@@ -38,6 +38,8 @@ pub struct Balancer {
     /// Whether a replica has redirected a request, and the leader that was named last.
     has_leaders: bool,
     leader: Option<NodeId>,
+    /// The memory for the candidates of a choice, so that a call allocates none.
+    spare_candidates: Vec<usize>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -82,6 +84,7 @@ impl Balancer {
             slow_start: balance.slow_start.filter(|_| balance.by != BalanceBy::ByKey),
             outliers: balance.outlier_detection.map(|settings| Outliers::new(settings, count)),
             caller: None,
+            spare_candidates: Vec::new(),
             prefers_zone: false,
             replicas,
             known: vec![KnownReplica::default(); count],
@@ -161,7 +164,9 @@ impl Balancer {
 
     /// Whether a replica is among those to choose from.
     pub(crate) fn is_usable(&self, replica: NodeId, now: Time) -> bool {
-        self.usable(now).into_iter().any(|index| self.replicas[index] == replica)
+        let mut usable = Vec::new();
+        self.list_usable(now, &mut usable);
+        usable.into_iter().any(|index| self.replicas[index] == replica)
     }
 
     /// Whether health probes have left the service without a replica to call.
@@ -169,12 +174,15 @@ impl Balancer {
         self.directory.has_no_ready_replica(self.service())
     }
 
-    fn usable(&self, now: Time) -> Vec<usize> {
+    fn list_usable(&self, now: Time, usable: &mut Vec<usize>) {
+        usable.clear();
         if self.has_no_ready_replica() {
-            return Vec::new();
+            return;
         }
-        let mut usable =
-            self.outliers.as_ref().map_or_else(|| self.listed.clone(), |outliers| outliers.usable(&self.listed, now));
+        usable.extend_from_slice(&self.listed);
+        if let Some(outliers) = &self.outliers {
+            outliers.remove_ejected(usable, now);
+        }
 
         if let Some(disconnected) = self.disconnected() {
             let is_connected = |&index: &usize| !disconnected.contains(self.replicas[index]);
@@ -182,7 +190,6 @@ impl Balancer {
                 usable.retain(is_connected);
             }
         }
-        usable
     }
 
     /// Returns the replicas of all services for which the caller's `reconnect_backoff` is running, if there are any.
@@ -204,29 +211,47 @@ impl Balancer {
         if let Some(next) = self.next_in_turn(query, after_refusal) {
             return Some(next);
         }
-        let mut candidates = self.usable(now);
+
+        let mut candidates = std::mem::take(&mut self.spare_candidates);
+        self.list_usable(now, &mut candidates);
+        let chosen = self.choose_among(&mut candidates, query, after_refusal, now, draws);
+        self.spare_candidates = candidates;
+        chosen
+    }
+
+    fn choose_among(
+        &mut self,
+        candidates: &mut Vec<usize>,
+        query: ReplicaQuery<'_>,
+        after_refusal: Option<usize>,
+        now: Time,
+        draws: &mut dyn Draw,
+    ) -> Option<NodeId> {
         candidates.retain(|&index| !query.was_refused_by(self.replicas[index]));
         candidates.first()?;
         if let Some(next) = after_refusal.filter(|_| query.needs_leader && self.has_leaders) {
             // A search for the leader spreads no load, so it goes through the list in order.
             return candidates
-                .into_iter()
+                .iter()
+                .copied()
                 .min_by_key(|&index| self.distance(next, index))
                 .map(|index| self.replicas[index]);
         }
-        self.apply_zone(&mut candidates, query);
-        let warming = self.apply_slow_start(&mut candidates, now, draws);
+
+        self.apply_zone(candidates, query);
+        let warming = self.apply_slow_start(candidates, now, draws);
         let is_free = |index: &usize| !query.occupied.contains(&self.replicas[*index]);
         if candidates.iter().any(is_free) {
             candidates.retain(is_free);
         }
+
         let warming = warming.filter(is_free);
         let is_candidate = |leader: &NodeId| candidates.iter().any(|&index| self.replicas[index] == *leader);
         if let Some(leader) = self.leader.filter(|leader| query.needs_leader && is_candidate(leader)) {
             return Some(leader);
         }
         let after = after_refusal.or_else(|| Some(self.index(query.pinned?)? + 1));
-        let chosen = self.apply_rule(&candidates, query.key, after, draws)?;
+        let chosen = self.apply_rule(candidates, query.key, after, draws)?;
         let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
         Some(self.replicas[chosen])
     }

@@ -56,10 +56,12 @@ impl Outliers {
         Some(self.health[replica].ejected_until).filter(|&end| end > Time::ZERO)
     }
 
-    /// The listed replicas that are not ejected; all listed ones if too few are left.
-    pub(super) fn usable(&self, listed: &[usize], now: Time) -> Vec<usize> {
-        let left: Vec<_> = self.not_ejected(listed, now).collect();
-        if share(left.len(), listed.len()) >= self.settings.panic_below { left } else { listed.to_vec() }
+    /// Removes the ejected replicas from the listed ones, unless too few would be left.
+    pub(super) fn remove_ejected(&self, listed: &mut Vec<usize>, now: Time) {
+        let left = self.not_ejected(listed, now).count();
+        if left < listed.len() && share(left, listed.len()) >= self.settings.panic_below {
+            listed.retain(|&replica| self.health[replica].ejected_until <= now);
+        }
     }
 
     /// The number of listed replicas that are ejected.
