@@ -1,6 +1,7 @@
 //! The scenario of a search: the file as it is written, or with `--design` the design in which a kept failure was found.
 
 use crate::explore::origin::{Origin, StatedOrigin};
+use crate::explore::remedies::FollowedDesign;
 use crate::explore::remedies::repair::KeptFile;
 use crate::scenario::{Document, Registry, Scenario};
 
@@ -38,13 +39,6 @@ pub(super) fn searched(
         (None, false) => {}
     }
     Ok((document, scenario))
-}
-
-/// The design of a kept failure, with the changes of --set.
-pub(super) struct FollowedDesign {
-    pub(super) origin: Origin,
-    pub(super) document: Document,
-    pub(super) scenario: Scenario,
 }
 
 /// Returns the design that `why` repairs in place of the file `name`, if any, and the sentences that tell the user so.

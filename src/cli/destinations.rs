@@ -16,21 +16,27 @@ pub(super) struct Destination<'a> {
     path: &'a Path,
     /// The kind of content that is written, if it is valuable. Such content may replace a file of the same kind.
     content: Option<Valuable>,
+    may_be_input: bool,
 }
 
 impl<'a> Destination<'a> {
     /// A report or a trace.
     pub(super) const fn report(flag: &'static str, path: &'a Path) -> Self {
-        Self { flag, path, content: None }
+        Self { flag, path, content: None, may_be_input: false }
     }
 
     pub(super) const fn scenario(flag: &'static str, path: &'a Path) -> Self {
-        Self { flag, path, content: Some(Valuable::Scenario) }
+        Self { flag, path, content: Some(Valuable::Scenario), may_be_input: false }
+    }
+
+    /// The scenario that the command has read, and writes back with edits.
+    pub(super) const fn edited_scenario(flag: &'static str, path: &'a Path) -> Self {
+        Self { may_be_input: true, ..Self::scenario(flag, path) }
     }
 
     /// A corpus. It may also be an input, since its entries are kept.
     pub(super) const fn corpus(flag: &'static str, path: &'a Path) -> Self {
-        Self { flag, path, content: Some(Valuable::Corpus) }
+        Self { flag, path, content: Some(Valuable::Corpus), may_be_input: true }
     }
 
     /// Checks that the file can be written and replaces nothing of value.
@@ -39,8 +45,8 @@ impl<'a> Destination<'a> {
     }
 
     fn check_replaced_file(self, target: &Path) -> Result<(), CommandError> {
-        let Self { flag, path, content } = self;
-        if content != Some(Valuable::Corpus) {
+        let Self { flag, path, content, may_be_input } = self;
+        if !may_be_input {
             protection::check_not_input(flag, path)?;
         }
         protection::check_not_printed_to(flag, path)?;

@@ -11,6 +11,17 @@ pub(super) fn in_utf8(bytes: Vec<u8>) -> Vec<u8> {
     decoded.unwrap_or(bytes)
 }
 
+/// Encodes a text as another file is encoded, with its byte-order mark if it has one.
+pub(super) fn encoded_like(model: &[u8], text: &str) -> Vec<u8> {
+    let has_mark = matches!(model, [0xef, 0xbb, 0xbf, ..] | [0xff, 0xfe, ..] | [0xfe, 0xff, ..]);
+    let text = if has_mark { format!("\u{feff}{text}") } else { text.to_owned() };
+    match model {
+        [0xff, 0xfe, ..] | [1..=0xff, 0, ..] => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        [0xfe, 0xff, ..] | [0, 1..=0xff, ..] => text.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        _ => text.into_bytes(),
+    }
+}
+
 fn utf16(text: &[u8], unit: fn([u8; 2]) -> u16) -> Option<Vec<u8>> {
     let (units, rest) = text.as_chunks();
     let decoded: Result<String, _> = char::decode_utf16(units.iter().copied().map(unit)).collect();

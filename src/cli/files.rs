@@ -196,7 +196,7 @@ fn design_text(operand: &str) -> Option<Rc<[u8]>> {
 }
 
 /// The bytes of a scenario.
-fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
+pub(super) fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
     let (path, read) = (Path::new(name), |path: &Path| inputs::read_once(path).map_err(inputs::unreadable));
     if let Some(bytes) = inputs::already_read(path) {
         return Ok(bytes);

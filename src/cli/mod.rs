@@ -45,6 +45,7 @@ mod plot;
 mod progress;
 mod protection;
 mod rates;
+mod repair;
 mod resolved;
 mod results_folder;
 mod run;

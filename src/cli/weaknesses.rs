@@ -8,8 +8,9 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
 use crate::explore::Pool;
-use crate::explore::weaknesses::{DEFAULT_EVENTS, Review, WeaknessSearch};
-use crate::report::{Audience, ReviewText, finding_file, review_document, review_page};
+use crate::explore::remedies::design::{DesignRepair, RepairProgress, RepairStage, RepairedDesign};
+use crate::explore::weaknesses::{DEFAULT_EVENTS, Progress, Review, WeaknessSearch};
+use crate::report::{Audience, RepairReport, ReviewText, finding_file, review_document, review_page};
 use crate::scenario::{Document, Registry, Scenario, closest};
 
 use super::destinations::{self, Destination};
@@ -18,6 +19,7 @@ use super::files::{self, Chosen};
 use super::layout::{FINDINGS, Layout};
 use super::many::Jobs;
 use super::output::{CommandError, Output, OutputFormat};
+use super::repair::RepairSource;
 use super::results_folder::{ResultsFolder, Staging};
 use super::timed::quietly;
 use super::{design, writing};
@@ -32,6 +34,10 @@ use super::{design, writing};
 pub(super) struct WeaknessesArguments {
     #[command(flatten)]
     chosen: Chosen,
+    /// Repairs the weaknesses, and writes your file with those edits to OUT, which may be the file itself. It implies --strict. The exit
+    /// code, --out and --report then describe the repaired design.
+    #[arg(long, value_name = "OUT")]
+    repair: Option<PathBuf>,
     /// Writes a scenario file for each finding into this folder, for `run` and `why`. They replace those of an earlier review; edited ones are kept.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
@@ -47,7 +53,7 @@ pub(super) struct WeaknessesArguments {
     /// For the file of a finding or a kept failure: reviews the design in which it was found.
     #[arg(long)]
     design: bool,
-    /// The budget of simulated events. Experiments whose forecast exceeds it are left out.
+    /// The budget of simulated events of a review. Experiments whose forecast exceeds it are left out.
     #[arg(long, value_name = "N", default_value_t = DEFAULT_EVENTS, value_parser = clap::value_parser!(u64).range(1..))]
     events: u64,
     #[command(flatten)]
@@ -68,70 +74,104 @@ pub(super) fn weaknesses(
 
     let folder =
         arguments.out.as_ref().map(|path| ResultsFolder::open(path, Layout::Review, false, output)).transpose()?;
+    let source = RepairSource { name, document: &document, registry, is_embedded: arguments.design };
     let report = arguments.report.iter().map(|path| Destination::report("--report", path));
-    destinations::check_all(report, folder.as_ref(), &|_| false)?;
+    let repaired = arguments.repair.iter().map(|path| source.destination(path));
+    destinations::check_all(report.chain(repaired), folder.as_ref(), &|_| false)?;
 
-    let (review, elapsed) = quietly(|| Ok(review(registry, &document, &scenario, arguments, output)))?;
+    let (outcome, elapsed) = quietly(|| Ok(search(registry, &document, &scenario, arguments, output)))?;
     let is_interrupted = interrupted().load(Ordering::Relaxed);
+    let (review, repaired) = match &outcome {
+        Outcome::Reviewed(review) => (&**review, None),
+        Outcome::Repaired(result) => (&*result.after, Some(&**result)),
+    };
+    let written = repaired
+        .zip(arguments.repair.as_ref())
+        .and_then(|(result, path)| source.write(result, path, is_interrupted, output));
 
     let program = output.program.clone();
-    let options = arguments.repeated_options();
+    let name = written.as_ref().map_or(name, |file| &file.name);
+    let options = arguments.repeated_options(written.is_some());
     let options: Vec<_> = options.iter().map(String::as_str).collect();
-    let audience =
-        Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
+    let audience = &Audience {
+        program: &program,
+        scenario: name,
+        width: output.width,
+        colour: output.colour,
+        options: &options,
+    };
 
     // The text names only files that this review has written.
-    let written = folder.as_ref().filter(|folder| {
-        folder.replace(is_interrupted, output, |staging| stage_findings(&review, is_interrupted, staging))
+    let filled = folder.as_ref().filter(|folder| {
+        folder.replace(is_interrupted, output, |staging| stage_findings(review, is_interrupted, staging))
     });
-    let written = written.map(|folder| PathBuf::from(files::operand(&folder.path.display().to_string())));
-    if let Some(path) = &arguments.report {
-        output.written(writing::write(path, review_page(&scenario, &review, &audience).as_bytes()));
-    }
+    let filled = filled.map(|folder| PathBuf::from(files::operand(&folder.path.display().to_string())));
+    let text = ReviewText { review, audience, folder: filled.as_deref(), elapsed };
+    let repairs = repaired.map(|result| RepairReport { result, review: text, is_written: written.is_some() });
 
+    if let Some(path) = &arguments.report {
+        let scenario = written.as_ref().map_or(&scenario, |file| &file.scenario);
+        let page =
+            review_page(scenario, review, audience, &repairs.as_ref().map(RepairReport::html).unwrap_or_default());
+        output.written(writing::write(path, page.as_bytes()));
+    }
     if arguments.format == OutputFormat::Json {
-        output.say(&format!("{:#}\n", review_document(&review, name)));
+        output.say(&format!("{:#}\n", repairs.map_or_else(|| review_document(review, name), |it| it.document())));
     } else {
-        let text = ReviewText { review: &review, audience: &audience, folder: written.as_deref(), elapsed };
-        output.say_in_colour(&text.render());
+        output.say_in_colour(&repairs.map_or_else(|| text.render(), |it| it.text()));
     }
 
     if is_interrupted {
-        output.hint("interrupted: these are the findings so far");
+        output.hint(&match (repaired, &written) {
+            (_, Some(_)) => format!("interrupted: {name} has the best design that was reviewed so far"),
+            (Some(_), None) => "interrupted: no repaired design was written".to_owned(),
+            (None, None) => "interrupted: these are the findings so far".to_owned(),
+        });
         return Ok(INTERRUPTED);
     }
-    warn_of_absent_ids(&review, &arguments.accepted, output);
-    Ok(review.exit_code())
+    warn_of_absent_ids(review, &arguments.accepted, output);
+    Ok(repaired.map_or_else(|| review.exit_code(), RepairedDesign::exit_code))
 }
 
 impl WeaknessesArguments {
-    /// Returns the options under which a suggested command makes the same review.
-    fn repeated_options(&self) -> Vec<String> {
-        let changes = self.chosen.changes.iter().map(|change| ("--set", change.clone()));
+    const fn is_strict(&self) -> bool {
+        self.strict || self.repair.is_some()
+    }
+
+    /// Returns the options under which a suggested command makes the same review. A repaired file already has the values of --set.
+    fn repeated_options(&self, is_of_repaired_file: bool) -> Vec<String> {
+        let changes = if is_of_repaired_file { &[][..] } else { &self.chosen.changes };
+        let changes = changes.iter().map(|change| ("--set", change.clone()));
         let accepted = self.accepted.iter().map(|id| ("--accept", id.clone()));
         let seed = self.chosen.seed.map(|seed| ("--seed", seed.to_string()));
         let events = (self.events != DEFAULT_EVENTS).then(|| ("--events", self.events.to_string()));
 
         let pairs = changes.chain(accepted).chain(seed).chain(events);
-        self.design
+        (self.design && !is_of_repaired_file)
             .then(|| "--design".to_owned())
             .into_iter()
-            .chain(self.strict.then(|| "--strict".to_owned()))
+            .chain(self.is_strict().then(|| "--strict".to_owned()))
             .chain(pairs.flat_map(|(flag, value)| [flag.to_owned(), value]))
             .collect()
     }
 }
 
-fn review(
+enum Outcome {
+    Reviewed(Box<Review>),
+    Repaired(Box<RepairedDesign>),
+}
+
+fn search(
     registry: &Registry,
     document: &Document,
     scenario: &Scenario,
     arguments: &WeaknessesArguments,
     output: &mut Output<'_>,
-) -> Review {
+) -> Outcome {
     let interrupted = interrupted();
     let seed = arguments.chosen.seed.unwrap_or(scenario.seed);
-    let search = WeaknessSearch::new(document, registry, scenario, seed, arguments.events).strict(arguments.strict);
+    let search =
+        WeaknessSearch::new(document, registry, scenario, seed, arguments.events).strict(arguments.is_strict());
 
     let (affordable, planned) = search.affordable();
     if affordable < planned {
@@ -148,13 +188,38 @@ fn review(
 
     let pool =
         Pool::new(arguments.parallel.count(), &search.longest_scenario(), || interrupted.load(Ordering::Relaxed));
-    let review = search.run(&pool, &arguments.accepted, |progress| {
-        bar.set_length(progress.total as u64);
-        bar.set_position(progress.done as u64);
-        bar.set_message(if progress.is_confirming { "findings checked" } else { "experiments" });
-    });
+    let outcome = if arguments.repair.is_some() {
+        let watch = |progress: RepairProgress<'_>| match progress.stage {
+            Some(RepairStage::Review { number, progress }) => {
+                show_review(&bar, progress, &format!(" in review {number}"))
+            }
+            Some(RepairStage::Finding { id, done, total }) => show(&bar, done, total, format!("repairing {id}")),
+            None => bar.tick(),
+        };
+        let repair = DesignRepair { document, registry, scenario, seed, pool: &pool, watch: &watch };
+        Outcome::Repaired(Box::new(repair.of_all(&search, &arguments.accepted, arguments.events)))
+    } else {
+        Outcome::Reviewed(Box::new(
+            search.run(&pool, &arguments.accepted, |progress| show_review(&bar, progress, "")),
+        ))
+    };
     bar.finish_and_clear();
-    review
+
+    if let Some(panic) = pool.into_panics().first() {
+        output.hint(&format!("warning: a run has panicked outside its nodes, so a repair may be missing: {panic}"));
+    }
+    outcome
+}
+
+fn show_review(bar: &ProgressBar, progress: Progress, which: &str) {
+    let counted = if progress.is_confirming { "findings checked" } else { "experiments" };
+    show(bar, progress.done, progress.total, format!("{counted}{which}"));
+}
+
+fn show(bar: &ProgressBar, done: usize, total: usize, message: String) {
+    bar.set_length(total as u64);
+    bar.set_position(done as u64);
+    bar.set_message(message);
 }
 
 /// Stages the scenario of each finding, and the index by which the next review recognises these files.

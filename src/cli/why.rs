@@ -1,6 +1,5 @@
 //! `partita why`: the cause of a refuted run, and the changes that remedy it.
 
-use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
@@ -11,14 +10,12 @@ use crate::check::counted;
 use crate::explore::Pool;
 use crate::explore::needed_faults::NeededFaults;
 use crate::explore::origin::{FoundBy, Origin};
-use crate::explore::remedies::repair::{HuntingSearch, KeptFile, RepairSearch, RowHunts};
-use crate::explore::remedies::{KeptWeakness, RemedySearch, ReviewedRemedies, SearchBudget};
-use crate::report::{
-    Audience, GivenFile, SearchReport, WeaknessRepairs, remedies_report, repairs_report, why_document, why_head,
-};
+use crate::explore::remedies::repair::KeptFile;
+use crate::explore::remedies::{Advice, FailingFile, FollowedDesign, Inquirer, Inquiry, Judge, SearchBudget};
+use crate::report::{Audience, GivenFile, SearchReport, SearchText, why_document, why_head};
 use crate::scenario::{Document, Registry, Run, Scenario, WantedRecords};
 
-use super::design::{self, FollowedDesign};
+use super::design;
 use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};
 use super::files::{self, Chosen};
 use super::inputs;
@@ -75,19 +72,20 @@ pub(super) fn why(
     let audience =
         Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
     let (design, remarks) = design::followed(registry, name, changes, run.verdict.class().is_some())?;
-    let file = Subject::new(registry, &document, &scenario, run);
+    let (run, needed) = with_needed_faults(registry, &scenario, run);
+    let file = FailingFile { document: &document, scenario: &scenario, run, needed };
     let is_human = arguments.format == OutputFormat::Human;
     if is_human {
         let found_by = Origin::stated_in(&document).map(|stated| stated.origin.search);
         output.say_in_colour(&why_head(&file.run, found_by.as_ref(), &remarks, &audience));
     }
 
-    let searches = Searches { registry, arguments, panics: RefCell::default() };
-    let report = match &design {
-        Some(design) => Some(searches.of_design(design, &file, &audience)?),
-        None => file.run.verdict.class().map(|_| searches.of_file(&file, &audience)),
-    };
-    let report = report.map(|report| report.with_panics(&searches.panics.take()));
+    let mut is_interrupted = false;
+    let report = file.run.verdict.class().map(|_| {
+        let (advice, panics) = search(registry, arguments, &file, design.as_ref());
+        is_interrupted = advice.found.end.is_none();
+        report(registry, &advice, &file, design.as_ref(), changes, &audience).with_panics(&panics)
+    });
     match &report {
         _ if !is_human => {
             let search = report.as_ref().map(|report| &report.document);
@@ -103,187 +101,104 @@ pub(super) fn why(
             pipe.display()
         ));
     }
-    Ok(if report.is_some_and(|report| report.is_interrupted) { INTERRUPTED } else { file.run.verdict.exit_code() })
+    Ok(if is_interrupted { INTERRUPTED } else { file.run.verdict.exit_code() })
 }
 
-/// A file, its run, and the faults that the run's refuted checks need.
-struct Subject<'a> {
-    document: &'a Document,
-    scenario: &'a Scenario,
-    run: Run,
-    needed: Vec<NeededFaults>,
+fn with_needed_faults(registry: &Registry, scenario: &Scenario, run: Run) -> (Run, Vec<NeededFaults>) {
+    let (needed, explained) = watched_search(scenario, &run, registry);
+    wait_at_next_interrupt();
+    (explained.unwrap_or(run), needed)
 }
 
-impl<'a> Subject<'a> {
-    fn new(registry: &Registry, document: &'a Document, scenario: &'a Scenario, run: Run) -> Self {
-        let (needed, explained) = watched_search(scenario, &run, registry);
-        wait_at_next_interrupt();
-        Self { document, scenario, run: explained.unwrap_or(run), needed }
-    }
-}
-
-struct Searches<'a> {
+struct Terminal<'a> {
     registry: &'a Registry,
-    arguments: &'a WhyArguments,
-    /// The messages of the trials that have panicked, in all searches.
-    panics: RefCell<Vec<String>>,
+    bar: ProgressBar,
 }
 
-impl Searches<'_> {
-    /// Searches a file that has no design to follow.
-    fn of_file(&self, file: &Subject<'_>, audience: &Audience<'_>) -> SearchReport {
-        let Subject { document, scenario, run, .. } = file;
-        let budget = self.budget(RepairSearch::BUDGET);
+impl Inquirer for Terminal<'_> {
+    fn examine(&self, scenario: &Scenario, seed: u64) -> Option<(Run, Vec<NeededFaults>)> {
+        let (run, _) = watched(scenario, seed, WantedRecords::CAUSES).ok()?;
+        Some(with_needed_faults(self.registry, scenario, run))
+    }
 
-        if let Some(mut search) = RepairSearch::without_design(document, self.registry, scenario, run, budget) {
-            self.with_progress(scenario, budget, |pool, watch| search.run(pool, watch));
-            let found = search.result();
-            if found.has_advice() {
-                let kept = KeptFile::new(document, self.registry, scenario, scenario);
-                return repairs_report(&found, audience, &GivenFile { kept, audience, seed: run.seed });
+    fn show_progress(&self, share: f64, runs: u64) {
+        self.bar.set_position((share * STEPS) as u64);
+        self.bar.set_message(counted(runs, "run"));
+    }
+}
+
+/// Returns the result of the search, and the messages of the trials that have panicked.
+fn search<'a>(
+    registry: &Registry,
+    arguments: &WhyArguments,
+    file: &FailingFile<'_>,
+    design: Option<&'a FollowedDesign>,
+) -> (Advice<'a>, Vec<String>) {
+    // The bar draws nothing unless the standard error is a terminal.
+    let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
+    let terminal =
+        Terminal { registry, bar: ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right")) };
+
+    let interrupted = interrupted();
+    let scenarios = [file.scenario].into_iter().chain(design.map(|design| &design.scenario));
+    let pool = Pool::new(arguments.parallel.count(), scenarios, || interrupted.load(Ordering::Relaxed));
+
+    let inquiry =
+        Inquiry { registry, pool: &pool, inquirer: &terminal, runs: arguments.runs, events: arguments.events };
+    let advice = inquiry.advice(file, design);
+    terminal.bar.finish_and_clear();
+    (advice, pool.into_panics())
+}
+
+/// `changes` are those of --set, and `audience` has the commands for the given file.
+fn report(
+    registry: &Registry,
+    advice: &Advice<'_>,
+    file: &FailingFile<'_>,
+    design: Option<&FollowedDesign>,
+    changes: &[String],
+    audience: &Audience<'_>,
+) -> SearchReport {
+    let found = &advice.found;
+    let given = |design| GivenFile {
+        kept: KeptFile::new(file.document, registry, file.scenario, design),
+        audience,
+        seed: file.run.seed,
+    };
+
+    let (Some(FollowedDesign { origin, document, scenario }), true) = (design, advice.is_of_design) else {
+        let given = matches!(found.judge, Judge::Hunt(_)).then(|| given(file.scenario));
+        let mut report = SearchText { found, searched: file, audience, given }.report();
+        if design.is_some() && found.end.is_some() {
+            report.text.insert_str(
+                0,
+                "  The design has no such failure to repair, so the search changes this file after all.\n",
+            );
+        }
+        return report;
+    };
+
+    let mut name = audience.scenario.to_owned();
+    let mut of_search = Vec::new();
+    match origin.search {
+        FoundBy::Run => name = format!("{name}#{}", files::DESIGN),
+        FoundBy::Hunt { edition } => {
+            of_search.extend(["--design".to_owned(), "--edition".to_owned(), edition.to_string()])
+        }
+        FoundBy::Weaknesses { is_strict, .. } => {
+            of_search.push("--design".to_owned());
+            of_search.extend(is_strict.then(|| "--strict".to_owned()));
+            if origin.seed != scenario.seed {
+                of_search.extend(["--seed".to_owned(), origin.seed.to_string()]);
             }
         }
-        self.remedies(file, audience, None)
     }
 
-    /// Searches the design of a kept failure, and tests each change with the search that found the failure.
-    fn of_design(
-        &self,
-        design: &FollowedDesign,
-        file: &Subject<'_>,
-        audience: &Audience<'_>,
-    ) -> Result<SearchReport, CommandError> {
-        let FollowedDesign { origin, document, scenario } = design;
-        let kept = KeptFile::new(file.document, self.registry, file.scenario, scenario);
-        let given = GivenFile { kept, audience, seed: file.run.seed };
-        let changes = without_removals(&self.arguments.chosen.changes, document);
-        let mut options = set_options(&changes);
-
-        match &origin.search {
-            &FoundBy::Hunt { edition } => {
-                let budget = self.budget(RepairSearch::BUDGET);
-                let mut search = RepairSearch::new(
-                    document,
-                    self.registry,
-                    scenario,
-                    Some(edition),
-                    origin.seed,
-                    &file.run,
-                    budget,
-                );
-                self.with_progress(scenario, budget, |pool, watch| search.run(pool, watch));
-
-                let edition = edition.to_string();
-                options.splice(..0, ["--design", "--edition", &edition]);
-                Ok(repairs_report(&search.result(), &Audience { options: &options, ..*audience }, &given))
-            }
-            FoundBy::Run => {
-                let (run, _) = watched(scenario, origin.seed, WantedRecords::CAUSES)?;
-                if run.verdict.class().is_none() {
-                    return Ok(self.of_file_instead("The design is not refuted under its seed", file, audience));
-                }
-
-                let name = format!("{}#{}", audience.scenario, files::DESIGN);
-                let audience = Audience { scenario: &name, options: &options, ..*audience };
-                Ok(self.remedies(&Subject::new(self.registry, document, scenario, run), &audience, Some(&given)))
-            }
-            FoundBy::Weaknesses { finding, is_strict } => {
-                let seed = origin.seed.to_string();
-                options.insert(0, "--design");
-                options.extend(is_strict.then_some("--strict"));
-                options.extend(["--seed", &seed].into_iter().filter(|_| origin.seed != scenario.seed));
-
-                let Some(result) = self.of_weakness(finding, *is_strict, design, file) else {
-                    return Ok(self.of_file_instead("The review of the design has no such weakness", file, audience));
-                };
-                let design = &Audience { options: &options, ..*audience };
-                Ok(WeaknessRepairs { result: &result, file: audience, design }.report())
-            }
-        }
-    }
-
-    fn of_file_instead(&self, reason: &str, file: &Subject<'_>, audience: &Audience<'_>) -> SearchReport {
-        let report = self.remedies(file, audience, None);
-        if report.is_interrupted {
-            return report;
-        }
-        SearchReport {
-            text: format!("  {reason}, so the search changes this file after all.\n{}", report.text),
-            ..report
-        }
-    }
-
-    fn of_weakness(
-        &self,
-        id: &str,
-        is_strict: bool,
-        design: &FollowedDesign,
-        file: &Subject<'_>,
-    ) -> Option<ReviewedRemedies> {
-        let kept = KeptWeakness {
-            id,
-            document: file.document,
-            scenario: file.scenario,
-            run: &file.run,
-            needed: &file.needed,
-            design_document: &design.document,
-            design: &design.scenario,
-            seed: design.origin.seed,
-            is_strict,
-        };
-        let budget = self.budget(RepairSearch::BUDGET);
-        self.with_progress(file.scenario, budget, |pool, watch| {
-            crate::explore::quietly(|| kept.repair(self.registry, budget, pool, watch))
-        })
-    }
-
-    /// Searches for the remedies of a run under hand-written faults.
-    fn remedies(
-        &self,
-        subject: &Subject<'_>,
-        audience: &Audience<'_>,
-        given: Option<&GivenFile<'_>>,
-    ) -> SearchReport {
-        let Subject { document, scenario, run, needed } = subject;
-        let budget = self.budget(SearchBudget::DEFAULT);
-
-        let found = self.with_progress(scenario, budget, |pool, watch| {
-            let mut search =
-                RemedySearch::new(document, self.registry, scenario, run, budget).with_needed_faults(run, needed);
-            search.run(pool, |search| watch(search.spent()));
-
-            let mut hunts = RowHunts::new(document, self.registry, scenario, run, search.result(), budget);
-            hunts.run(pool, watch);
-            hunts.result()
-        });
-        remedies_report(run, needed, &found, audience, given)
-    }
-
-    fn budget(&self, default: SearchBudget) -> SearchBudget {
-        SearchBudget { runs: self.arguments.runs.unwrap_or(default.runs), events: self.arguments.events }
-    }
-
-    /// Gives a search its threads, and a function that shows what it has spent.
-    fn with_progress<T>(
-        &self,
-        scenario: &Scenario,
-        budget: SearchBudget,
-        search: impl FnOnce(&Pool<'_>, &dyn Fn(SearchBudget)) -> T,
-    ) -> T {
-        // The bar draws nothing unless the standard error is a terminal.
-        let style = ProgressStyle::with_template("{bar:40} {percent}% of the budget, {msg}");
-        let bar = ProgressBar::new(STEPS as u64).with_style(style.expect("the template is right"));
-        let interrupted = interrupted();
-        let pool = Pool::new(self.arguments.parallel.count(), [scenario], || interrupted.load(Ordering::Relaxed));
-
-        let result = search(&pool, &|spent| {
-            bar.set_position((budget.share_of(spent) * STEPS) as u64);
-            bar.set_message(counted(spent.runs, "run"));
-        });
-        bar.finish_and_clear();
-        self.panics.borrow_mut().extend(pool.into_panics());
-        result
-    }
+    let changes = without_removals(changes, document);
+    let options: Vec<_> = of_search.iter().map(String::as_str).chain(set_options(&changes)).collect();
+    let audience = &Audience { scenario: &name, options: &options, ..*audience };
+    SearchText { found, searched: advice.rerun.as_ref().unwrap_or(file), audience, given: Some(given(scenario)) }
+        .report()
 }
 
 fn set_options(changes: &[String]) -> Vec<&str> {

@@ -82,17 +82,19 @@ impl<'a> Pool<'a> {
         work: impl Fn(J) -> Option<R> + Sync,
         mut receive: impl FnMut(Option<R>) -> ControlFlow<()>,
     ) {
-        self.run_in_order(
-            jobs,
-            |job| caught(|| work(job)),
-            |result| match result {
-                Ok(result) => receive(result),
-                Err(message) => {
-                    self.panics.lock().unwrap_or_else(PoisonError::into_inner).push(message);
-                    receive(None)
-                }
-            },
-        );
+        self.run_in_order(jobs, |job| caught(|| work(job)), |result| receive(self.noting_panic(result)));
+    }
+
+    /// Makes one trial on the calling thread, unless the pool is cancelled.
+    pub(crate) fn try_here<R>(&self, work: impl FnOnce() -> Option<R>) -> Option<R> {
+        if self.is_cancelled() { None } else { self.noting_panic(caught(work)) }
+    }
+
+    fn noting_panic<R>(&self, result: Result<Option<R>, String>) -> Option<R> {
+        result.unwrap_or_else(|message| {
+            self.panics.lock().unwrap_or_else(PoisonError::into_inner).push(message);
+            None
+        })
     }
 
     /// Returns the message of each trial that has panicked, in the order of the trials.

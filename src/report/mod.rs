@@ -34,8 +34,8 @@ mod prose;
 mod protocol_steps;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod remedies;
-#[cfg(any(feature = "cli", feature = "playground"))]
-mod repairs;
+#[cfg(feature = "cli")]
+mod repaired;
 mod screen;
 mod served;
 mod shards;
@@ -54,8 +54,7 @@ mod visible;
 #[cfg(any(feature = "cli", feature = "playground"))]
 #[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "the playground prints no text report"))]
 mod weaknesses;
-#[cfg(any(feature = "cli", feature = "playground"))]
-#[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "the playground prints no text report"))]
+#[cfg(feature = "cli")]
 mod why;
 
 pub use audience::Audience;
@@ -90,9 +89,9 @@ pub use plot::{Plotted, plots};
 #[cfg(feature = "cli")]
 pub(crate) use price::{add_price, price_words};
 #[cfg(feature = "playground")]
-pub(crate) use remedies::remedies_document;
-#[cfg(feature = "playground")]
-pub(crate) use repairs::repairs_document;
+pub(crate) use remedies::json::remedies_document;
+#[cfg(feature = "cli")]
+pub(crate) use repaired::RepairReport;
 pub use shrunk::{failed_story, shrunk_story};
 pub(crate) use shrunk::{other_run_note, shrunk_steps};
 #[cfg(feature = "cli")]
@@ -112,12 +111,12 @@ pub(crate) use values::digest;
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
-#[cfg(feature = "cli")]
-pub(crate) use weaknesses::{ReviewText, WeaknessRepairs, finding_file, review_document, review_page};
 #[cfg(feature = "playground")]
-pub(crate) use weaknesses::{labelled_review_document, weakness_repairs_document};
+pub(crate) use weaknesses::labelled_review_document;
 #[cfg(feature = "cli")]
-pub(crate) use why::{GivenFile, SearchReport, remedies_report, repairs_report, why_document, why_head};
+pub(crate) use weaknesses::{ReviewText, finding_file, review_document, review_page};
+#[cfg(feature = "cli")]
+pub(crate) use why::{GivenFile, SearchReport, SearchText, why_document, why_head};
 #[doc(hidden)]
 pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]

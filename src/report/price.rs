@@ -54,7 +54,7 @@ pub(super) fn guarantee_words(guarantee: Guarantee) -> String {
 }
 
 /// Says that a service or a client loses a guarantee.
-fn loss_words(owner: &str, guarantee: Guarantee) -> String {
+pub(super) fn loss_words(owner: &str, guarantee: Guarantee) -> String {
     match guarantee {
         Guarantee::SpareReplicas(1) => format!("{owner} can no longer accept writes while 1 replica is down"),
         Guarantee::SpareReplicas(spare) => {
@@ -72,7 +72,7 @@ fn more_than(copies: u32, adjective: &str) -> String {
     }
 }
 
-fn cost_words(Cost { before, after, .. }: &Cost) -> String {
+pub(super) fn cost_words(Cost { before, after, .. }: &Cost) -> String {
     let name = match before.name {
         "degraded" => "degraded_answers",
         "replicas" => "replicas_of_all_services",

@@ -7,33 +7,27 @@ use serde_json::{Value, json};
 use crate::check::Verdict;
 use crate::explore::needed_faults::{NeededFaults, RepeatOutcome};
 use crate::explore::origin::FoundBy;
-use crate::explore::remedies::repair::{KeptFile, Repairs};
-use crate::explore::remedies::{Change, Edit, HuntResult, Remedies};
+use crate::explore::remedies::repair::KeptFile;
+use crate::explore::remedies::{Edit, FailingFile, Judge, Label, Remedies, Row, RowHunt};
 use crate::scenario::Run;
 
 use super::audience::{Audience, shell_word, typed, verdict, wrap};
 use super::brief::{failure_lines, note_lines};
 use super::json::document;
 use super::needed::needed_sentences;
-use super::price::price_words;
-use super::remedies::{
-    changes_words, closing_words, edits_document, evidence_words, harm_words, misses_words, remedies_document,
-    row_hunt_words, seeds_words,
-};
-use super::repairs::{
-    partial_evidence, pattern, repair_closing, repair_evidence, repair_price_words, repairs_document,
-    trade_off_words, unchanged_words,
-};
+use super::remedies::changes::changes_words;
+use super::remedies::closing::{closing_words, pattern, seeds_words};
+use super::remedies::evidence::{evidence_lines, row_price_words, short_hunt_words};
+use super::remedies::harms::harm_words;
+use super::remedies::json::{edits_document, id_to_accept, remedies_document};
 use super::visible::Paint;
 
 /// The part of the report that follows a search, in both formats.
 pub(crate) struct SearchReport {
     pub(crate) text: String,
     pub(crate) document: Value,
-    pub(crate) is_interrupted: bool,
 }
 
-#[cfg(feature = "cli")]
 impl SearchReport {
     /// Adds the trials that have panicked outside their nodes, given by their messages.
     pub(crate) fn with_panics(mut self, panics: &[String]) -> Self {
@@ -70,66 +64,6 @@ impl GivenFile<'_> {
     }
 }
 
-/// The first word of a row.
-pub(super) enum Label {
-    Remedy,
-    /// A change with these harms.
-    TradeOff(String),
-    NotConfirmed,
-    NotEnough,
-}
-
-impl Label {
-    pub(super) fn of_passed(harms: String, is_confirmed: bool) -> Self {
-        match (harms.is_empty(), is_confirmed) {
-            (true, true) => Self::Remedy,
-            (true, false) => Self::NotConfirmed,
-            (false, _) => Self::TradeOff(harms),
-        }
-    }
-}
-
-/// A change of the searched scenario, as any search reports it.
-pub(super) struct Row<'a> {
-    pub(super) label: Label,
-    pub(super) changes: &'a [Change],
-    pub(super) facts: Vec<String>,
-    /// The command that shows the facts.
-    pub(super) command: String,
-}
-
-impl Row<'_> {
-    pub(super) fn print(&self, text: &mut String, audience: &Audience<'_>) {
-        let paint = Paint(audience.colour);
-        let change = changes_words(self.changes);
-        let (mark, change) = match &self.label {
-            Label::Remedy => (paint.green("remedy"), change),
-            Label::TradeOff(harms) => (paint.yellow("trade-off"), format!("{change}  [{harms}]")),
-            Label::NotConfirmed => (paint.yellow("not confirmed"), change),
-            Label::NotEnough => (paint.yellow("not enough"), change),
-        };
-
-        let _ = writeln!(text, "\n{mark}  {}", paint.bold(&change));
-        self.facts.iter().for_each(|fact| wrap(text, fact, "  ", audience.width));
-        let _ = writeln!(text, "  {}", self.command);
-    }
-
-    /// Completes the row's JSON, whose `edits` are those of the searched scenario, by the commands and the edits of the given file.
-    pub(super) fn complete(&self, row: &mut Value, given: Option<&GivenFile<'_>>) {
-        add_commands(row, &self.command);
-        if let Some(given) = given {
-            let options = if row.get("price").is_some() { " --price" } else { "" };
-            given.set_edits(row, &given.kept.edits_for(self.changes), options);
-        }
-    }
-}
-
-pub(super) fn add_commands(row: &mut Value, command: &str) {
-    row["command"] = command.into();
-    row["design_edits"] = row["edits"].clone();
-    row["design_command"] = command.into();
-}
-
 /// Returns a command with one `flag` for each edit.
 pub(super) fn with_edits(audience: &Audience<'_>, command: &str, flag: &str, edits: &[Edit]) -> String {
     let mut command = typed(audience, command, None);
@@ -140,20 +74,15 @@ pub(super) fn with_edits(audience: &Audience<'_>, command: &str, flag: &str, edi
 }
 
 /// Returns the command that compares the scenario with its edited form under one seed, or else under all seeds of the search.
-pub(super) fn compare_command(
-    audience: &Audience<'_>,
-    found: &Remedies,
-    edits: &[Edit],
-    seed: Option<u64>,
-) -> String {
+fn compare_command(audience: &Audience<'_>, found: &Remedies, edits: &[Edit], seed: Option<u64>) -> String {
     let command = with_edits(audience, "compare", "--set-b", edits);
-    match seed.or((found.seed_count() == 1).then_some(*found.seeds.start())) {
+    match seed.or((found.seed_count() == 1).then_some(found.seeds.start)) {
         Some(seed) => format!("{command} --seed {seed}"),
-        None => format!("{command} --seeds {}..{}", found.seeds.start(), found.seeds.end() + 1),
+        None => format!("{command} --seeds {}..{}", found.seeds.start, found.seeds.end),
     }
 }
 
-fn hunt_command(audience: &Audience<'_>, edits: &[Edit], hunt: &HuntResult) -> String {
+fn hunt_command(audience: &Audience<'_>, RowHunt { edits, result: hunt }: &RowHunt) -> String {
     format!("{} --seeds {}..{}", with_edits(audience, "hunt", "--set", edits), hunt.seeds.start, hunt.seeds.end)
 }
 
@@ -184,102 +113,133 @@ pub(crate) fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String]
     paint.finish(&text)
 }
 
-/// Reports a search for remedies. `run` and `audience` are those of the searched scenario.
-pub(crate) fn remedies_report(
-    run: &Run,
-    needed: &[NeededFaults],
-    found: &Remedies,
-    audience: &Audience<'_>,
-    given: Option<&GivenFile<'_>>,
-) -> SearchReport {
-    let mut text = String::new();
-    let mut document = remedies_document(found);
-
-    // If all checks hold without one fault, the sentence on the seeds says that for all of them.
-    let is_implied = found.control.as_ref().is_some_and(|control| control.faults.len() == 1)
-        && needed.iter().all(|it| it.with_only_others.is_some_and(|outcome| outcome != RepeatOutcome::Refuted));
-    let sentences = if is_implied { Vec::new() } else { needed_sentences(run, needed) };
-    for sentence in sentences.iter().chain([&seeds_words(found, !is_implied)]) {
-        wrap(&mut text, sentence, "  ", audience.width);
-    }
-    if let Some(control) = &found.control {
-        let command = compare_command(audience, found, &control.edits, None);
-        let _ = writeln!(text, "    {command}");
-        add_commands(&mut document["muted"], &command);
-        if let Some(given) = given {
-            given.set_edits(&mut document["muted"], &given.kept.edits_muting(&control.faults), "");
-        }
-    }
-
-    for (place, remedy) in found.remedies.iter().enumerate() {
-        let row = Row {
-            label: Label::of_passed(harm_words(&remedy.harms, &remedy.price), remedy.is_confirmed),
-            changes: &remedy.changes,
-            facts: vec![evidence_words(found, remedy), format!("price: {}", price_words(&remedy.price))],
-            command: format!("{} --price", compare_command(audience, found, &remedy.edits, remedy.only_seed)),
-        };
-        row.print(&mut text, audience);
-        row.complete(&mut document["remedies"][place], given);
-
-        if let Some(hunt) = &remedy.hunt {
-            let command = hunt_command(audience, &hunt.edits, &hunt.result);
-            wrap(&mut text, &row_hunt_words(hunt), "  ", audience.width);
-            text.extend(hunt.result.found.as_ref().map(|_| format!("  {command}\n")));
-            document["remedies"][place]["hunt"]["command"] = command.into();
-        }
-    }
-
-    for (place, near) in found.closest.iter().enumerate() {
-        let row = Row {
-            label: if near.is_undecided() { Label::NotConfirmed } else { Label::NotEnough },
-            changes: &near.changes,
-            facts: vec![misses_words(near)],
-            command: compare_command(audience, found, &near.edits, Some(near.seed)),
-        };
-        row.print(&mut text, audience);
-        row.complete(&mut document["closest"][place], given);
-    }
-
-    text.push('\n');
-    wrap(&mut text, &closing_words(found).join(" "), "", audience.width);
-    SearchReport { text: Paint(audience.colour).finish(&text), document, is_interrupted: found.end.is_none() }
+/// The result of a search, with all that its commands need.
+pub(crate) struct SearchText<'a> {
+    pub(crate) found: &'a Remedies,
+    /// The scenario whose seeds the search has run.
+    pub(crate) searched: &'a FailingFile<'a>,
+    /// The commands for the scenario or the design that the rows change.
+    pub(crate) audience: &'a Audience<'a>,
+    pub(crate) given: Option<GivenFile<'a>>,
 }
 
-/// Reports the search for a repair after a hunt. The commands of `audience` name the design.
-pub(crate) fn repairs_report(found: &Repairs, audience: &Audience<'_>, given: &GivenFile<'_>) -> SearchReport {
-    let mut text = String::new();
-    let mut document = repairs_document(found);
-    wrap(&mut text, &unchanged_words(found), "  ", audience.width);
+impl SearchText<'_> {
+    pub(crate) fn report(&self) -> SearchReport {
+        let Self { found, audience, .. } = *self;
+        let mut text = String::new();
+        let mut document = remedies_document(found);
+        self.add_opening(&mut text, &mut document["muted"]);
 
-    for (place, repair) in found.rows.iter().enumerate() {
-        let harms = if repair.is_confirmed { trade_off_words(&repair.price) } else { String::new() };
-        let row = Row {
-            label: Label::of_passed(harms, repair.is_confirmed),
-            changes: &repair.changes,
-            facts: vec![repair_evidence(repair), format!("price: {}", repair_price_words(repair))],
-            command: hunt_command(audience, &repair.edits, &repair.hunt),
+        for (list, rows) in [("remedies", &found.remedies), ("closest", &found.closest)] {
+            for (place, row) in rows.iter().enumerate() {
+                self.add_row(&mut text, row);
+                self.add_commands(&mut document[list][place], row);
+            }
+        }
+
+        text.push('\n');
+        wrap(&mut text, &closing_words(found).join(" "), "", audience.width);
+        if let Some(name) = found.redesign.as_ref().and_then(pattern) {
+            let _ = writeln!(text, "  {} run {name}", shell_word(audience.program));
+        }
+        if let Some(id) = id_to_accept(found) {
+            let _ = writeln!(
+                text,
+                "To take the risk instead, accept it:\n  {} --accept {id}",
+                typed(audience, "weaknesses", None)
+            );
+        }
+        SearchReport { text: Paint(audience.colour).finish(&text), document }
+    }
+
+    /// After a review, the seeds are those of the given file, and not of its design.
+    fn audience_of_seeds(&self) -> &Audience<'_> {
+        match (&self.found.judge, &self.given) {
+            (Judge::Review(_), Some(given)) => given.audience,
+            _ => self.audience,
+        }
+    }
+
+    fn add_opening(&self, text: &mut String, muted: &mut Value) {
+        let Self { found, searched: FailingFile { run, needed, .. }, .. } = *self;
+        let has_own_faults = matches!(found.judge, Judge::Seeds);
+
+        // If all checks hold without one fault, the sentence on the seeds says that for all of them.
+        let is_implied = !has_own_faults
+            || found.control.as_ref().is_some_and(|control| control.faults.len() == 1)
+                && needed
+                    .iter()
+                    .all(|it| it.with_only_others.is_some_and(|outcome| outcome != RepeatOutcome::Refuted));
+        let sentences = if is_implied { Vec::new() } else { needed_sentences(run, needed) };
+        for sentence in sentences.iter().chain([&seeds_words(found, !is_implied)]) {
+            wrap(text, sentence, "  ", self.audience.width);
+        }
+
+        let Some(control) = &found.control else { return };
+        let command = compare_command(self.audience_of_seeds(), found, &control.edits, None);
+        muted["command"] = command.as_str().into();
+        muted["design_command"] = command.as_str().into();
+        if has_own_faults {
+            let _ = writeln!(text, "    {command}");
+            if let Some(given) = &self.given {
+                given.set_edits(muted, &given.kept.edits_muting(&control.faults), "");
+            }
+        }
+    }
+
+    fn add_row(&self, text: &mut String, row: &Row) {
+        let paint = Paint(self.audience.colour);
+        let change = changes_words(&row.changes);
+        let (mark, change) = match row.label() {
+            Label::Remedy => (paint.green("remedy"), change),
+            Label::TradeOff => (paint.yellow("trade-off"), format!("{change}  [{}]", harm_words(row))),
+            Label::NotConfirmed => (paint.yellow("not confirmed"), change),
+            Label::NotEnough => (paint.yellow("not enough"), change),
         };
-        row.print(&mut text, audience);
-        row.complete(&mut document["remedies"][place], Some(given));
+        let _ = writeln!(text, "\n{mark}  {}", paint.bold(&change));
+
+        let price = (!row.is_insufficient).then(|| format!("price: {}", row_price_words(row)));
+        for line in evidence_lines(self.found, row).into_iter().chain(price) {
+            wrap(text, &line, "  ", self.audience.width);
+        }
+        let _ = writeln!(text, "  {}", self.deciding_command(row));
+
+        if let (Some(words), Some(hunt)) = (short_hunt_words(row), &row.hunt) {
+            wrap(text, &words, "  ", self.audience.width);
+            if hunt.result.found.is_some() {
+                let _ = writeln!(text, "  {}", hunt_command(self.audience, hunt));
+            }
+        }
     }
 
-    for (place, partial) in found.partial.iter().enumerate() {
-        let row = Row {
-            label: Label::NotEnough,
-            changes: &partial.changes,
-            facts: vec![partial_evidence(partial)],
-            command: hunt_command(audience, &partial.edits, &partial.hunt),
-        };
-        row.print(&mut text, audience);
-        row.complete(&mut document["closest"][place], Some(given));
+    /// Returns the command that repeats the test by which a row was judged.
+    fn deciding_command(&self, row: &Row) -> String {
+        match (&self.found.judge, &row.hunt) {
+            (Judge::Review(_), _) => with_edits(self.audience, "weaknesses", "--set", &self.found.design_edits(row)),
+            (Judge::Hunt(_), Some(hunt)) => hunt_command(self.audience, hunt),
+            _ => self.comparison(row),
+        }
     }
 
-    text.push('\n');
-    wrap(&mut text, &repair_closing(found), "", audience.width);
-    if let Some((name, _)) = found.redesign.map(pattern) {
-        let _ = writeln!(text, "  {} run {name}", shell_word(audience.program));
+    fn comparison(&self, row: &Row) -> String {
+        compare_command(self.audience_of_seeds(), self.found, &row.edits, row.only_seed()) + price_option(row)
     }
-    SearchReport { text: Paint(audience.colour).finish(&text), document, is_interrupted: found.end.is_none() }
+
+    fn add_commands(&self, document: &mut Value, row: &Row) {
+        document["design_command"] = self.deciding_command(row).into();
+        if let Some(hunt) = &row.hunt {
+            document["hunt"]["command"] = hunt_command(self.audience, hunt).into();
+        }
+
+        match (&self.found.judge, &self.given) {
+            (Judge::Review(_), _) | (_, None) => document["command"] = self.comparison(row).into(),
+            (_, Some(given)) => given.set_edits(document, &given.kept.edits_for(&row.changes), price_option(row)),
+        }
+    }
+}
+
+const fn price_option(row: &Row) -> &'static str {
+    if row.is_insufficient { "" } else { " --price" }
 }
 
 /// Returns the report as JSON. `search` is `None` if the run is not refuted.

@@ -1,6 +1,5 @@
 //! Designs with one planted weakness: the explanation begins with it, and the first row of `why` removes it at its true price.
 
-use partita::explore::remedies::{RemedySearch, SearchBudget};
 use partita::scenario::Registry;
 use serde_json::{Value as Json, json};
 
@@ -284,42 +283,6 @@ fn a_witness_is_no_spare_standby() {
     let report = output("why", "stalled-standby", &[]);
     assert!(report.contains("waits for both replicas that hold data"), "{report}");
     assert!(report.contains(r#"It did not add replicas to "db""#), "{report}");
-}
-
-#[test]
-#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_search_with_redundancy_adds_replicas_with_what_puts_them_to_use() {
-    let hanging = |kind: Json| design(json!({ "web": kind }), "pause", json!({ "where": ["web-0"] }));
-    let handler = json!({ "handler": { "steps": [] } });
-    let mut primary = hanging(json!({ "primary_replica": { "replicas": 1 } }));
-    primary["faults"][0] = json!({ "crash": { "where": ["web-0"], "at": "1s" } });
-    let standby = serde_json::from_str(&support::text_of("tests/cli/advice/stalled-standby.json")).expect("JSON");
-
-    let cases: [(Json, &[&str], &str); 4] = [
-        (standby, &["replicas"], "replicas"),
-        (hanging(handler.clone()), &["replicas", "health"], "cores"),
-        (primary, &["replicas", "failover", "wait_for"], "replicas"),
-        (in_zones(handler, json!(["a"])), &["replicas", "placement"], "zones"),
-    ];
-    for (file, settings, price) in cases {
-        let registry = Registry::standard();
-        let scenario = support::read_with(&file, &registry);
-        let run = support::run(&scenario, 1);
-        let mut search =
-            RemedySearch::new(&support::document(&file), &registry, &scenario, &run, SearchBudget::DEFAULT)
-                .with_redundancy(&scenario, &run);
-        while let Some(trial) = search.trials().first() {
-            search.record(trial.run());
-        }
-
-        let found = search.result();
-        let first = found.remedies.first().unwrap_or_else(|| panic!("no remedy for {file}"));
-        assert_eq!(Vec::from_iter(first.changes.iter().map(|change| change.setting.as_str())), settings);
-        assert!(
-            first.harms.is_empty() && first.price.costs.iter().any(|cost| cost.before.name == price),
-            "{first:?}"
-        );
-    }
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! With a remedy applied to the design, no failure that its search has met is refuted, and its command gives the printed result.
 
-use partita::explore::remedies::repair::{HuntingSearch, RepairSearch};
+use partita::explore::remedies::Search;
+use partita::explore::remedies::repair::RepairSearch;
 use partita::explore::{Hunt, Pool};
 use partita::scenario::{Registry, WholeFailure};
 use serde_json::{Value as Json, json};
@@ -71,7 +72,7 @@ fn a_remedy_survives_the_failures_of_its_search_and_its_command() {
 
         let repaired = support::read(&edited(&file, &row["design_edits"]));
         let kind = repaired.kind_of("db").expect("a kind");
-        let replays = &search.result().rows[0].replays;
+        let replays = &search.result().remedies.remove(0).replays.expect("replays").scenarios;
         assert_eq!(replays.len(), row["replayed"]);
         for replay in replays {
             assert_eq!(replay.resolved["services"]["db"][kind], repaired.resolved["services"]["db"][kind]);

@@ -1,9 +1,18 @@
 //! The effort that a search may spend, and has spent.
 
-use super::result::SearchEnd;
+/// The reason why a search has ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum SearchEnd {
+    /// It has found a good remedy, or skips the less likely candidates.
+    Found,
+    /// It has tried all its candidates.
+    Complete,
+    OutOfRuns,
+    OutOfEvents,
+}
 
 /// The limits of a search. No run starts once one of them is reached.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct SearchBudget {
     pub runs: u64,
     pub events: u64,
@@ -23,6 +32,10 @@ impl SearchBudget {
     pub(super) fn end_after(self, spent: Self) -> Option<SearchEnd> {
         let of_runs = (spent.runs >= self.runs).then_some(SearchEnd::OutOfRuns);
         of_runs.or((spent.events >= self.events).then_some(SearchEnd::OutOfEvents))
+    }
+
+    pub(super) const fn less(self, spent: Self) -> Self {
+        Self { runs: self.runs.saturating_sub(spent.runs), events: self.events.saturating_sub(spent.events) }
     }
 
     pub(super) const fn add_run(&mut self, events: u64) {

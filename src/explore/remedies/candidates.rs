@@ -12,7 +12,7 @@ use partita_kernel::Span;
 use partita_scenario::settings::{Domain, FieldOutline, IndexedSetting, Outline, Part, Role, Tuning};
 use partita_scenario::{CallProfile, escaped};
 
-use super::change::{Action, Change, Relevance, Tier, Versions, is_within, kind_of, set};
+use super::change::{Action, Change, Tier, Versions, is_within, kind_of, set};
 use super::fitting::fitted;
 use super::shared_callees::SharedCallees;
 use super::validation::fault_name;
@@ -545,22 +545,10 @@ impl Walk<'_> {
         let is_shared = self.shared.get(place.owner, place.callee.as_deref()).is_some();
         self.changes.push(Change {
             endpoint: place.endpoint.clone().filter(|_| is_shared),
-            owner: place.owner.to_owned(),
             callee: place.callee.clone(),
             context: place.context.clone().filter(|context| !context.is_empty()),
             setting: place.setting.clone(),
-            action,
-            is_capacity: false,
-            replaces: None,
-            raises_threshold: false,
-            keeps_trying: false,
-            isolates: false,
-            lowers_limit: false,
-            depends_on_timing: false,
-            relevance: Relevance::Unnamed,
-            edit: self.versions.edit(&place.pointer, value),
-            target: place.pointer.clone(),
-            tier,
+            ..Change::new(place.owner, place.pointer.clone(), action, self.versions.edit(&place.pointer, value), tier)
         });
         self.changes.last_mut().expect("it was just added")
     }

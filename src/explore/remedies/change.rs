@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use partita_kernel::Span;
-use partita_scenario::{duration, unescaped};
+use partita_scenario::{duration, escaped, unescaped};
 
 /// A value to set in the file, as by `--set`; `null` removes it.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -41,6 +41,8 @@ pub struct Change {
     pub(super) lowers_limit: bool,
     /// Whether the setting declares that it protects only as long as delays are short.
     pub(super) depends_on_timing: bool,
+    /// Whether it only makes up for what another change costs, as a spare standby does.
+    pub(super) is_companion: bool,
     pub(super) relevance: Relevance,
     /// The pointer of the setting in the resolved scenario.
     pub(super) target: String,
@@ -48,6 +50,29 @@ pub struct Change {
 }
 
 impl Change {
+    pub(super) fn new(owner: &str, target: String, action: Action, edit: Edit, tier: Tier) -> Self {
+        Self {
+            owner: owner.to_owned(),
+            callee: None,
+            context: None,
+            endpoint: None,
+            setting: String::new(),
+            action,
+            is_capacity: false,
+            replaces: None,
+            edit,
+            raises_threshold: false,
+            keeps_trying: false,
+            isolates: false,
+            lowers_limit: false,
+            depends_on_timing: false,
+            is_companion: false,
+            relevance: Relevance::Unnamed,
+            target,
+            tier,
+        }
+    }
+
     /// Whether `other` sets the same setting, or includes this change of a list.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         self.target == other.target
@@ -159,7 +184,8 @@ fn longest(value: &Value) -> Option<Span> {
 }
 
 /// Returns the name of a kind in either of its forms, `"retry"` and `{ "retry": … }`.
-pub(super) fn kind_of(element: &Value) -> &str {
+#[must_use]
+pub fn kind_of(element: &Value) -> &str {
     let key = || element.as_object()?.keys().map(String::as_str).find(|key| *key != "note");
     element.as_str().or_else(key).unwrap_or_default()
 }
@@ -204,7 +230,8 @@ pub(super) enum Tier {
 }
 
 /// Whether `pointer` is `outer`, or leads into it.
-pub(super) fn is_within(pointer: &str, outer: &str) -> bool {
+#[must_use]
+pub fn is_within(pointer: &str, outer: &str) -> bool {
     pointer.strip_prefix(outer).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
@@ -214,6 +241,31 @@ pub(super) fn edits(changes: &[Change]) -> Vec<Edit> {
         !changes[place + 1..].iter().any(|later| is_within(&change.edit.pointer, &later.edit.pointer))
     };
     changes.iter().enumerate().filter(is_kept).map(|(_, change)| change.edit.clone()).collect()
+}
+
+/// Returns the smallest edits that turn one file into another. A list is replaced as a whole if its elements have moved.
+#[must_use]
+pub fn differences(old: &Value, new: &Value) -> Vec<Edit> {
+    let mut edits = Vec::new();
+    add_differences(old, new, "", &mut edits);
+    edits
+}
+
+fn add_differences(old: &Value, new: &Value, pointer: &str, edits: &mut Vec<Edit>) {
+    match (old, new) {
+        _ if old == new => {}
+        (Value::Object(had), Value::Object(has)) => {
+            for name in has.keys().chain(had.keys().filter(|name| !has.contains_key(*name))) {
+                add_differences(&old[name], &new[name], &format!("{pointer}/{}", escaped(name)), edits);
+            }
+        }
+        (Value::Array(had), Value::Array(has)) if had.iter().map(kind_of).eq(has.iter().map(kind_of)) => {
+            for (place, (old, new)) in had.iter().zip(has).enumerate() {
+                add_differences(old, new, &format!("{pointer}/{place}"), edits);
+            }
+        }
+        _ => edits.push(Edit { pointer: pointer.to_owned(), value: new.clone() }),
+    }
 }
 
 /// A scenario as it is written, and with its parameters and defaults filled in.
@@ -252,7 +304,7 @@ impl Versions<'_> {
 }
 
 /// Sets the value at a pointer, and creates the objects on the way. `null` removes a field.
-pub(super) fn set(whole: &mut Value, pointer: &str, value: Value) {
+pub fn set(whole: &mut Value, pointer: &str, value: Value) {
     let mut place = whole;
     let mut tokens = pointer.split('/').skip(1).map(unescaped).peekable();
     while let Some(token) = tokens.next() {

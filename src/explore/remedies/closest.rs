@@ -1,11 +1,10 @@
 //! The changes that came closest to a remedy.
 
-use partita_check::finding::Finding;
 use partita_kernel::Arrange;
 
-use super::change::{Change, Relevance, edits};
+use super::change::{Change, Relevance};
 use super::plan::{Candidate, HELPED, Rejected, distance_alone};
-use super::result::{Miss, NearMiss};
+use super::row::{NearMiss, Row};
 use super::trial::Outcome;
 
 /// The most near misses that a result lists.
@@ -16,7 +15,7 @@ pub(super) fn closest<'a>(
     rejected: &'a [Rejected],
     unchanged: &[Outcome],
     remedies: impl Iterator<Item = &'a Candidate>,
-) -> Vec<NearMiss> {
+) -> Vec<Row> {
     let alone = |change: &Change| distance_alone(rejected, change).unwrap_or(1.0);
     let has_helped = |it: &&Rejected| match &it.candidate.changes[..] {
         [first, second] => it.distance < HELPED * alone(first).min(alone(second)),
@@ -34,16 +33,11 @@ pub(super) fn closest<'a>(
         targets.push(&it.candidate.changes[0].target);
         is_new
     });
-    let near_miss = |Rejected { candidate, outcome, .. }: &Rejected| {
-        let unchanged = &unchanged[candidate.seed];
-        let miss =
-            |check: &(usize, Finding)| Miss { before: unchanged.counterpart(check).cloned(), after: check.1.clone() };
-        NearMiss {
-            changes: candidate.changes.clone(),
-            edits: edits(&candidate.changes),
-            seed: outcome.seed,
-            misses: outcome.failed.iter().map(miss).collect(),
-        }
-    };
-    helped.into_iter().take(CLOSEST).map(near_miss).collect()
+
+    let rows = helped.into_iter().take(CLOSEST).map(|Rejected { candidate, outcome, .. }| Row {
+        is_insufficient: true,
+        miss: Some(NearMiss::of(&unchanged[candidate.seed], outcome)),
+        ..Row::of(candidate.changes.clone())
+    });
+    rows.collect()
 }

@@ -1,7 +1,7 @@
 //! The search for remedies: changes of a refuted scenario under which its hypothesis holds.
 //!
-//! [`RemedySearch`] is a state machine without threads or a clock. It names its next runs as [`Trial`]s, and advances with the
-//! [`Outcome`] of each. So the command line can make the runs in parallel and the playground one at a time, with the same result.
+//! [`Inquiry`] chooses how changes are judged: by more seeds ([`RemedySearch`]), by hunts ([`repair`]) or by reviews ([`design`]). All
+//! three pass each change through the `gate`, and report it as a [`Row`].
 #![allow(
     clippy::exhaustive_enums,
     clippy::exhaustive_structs,
@@ -13,16 +13,21 @@ mod budget;
 mod candidates;
 mod change;
 mod closest;
+pub mod design;
+mod driver;
 mod fitting;
+mod gate;
+mod inquiry;
+mod measures;
 mod merit;
 mod pairing;
-mod parallel;
 mod path;
 mod plan;
 mod price;
+mod redesign;
 pub mod repair;
 mod result;
-mod reviewed;
+mod row;
 mod search;
 mod shared_callees;
 mod shortlist;
@@ -30,13 +35,16 @@ mod trial;
 mod validation;
 mod values;
 
-pub use budget::SearchBudget;
-pub use change::{Action, Change, Edit};
-pub use merit::Harm;
-pub use parallel::price_of;
-pub use price::{BrokenCheck, Cost, Price};
-pub use result::{Control, HuntResult, Miss, NearMiss, Remedies, Remedy, RowHunt, SearchEnd};
-pub use reviewed::{InsufficientChange, KeptWeakness, ReviewedRemedies};
+pub use budget::{SearchBudget, SearchEnd};
+pub use change::{Action, Change, Edit, differences, is_within, kind_of, set};
+pub use driver::Search;
+pub use gate::Regression;
+pub use inquiry::{Advice, FollowedDesign, Inquirer, Inquiry};
+pub use measures::{Measure, Technique};
+pub use price::{BrokenCheck, Cost, Price, price_of};
+pub use redesign::Redesign;
+pub use result::{Control, Judge, Remedies};
+pub use row::{Harm, HuntResult, Label, Miss, NearMiss, ReplayEvidence, ReviewEvidence, Row, RowHunt, SeedEvidence};
 pub use search::{ENOUGH_SEEDS, RemedySearch};
-pub use trial::{Outcome, Trial};
+pub use trial::{FailingFile, Outcome, Trial};
 pub use validation::{LongerRun, LongerTest, Validation};

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde_json::Value;
 
 use partita_check::finding::{Piece, Text};
+use partita_host::Touch;
 use partita_scenario::settings::{IndexedSetting, Part, Role};
 use partita_scenario::{NamedSetting, Run, Scenario};
 
@@ -95,6 +96,9 @@ impl WitnessPath {
         let matching = self.settings.iter().filter(|setting| {
             let is_meant = match &change.action {
                 Action::Remove(guard) => setting.is_removal && *guard == setting.name,
+                Action::Swap { inner, .. } => {
+                    setting.is_cause && setting.name == "fallback" && *inner == setting.name
+                }
                 _ => !setting.is_removal && change.concerns(&setting.name),
             };
             is_meant
@@ -155,7 +159,7 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
     let mut open: Vec<_> =
         index.children.iter().filter(|part| ["faults", "nemesis", "network", "swarm"].contains(&part.name)).collect();
     while let Some(setting) = open.pop() {
-        if !setting.is(Role::Text) && setting.name != "id" && !is_crash_of_one_copy(setting.value, &index, run) {
+        if !setting.is(Role::Text) && setting.name != "id" && !is_crash_of_one_copy(setting, &index, run) {
             texts.extend(setting.value.as_str());
             open.extend(&setting.children);
         }
@@ -165,23 +169,14 @@ pub(super) fn pinned_services(scenario: &Scenario, run: &Run) -> BTreeSet<String
     named.filter_map(|(_, home)| home.service.clone()).collect()
 }
 
-/// Returns the services of which the faults of a run hit a single replica, and in which every replica has all objects.
-pub(super) fn services_with_one_faulty_replica(scenario: &Scenario, run: &Run) -> BTreeSet<String> {
-    let hit = run.faults.iter().flat_map(|it| it.targets.iter().chain(it.found.iter().map(|(node, _)| node)));
-    let hit: BTreeSet<_> = hit.collect();
-
-    let index = scenario.indexed();
-    let services = index.parts(Part::Service).filter(|service| {
-        let own = hit.iter().filter(|node| run.homes[node.0 as usize].service.as_deref() == Some(service.name));
-        own.count() == 1 && service.count_for(Role::Copies).is_none()
-    });
-    services.map(|service| service.name.to_owned()).collect()
-}
-
 /// Whether a fault crashes one machine of a service whose replicas all have the same objects. If only `n` of them have each object,
 /// more replicas would merely move the objects to other machines.
-fn is_crash_of_one_copy(fault: &Value, index: &IndexedSetting<'_>, run: &Run) -> bool {
-    let Some([Value::String(node)]) = fault["crash"]["where"].as_array().map(Vec::as_slice) else { return false };
+fn is_crash_of_one_copy(fault: &IndexedSetting<'_>, index: &IndexedSetting<'_>, run: &Run) -> bool {
+    let place = fault.pointer.strip_prefix("/faults/").and_then(|place| place.parse::<usize>().ok());
+    let Some(report) = place.and_then(|place| run.faults.get(place)) else { return false };
+    let ([node], 1..) = (&report.targets[..], report.tally.of(Touch::Processes)) else { return false };
+
+    let node = &run.names[node.0 as usize];
     let service = service_of(run, node).and_then(|name| index.parts(Part::Service).find(|it| it.name == name));
     service.is_none_or(|service| service.count_for(Role::Copies).is_none())
 }

@@ -11,7 +11,7 @@ use partita_scenario::{CallProfile, Document, Guarantee, Run, Scenario};
 
 use super::candidates::{candidates, fitted_candidates};
 use super::change::{Action, Change, Relevance, Tier, Versions, edits, is_within};
-use super::path::{WitnessPath, pinned_services, services_with_one_faulty_replica};
+use super::path::{WitnessPath, pinned_services};
 use super::price::lost_guarantees;
 use super::trial::{Original, Outcome};
 
@@ -36,11 +36,18 @@ pub(super) struct Candidate {
     pub(super) seed: usize,
     /// Whether it holds without its last change, which restores a guarantee that the others give up.
     pub(super) is_repair: bool,
+    /// Whether it is the usual repair, which comes before the guesses of the search.
+    pub(super) is_leading: bool,
 }
 
 impl Candidate {
     const fn new(changes: Vec<Change>, seed: usize) -> Self {
-        Self { changes, seed, is_repair: false }
+        Self { changes, seed, is_repair: false, is_leading: false }
+    }
+
+    /// Returns a candidate all of whose changes are known to be needed.
+    pub(super) const fn leading(changes: Vec<Change>) -> Self {
+        Self { changes, seed: 0, is_repair: true, is_leading: true }
     }
 }
 
@@ -100,32 +107,9 @@ pub(super) struct Plan {
 
 impl Plan {
     pub(super) fn new(original: &Original, scenario: &Scenario, run: &Run) -> Self {
-        Self::keeping_replicas_of(pinned_services(scenario, run), original, scenario, run)
-    }
-
-    /// Returns a plan that also adds replicas beside a faulty one, alone and with the settings that put them to use.
-    pub(super) fn with_redundancy(original: &Original, scenario: &Scenario, run: &Run) -> Self {
-        let pinned = &pinned_services(scenario, run) - &services_with_one_faulty_replica(scenario, run);
-        let mut plan = Self::keeping_replicas_of(pinned, original, scenario, run);
-
-        // A standby without `failover`, or in the same zone, does not help at all, so no near miss would lead to these pairs.
-        let mut pairs = Vec::new();
-        let changes = plan.changes_of(&original.document, scenario);
-        for first in changes.iter().filter(|it| it.is_capacity && it.concerns("replicas") && Scope::Named.has(it)) {
-            let mut partners = plan.changes_after(original, std::slice::from_ref(first));
-            partners.retain(|it| it.owner == first.owner && it.tier == Tier::Structure && Scope::Named.has(it));
-            pairs.extend(partners.into_iter().map(|second| Candidate::new(vec![first.clone(), second], 0)));
-        }
-        if let Some(Step::Round(first)) = plan.steps.front_mut() {
-            first.extend(pairs);
-        }
-        plan
-    }
-
-    fn keeping_replicas_of(pinned: BTreeSet<String>, original: &Original, scenario: &Scenario, run: &Run) -> Self {
         let mut plan = Self {
             path: WitnessPath::of(scenario, run),
-            pinned,
+            pinned: pinned_services(scenario, run),
             profiles: run.details().call_profiles.clone(),
             fixed: Vec::new(),
             guarantees: scenario.guarantees(),
@@ -209,6 +193,13 @@ impl Plan {
     pub(super) fn pinned(&self) -> Vec<(String, bool)> {
         let services = self.pinned.iter().filter(|service| self.path.has(service));
         services.map(|service| (service.clone(), self.path.names_replicas_of(service))).collect()
+    }
+
+    pub(super) fn start_with(&mut self, candidates: Vec<Candidate>) {
+        match self.steps.front_mut() {
+            Some(Step::Round(first)) => _ = first.splice(..0, candidates),
+            _ => self.steps.push_front(Step::Round(candidates)),
+        }
     }
 
     pub(super) fn clear(&mut self) {
@@ -344,7 +335,7 @@ impl Plan {
                 .losses(original, &changes)
                 .is_some_and(|left| left.len() < lost.len() && left.iter().all(|it| lost.contains(it)))
             {
-                repairs.push(Candidate { changes, seed: 0, is_repair: true });
+                repairs.push(Candidate { changes, seed: 0, is_repair: true, is_leading: false });
             }
         }
         repairs

@@ -1,6 +1,8 @@
 //! The price of a change: the guarantees that it gives up, the checks of data that it breaks, and the figures that it makes worse.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{ControlFlow, RangeInclusive};
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::finding::{self, Finding};
 use partita_check::{Class, Concern, Figure, FigureSpec, FigureSymptom, Quantity, Subject, Verdict};
@@ -11,6 +13,7 @@ use partita_scenario::settings::DesignGuarantees;
 use partita_scenario::{Guarantee, Run, Scenario};
 
 use super::pairing::paired_guarantees;
+use crate::pool::Pool;
 use crate::row::Measure;
 
 /// The smallest difference of two shares that counts for clients and for data, and the smallest for other concerns.
@@ -161,6 +164,11 @@ impl PriceSheet {
             // Work that is only late has damaged nothing, and is counted among the unfinished writes.
             _ if (late > 0 || finding.check.starts_with("agree"))
                 && finding.verdict == Verdict::Refuted(Class::Liveness) => {}
+            // The count shows if a change makes stores that already differ under a fault differ more.
+            (None, Some(finding::Measure::Count(count))) if finding.check.starts_with("agree") => {
+                self.count("half_done_writes", Subject::Service(service.clone()), Concern::Data, count);
+                self.refuted.insert((finding.check.clone(), service));
+            }
             _ => _ = self.refuted.insert((finding.check.clone(), service)),
         }
     }
@@ -210,13 +218,52 @@ impl Price {
     }
 }
 
+/// Returns the price of the second scenario against the first, from runs of both under each seed on `jobs` threads. Returns `None`
+/// if a run fails or `stop` is set.
+#[must_use]
+pub fn price_of(
+    scenarios: [Scenario; 2],
+    seeds: RangeInclusive<u64>,
+    jobs: usize,
+    stop: &AtomicBool,
+) -> Option<Price> {
+    let scenarios = scenarios.map(Scenario::audited);
+    let pool = Pool::new(jobs, &scenarios, || stop.load(Ordering::Relaxed));
+    let sheets = |seed: u64| {
+        let [one, other] = scenarios.each_ref().map(|it| Some(PriceSheet::of(it, &it.measure(seed).ok()?)));
+        Some([one?, other?])
+    };
+
+    let mut pairs = Vec::new();
+    pool.run_in_order(seeds.clone(), sheets, |pair| {
+        let Some(pair) = pair else { return ControlFlow::Break(()) };
+        pairs.push(pair);
+        ControlFlow::Continue(())
+    });
+
+    let is_complete = pairs.len() == seeds.count();
+    is_complete.then(|| Price::of(&pairs.iter().map(<[_; 2]>::each_ref).collect::<Vec<_>>()))
+}
+
 /// Returns the guarantees that each service and client gives up, as a whole or for one of its calls.
 pub(super) fn lost_guarantees(before: &DesignGuarantees, after: &DesignGuarantees) -> Vec<(String, Guarantee)> {
     let mut lost = BTreeSet::new();
     for (name, had, has) in paired_guarantees(before, after) {
         lost.extend(losses(had, has).into_iter().map(|guarantee| (name.to_owned(), guarantee)));
     }
+    lost.retain(|(name, guarantee)| !is_split(name, *guarantee, before, after));
     lost.into_iter().collect()
+}
+
+/// Whether a guard that several steps shared has become one guard for each, so that no callee has lost its protection.
+fn is_split(owner: &str, guard: Guarantee, before: &DesignGuarantees, after: &DesignGuarantees) -> bool {
+    let mut gains = BTreeMap::<_, i64>::new();
+    for (guarantees, step) in [(before, -1), (after, 1)] {
+        for (holder, _) in guarantees.iter().filter(|(holder, own)| holder.name == owner && own.contains(&guard)) {
+            *gains.entry(&holder.callee).or_default() += step;
+        }
+    }
+    matches!(guard, Guarantee::Guard(_)) && gains.values().all(|&gain| gain > 0)
 }
 
 /// Returns the guarantees that only `before` has, without those that another one of them implies.

@@ -1,7 +1,7 @@
 //! The state machine of the search.
 //!
 //! It runs the unchanged scenario under successive seeds until enough of them fail. Then it screens candidates under one seed, and
-//! confirms the best of those that pass under all seeds, with all checks of data. Last, it validates each of those.
+//! confirms the best of those that pass under all seeds, with all checks of data. Last, each of those faces the gate and a validation.
 //!
 //! A remedy is also run under the seeds that did not fail. Any change reshuffles the events, so a rare bug usually disappears from
 //! the failing seeds whatever is changed, and moves to others. If the bug showed in k of the seeds, a change that does not affect it
@@ -19,15 +19,18 @@ use partita_scenario::{Document, Registry, Run, Scenario};
 use crate::needed_faults::NeededFaults;
 
 use super::baseline::Baseline;
-use super::budget::SearchBudget;
+use super::budget::{SearchBudget, SearchEnd};
 use super::change::{Change, Edit, Relevance, Versions, edits};
 use super::closest::{CLOSEST, closest};
-use super::merit::{Harm, Merit, Passed};
-use super::plan::{Candidate, Plan, Rejected};
-use super::result::{Control, Remedies, Remedy, SearchEnd};
+use super::driver::Search;
+use super::gate;
+use super::merit::{Merit, Passed};
+use super::plan::{Candidate, Plan, Rejected, is_of_figure};
+use super::result::{Control, Remedies};
+use super::row::{Harm, NearMiss, Row, SeedEvidence};
 use super::shortlist::Shortlist;
 use super::trial::{Original, Outcome, Trial, escapes_nemesis};
-use super::validation::{LongerFaults, LongerRun, LongerTest, Validation};
+use super::validation::{LongerFaults, LongerRun, LongerTest};
 
 /// The number of failing seeds that a remedy needs to be confirmed.
 pub const ENOUGH_SEEDS: u64 = 5;
@@ -62,6 +65,8 @@ enum Stage {
         passed: Passed,
         seeds: VecDeque<usize>,
     },
+    /// Runs the unchanged scenario without faults, unless that is done, and then a candidate that holds under all seeds.
+    Gate(Passed),
     /// Runs the candidate that was confirmed last with longer faults, unless that is done, and then under fresh seeds.
     Validate(Option<LongerFaults>),
     Ended(SearchEnd),
@@ -84,6 +89,9 @@ pub struct RemedySearch {
     plan: Plan,
     stage: Stage,
     baseline: Baseline,
+    /// Whether candidates are also run without faults, and that run of the unchanged scenario.
+    has_gate: bool,
+    healthy: Option<Outcome>,
     /// The control experiment, before its start and after its end.
     planned_control: Option<Control>,
     control: Option<Control>,
@@ -123,6 +131,8 @@ impl RemedySearch {
             fresh_seeds: FRESH_SEEDS,
             stage: Stage::Seeds(0),
             baseline: Baseline { runs: vec![Outcome::of(scenario, run)], harmless: BTreeSet::new() },
+            has_gate: !run.faults.is_empty() && !scenario.has_only_scripts(),
+            healthy: None,
             planned_control: None,
             control: None,
             unscreened: VecDeque::new(),
@@ -140,14 +150,10 @@ impl RemedySearch {
         search
     }
 
-    /// Lets the search add replicas to a service of which a fault hits one, also together with a probe, a failover or more zones.
-    /// This suits a fault that stands for the loss of any one machine. The arguments are those of [`Self::new`].
-    #[must_use]
-    pub fn with_redundancy(mut self, scenario: &Scenario, run: &Run) -> Self {
-        self.plan = Plan::with_redundancy(&self.original, scenario, run);
-        if self.is_scarce {
-            self.unscreened.clear();
-            self.stage = self.next_stage();
+    /// Tries these proposals before all other candidates.
+    pub(super) fn starting_with(mut self, proposals: Vec<Vec<Change>>) -> Self {
+        if !proposals.is_empty() {
+            self.plan.start_with(proposals.into_iter().map(Candidate::leading).collect());
         }
         self
     }
@@ -157,15 +163,17 @@ impl RemedySearch {
     pub(super) fn for_proposals(mut self, only_named: bool) -> Self {
         self.wanted_seeds = if self.baseline.violates_safety() { ENOUGH_SEEDS } else { 2 };
         self.fresh_seeds = 1;
+        self.has_gate = false;
         if only_named {
             self.plan.keep_only_named();
         }
         self
     }
 
-    /// Makes the search run only the unchanged scenario, and then whatever [`Self::test`] gives it.
+    /// Makes the search run only the unchanged scenario, and then whatever [`Self::test`] gives it. The caller has its own gate.
     pub(super) fn without_candidates(mut self) -> Self {
         self.plan.clear();
+        self.has_gate = false;
         self.unscreened.clear();
         self
     }
@@ -173,8 +181,16 @@ impl RemedySearch {
     /// Replaces the rows of an ended search by the test of these changes, all of which are known to be needed.
     pub(super) fn test(&mut self, changes: Vec<Change>) {
         self.shortlist = Shortlist::default();
-        self.unscreened = [Candidate { changes, seed: 0, is_repair: true }].into();
+        self.unscreened = [Candidate::leading(changes)].into();
+        self.rejected.clear();
         self.stage = Stage::Screen;
+        self.check_budget();
+    }
+
+    /// Returns the run that has rejected the last candidate.
+    pub(super) fn last_miss(&self) -> Option<NearMiss> {
+        let Rejected { candidate, outcome, .. } = self.rejected.last().filter(|it| !it.outcome.holds())?;
+        Some(NearMiss::of(&self.baseline.runs[candidate.seed], outcome))
     }
 
     /// Allows the faults that the run does not need to miss. Also runs all seeds with the needed faults muted, if all of those are in
@@ -212,78 +228,16 @@ impl RemedySearch {
         edits
     }
 
-    /// Returns the next runs in their order, or none if the search has ended.
-    #[must_use]
-    pub fn trials(&self) -> Vec<Trial> {
-        let seeds = self.baseline.runs.len();
-        match &self.stage {
-            Stage::Seeds(next) => {
-                self.trials_with(Vec::new(), *next..seeds + (self.wanted_seeds - self.baseline.failing()) as usize)
-            }
-            Stage::Control { control, seed } => self.trials_with(control.edits.clone(), *seed..seeds),
-            Stage::Screen => self
-                .unscreened
-                .iter()
-                .flat_map(|it| self.trials_with(self.limited(&it.changes, 1), [it.seed]))
-                .collect(),
-            Stage::Confirm { passed, seeds } => {
-                self.trials_with(self.limited(&passed.candidate.changes, 1), seeds.iter().copied())
-            }
-            Stage::Alone { passed, seed, .. } => {
-                self.trials_with(self.limited(&passed.candidate.changes[..1], 1), *seed..seeds)
-            }
-            Stage::Validate(longer) => {
-                let Passed { candidate, validation, .. } =
-                    self.shortlist.confirmed.last().expect("a candidate is confirmed");
-                let longer =
-                    longer.iter().map(|it| [self.limited(&candidate.changes, it.factor), it.edits.clone()].concat());
-                let fresh = self.trials_with(
-                    self.limited(&candidate.changes, 1),
-                    seeds + validation.seeds as usize..seeds + self.fresh_seeds,
-                );
-                longer.flat_map(|edits| self.trials_with(edits, [0])).chain(fresh).collect()
-            }
-            Stage::Ended(_) => Vec::new(),
-        }
-    }
-
     fn trials_with(&self, edits: Vec<Edit>, seeds: impl IntoIterator<Item = usize>) -> Vec<Trial> {
         let is_audited = !self.is_scarce && matches!(self.stage, Stage::Seeds(_) | Stage::Confirm { .. });
-        let trial = Trial { original: Arc::clone(&self.original), edits: edits.into(), seed: 0, is_audited };
+        let without_faults = matches!(self.stage, Stage::Gate(_)).then_some(self.baseline.runs[0].operations);
+        let trial =
+            Trial { original: Arc::clone(&self.original), edits: edits.into(), seed: 0, is_audited, without_faults };
         seeds.into_iter().map(|place| Trial { seed: self.baseline.seed(place), ..trial.clone() }).collect()
     }
 
-    /// Records the outcome of the next run, which is `None` if it could not be made. Returns whether the other trials from
-    /// [`Self::trials`] are still the next ones.
-    pub fn record(&mut self, outcome: Option<Outcome>) -> bool {
-        if let Some(outcome) = &outcome {
-            self.spent.runs += 1;
-            self.spent.events += outcome.events;
-        }
-        let goes_on = match &self.stage {
-            &Stage::Seeds(seed) => self.record_seed(seed, outcome),
-            Stage::Validate(_) => self.record_validation(outcome.as_ref()),
-            Stage::Control { .. } => self.record_control(outcome),
-            Stage::Screen => self.record_screening(outcome),
-            Stage::Confirm { .. } => self.record_confirmation(outcome),
-            Stage::Alone { .. } => self.record_alone(outcome.as_ref()),
-            Stage::Ended(_) => return false,
-        };
-        if !goes_on {
-            self.stage = self.next_stage();
-        }
-        self.check_budget() && goes_on
-    }
-
-    /// Returns the runs and events so far.
-    #[must_use]
-    pub const fn spent(&self) -> SearchBudget {
-        self.spent
-    }
-
     /// Returns the larger of the shares of the runs and of the events that are spent.
-    #[must_use]
-    pub fn progress(&self) -> f64 {
+    fn progress(&self) -> f64 {
         self.budget.share_of(self.spent)
     }
 
@@ -291,7 +245,9 @@ impl RemedySearch {
     fn check_budget(&mut self) -> bool {
         if self.progress() >= 1.0 && !matches!(self.stage, Stage::Ended(_)) {
             let end = if self.spent.runs >= self.budget.runs { SearchEnd::OutOfRuns } else { SearchEnd::OutOfEvents };
-            if let Stage::Confirm { passed, .. } = std::mem::replace(&mut self.stage, Stage::Ended(end)) {
+            if let Stage::Confirm { passed, .. } | Stage::Gate(passed) =
+                std::mem::replace(&mut self.stage, Stage::Ended(end))
+            {
                 self.shortlist.waiting.insert(0, passed);
             }
         }
@@ -344,16 +300,16 @@ impl RemedySearch {
         if let Some(outcome) = outcome {
             self.tried += 1;
             if self.baseline.passes(candidate.seed, &outcome) {
-                let passed = Passed {
+                let verdict = self.baseline.verdict();
+                let row = Row {
                     price: self.baseline.price_of_run(candidate.seed, &outcome),
                     relies_on_timing: self.relies_on_timing(&candidate),
-                    candidate,
-                    runs: Vec::new(),
-                    screening: outcome,
-                    validation: Validation::default(),
-                    verdict: self.baseline.verdict(),
+                    is_for_objective: is_of_figure(verdict),
+                    ..Row::of(candidate.changes.clone())
                 };
-                if !self.baseline.withholds_load(&passed.candidate, &passed.price) {
+                let passed =
+                    Passed { candidate, runs: Vec::new(), screening: outcome, row, verdict, has_faced_gate: false };
+                if !self.baseline.withholds_load(&passed.candidate, &passed.row.price) {
                     self.shortlist.waiting.push(passed);
                 }
             } else {
@@ -392,7 +348,7 @@ impl RemedySearch {
         let merit = passed.merit();
         passed.runs.push((seed, outcome));
         if passed.runs.len() == 1 || seeds.is_empty() {
-            passed.price = self.baseline.price(&passed.runs);
+            passed.row.price = self.baseline.price(&passed.runs);
         }
         if seeds.is_empty() || passed.merit() > merit {
             self.shortlist.waiting.insert(0, passed);
@@ -402,8 +358,27 @@ impl RemedySearch {
         true
     }
 
+    fn record_gate(&mut self, outcome: Option<Outcome>) -> bool {
+        let Stage::Gate(mut passed) = std::mem::replace(&mut self.stage, Stage::Screen) else { return false };
+        match (&self.healthy, outcome) {
+            // If the scenario fails without faults too, its own runs are the comparison, and their price shows any harm.
+            (None, outcome) => {
+                self.healthy = outcome.filter(|healthy| healthy.verdict.class().is_none());
+                self.has_gate = self.healthy.is_some();
+            }
+            (Some(original), Some(changed)) => {
+                let paced = if self.baseline.violates_safety() { &changed } else { original };
+                passed.row.regressions = gate::regressions(original, paced, &changed);
+                passed.has_faced_gate = true;
+            }
+            (Some(_), None) => return false,
+        }
+        self.shortlist.waiting.insert(0, passed);
+        false
+    }
+
     fn record_validation(&mut self, outcome: Option<&Outcome>) -> bool {
-        let (Stage::Validate(longer), Some(Passed { validation, .. })) =
+        let (Stage::Validate(longer), Some(Passed { row: Row { validation, .. }, .. })) =
             (&mut self.stage, self.shortlist.confirmed.last_mut())
         else {
             return false;
@@ -493,16 +468,20 @@ impl RemedySearch {
             return Some(Stage::Confirm { passed, seeds: seeds.into() });
         }
 
-        if self.baseline.withholds_load(&passed.candidate, &passed.price)
+        if self.baseline.withholds_load(&passed.candidate, &passed.row.price)
             || escapes_nemesis(&self.baseline.runs, passed.runs.iter().map(|(_, run)| run))
         {
             return None;
         }
 
+        if self.has_gate && !self.is_scarce && !passed.has_faced_gate {
+            return Some(Stage::Gate(passed));
+        }
+
         // A standby with a failover counts as one change, and needs `wait_for` to keep the promises of a single primary.
         if !passed.candidate.is_repair
             && (changes.len() == 1 || changes[0].is_capacity)
-            && passed.harms().contains(&Harm::GivesUpPromise)
+            && passed.row.harms().contains(&Harm::GivesUpPromise)
         {
             self.unscreened.extend(self.plan.repairs(&self.original, changes));
         }
@@ -513,41 +492,7 @@ impl RemedySearch {
         Some(Stage::Validate(longer))
     }
 
-    /// Returns what the search has found so far.
-    #[must_use]
-    pub fn result(&self) -> Remedies {
-        let mut rows = self.shortlist.rows();
-        let has_remedy = rows.iter().any(|row| row.merit() != Merit::TradeOff && !row.relies_on_timing);
-        let closest = match has_remedy {
-            true => Vec::new(),
-            false => closest(&self.rejected, &self.baseline.runs, rows.iter().map(|row| &row.candidate)),
-        };
-
-        let mut remedies: Vec<_> = rows.iter().map(|row| self.remedy(row, true)).collect();
-        if rows.is_empty() {
-            rows.extend(if let Stage::Confirm { passed, .. } = &self.stage { Some(passed) } else { None });
-            rows.extend(&self.shortlist.waiting);
-            rows.arrange_by_key(|row| row.rank());
-            remedies.extend(rows.iter().take(CLOSEST).map(|row| self.remedy(row, false)));
-        }
-
-        Remedies {
-            seeds: self.baseline.seed(0)..=self.baseline.seed(self.baseline.runs.len() - 1),
-            failing: self.baseline.failing(),
-            control: self.control.clone(),
-            closest,
-            remedies,
-            pinned: self.plan.pinned(),
-            fixed: self.plan.fixed.clone(),
-            has_only_scripts: self.has_only_scripts,
-            tried: self.tried,
-            runs: self.spent.runs,
-            events: self.spent.events,
-            end: if let Stage::Ended(end) = self.stage { Some(end) } else { None },
-        }
-    }
-
-    fn remedy(&self, passed: &Passed, has_all_seeds: bool) -> Remedy {
+    fn remedy(&self, passed: &Passed, has_all_seeds: bool) -> Row {
         let mut runs: Vec<_> = passed.runs.iter().map(|(seed, run)| (*seed, run)).collect();
         if !has_all_seeds {
             runs = vec![runs.first().copied().unwrap_or((passed.candidate.seed, &passed.screening))];
@@ -557,20 +502,120 @@ impl RemedySearch {
         let mut of_failing_seeds = runs.iter().filter(|(seed, _)| self.baseline.fails(*seed));
         let unproven = of_failing_seeds.find_map(|(_, run)| run.failed.first()).map(|(_, finding)| finding.clone());
 
-        Remedy {
-            changes: passed.candidate.changes.clone(),
+        let holding = runs.iter().filter(|(_, run)| run.holds()).count() as u64;
+        let only_seed = (!has_all_seeds).then(|| runs[0].1.seed);
+        Row {
             edits: [edits(&passed.candidate.changes), self.fault_edits(missed.keys().copied(), "may_miss")].concat(),
-            missed: missed.into_values().collect(),
-            only_seed: (!has_all_seeds).then(|| runs[0].1.seed),
-            holding: runs.iter().filter(|(_, run)| run.holds()).count() as u64,
             is_confirmed: has_all_seeds && unproven.is_none() && self.baseline.failing() >= ENOUGH_SEEDS,
-            unproven,
-            relies_on_timing: passed.relies_on_timing,
-            hunt: None,
-            adds_capacity: passed.adds_capacity(),
-            price: passed.price.clone(),
-            harms: passed.harms(),
-            validation: passed.validation.clone(),
+            seeds: Some(SeedEvidence { holding, missed: missed.into_values().collect(), only_seed, unproven }),
+            ..passed.row.clone()
+        }
+    }
+}
+
+impl Search for RemedySearch {
+    type Run = Trial;
+    type Result = Outcome;
+
+    fn next_runs(&self) -> Vec<Trial> {
+        let seeds = self.baseline.runs.len();
+        match &self.stage {
+            Stage::Seeds(next) => {
+                self.trials_with(Vec::new(), *next..seeds + (self.wanted_seeds - self.baseline.failing()) as usize)
+            }
+            Stage::Control { control, seed } => self.trials_with(control.edits.clone(), *seed..seeds),
+            Stage::Screen => self
+                .unscreened
+                .iter()
+                .flat_map(|it| self.trials_with(self.limited(&it.changes, 1), [it.seed]))
+                .collect(),
+            Stage::Confirm { passed, seeds } => {
+                self.trials_with(self.limited(&passed.candidate.changes, 1), seeds.iter().copied())
+            }
+            Stage::Alone { passed, seed, .. } => {
+                self.trials_with(self.limited(&passed.candidate.changes[..1], 1), *seed..seeds)
+            }
+            Stage::Gate(passed) => {
+                let changes = if self.healthy.is_some() { &passed.candidate.changes[..] } else { &[] };
+                self.trials_with(self.limited(changes, 1), [0])
+            }
+            Stage::Validate(longer) => {
+                let Passed { candidate, row: Row { validation, .. }, .. } =
+                    self.shortlist.confirmed.last().expect("a candidate is confirmed");
+                let longer =
+                    longer.iter().map(|it| [self.limited(&candidate.changes, it.factor), it.edits.clone()].concat());
+                let fresh = self.trials_with(
+                    self.limited(&candidate.changes, 1),
+                    seeds + validation.seeds as usize..seeds + self.fresh_seeds,
+                );
+                longer.flat_map(|edits| self.trials_with(edits, [0])).chain(fresh).collect()
+            }
+            Stage::Ended(_) => Vec::new(),
+        }
+    }
+
+    fn make(trial: &Trial) -> Option<Outcome> {
+        trial.run()
+    }
+
+    fn record(&mut self, outcome: Option<Outcome>) -> bool {
+        if let Some(outcome) = &outcome {
+            self.spent.runs += 1;
+            self.spent.events += outcome.events;
+        }
+        let goes_on = match &self.stage {
+            &Stage::Seeds(seed) => self.record_seed(seed, outcome),
+            Stage::Validate(_) => self.record_validation(outcome.as_ref()),
+            Stage::Control { .. } => self.record_control(outcome),
+            Stage::Screen => self.record_screening(outcome),
+            Stage::Confirm { .. } => self.record_confirmation(outcome),
+            Stage::Alone { .. } => self.record_alone(outcome.as_ref()),
+            Stage::Gate(_) => self.record_gate(outcome),
+            Stage::Ended(_) => return false,
+        };
+        if !goes_on {
+            self.stage = self.next_stage();
+        }
+        self.check_budget() && goes_on
+    }
+
+    fn spent(&self) -> SearchBudget {
+        self.spent
+    }
+
+    fn result(&self) -> Remedies {
+        let mut rows = self.shortlist.rows();
+        let has_remedy = rows.iter().any(|it| it.merit() != Merit::TradeOff && !it.row.relies_on_timing);
+        let closest = match has_remedy {
+            true => Vec::new(),
+            false => closest(&self.rejected, &self.baseline.runs, rows.iter().map(|row| &row.candidate)),
+        };
+
+        let mut remedies: Vec<_> = rows.iter().map(|row| self.remedy(row, true)).collect();
+        if rows.is_empty() {
+            rows.extend(if let Stage::Confirm { passed, .. } | Stage::Gate(passed) = &self.stage {
+                Some(passed)
+            } else {
+                None
+            });
+            rows.extend(&self.shortlist.waiting);
+            rows.arrange_by_key(|row| row.rank());
+            remedies.extend(rows.iter().take(CLOSEST).map(|row| self.remedy(row, false)));
+        }
+
+        Remedies {
+            seeds: self.baseline.seed(0)..self.baseline.seed(self.baseline.runs.len()),
+            failing: self.baseline.failing(),
+            control: self.control.clone(),
+            closest,
+            remedies,
+            pinned: self.plan.pinned(),
+            fixed: self.plan.fixed.clone(),
+            has_only_scripts: self.has_only_scripts,
+            tried: self.tried,
+            spent: self.spent,
+            end: if let Stage::Ended(end) = self.stage { Some(end) } else { None },
+            ..Remedies::default()
         }
     }
 }

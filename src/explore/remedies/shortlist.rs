@@ -41,9 +41,9 @@ impl Shortlist {
     fn has_room_for(&self, new: &Passed) -> bool {
         let covering: Vec<_> = self.confirmed.iter().filter(|old| old.covers(new)).collect();
         if covering.len() >= VALUES
-            || covering
-                .iter()
-                .any(|old| old.is_reliable() && (new.price.has("availability") || !old.price.has("availability")))
+            || covering.iter().any(|old| {
+                old.is_reliable() && (new.row.price.has("availability") || !old.row.price.has("availability"))
+            })
         {
             return false;
         }
@@ -76,7 +76,7 @@ impl Shortlist {
         // If the budget has cut a validation short, that value must not displace one of the same setting that fresh seeds refuted.
         ranked.retain(|new| {
             let mut refuted = self.confirmed.iter().filter(|old| !old.is_reliable());
-            !refuted.any(|old| new.covers(old) && new.validation.seeds < old.validation.seeds)
+            !refuted.any(|old| new.covers(old) && new.row.validation.seeds < old.row.validation.seeds)
         });
 
         let mut rows = Vec::<&Passed>::new();
@@ -110,8 +110,8 @@ impl Shortlist {
         self.remedies()
             .filter(|it| {
                 // A bulkhead is meant to refuse some calls.
-                (!it.price.has("availability") || it.isolates())
-                    && (it.relevance() == Relevance::Cause || !it.validation.fails_longer_faults())
+                (!it.row.price.has("availability") || it.isolates())
+                    && (it.relevance() == Relevance::Cause || !it.row.validation.fails_longer_faults())
             })
             .any(|it| {
                 matches!((it.relevance(), it.merit()), (Relevance::Cause, _) | (Relevance::Defence, Merit::Design))
@@ -123,9 +123,9 @@ impl Shortlist {
         let mut rows = self
             .confirmed
             .iter()
-            .filter(|it| it.is_reliable() && !it.relies_on_timing && !it.price.has("availability"))
+            .filter(|it| it.is_reliable() && !it.row.relies_on_timing && !it.row.price.has("availability"))
             .map(|it| &it.candidate.changes[..]);
-        change.is_capacity && self.remedies().any(|it| it.merit() == Merit::Capacity && !it.relies_on_timing)
+        change.is_capacity && self.remedies().any(|it| it.merit() == Merit::Capacity && !it.row.relies_on_timing)
             || rows.any(|changes| matches!(changes, [only] if only.is_like(change)))
     }
 }

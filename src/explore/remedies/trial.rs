@@ -1,18 +1,34 @@
 //! One run of the search, and the part of its result that the search keeps.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use partita_check::finding::{Finding, Witness};
 use partita_check::{Class, Verdict};
 use partita_host::{End, Touch};
+use partita_kernel::Span;
+use partita_scenario::settings::design::Pacing;
 use partita_scenario::{Document, Registry, Run, Scenario};
+use serde_json::{Value, json};
 
-use crate::needed_faults::excess;
+use crate::needed_faults::{NeededFaults, excess};
+use crate::weaknesses::{Scope, Timeline};
 
 use super::change::Edit;
 use super::price::PriceSheet;
+
+/// The number of requests of a run without faults.
+pub(super) const HEALTHY_REQUESTS: u64 = 5_000;
+
+/// A file, its refuted run, and the faults that the refuted checks need.
+pub struct FailingFile<'a> {
+    pub document: &'a Document,
+    pub scenario: &'a Scenario,
+    pub run: Run,
+    pub needed: Vec<NeededFaults>,
+}
 
 /// The unchanged scenario.
 pub(super) struct Original {
@@ -34,6 +50,12 @@ impl Original {
         }
     }
 
+    /// Returns a scenario without its faults, and with all checks of data.
+    pub(super) fn healthy(&self, scenario: &Scenario, operations: u64) -> Option<Scenario> {
+        let document = Document::without_text(&healthy_file(scenario, operations));
+        Some(self.cancellable(Scenario::read(&document, &self.registry).ok()?).audited())
+    }
+
     /// Returns the file with some edits, and its scenario; `None` if that is invalid.
     pub(super) fn edited(&self, edits: &[Edit]) -> Option<(Document, Scenario)> {
         let texts: Vec<_> = edits.iter().map(|edit| (edit.pointer.as_str(), edit.value.to_string())).collect();
@@ -41,6 +63,30 @@ impl Original {
         let scenario = Scenario::read(&document, &self.registry).ok()?;
         Some((document, self.cancellable(scenario)))
     }
+}
+
+/// Returns a resolved scenario without its faults, and up to five times as long. `operations` is their number in a usual run.
+fn healthy_file(scenario: &Scenario, operations: u64) -> Value {
+    let mut file = scenario.resolved.clone();
+    let hypothesis = file["hypothesis"].take();
+    if let Some(fields) = file.as_object_mut() {
+        let of_faults =
+            ["swarm", "chaos", "nemesis", "faults", "maybe", "hypothesis", "expected_verdict", "found_in"];
+        fields.retain(|name, _| !of_faults.contains(&name.as_str()));
+    }
+
+    // Other checks may be about the faults, or about the length of the run.
+    let stated = ["always", "before"].into_iter().filter_map(|phase| hypothesis[phase].as_array()).flatten();
+    let objectives: Vec<_> = stated.filter(|it| it.get("availability").or(it.get("latency")).is_some()).collect();
+    if !objectives.is_empty() {
+        file["hypothesis"] = json!({ "always": objectives });
+    }
+
+    if scenario.design_facts().clients.iter().any(|client| client.pacing != Pacing::Finite) {
+        file["duration"] =
+            scenario.duration.times((HEALTHY_REQUESTS / operations.max(1)).clamp(1, 5)).to_string().into();
+    }
+    file
 }
 
 /// A run that the search asks for.
@@ -51,6 +97,8 @@ pub struct Trial {
     pub(super) seed: u64,
     /// Whether all checks of data are made, for the price.
     pub(super) is_audited: bool,
+    /// For a run of the gate, which has no faults: the number of operations in a usual run.
+    pub(super) without_faults: Option<u64>,
 }
 
 impl Trial {
@@ -58,6 +106,11 @@ impl Trial {
     #[must_use]
     pub fn run(&self) -> Option<Outcome> {
         let (_, mut scenario) = self.original.edited(&self.edits)?;
+        if let Some(operations) = self.without_faults {
+            let healthy = self.original.healthy(&scenario, operations)?;
+            return Some(Outcome::of_healthy(&healthy, &healthy.measure(self.seed).ok()?));
+        }
+
         if self.is_audited {
             scenario = scenario.audited();
         }
@@ -66,7 +119,7 @@ impl Trial {
 }
 
 /// The result of a [`Trial`].
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Outcome {
     pub(super) seed: u64,
     pub(super) verdict: Verdict,
@@ -80,6 +133,16 @@ pub struct Outcome {
     /// The faults of the file by their ids, and the generated ones by their nemeses.
     faults: BTreeMap<String, FaultGroup>,
     pub(super) sheet: PriceSheet,
+    pub(super) operations: u64,
+    /// Only the runs of the gate keep their requests.
+    pub(super) requests: Option<Requests>,
+}
+
+#[derive(Clone)]
+pub(super) struct Requests {
+    pub(super) flows: Vec<Scope>,
+    pub(super) timeline: Timeline,
+    pub(super) window: Range<Span>,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -105,6 +168,7 @@ impl Outcome {
                 None => failed.push((earlier.count(), finding)),
             }
         }
+
         let mut faults = BTreeMap::<_, FaultGroup>::new();
         for fault in &run.faults {
             let group = faults.entry(fault.nemesis.as_ref().unwrap_or(&fault.id).clone()).or_default();
@@ -114,10 +178,32 @@ impl Outcome {
             group.planned += 1;
             group.effective += u64::from(fault.touched > 0);
         }
+
         let Run { seed, verdict, .. } = *run;
         let events = run.events + run.details().epilogue_events;
         let lacks_memory = run.ended_early == Some(End::MemorySpent);
-        Self { seed, verdict, events, lacks_memory, failed, missed, faults, sheet: PriceSheet::of(scenario, run) }
+        Self {
+            seed,
+            verdict,
+            events,
+            lacks_memory,
+            failed,
+            missed,
+            faults,
+            sheet: PriceSheet::of(scenario, run),
+            operations: run.load_operations().len() as u64,
+            requests: None,
+        }
+    }
+
+    pub(super) fn of_healthy(scenario: &Scenario, run: &Run) -> Self {
+        let facts = scenario.design_facts();
+        let requests = Requests {
+            flows: (0..facts.flows.len()).map(|flow| Scope::of_flow(&facts, flow)).collect(),
+            timeline: Timeline::of(&facts, run),
+            window: scenario.warm_up..scenario.duration,
+        };
+        Self { requests: Some(requests), ..Self::of(scenario, run) }
     }
 
     /// Whether the hypothesis holds, provided that the faults that [missed](Self::missed) are allowed to.

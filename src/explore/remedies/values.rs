@@ -71,7 +71,7 @@ pub(super) fn steps(domain: &Domain, current: Option<&Value>, timeout: Span) -> 
     steps
 }
 
-fn ratio(value: &Value) -> Option<f64> {
+pub(super) fn ratio(value: &Value) -> Option<f64> {
     value.as_f64().or_else(|| Some(value.as_str()?.strip_suffix('%')?.trim().parse::<f64>().ok()? / 100.0))
 }
 

@@ -1,6 +1,6 @@
 //! Carries out one experiment. Its first run is short, and serves all four questions.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::Phase;
 use partita_kernel::Span;
@@ -68,6 +68,7 @@ impl Conductor<'_> {
             obstacle: Some(obstacle),
             is_optional: experiment.mode == Mode::Hunt || experiment.mode.is_strict() && !self.is_strict,
             hunted: None,
+            damage: BTreeMap::new(),
             questions: BTreeSet::new(),
             harmed: Vec::new(),
             curve: Curve::default(),
@@ -85,7 +86,6 @@ impl Conductor<'_> {
         let result = match experiment.mode {
             Mode::Hunt => {
                 let mut goals = short_hunt::goals(control);
-                goals.retain(|goal| self.is_reported || goal.is_stated());
                 goals.retain(|goal| !earlier.iter().flat_map(|it| &it.candidates).any(|it| it.refutes(goal)));
                 short_hunt::conduct(control, goals, self.is_reported, report, candidates)
             }
@@ -172,6 +172,10 @@ fn ask_questions(
     report.harmed = control.harmed_flows(&first, if has_requests(&judged) { &judged } else { &from_start });
 
     if !of_data.is_empty() {
+        let findings = of_data.iter().filter_map(|goal| first.finding(Phase::Always, goal));
+        for finding in findings.filter(|finding| data::violations(finding) > 0) {
+            *report.damage.entry(finding.check.clone()).or_default() += data::violations(finding);
+        }
         candidates.extend(data::candidates(control, experiment, &first, &of_data)?);
         report.questions.insert(Question::Data);
     }

@@ -135,6 +135,15 @@ fn candidates_in_run(
     candidates
 }
 
+/// Returns the number of the violations of safety in a finding. A check without a count has one.
+pub(crate) fn violations(finding: &Finding) -> u64 {
+    match finding.measured.map(|measured| measured.value) {
+        _ if finding.verdict != Verdict::Refuted(Class::Safety) => 0,
+        Some(Measure::Count(count)) => count.max(1),
+        _ => 1,
+    }
+}
+
 pub(super) fn mechanism(finding: &Finding) -> Mechanism {
     match finding.check.as_str() {
         "lost_writes" => Mechanism::Lost,

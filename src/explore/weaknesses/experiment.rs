@@ -236,12 +236,12 @@ impl Experiment {
     }
 
     /// Whether the same part fails in the same way in another experiment, which may belong to a changed design.
-    pub(super) fn is_like(&self, other: &Self) -> bool {
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
         self.part == other.part && self.mode == other.mode && self.endpoint() == other.endpoint()
     }
 
     /// Whether it skips the questions that the other experiments have already decided, and so has to follow them.
-    pub(super) fn builds_on_others(&self) -> bool {
+    pub(crate) fn builds_on_others(&self) -> bool {
         self.stage == Stage::Long || self.mode == Mode::Hunt
     }
 

@@ -7,10 +7,9 @@ use partita_scenario::settings::design::Concern;
 
 use super::candidate::{Candidate, missed};
 use super::control::{Control, SHORTEST_WINDOW, has_endless_load};
-use super::experiment::WHOLE_DESIGN;
 use super::goal::{Basis, Goal, GoalKind, Level, Scope, ShareGoal};
 use super::objectives::{self, DEFAULT_LIMIT};
-use super::result::{Mechanism, Obstacle, Question, WeaknessId};
+use super::result::{Obstacle, WeaknessId};
 use super::runner::Observation;
 use super::setup::Setup;
 use super::timeline::whole_seconds;
@@ -18,10 +17,6 @@ use super::timeline::whole_seconds;
 /// The runs for a strict objective: the number of bad requests that it should allow in each, and the limit on all requests.
 const LONGER_RUNS: [(f64, f64); 2] = [(4.0, 20_000.0), (40.0, 100_000.0)];
 const LONGEST_RUN: Span = Span::from_secs(3_600);
-
-fn id() -> WeaknessId {
-    WeaknessId { question: Question::Health, part: WHOLE_DESIGN.to_owned(), mechanism: Mechanism::NoFault }
-}
 
 /// Returns the finding of a design that fails by itself.
 pub(super) fn candidate(control: &Control, scenario: &Scenario) -> Result<Option<Candidate>, Obstacle> {
@@ -43,13 +38,13 @@ fn first_miss<'g>(
     run: &Observation,
     goals: impl IntoIterator<Item = &'g Goal>,
 ) -> Option<Candidate> {
-    Candidate::new(control, id(), run, Phase::Always, missed(run, Phase::Always, goals).first()?)
+    Candidate::new(control, WeaknessId::of_no_fault(), run, Phase::Always, missed(run, Phase::Always, goals).first()?)
 }
 
 fn miss_in_control_run(control: &Control) -> Option<Candidate> {
     let facts = control.facts();
     if control.run.breakdown.is_some() {
-        return Candidate::of_breakdown(control, id(), &control.run);
+        return Candidate::of_breakdown(control, WeaknessId::of_no_fault(), &control.run);
     }
 
     let mut goals: Vec<_> = objectives::of_file(facts).into_iter().map(|(_, goal)| goal).collect();

@@ -26,13 +26,13 @@ mod control;
 mod data;
 mod episode;
 mod experiment;
+mod for_repairs;
 mod goal;
 mod health;
 mod masking;
 mod merge;
 mod objectives;
 mod own_faults;
-mod recheck;
 mod recovery;
 mod remarks;
 mod result;
@@ -48,12 +48,12 @@ mod timers;
 mod timing;
 mod transition;
 
+pub(crate) use data::violations;
 pub use experiment::{Experiment, Mode, Place, Stage, Strength, Target};
 pub use goal::{Basis, Level, Purpose, Scope, ShareGoal};
-pub use recheck::Recheck;
-pub(crate) use recheck::Rechecker;
 pub use result::{
     Answer, Doubt, ExperimentReport, Grade, Harm, Mechanism, Obstacle, Question, Remark, Review, Weakness, WeaknessId,
 };
 pub use search::{DEFAULT_EVENTS, Progress, WeaknessSearch};
 pub use timeline::{Curve, Tally};
+pub(crate) use timeline::{Timeline, seconds};

@@ -1,6 +1,6 @@
 //! The result of the search for weaknesses. It is typed, and `report` has its sentences.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
 
@@ -10,7 +10,7 @@ use partita_scenario::ExplainedFinding;
 use partita_scenario::settings::design::DesignFacts;
 use serde_json::Value;
 
-use super::experiment::{Experiment, Mode};
+use super::experiment::{Experiment, Mode, WHOLE_DESIGN};
 use super::goal::{Level, Purpose, ShareGoal};
 use super::timeline::{Curve, Tally};
 
@@ -124,6 +124,8 @@ pub struct Weakness {
     pub doubt: Option<Doubt>,
     pub curve: Curve,
     pub scenario: Value,
+    /// The scenarios of some other kinds of fault that seem to show it. They are not confirmed.
+    pub(crate) other_scenarios: Vec<Value>,
 }
 
 #[derive(Clone, Debug)]
@@ -196,6 +198,8 @@ pub struct ExperimentReport {
     pub is_optional: bool,
     /// For the hunt: the number of its runs, and of the inconclusive ones among them.
     pub hunted: Option<(u64, u64)>,
+    /// The violations of each refuted check of data.
+    pub(crate) damage: BTreeMap<String, u64>,
     /// The questions that it has tested.
     pub questions: BTreeSet<Question>,
     /// The flows that suffered while the fault lasted, after the design had reacted.
@@ -289,6 +293,38 @@ impl Grade {
 }
 
 impl Mechanism {
+    const ALL: [Self; Self::Transition as usize + 1] = [
+        Self::NoFault,
+        Self::OwnFaults,
+        Self::Panic,
+        Self::Lost,
+        Self::Doubled,
+        Self::Inconsistent,
+        Self::DeadLetters,
+        Self::Overload,
+        Self::Outage,
+        Self::Backlog,
+        Self::Stale,
+        Self::Down,
+        Self::Hang,
+        Self::Slow,
+        Self::Cut,
+        Self::Follower,
+        Self::Shard,
+        Self::Replica,
+        Self::Resets,
+        Self::Surge,
+        Self::Spike,
+        Self::Lag,
+        Self::Endpoint,
+        Self::Message,
+        Self::Zone,
+        Self::Growth,
+        Self::Single,
+        Self::BadReplica,
+        Self::Transition,
+    ];
+
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -325,6 +361,34 @@ impl Mechanism {
     }
 }
 
+impl WeaknessId {
+    pub(crate) fn of_no_fault() -> Self {
+        Self { question: Question::Health, part: WHOLE_DESIGN.to_owned(), mechanism: Mechanism::NoFault }
+    }
+
+    pub(crate) fn parse(text: &str) -> Option<Self> {
+        let (question, rest) = text.split_once(':')?;
+        let (part, mechanism) = rest.rsplit_once('.')?;
+        Some(Self {
+            question: [Question::Health].into_iter().chain(Question::ALL).find(|it| it.name() == question)?,
+            part: part.to_owned(),
+            mechanism: Mechanism::ALL.into_iter().find(|it| it.name() == mechanism)?,
+        })
+    }
+
+    pub(crate) fn is_of_hunt(&self) -> bool {
+        self.question == Question::Data && self.part == WHOLE_DESIGN
+    }
+
+    /// Whether another finding means that this one is not repaired: the same part fails the same question, the hunt finds the same
+    /// damage, or the design fails by itself.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        other.mechanism == Mechanism::NoFault
+            || other.is_of_hunt() && other.mechanism == self.mechanism
+            || (self.question, &self.part) == (other.question, &other.part) && self.mechanism != Mechanism::NoFault
+    }
+}
+
 impl fmt::Display for WeaknessId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}:{}.{}", self.question.name(), self.part, self.mechanism.name())
@@ -353,6 +417,7 @@ impl Weakness {
             doubt: None,
             curve: Curve::default(),
             scenario: Value::Null,
+            other_scenarios: Vec::new(),
         }
     }
 
@@ -381,6 +446,10 @@ impl ExperimentReport {
 }
 
 impl Review {
+    pub fn open_findings(&self) -> impl Iterator<Item = &Weakness> {
+        self.findings.iter().filter(|finding| finding.is_open())
+    }
+
     /// Returns the experiment of a finding's scenario.
     #[must_use]
     pub fn trigger_of(&self, finding: &Weakness) -> Option<&Experiment> {

@@ -1,10 +1,11 @@
 //! The course of a review: the control run, the experiments that the budget allows, and the confirmation of what they find.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use partita_scenario::settings::design::DesignFacts;
 use partita_scenario::{Document, Registry, Scenario};
+use serde_json::Value;
 
 use crate::origin::{FoundBy, Origin};
 use crate::pool::Pool;
@@ -32,6 +33,9 @@ const RUNS_IN_BUDGET: u64 = 4;
 /// An experiment costs about this many times its first run, with the longer runs and the confirmations.
 const FOLLOW_UP_FACTOR: f64 = 2.5;
 
+/// The number of further scenarios of a finding against which a repair is screened.
+const OTHER_SCENARIOS: usize = 3;
+
 #[derive(Clone, Copy, Debug)]
 pub struct Progress {
     pub done: usize,
@@ -40,25 +44,18 @@ pub struct Progress {
     pub is_confirming: bool,
 }
 
-/// The candidates that are confirmed and reported.
-#[derive(Clone, Copy)]
-pub(super) enum Focus<'a> {
-    /// All, with their causes.
-    All { accepted: &'a [String] },
-    /// Those with some ids, except for notes.
-    Only(&'a dyn Fn(&WeaknessId) -> bool),
-}
-
 /// A design whose control run is made, and whose experiments are planned.
 pub struct WeaknessSearch {
-    pub(super) origin: Origin,
+    origin: Origin,
     facts: DesignFacts,
     pub(super) control: Result<Control, Obstacle>,
-    pub(super) unhealthy: Option<Candidate>,
+    unhealthy: Option<Candidate>,
     pub(super) experiments: Vec<Experiment>,
     /// The budget is charged with forecasts. So it is known at the start which experiments fit, on any number of threads.
     budget: u64,
-    pub(super) is_strict: bool,
+    is_strict: bool,
+    /// Whether a reader gets the result.
+    is_reported: bool,
 }
 
 impl WeaknessSearch {
@@ -81,6 +78,11 @@ impl WeaknessSearch {
         Self { is_strict, ..self }
     }
 
+    /// Leaves out the causes, the smallest triggers, and all notes but those of the hunt.
+    pub(crate) fn without_explanations(self) -> Self {
+        Self { is_reported: false, ..self }
+    }
+
     fn with_peaks(
         peaks: Peaks,
         document: &Document,
@@ -98,6 +100,7 @@ impl WeaknessSearch {
             experiments: Vec::new(),
             budget,
             is_strict: false,
+            is_reported: true,
         };
 
         if let Ok(control) = &search.control {
@@ -152,29 +155,32 @@ impl WeaknessSearch {
     #[must_use]
     pub fn run(&self, pool: &Pool<'_>, accepted: &[String], mut watch: impl FnMut(Progress)) -> Review {
         let (affordable, others) = self.experiments.split_at(self.affordable().0);
-        let mut conducted = Vec::new();
-        self.conduct(affordable, &mut conducted, pool, Some(&mut watch));
-        if let Some(conductor) = self.conductor(true) {
+        let mut conducted = self.conduct(affordable, pool, &mut watch);
+        if let Some(conductor) = self.conductor() {
             conducted.extend(others.iter().map(|experiment| conductor.untested(experiment, Obstacle::Budget)));
         }
-        self.conclude(&conducted, Focus::All { accepted }, pool, &mut watch)
+        self.conclude(&conducted, accepted, pool, &mut watch)
     }
 
-    fn conductor(&self, is_reported: bool) -> Option<Conductor<'_>> {
+    fn conductor(&self) -> Option<Conductor<'_>> {
         let control = self.control.as_ref().ok()?;
-        Some(Conductor { control, file: &self.origin.design, is_strict: self.is_strict, is_reported })
+        Some(Conductor {
+            control,
+            file: &self.origin.design,
+            is_strict: self.is_strict,
+            is_reported: self.is_reported,
+        })
     }
 
-    /// Makes some experiments, and appends them to those that are `conducted`. Only a review for a reader has a `watch`.
-    pub(super) fn conduct(
+    fn conduct(
         &self,
         experiments: &[Experiment],
-        conducted: &mut Vec<Conducted>,
         pool: &Pool<'_>,
-        mut watch: Option<&mut dyn FnMut(Progress)>,
-    ) {
-        let Some(conductor) = self.conductor(watch.is_some()) else { return };
-        let total = conducted.len() + experiments.len();
+        watch: &mut dyn FnMut(Progress),
+    ) -> Vec<Conducted> {
+        let Some(conductor) = self.conductor() else { return Vec::new() };
+        let total = experiments.len();
+        let mut conducted = Vec::new();
 
         // The experiments of a wave run in parallel, and see only the results of earlier waves.
         let is_same_wave = |one: &Experiment, next: &Experiment| {
@@ -184,12 +190,10 @@ impl WeaknessSearch {
             let mut results = Vec::new();
             pool.run_in_order(
                 wave.iter(),
-                |experiment| conductor.conduct(experiment, conducted),
+                |experiment| conductor.conduct(experiment, &conducted),
                 |result| {
                     results.push(result);
-                    if let Some(watch) = &mut watch {
-                        watch(Progress { done: conducted.len() + results.len(), total, is_confirming: false });
-                    }
+                    watch(Progress { done: conducted.len() + results.len(), total, is_confirming: false });
                     ControlFlow::Continue(())
                 },
             );
@@ -197,10 +201,11 @@ impl WeaknessSearch {
             results.extend(wave[results.len()..].iter().map(|it| conductor.untested(it, Obstacle::Interrupted)));
             conducted.append(&mut results);
         }
+        conducted
     }
 
     /// Returns the candidates of all experiments, ranked and with their final ids.
-    pub(super) fn candidates(&self, conducted: &[Conducted]) -> Vec<Candidate> {
+    fn candidates(&self, conducted: &[Conducted]) -> Vec<Candidate> {
         let mut all = Vec::from_iter(self.unhealthy.clone());
         for (index, experiment) in conducted.iter().enumerate() {
             for mut candidate in experiment.candidates.iter().cloned() {
@@ -217,10 +222,10 @@ impl WeaknessSearch {
     }
 
     /// Confirms, ranks and merges what some experiments have found.
-    pub(super) fn conclude(
+    fn conclude(
         &self,
         conducted: &[Conducted],
-        focus: Focus<'_>,
+        accepted: &[String],
         pool: &Pool<'_>,
         watch: &mut dyn FnMut(Progress),
     ) -> Review {
@@ -241,18 +246,12 @@ impl WeaknessSearch {
         };
 
         let mut candidates = self.candidates(conducted);
-        match focus {
-            Focus::All { accepted } => {
-                candidates
-                    .iter_mut()
-                    .for_each(|it| it.finding.is_accepted = accepted.contains(&it.finding.id.to_string()));
-            }
-            Focus::Only(is_wanted) => {
-                candidates.retain(|it| it.finding.level != Level::Note && is_wanted(&it.finding.id))
-            }
+        candidates.retain(|it| self.is_reported || it.finding.level != Level::Note || it.finding.id.is_of_hunt());
+        for Candidate { finding, .. } in &mut candidates {
+            finding.is_accepted = accepted.contains(&finding.id.to_string());
         }
 
-        let confirmed = confirm_all(control, by_id(candidates), matches!(focus, Focus::All { .. }), pool, watch);
+        let confirmed = confirm_all(control, by_id(candidates), self.is_reported, pool, watch);
         review.findings =
             merged(&self.facts, confirmed).into_iter().map(|it| self.final_finding(control, it)).collect();
         for finding in review.findings.iter().rev() {
@@ -354,7 +353,11 @@ fn confirm_all(
     let mut confirmed = Vec::new();
     pool.run_in_order(
         groups.iter(),
-        |group| confirm(control, group, wants_causes && is_told(&group[0].finding.id)),
+        |group| {
+            let mut candidate = confirm(control, group, wants_causes && is_told(&group[0].finding.id))?;
+            candidate.finding.other_scenarios = other_scenarios(control, group, &candidate);
+            Some(candidate)
+        },
         |candidate| {
             confirmed.extend(candidate);
             watch(Progress { done: confirmed.len(), total: groups.len(), is_confirming: true });
@@ -365,4 +368,12 @@ fn confirm_all(
     let skipped = groups.iter().skip(confirmed.len());
     confirmed.extend(skipped.map(|group| doubted(&group[0], Doubt::Obstacle(Obstacle::Interrupted))));
     confirmed
+}
+
+/// Returns one scenario for each further kind of fault among the candidates of a weakness.
+fn other_scenarios(control: &Control, group: &[Candidate], confirmed: &Candidate) -> Vec<Value> {
+    let mode_of = |candidate: &Candidate| candidate.setup.experiment.as_ref().map(|experiment| experiment.mode);
+    let mut modes = BTreeSet::from([None, mode_of(confirmed)]);
+    let others = group.iter().filter(|other| other.finding.is_open() && modes.insert(mode_of(other)));
+    others.take(OTHER_SCENARIOS).map(|other| control.runner.file(&other.setup)).collect()
 }

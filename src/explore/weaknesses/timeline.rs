@@ -9,7 +9,7 @@ use partita_scenario::settings::design::DesignFacts;
 
 use super::goal::ShareGoal;
 
-pub(super) fn seconds(span: Span) -> f64 {
+pub(crate) fn seconds(span: Span) -> f64 {
     span.as_nanos() as f64 / 1e9
 }
 
@@ -27,7 +27,7 @@ struct Sample {
 
 /// For each flow, its requests in the order in which they were due.
 #[derive(Clone, Default)]
-pub(super) struct Timeline(Vec<Vec<Sample>>);
+pub(crate) struct Timeline(Vec<Vec<Sample>>);
 
 /// The requests that were due in a window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -71,7 +71,7 @@ pub(super) fn flow_of(facts: &DesignFacts, run: &Run, client: u32, number: u64, 
 }
 
 impl Timeline {
-    pub(super) fn of(facts: &DesignFacts, run: &Run) -> Self {
+    pub(crate) fn of(facts: &DesignFacts, run: &Run) -> Self {
         let mut flows = vec![Vec::new(); facts.flows.len()];
         for operation in run.load_operations() {
             let Some(flow) = flow_of(facts, run, operation.client, operation.number, &operation.request) else {
@@ -104,7 +104,7 @@ impl Timeline {
         })
     }
 
-    pub(super) fn tally(&self, flows: &[usize], limit: Option<Span>, window: &Range<Span>) -> Tally {
+    pub(crate) fn tally(&self, flows: &[usize], limit: Option<Span>, window: &Range<Span>) -> Tally {
         let mut tally = Tally::default();
         for sample in self.samples(flows, window) {
             tally.due += 1;
@@ -119,7 +119,7 @@ impl Timeline {
     }
 
     /// Returns a quantile of the latencies of the answered requests.
-    pub(super) fn latency(&self, flows: &[usize], quantile: f64, window: &Range<Span>) -> Span {
+    pub(crate) fn latency(&self, flows: &[usize], quantile: f64, window: &Range<Span>) -> Span {
         quantile_of(self.samples(flows, window).filter_map(|sample| sample.latency).collect(), quantile)
     }
 

@@ -76,10 +76,12 @@ impl Timers<'_> {
             | Mode::Hunt
             | Mode::OwnFaults
             | Mode::BadMessage => Span::ZERO,
+
             Mode::Surge | Mode::AimedSurge => {
                 with_margin(used.map(|it| self.awaited(it.probe_time)).max().unwrap_or_default())
             }
             Mode::Growth => self.longest(|it| self.awaited(time_to_grow(it))),
+
             Mode::Hang
             | Mode::Stall
             | Mode::Cut
@@ -89,6 +91,7 @@ impl Timers<'_> {
             | Mode::ShardHang
             | Mode::SlowEndpoint
             | Mode::ShardJobs => self.longest(|service| self.reaction_to_outage(service)),
+
             Mode::ReplicaDown
             | Mode::ReplicaHang
             | Mode::ReplicaCut

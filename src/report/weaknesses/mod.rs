@@ -3,16 +3,13 @@
 mod cells;
 mod json;
 #[cfg(feature = "cli")]
-mod page;
+pub(super) mod page;
 #[cfg(feature = "playground")]
 mod playground;
-mod repairs;
 mod text;
-mod words;
+pub(super) mod words;
 
 #[cfg(feature = "playground")]
-pub(crate) use playground::{labelled_review_document, weakness_repairs_document};
+pub(crate) use playground::labelled_review_document;
 #[cfg(feature = "cli")]
-pub(crate) use {
-    json::review_document, page::review_page, repairs::WeaknessRepairs, text::ReviewText, text::finding_file,
-};
+pub(crate) use {json::review_document, page::review_page, text::ReviewText, text::finding_file};

@@ -21,6 +21,7 @@ pub(crate) fn finding_file(id: &WeaknessId) -> String {
     format!("{}-{}-{}.json", id.question.name(), id.part, id.mechanism.name())
 }
 
+#[derive(Clone, Copy)]
 pub(crate) struct ReviewText<'a> {
     pub(crate) review: &'a Review,
     pub(crate) audience: &'a Audience<'a>,
@@ -37,7 +38,7 @@ impl ReviewText<'_> {
         let told = || review.findings.iter().filter(|finding| finding.merged_into.is_none());
         for finding in told().filter(|finding| finding.level != Level::Note) {
             text.push('\n');
-            self.add_finding(&mut text, finding);
+            self.add_finding(&mut text, finding, true);
         }
 
         let mut notes = review.findings.iter().filter(|finding| finding.level == Level::Note).peekable();
@@ -56,7 +57,7 @@ impl ReviewText<'_> {
         Paint(self.audience.colour)
     }
 
-    fn answers(&self) -> String {
+    pub(crate) fn answers(&self) -> String {
         let paint = self.paint();
         let mut text = String::new();
         for (question, label) in words::asked_questions(self.review) {
@@ -72,7 +73,7 @@ impl ReviewText<'_> {
         text
     }
 
-    fn add_finding(&self, text: &mut String, finding: &Weakness) {
+    pub(crate) fn add_finding(&self, text: &mut String, finding: &Weakness, lists_merged: bool) {
         let review = self.review;
         let standing = match (finding.level, finding.is_accepted) {
             (_, true) => " (accepted)",
@@ -88,7 +89,9 @@ impl ReviewText<'_> {
         if !finding.is_accepted {
             self.add_evidence(text, finding);
         }
-        review.merged_with(finding).for_each(|merged| self.add_short_form(text, merged));
+        if lists_merged {
+            review.merged_with(finding).for_each(|merged| self.add_short_form(text, merged));
+        }
 
         if let Some(folder) = self.folder.filter(|_| !finding.is_accepted) {
             let command = match finding.harm {
@@ -142,7 +145,7 @@ impl ReviewText<'_> {
         }
     }
 
-    fn add_remarks(&self, text: &mut String) {
+    pub(crate) fn add_remarks(&self, text: &mut String) {
         let review = self.review;
         let mut sentences = Vec::from_iter(words::expected_outages(review));
         sentences.extend(review.remarks.iter().map(|remark| words::remark(review, remark)));
@@ -189,6 +192,9 @@ impl ReviewText<'_> {
             words::strict_failures(review)
         );
 
+        if open > 0 {
+            let _ = writeln!(text, "repair:   {} --repair repaired.json", typed(self.audience, "weaknesses", None));
+        }
         if open > 0 && self.folder.is_none() {
             let _ = writeln!(text, "keep:     {} --out found", typed(self.audience, "weaknesses", None));
         }

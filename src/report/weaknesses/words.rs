@@ -26,7 +26,7 @@ pub(super) const fn question(question: Question) -> &'static str {
 }
 
 /// Returns the questions that a report answers, with their labels. A file with faults of its own has a fifth one.
-pub(super) fn asked_questions(review: &Review) -> impl Iterator<Item = (Question, &'static str)> {
+pub(crate) fn asked_questions(review: &Review) -> impl Iterator<Item = (Question, &'static str)> {
     let has_own_faults = review.experiments.iter().any(|report| report.experiment.mode == Mode::OwnFaults);
     let usual = Question::ALL.into_iter().map(|question| (question, question.name()));
     usual.chain(has_own_faults.then_some((Question::Health, "own faults")))
@@ -148,7 +148,7 @@ pub(super) fn fault(experiment: &Experiment) -> String {
 }
 
 /// Describes a fault with its length, unless it stays on.
-pub(super) fn trigger(experiment: &Experiment, stays: bool) -> String {
+pub(crate) fn trigger(experiment: &Experiment, stays: bool) -> String {
     if stays
         || experiment.mode == Mode::Empty
         || experiment.mode.has_bad_requests()
@@ -161,7 +161,7 @@ pub(super) fn trigger(experiment: &Experiment, stays: bool) -> String {
 }
 
 /// Names some requests, such as `the reads of "users"`.
-pub(super) fn requests(scope: &Scope) -> String {
+pub(crate) fn requests(scope: &Scope) -> String {
     let noun = match &scope.selector {
         FlowSelector::All => "requests".to_owned(),
         FlowSelector::Endpoint(name, _) => format!("\"{name}\" requests"),
@@ -178,7 +178,7 @@ pub(super) fn flow(review: &Review, index: usize) -> String {
 }
 
 /// Describes a finding in one or two sentences: the fault and the harm.
-pub(super) fn description(review: &Review, finding: &Weakness) -> String {
+pub(crate) fn description(review: &Review, finding: &Weakness) -> String {
     let condition = match review.trigger_of(finding) {
         None => "Without any fault".to_owned(),
         Some(it) if finding.id.mechanism == Mechanism::Single && it.target == Target::Whole => {
@@ -327,7 +327,7 @@ fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &st
 }
 
 /// Returns the first sentences of the cause of a finding.
-pub(super) fn cause(finding: &Weakness) -> Option<String> {
+pub(crate) fn cause(finding: &Weakness) -> Option<String> {
     let explained = finding.explained.as_ref()?;
     let (text, count) = match explained.account() {
         Some(account) => (account, CAUSE_SENTENCES),
@@ -340,7 +340,7 @@ pub(super) fn cause(finding: &Weakness) -> Option<String> {
     Some(first.trim_end().to_owned()).filter(|first| !first.is_empty())
 }
 
-pub(super) fn doubt(doubt: &Doubt) -> String {
+pub(crate) fn doubt(doubt: &Doubt) -> String {
     match doubt {
         Doubt::Undecided => "The check could not decide; a run of the scenario says why.".to_owned(),
         Doubt::NotRefuted => "A second run with the ordinary checks did not confirm this.".to_owned(),
@@ -416,7 +416,7 @@ pub(super) fn expected_outages(review: &Review) -> Option<String> {
         .then(|| format!("As expected, requests suffer while a service that they need is down: {}.", quoted(&names)))
 }
 
-pub(super) fn weaknesses(count: usize) -> String {
+pub(crate) fn weaknesses(count: usize) -> String {
     format!("{count} {}", by_number(count, "weakness", "weaknesses"))
 }
 

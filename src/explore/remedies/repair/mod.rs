@@ -4,19 +4,17 @@
 //! replaying whole failures, and confirms it by a hunt. Both searches are state machines without threads or a clock.
 
 mod agenda;
-mod outcome;
+mod leading;
 mod pricing;
 mod proposals;
-mod redesign;
 mod row_hunts;
 mod runs;
 mod search;
 mod translation;
 mod variant;
 
-pub use outcome::{PartialRepair, Repair, RepairPrice, Repairs};
-pub use redesign::Redesign;
+pub(super) use leading::{guaranteed_changes, leading_proposals};
 pub use row_hunts::RowHunts;
-pub use runs::{HuntingSearch, PlannedRun, RunResult};
+pub use runs::{PlannedRun, RunResult};
 pub use search::RepairSearch;
 pub use translation::KeptFile;

@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use partita_check::Concern;
-use partita_scenario::{Document, Guarantee, Scenario, WholeFailure};
+use partita_scenario::{Document, Scenario, WholeFailure};
 
-use crate::remedies::merit::Harm;
+use crate::remedies::gate::{self, Regression};
 use crate::remedies::price::Price;
+use crate::remedies::row::Row;
+use crate::remedies::trial::HEALTHY_REQUESTS;
 
-use super::outcome::RepairPrice;
 use super::runs::{PlannedRun, RunResult, Wanted};
 use super::variant::Design;
 
@@ -20,35 +21,35 @@ const FAILURE_SEEDS: usize = 5;
 
 /// Without faults, a repair has to keep this percentage of the design's availability. A system that answers nothing is safe too.
 const LEAST_ANSWERS: u64 = 50;
-/// With less it is a trade-off. A saga that acknowledges only after its work rightly fails the requests that it aborts.
-const USUAL_ANSWERS: u64 = 90;
 
 /// Returns pairs of runs of the unchanged and the changed design: without faults, as written, and under the failure.
 pub(super) fn price_runs(design: &Design, changed: &Scenario, failure: &WholeFailure) -> Option<Vec<PlannedRun>> {
     let sides = [&*design.scenario, changed];
-    let calm = sides.map(|it| without(design, it, &["swarm", "chaos", "nemesis", "faults", "maybe", "hypothesis"]));
-    let written = sides.map(|it| without(design, it, &["swarm"]).map(Scenario::audited));
+    let calm = sides.map(|it| design.original.healthy(it, HEALTHY_REQUESTS));
+    let written = sides.map(|it| without_swarm(design, it).map(Scenario::audited));
     let failing = sides.map(|it| failure.on(it, &design.original.registry).ok());
 
     let mut runs = Vec::new();
-    for ([before, after], seeds) in [(calm, 1), (written, WRITTEN_SEEDS), (failing, FAILURE_SEEDS)] {
+    let groups =
+        [(calm, 1, Wanted::Health), (written, WRITTEN_SEEDS, Wanted::Price), (failing, FAILURE_SEEDS, Wanted::Price)];
+    for ([before, after], seeds, wanted) in groups {
         let pair = [before?, after?].map(Arc::new);
         for seed in (0..seeds as u64).map(|offset| pair[0].seed.wrapping_add(offset)) {
-            runs.extend(pair.clone().map(|scenario| PlannedRun { scenario, seed, wanted: Wanted::Price }));
+            runs.extend(pair.clone().map(|scenario| PlannedRun { scenario, seed, wanted }));
         }
     }
     Some(runs)
 }
 
-fn without(design: &Design, scenario: &Scenario, fields: &[&str]) -> Option<Scenario> {
+fn without_swarm(design: &Design, scenario: &Scenario) -> Option<Scenario> {
     let mut file = scenario.resolved.clone();
-    file.as_object_mut()?.retain(|name, _| !fields.contains(&name.as_str()));
+    file.as_object_mut()?.shift_remove("swarm");
     let scenario = Scenario::read(&Document::without_text(&file), &design.original.registry).ok()?;
     Some(design.original.cancellable(scenario))
 }
 
-/// Returns the price from the results of all [`price_runs`]; `None` if the change silences the system.
-pub(super) fn measured_price(results: &[RunResult]) -> Option<RepairPrice> {
+/// Confirms a row with the results of all [`price_runs`]; `None` if the change silences the system.
+pub(super) fn priced_row(mut row: Row, results: &[RunResult]) -> Option<Row> {
     let ([before, after], pairs) = results.as_chunks::<2>().0.split_first()?;
     if after.availability * 100 < before.availability * LEAST_ANSWERS {
         return None;
@@ -64,34 +65,18 @@ pub(super) fn measured_price(results: &[RunResult]) -> Option<RepairPrice> {
     let broken =
         checks.into_iter().filter(|check| refutations(0, check) == 0 && refutations(1, check) * 2 > WRITTEN_SEEDS);
 
-    let mut price = with_harms(price_of(written)?);
-    if after.availability * 100 < before.availability * USUAL_ANSWERS {
-        price.harms.push(Harm::SacrificesClient);
-    }
-    Some(RepairPrice {
-        under_faults: Price { costs, ..Price::default() },
-        broken: broken.cloned().collect(),
-        ..price
-    })
+    // A repair of data may cost time.
+    let changed = after.outcome.as_ref()?;
+    row.regressions = gate::regressions(before.outcome.as_ref()?, changed, changed);
+    row.regressions.retain(|regression| !matches!(regression, Regression::Expectation(_)));
+    row.regressions.extend(broken.cloned().map(Regression::Expectation));
+
+    row.replays.as_mut()?.price = Price { costs, ..Price::default() };
+    Some(Row { is_confirmed: true, price: price_of(written)?, ..row })
 }
 
 fn price_of(pairs: &[[RunResult; 2]]) -> Option<Price> {
-    let sheets = pairs.iter().map(|[before, after]| Some([before.sheet.as_ref()?, after.sheet.as_ref()?]));
+    let sheets =
+        pairs.iter().map(|[before, after]| Some([&before.outcome.as_ref()?.sheet, &after.outcome.as_ref()?.sheet]));
     Some(Price::of(&sheets.collect::<Option<Vec<_>>>()?))
-}
-
-/// Less availability is the usual price of safety, so it is no harm.
-pub(super) fn with_harms(price: Price) -> RepairPrice {
-    let has = |concern| price.costs.iter().any(|cost| cost.concern == concern);
-    let promises = || price.guarantees.iter().map(|(_, it)| *it).filter(|it| !it.is_matter_of_degree());
-    let harms = [
-        (Harm::DamagesData, has(Concern::Data) || !price.checks.is_empty()),
-        (Harm::LeavesWorkUndone, has(Concern::Work)),
-        (Harm::WithdrawsAcknowledgement, promises().any(|it| it == Guarantee::EarlyAcknowledgement)),
-        (Harm::GivesUpPromise, promises().any(|it| it != Guarantee::EarlyAcknowledgement)),
-        (Harm::DegradesAnswers, has(Concern::Answers)),
-    ];
-
-    let harms = harms.into_iter().filter_map(|(harm, is_done)| is_done.then_some(harm)).collect();
-    RepairPrice { as_written: price, harms, ..RepairPrice::default() }
 }

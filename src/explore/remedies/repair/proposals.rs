@@ -4,10 +4,11 @@
 
 use serde_json::{Value, json};
 
-use partita_scenario::duration;
 use partita_scenario::settings::{IndexedSetting, Role};
+use partita_scenario::{Guarantee, duration};
 
 use crate::remedies::change::{Action, Change, Relevance, Tier, Versions, edits, is_within};
+use crate::remedies::measures::{Draft, Measure, Profile, Technique};
 
 use super::runs::Lead;
 use super::variant::{Design, Variant, single_changes};
@@ -43,6 +44,7 @@ pub(super) fn extensions(design: &Design, base: &Candidate, leads: &[&Lead]) -> 
     let changes = single_changes(&file, &scenario, &pinned).into_iter();
     let mut changes: Vec<_> = changes.filter_map(|change| keeping_copies(change, &index, versions)).collect();
     changes.dedup();
+    changes.retain(|change| design.only_owner.as_ref().is_none_or(|owner| *owner == change.owner));
 
     for change in &mut changes {
         let relevances = leads.iter().map(|lead| lead.path.relevance(change, &scenario.resolved));
@@ -81,6 +83,7 @@ fn is_worth_trying(change: &Change, is_of_liveness: bool) -> bool {
 
 fn extended(design: &Design, base: &Candidate, change: &Change, is_of_liveness: bool) -> Option<Candidate> {
     let variant = design.variant(joined(&base.variant.changes, change)?)?;
+    let variant = with_spare_standby(design, &variant).unwrap_or(variant);
     let gains = variant.assurance > base.variant.assurance;
     let is_named = change.relevance != Relevance::Unnamed;
 
@@ -98,6 +101,17 @@ fn extended(design: &Design, base: &Candidate, change: &Change, is_of_liveness: 
     Some(Candidate { variant, doubt: base.doubt + doubt, steps: base.steps + 1, relies_on_timing })
 }
 
+/// A primary that now waits for its only standby gets another one, or the loss of either machine would stop its writes.
+fn with_spare_standby(design: &Design, variant: &Variant) -> Option<Variant> {
+    let (store, _) = variant.lost.iter().find(|(_, guarantee)| *guarantee == Guarantee::SpareReplicas(1))?;
+    let (document, scenario) = design.original.edited(&edits(&variant.changes))?;
+
+    let mut draft = Draft::new(document.tree().to_value(), &scenario);
+    let further = Measure::new(Technique::SpareStandby, store).apply(&mut draft, &Profile::default());
+    let further = further.into_iter().map(|change| Change { is_companion: true, ..change });
+    design.variant(variant.changes.iter().cloned().chain(further).collect())
+}
+
 fn sets_timing(change: &Change) -> bool {
     let sets_duration =
         matches!(&change.action, Action::Set { to: Some(Value::String(to)), .. } if duration(to).is_ok());
@@ -113,7 +127,7 @@ fn joined(earlier: &[Change], next: &Change) -> Option<Vec<Change>> {
         Some(old) => *old = old.continued_by(next)?,
         None => changes.push(next.clone()),
     }
-    (changes.len() <= MOST_CHANGES).then_some(changes)
+    (changes.iter().filter(|change| !change.is_companion).count() <= MOST_CHANGES).then_some(changes)
 }
 
 /// Returns a candidate without each of its changes. One of them may have only dodged an earlier failure.
@@ -123,5 +137,6 @@ pub(super) fn reductions(design: &Design, candidate: &Candidate) -> Vec<Candidat
         changes.remove(place);
         Some(Candidate { variant: design.variant(changes)?, steps: candidate.steps - 1, ..*candidate })
     };
-    (0..candidate.variant.changes.len()).filter_map(without).collect()
+    let changes = &candidate.variant.changes;
+    (0..changes.len()).filter(|&place| !changes[place].is_companion).filter_map(without).collect()
 }

@@ -14,10 +14,12 @@ use partita_scenario::{Document, Registry, Run, Scenario};
 use crate::hunt::Hunt;
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::{Edit, edits};
-use crate::remedies::result::{HuntResult, Remedies, RowHunt};
+use crate::remedies::driver::Search;
+use crate::remedies::result::Remedies;
+use crate::remedies::row::{HuntResult, RowHunt};
 use crate::remedies::trial::Original;
 
-use super::runs::{HuntingSearch, PlannedRun, RunResult, Wanted};
+use super::runs::{PlannedRun, RunResult, Wanted};
 use super::variant::hunted;
 
 /// The limits of the hunt of one row.
@@ -59,10 +61,10 @@ impl RowHunts {
 
         let original = Original::new(document.clone(), registry, scenario);
         let hypothesis = Edit { pointer: "/hypothesis".to_owned(), value: json!({ "always": violated }) };
-        let has_remedy = found.remedies.iter().any(|remedy| remedy.harms.is_empty());
+        let has_remedy = found.remedies.iter().any(|remedy| !remedy.is_trade_off());
 
         // Trade-offs stay behind the remedies whatever their hunts find.
-        let rows = found.remedies.iter().enumerate().rev().filter(|(_, it)| it.harms.is_empty() || !has_remedy);
+        let rows = found.remedies.iter().enumerate().rev().filter(|(_, it)| !it.is_trade_off() || !has_remedy);
         let open = rows.filter_map(|(row, remedy)| {
             let mut edits = edits(&remedy.changes);
             edits.extend((violated.len() < judged.len()).then(|| hypothesis.clone()));
@@ -70,10 +72,18 @@ impl RowHunts {
         });
         Self { open: open.collect(), found, budget }
     }
+}
+
+impl Search for RowHunts {
+    type Run = PlannedRun;
+    type Result = RunResult;
+
+    fn make(run: &PlannedRun) -> Option<RunResult> {
+        run.make()
+    }
 
     /// Returns the rows with the hunts that have ended.
-    #[must_use]
-    pub fn result(&self) -> Remedies {
+    fn result(&self) -> Remedies {
         let mut found = self.found.clone();
         if !self.open.is_empty() {
             found.end = self.budget.end_after(self.spent());
@@ -84,14 +94,12 @@ impl RowHunts {
         if found.remedies.iter().any(|row| has_failed(&row.hunt)) {
             found.remedies.arrange_by_key(|row| {
                 let is_doubtful = row.relies_on_timing || !row.validation.failing_seeds.is_empty();
-                (!row.harms.is_empty(), is_doubtful || has_failed(&row.hunt))
+                (row.is_trade_off(), is_doubtful || has_failed(&row.hunt))
             });
         }
         found
     }
-}
 
-impl HuntingSearch for RowHunts {
     fn next_runs(&self) -> Vec<PlannedRun> {
         let next = self.open.last().filter(|_| self.budget.end_after(self.spent()).is_none());
         next.map(|it| PlannedRun::of_seeds(&it.scenario, it.hunt.runs..SHORT_HUNT.runs, Wanted::Verdict))
@@ -100,8 +108,7 @@ impl HuntingSearch for RowHunts {
 
     fn record(&mut self, result: Option<RunResult>) -> bool {
         let (Some(mut current), Some(result)) = (self.open.pop(), result) else { return false };
-        self.found.runs += 1;
-        self.found.events += result.hunt.events;
+        self.found.spent.add_run(result.hunt.events);
         current.hunt.merge(result.hunt);
 
         let Hunt { runs, events, .. } = current.hunt;
@@ -119,6 +126,6 @@ impl HuntingSearch for RowHunts {
     }
 
     fn spent(&self) -> SearchBudget {
-        SearchBudget { runs: self.found.runs, events: self.found.events }
+        self.found.spent
     }
 }

@@ -1,45 +1,14 @@
-//! The runs that a repair asks for, and the loop that makes them on several threads.
+//! The runs that a repair asks for.
 
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::sync::Arc;
 
 use partita_check::Class;
 use partita_scenario::{Run, RunOptions, Scenario, WholeFailure};
 
 use crate::hunt::Hunt;
-use crate::pool::Pool;
-use crate::remedies::budget::SearchBudget;
 use crate::remedies::path::WitnessPath;
-use crate::remedies::price::PriceSheet;
-
-/// A search that names its next runs, and advances with the result of each.
-pub trait HuntingSearch {
-    /// Returns the next runs in their order, or none if the search has ended.
-    fn next_runs(&self) -> Vec<PlannedRun>;
-
-    /// Records the result of the next run, which is `None` if it could not be made. Returns whether the others are still the next ones.
-    fn record(&mut self, result: Option<RunResult>) -> bool;
-
-    /// Returns the runs and events so far.
-    fn spent(&self) -> SearchBudget;
-
-    /// Advances the search until it ends or the pool is cancelled. Calls `watch` after each run.
-    fn run(&mut self, pool: &Pool<'_>, watch: &dyn Fn(SearchBudget)) {
-        while !pool.is_cancelled() {
-            let runs = self.next_runs();
-            if runs.is_empty() {
-                break;
-            }
-
-            pool.try_in_order(runs.iter(), PlannedRun::make, |result| {
-                // A cancelled run has no result, and must not count against its candidate.
-                let goes_on = !pool.is_cancelled() && self.record(result);
-                watch(self.spent());
-                if goes_on { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-            });
-        }
-    }
-}
+use crate::remedies::trial::Outcome;
 
 /// The part of a run that the search needs.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,6 +19,8 @@ pub(super) enum Wanted {
     /// Also the causes, and the failure itself for replays.
     Failure,
     Price,
+    /// The price and the requests of a run without faults.
+    Health,
 }
 
 #[derive(Clone)]
@@ -81,7 +52,7 @@ pub struct RunResult {
     pub(super) availability: u64,
     pub(super) lead: Option<Arc<Lead>>,
     pub(super) failure: Option<WholeFailure>,
-    pub(super) sheet: Option<PriceSheet>,
+    pub(super) outcome: Option<Outcome>,
 }
 
 impl PlannedRun {
@@ -112,7 +83,11 @@ impl PlannedRun {
             availability: run.metrics.availability().unwrap_or_default(),
             lead: has_causes.then(|| Arc::new(Lead::of(scenario, &run))),
             failure,
-            sheet: (*wanted == Wanted::Price).then(|| PriceSheet::of(scenario, &run)),
+            outcome: match wanted {
+                Wanted::Price => Some(Outcome::of(scenario, &run)),
+                Wanted::Health => Some(Outcome::of_healthy(scenario, &run)),
+                Wanted::Verdict | Wanted::Causes | Wanted::Failure => None,
+            },
         })
     }
 }

@@ -12,17 +12,18 @@ use partita_scenario::{Document, Registry, Run, Scenario, WholeFailure};
 
 use crate::hunt::Hunt;
 use crate::origin::Origin;
-use crate::remedies::budget::SearchBudget;
+use crate::remedies::budget::{SearchBudget, SearchEnd};
 use crate::remedies::change::edits;
+use crate::remedies::driver::Search;
 use crate::remedies::price::Price;
-use crate::remedies::result::{HuntResult, SearchEnd};
+use crate::remedies::redesign::Redesign;
+use crate::remedies::result::{Judge, Remedies};
+use crate::remedies::row::{HuntResult, ReplayEvidence, Row, RowHunt};
 
 use super::agenda::Agenda;
-use super::outcome::{PartialRepair, Repair, RepairPrice, Repairs};
-use super::pricing::{measured_price, price_runs, with_harms};
+use super::pricing::{price_runs, priced_row};
 use super::proposals::{Candidate, REASONED, STRUCTURAL, extensions};
-use super::redesign::Redesign;
-use super::runs::{HuntingSearch, Lead, PlannedRun, RunResult, Wanted};
+use super::runs::{Lead, PlannedRun, RunResult, Wanted};
 use super::variant::{Design, hunted};
 
 /// The least number of seeds of a confirming hunt.
@@ -83,7 +84,9 @@ pub struct RepairSearch {
     most_doubt: u32,
     /// Whether a hunt proves too little, so that a change also needs a guarantee in its favour.
     needs_support: bool,
-    found: Repairs,
+    /// The hunt of the unchanged design.
+    unchanged: HuntResult,
+    found: Remedies,
 }
 
 impl RepairSearch {
@@ -103,12 +106,11 @@ impl RepairSearch {
         budget: SearchBudget,
     ) -> Self {
         let redesign = Redesign::against(design, story);
-        let nothing = SearchBudget { runs: 0, events: 0 };
         Self {
             design: Design::new(document, registry, design, edition),
             assurance: 0,
             budget,
-            spent_on_replays: nothing,
+            spent_on_replays: SearchBudget::default(),
             stage: Stage::Repeat(Hunt::default()),
             agenda: Agenda::new(Lead::of(design, story)),
             failures: Vec::new(),
@@ -116,16 +118,8 @@ impl RepairSearch {
             partial: [None, None],
             most_doubt: if redesign.is_some() { REASONED } else { u32::MAX },
             needs_support: false,
-            found: Repairs {
-                unchanged: HuntResult::of(seed.min(u64::MAX - 1), &Hunt::default()),
-                rows: Vec::new(),
-                partial: Vec::new(),
-                redesign,
-                has_only_scripts: design.has_only_scripts(),
-                tried: 0,
-                spent: nothing,
-                end: None,
-            },
+            unchanged: HuntResult::of(seed.min(u64::MAX - 1), &Hunt::default()),
+            found: Remedies { redesign, has_only_scripts: design.has_only_scripts(), ..Remedies::default() },
         }
     }
 
@@ -145,25 +139,6 @@ impl RepairSearch {
         Some(Self { most_doubt: REASONED, needs_support: true, ..search })
     }
 
-    /// Returns what the search has found so far.
-    #[must_use]
-    pub fn result(&self) -> Repairs {
-        let mut found = self.found.clone();
-        match &self.stage {
-            Stage::Ended(end) => found.end = Some(*end),
-            stage => {
-                found.end = self.budget.end_after(found.spent);
-                if let Stage::Confirm(test) | Stage::Price(test, ..) = stage {
-                    found.rows.extend((test.hunt.runs > 0).then(|| self.row(test, None)));
-                }
-            }
-        }
-
-        found.rows.arrange_by_key(|row| (!row.is_confirmed, row.price.is_trade_off()));
-        found.redesign = found.redesign.filter(|_| found.end == Some(SearchEnd::Complete) && found.rows.is_empty());
-        found
-    }
-
     /// Returns the seeds that every hunt of a candidate has. They include those of all known failures.
     fn needed_seeds(&self) -> Range<u64> {
         let first = self.failures[0].seed;
@@ -181,7 +156,7 @@ impl RepairSearch {
 
     /// The seed of the kept failure no longer fails if the design or the code of a kind has changed, and then the next ones follow.
     fn open_seeds_of_design(&self) -> Range<u64> {
-        let Range { start, end } = self.found.unchanged.seeds;
+        let Range { start, end } = self.unchanged.seeds;
         end..start.saturating_add(if start == end { 1 } else { LONG_HUNT.runs })
     }
 
@@ -196,7 +171,8 @@ impl RepairSearch {
                 if results.len() < runs.len() {
                     return Some(Stage::Price(test, runs, results));
                 }
-                self.accept(test, measured_price(&results)?)
+                let row = priced_row(self.row(&test), &results)?;
+                self.accept(test, row)
             }
             Stage::Remainder(test) => self.after_remainder(test, result),
             Stage::Ended(_) => Some(stage),
@@ -205,7 +181,7 @@ impl RepairSearch {
 
     fn after_repeat(&mut self, mut hunt: Hunt, result: RunResult) -> Option<Stage> {
         hunt.merge(result.hunt.clone());
-        self.found.unchanged = HuntResult::of(self.found.unchanged.seeds.start, &hunt);
+        self.unchanged = HuntResult::of(self.unchanged.seeds.start, &hunt);
         let Some(failure) = &result.failure else {
             let goes_on =
                 !self.open_seeds_of_design().is_empty() && !hunt.is_hopeless() && hunt.events < LONG_HUNT.events;
@@ -236,7 +212,7 @@ impl RepairSearch {
         self.spent_on_replays.add_run(result.hunt.events);
         if test.replays.len() == 1 {
             self.found.tried += 1;
-            if !result.refuted.contains(&self.found.failure()?.name()) {
+            if !result.refuted.contains(&self.unchanged.found.as_ref()?.1.name()) {
                 self.note_partial(&test.candidate);
             }
         }
@@ -296,17 +272,17 @@ impl RepairSearch {
 
         // If the hunt cannot test the change that a guarantee backs, any change that it passes is likely to be a dodge.
         if test.hunt.is_inconclusive() {
-            let row = test.is_supported.then(|| self.row(&test, None));
-            self.found.rows.push(row?);
+            let row = test.is_supported.then(|| self.row(&test));
+            self.found.remedies.push(row?);
             return Some(Stage::Ended(SearchEnd::Found));
         }
         let runs = price_runs(&self.design, &test.scenario, &self.failures[0].whole)?;
         Some(Stage::Price(test, runs, Vec::new()))
     }
 
-    fn accept(&mut self, test: Test, price: RepairPrice) -> Option<Stage> {
-        let is_remedy = !price.is_trade_off();
-        self.found.rows.push(self.row(&test, Some(price)));
+    fn accept(&mut self, test: Test, row: Row) -> Option<Stage> {
+        let is_remedy = !row.is_trade_off();
+        self.found.remedies.push(row);
         self.most_doubt = self.most_doubt.min(test.candidate.doubt);
 
         // A further change may win the promise back, as deduplication does for a message that is now delivered again.
@@ -322,15 +298,9 @@ impl RepairSearch {
             return Some(Stage::Remainder(test));
         }
 
-        let Candidate { variant, relies_on_timing, .. } = test.candidate;
-        if relies_on_timing || test.hunt.found.is_some() {
-            self.found.partial.push(PartialRepair {
-                edits: edits(&variant.changes),
-                changes: variant.changes,
-                hunt: HuntResult::of(self.needed_seeds().start, &test.hunt),
-                relies_on_timing,
-                gains: variant.assurance > self.assurance,
-            });
+        if test.candidate.relies_on_timing || test.hunt.found.is_some() {
+            test.is_supported = test.candidate.variant.assurance > self.assurance;
+            self.found.closest.push(Row { is_insufficient: true, ..self.row(&test) });
         }
         None
     }
@@ -343,7 +313,7 @@ impl RepairSearch {
             doubt <= most_doubt && (may_guess || doubt == REASONED || (doubt, steps) == (STRUCTURAL, 1))
         };
 
-        while self.found.rows.len() <= MOST_TRADE_OFFS
+        while self.found.remedies.len() <= MOST_TRADE_OFFS
             && let Some(candidate) = self.agenda.next(&self.design, is_wanted)
         {
             if self.could_improve(&candidate)
@@ -353,7 +323,7 @@ impl RepairSearch {
             }
         }
 
-        if !self.found.rows.is_empty() {
+        if !self.found.remedies.is_empty() {
             return Stage::Ended(SearchEnd::Found);
         }
         let partial = self.partial.iter_mut().find_map(Option::take);
@@ -363,12 +333,11 @@ impl RepairSearch {
     /// Whether a candidate could be better than the rows so far. One that includes a row has to give up less.
     fn could_improve(&self, Candidate { variant, relies_on_timing, .. }: &Candidate) -> bool {
         if *relies_on_timing {
-            return self.found.rows.is_empty() && self.partial[1].is_none();
+            return self.found.remedies.is_empty() && self.partial[1].is_none();
         }
-        self.found.rows.iter().all(|row| {
+        self.found.remedies.iter().all(|row| {
             let includes_row = row.changes.iter().all(|old| variant.changes.iter().any(|new| old.is_like(new)));
-            !variant.gives_up_promise()
-                && (!includes_row || variant.lost.len() < row.price.as_written.guarantees.len())
+            !variant.gives_up_promise() && (!includes_row || variant.lost.len() < row.price.guarantees.len())
         })
     }
 
@@ -378,22 +347,55 @@ impl RepairSearch {
         Some(Test { candidate, scenario, replays: Vec::new(), hunt: Hunt::default(), is_supported: false })
     }
 
-    fn row(&self, test: &Test, price: Option<RepairPrice>) -> Repair {
+    /// Returns the row of a candidate whose figures have not been measured.
+    fn row(&self, test: &Test) -> Row {
         let variant = &test.candidate.variant;
-        Repair {
-            changes: variant.changes.clone(),
-            edits: edits(&variant.changes),
-            replays: test.replays.clone(),
-            hunt: HuntResult::of(self.needed_seeds().start, &test.hunt),
-            is_confirmed: price.is_some(),
-            is_supported: test.is_supported,
-            price: price
-                .unwrap_or_else(|| with_harms(Price { guarantees: variant.lost.clone(), ..Price::default() })),
+        let result = HuntResult::of(self.needed_seeds().start, &test.hunt);
+        Row {
+            relies_on_timing: test.candidate.relies_on_timing,
+            price: Price { guarantees: variant.lost.clone(), ..Price::default() },
+            replays: Some(ReplayEvidence {
+                scenarios: test.replays.clone(),
+                is_supported: test.is_supported,
+                price: Price::default(),
+            }),
+            hunt: Some(RowHunt { edits: edits(&variant.changes), result }),
+            ..Row::of(variant.changes.clone())
         }
     }
 }
 
-impl HuntingSearch for RepairSearch {
+impl Search for RepairSearch {
+    type Run = PlannedRun;
+    type Result = RunResult;
+
+    fn make(run: &PlannedRun) -> Option<RunResult> {
+        run.make()
+    }
+
+    fn result(&self) -> Remedies {
+        let mut found = Remedies {
+            judge: Judge::Hunt(self.unchanged.clone()),
+            seeds: self.unchanged.seeds.clone(),
+            failing: self.unchanged.found.is_some().into(),
+            end: self.budget.end_after(self.found.spent),
+            ..self.found.clone()
+        };
+        match &self.stage {
+            Stage::Ended(end) => found.end = Some(*end),
+            Stage::Confirm(test) | Stage::Price(test, ..) if test.hunt.runs > 0 => {
+                found.remedies.push(self.row(test))
+            }
+            _ => {}
+        }
+
+        found.remedies.arrange_by_key(|row| (!row.is_confirmed, row.is_trade_off()));
+        if found.end != Some(SearchEnd::Complete) || !found.remedies.is_empty() {
+            found.redesign = None;
+        }
+        found
+    }
+
     fn next_runs(&self) -> Vec<PlannedRun> {
         match &self.stage {
             _ if self.budget.end_after(self.found.spent).is_some() => Vec::new(),

@@ -23,6 +23,8 @@ pub(super) struct Design {
     pub(super) guarantees: DesignGuarantees,
     /// The guarantees that protect the checks of its hunt. They are known once a failure is.
     pub(super) demanded: Vec<Guarantee>,
+    /// The only service that may be changed, if not all may.
+    pub(super) only_owner: Option<String>,
 }
 
 #[derive(Clone)]
@@ -55,6 +57,7 @@ impl Design {
             scenario: Arc::new(scenario.clone().under_deep_search(registry, edition)),
             guarantees: scenario.guarantees(),
             demanded: Vec::new(),
+            only_owner: None,
         }
     }
 

@@ -3,16 +3,16 @@
 use crate::explore::weaknesses::{Level, Weakness};
 use crate::report::page::in_html;
 
-pub(super) fn section(id: &str, title: &str, html: &str) -> String {
+pub(crate) fn section(id: &str, title: &str, html: &str) -> String {
     format!("<section class=\"section\" id=\"{id}\">\n<h2>{title}</h2>\n{html}</section>\n")
 }
 
 /// Escapes a text. The script shows its words in backticks as code.
-pub(super) fn prose(text: &str) -> String {
+pub(crate) fn prose(text: &str) -> String {
     format!("<span data-prose>{}</span>", in_html(text))
 }
 
-pub(super) fn paragraph(text: &str) -> String {
+pub(crate) fn paragraph(text: &str) -> String {
     format!("<p>{}</p>\n", prose(text))
 }
 

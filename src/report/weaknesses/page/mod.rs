@@ -4,7 +4,7 @@
 
 mod exhibits;
 mod findings;
-mod markup;
+pub(crate) mod markup;
 mod matrix;
 
 use std::fmt::Write as _;
@@ -18,11 +18,12 @@ use crate::scenario::Scenario;
 use super::words;
 use markup::{badge, prose, section};
 
-/// Returns one HTML file.
-pub(crate) fn review_page(scenario: &Scenario, review: &Review, audience: &Audience<'_>) -> String {
+/// Returns one HTML file. `repairs` is the HTML on the repairs that have led to this design, or empty.
+pub(crate) fn review_page(scenario: &Scenario, review: &Review, audience: &Audience<'_>, repairs: &str) -> String {
     let parts = [
         head(scenario, review, &typed(audience, "weaknesses", None)),
         answers(review),
+        repairs.to_owned(),
         findings::ranked(review),
         findings::notes(review),
         matrix::matrix(review),

@@ -1,0 +1,85 @@
+//! The result of the repair of a whole design.
+
+use std::sync::Arc;
+
+use serde_json::Value;
+
+use crate::remedies::budget::SearchBudget;
+use crate::remedies::change::{Change, Edit};
+use crate::remedies::gate::Regression;
+use crate::remedies::measures::Measure;
+use crate::remedies::price::Price;
+use crate::remedies::redesign::Redesign;
+use crate::weaknesses::{Review, WeaknessId};
+
+pub struct RepairedDesign {
+    /// The edits of the original file. None lies within another.
+    pub edits: Vec<Edit>,
+    /// The resolved form of the design that was reviewed.
+    pub resolved: Value,
+    pub repairs: Vec<AppliedRepair>,
+    pub decisions: Vec<Decision>,
+    pub open: Vec<OpenFinding>,
+    pub before: Arc<Review>,
+    pub after: Arc<Review>,
+    /// The review of the repaired design under the next seed, if it was made.
+    pub second: Option<Arc<Review>>,
+    pub reviews: usize,
+    pub spent: SearchBudget,
+}
+
+pub struct AppliedRepair {
+    pub measure: Measure,
+    pub changes: Vec<Change>,
+    pub findings: Vec<WeaknessId>,
+    /// What it adds to the price of the repairs before it, without faults.
+    pub price: Price,
+}
+
+/// Some weaknesses whose repair depends on what only the author knows.
+pub struct Decision {
+    pub choice: Choice,
+    pub findings: Vec<WeaknessId>,
+}
+
+#[derive(PartialEq)]
+pub enum Choice {
+    Redesign(Redesign),
+    /// These changes of the repaired design remove the findings, but they alter what users get, or have this regression.
+    Offer {
+        measure: Measure,
+        changes: Vec<Change>,
+        edits: Vec<Edit>,
+        regression: Option<Regression>,
+    },
+}
+
+pub struct OpenFinding {
+    pub id: WeaknessId,
+    /// The first usual change, which was not enough.
+    pub obvious: Vec<Change>,
+    pub tried: u64,
+}
+
+impl RepairedDesign {
+    /// Returns the weaknesses that only the second seed shows.
+    #[must_use]
+    pub fn contradictions(&self) -> Vec<&WeaknessId> {
+        let is_known = |id: &WeaknessId| self.after.open_findings().any(|finding| finding.id == *id);
+        self.second
+            .iter()
+            .flat_map(|review| review.open_findings())
+            .map(|it| &it.id)
+            .filter(|id| !is_known(id))
+            .collect()
+    }
+
+    /// Returns that of the review, or 3 if the second seed contradicts a pass.
+    #[must_use]
+    pub fn exit_code(&self) -> u8 {
+        match self.after.exit_code() {
+            0 if !self.contradictions().is_empty() => 3,
+            code => code,
+        }
+    }
+}

@@ -1,0 +1,370 @@
+//! Chooses the measures for one finding after the other, by single runs. No review is made here.
+
+use std::collections::BTreeSet;
+
+use partita_scenario::{NamedSetting, Run, Scenario};
+
+use crate::remedies::gate::Regression;
+use crate::remedies::measures::Measure;
+use crate::remedies::redesign::Redesign;
+use crate::remedies::repair::guaranteed_changes;
+use crate::remedies::row::Harm;
+use crate::weaknesses::{Question, WeaknessId};
+
+use super::bench::{Bench, RepairStage};
+use super::fallback::{Breadth, found_measures};
+use super::table::Table;
+use super::variant::{Step, Variant};
+use super::witness::Test;
+
+/// One scenario in which a weakness shows. A weakness that several faults show has several targets.
+#[derive(Clone)]
+pub(super) struct Target {
+    pub(super) id: WeaknessId,
+    pub(super) test: Test,
+    /// Whether the review has confirmed this very scenario.
+    pub(super) is_confirmed: bool,
+    pub(super) state: State,
+    pub(super) attempts: Attempts,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum State {
+    Pending,
+    Repaired,
+    /// Nothing has helped the variant with this key.
+    Stuck(u64),
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Attempts {
+    pub(super) tried: u64,
+    /// The first proposal, if it was not enough.
+    pub(super) obvious: Vec<Step>,
+    /// The steps that are enough, but fail the gate.
+    pub(super) trade_offs: Vec<(Vec<Step>, Regression)>,
+    pub(super) redesign: Option<Redesign>,
+    rounds: u32,
+}
+
+impl Target {
+    pub(super) fn new(id: &WeaknessId, test: Test, is_confirmed: bool) -> Self {
+        Self { id: id.clone(), test, is_confirmed, state: State::Pending, attempts: Attempts::default() }
+    }
+}
+
+pub(super) struct Planner<'a> {
+    pub(super) bench: &'a Bench<'a>,
+    pub(super) current: Variant,
+    pub(super) targets: Vec<Target>,
+    /// The tests that the original passes, and that each variant therefore has to pass.
+    pub(super) gate: Vec<Test>,
+    /// The tests of data under the faults of each service. They apply to a change of the calls to it.
+    pub(super) tests_of_calls: Vec<(String, Test)>,
+    breadth: Breadth,
+    pruned: Vec<Measure>,
+}
+
+impl<'a> Planner<'a> {
+    pub(super) fn new(bench: &'a Bench<'a>, breadth: Breadth) -> Self {
+        Self {
+            bench,
+            current: bench.original.clone(),
+            targets: Vec::new(),
+            gate: vec![Test::StaysHealthy(bench.healthy.clone())],
+            tests_of_calls: Vec::new(),
+            breadth,
+            pruned: Vec::new(),
+        }
+    }
+
+    /// Changes the current variant until it passes the gate, and as many targets as possible.
+    pub(super) fn advance(&mut self) {
+        self.enforce_gate();
+
+        for place in 0..self.targets.len() {
+            let mut target = self.targets[place].clone();
+            let is_due = match target.state {
+                State::Pending => target.is_confirmed || !self.is_stuck(&target.id),
+                // The repair of a later finding may be what this one lacked.
+                State::Stuck(key) => {
+                    target.is_confirmed
+                        && key != self.current.key
+                        && target.attempts.rounds < 2
+                        && target.attempts.redesign.is_none()
+                }
+                State::Repaired => false,
+            };
+
+            if is_due && !self.bench.has_to_stop() {
+                self.bench.show(Some(RepairStage::Finding {
+                    id: &target.id,
+                    done: place,
+                    total: self.targets.len(),
+                }));
+                self.repair(&mut target);
+                self.targets[place] = target;
+            }
+        }
+
+        self.prune();
+    }
+
+    fn is_stuck(&self, id: &WeaknessId) -> bool {
+        self.targets.iter().any(|it| it.id == *id && it.is_confirmed && matches!(it.state, State::Stuck(_)))
+    }
+
+    pub(super) fn objection(&self, variant: &Variant) -> Option<Regression> {
+        self.gate.iter().find_map(|test| self.bench.objection(test, variant))
+    }
+
+    /// Takes back the steps with which the current variant fails the gate. An essential one gets the chance of a further repair.
+    fn enforce_gate(&mut self) {
+        let bench = self.bench;
+        let mut chances = self.gate.len();
+
+        while !self.current.steps.is_empty()
+            && let Some(test) = self.gate.iter().find(|test| !bench.passes(test, &self.current)).cloned()
+        {
+            let steps = &self.current.steps;
+            let blamed = steps.iter().rfind(|step| bench.passes(&test, &bench.without(&self.current, step)));
+            let blamed = blamed.unwrap_or(&steps[steps.len() - 1]).clone();
+
+            if let Test::Holds(_, id) = &test
+                && blamed.is_essential()
+                && chances > 0
+            {
+                chances -= 1;
+                let mut target = Target::new(id, test.clone(), false);
+                self.repair(&mut target);
+                if target.state == State::Repaired {
+                    self.targets.push(target);
+                    continue;
+                }
+            }
+
+            self.current = bench.without(&self.current, &blamed);
+            for target in self.targets.iter_mut().filter(|target| target.state == State::Repaired) {
+                target.state = State::Pending;
+            }
+        }
+    }
+
+    fn repair(&mut self, target: &mut Target) {
+        let repaired = match self.bench.passes(&target.test, &self.current) {
+            true => Some(self.current.clone()),
+            false => self.search(target),
+        };
+        target.state = if repaired.is_some() { State::Repaired } else { State::Stuck(self.current.key) };
+        self.current = repaired.unwrap_or_else(|| self.current.clone());
+    }
+
+    fn search(&self, target: &mut Target) -> Option<Variant> {
+        let bench = self.bench;
+        let (scenario, run) = bench.explained(&target.test, &self.current)?;
+        let id = target.id.clone();
+        target.attempts.rounds += 1;
+        target.attempts.redesign = Redesign::against_weakness(&id, &scenario, &run, bench.job.registry);
+        if matches!(target.attempts.redesign, Some(Redesign::ReplicatedKind(_) | Redesign::DeadLetterQueue(_))) {
+            return None;
+        }
+
+        let causes = causes_of(&run);
+        let table = Table { id: &id, causes: &causes, draft: &self.current.draft, profile: &bench.profile };
+        let proposals = table.proposals();
+        let mut screening = Screening {
+            planner: self,
+            gate: self.gate.iter().filter(|test| bench.passes(test, &self.current)).collect(),
+            companions: &proposals.companions,
+            deduplication: table.deduplication(),
+            seen: BTreeSet::from([self.current.key]),
+            insufficient: Vec::new(),
+            target,
+        };
+
+        screening
+            .alone_then_combined(&proposals.of_design)
+            .or_else(|| screening.alone_then_combined(&proposals.of_capacity))
+            .or_else(|| screening.by_search(&scenario, &run))
+    }
+
+    /// Takes out each step without which all repaired targets still hold, but each only once.
+    fn prune(&mut self) {
+        let bench = self.bench;
+        for step in self.current.steps.clone() {
+            // A probe hides the hang that a bulkhead is for, but not slow answers. So only another guard of that call replaces one.
+            let is_of_same_call = |other: &&Step| {
+                (&other.measure.service, &other.measure.caller) == (&step.measure.service, &step.measure.caller)
+            };
+            let is_only_guard =
+                step.measure.caller.is_some() && self.current.steps.iter().filter(is_of_same_call).count() == 1;
+            let isolates = is_only_guard && step.purpose.question == Question::Isolation;
+
+            if step.is_kept || isolates || self.pruned.contains(&step.measure) || bench.has_to_stop() {
+                continue;
+            }
+
+            let fewer = bench.without(&self.current, &step);
+            let mut repaired: Vec<_> = self.targets.iter().filter(|target| target.state == State::Repaired).collect();
+
+            // A guard is worth having against a part of a weakness, but further machines are not.
+            repaired.retain(|target| !step.measure.technique.adds_capacity() || !self.is_stuck(&target.id));
+            repaired.sort_by_key(|target| target.id != step.purpose);
+            if repaired.iter().all(|target| bench.passes(&target.test, &fewer)) && self.objection(&fewer).is_none() {
+                self.current = fewer;
+                self.pruned.push(step.measure);
+            }
+        }
+    }
+}
+
+fn causes_of(run: &Run) -> Vec<NamedSetting> {
+    let refuted = run.checks.iter().filter(|check| check.verdict.class().is_some());
+    refuted.flat_map(|check| run.details().finding(check).settings()).collect()
+}
+
+/// The trial of the proposals for one target.
+struct Screening<'a> {
+    planner: &'a Planner<'a>,
+    target: &'a mut Target,
+    gate: Vec<&'a Test>,
+    companions: &'a [Measure],
+    deduplication: Vec<Measure>,
+    /// The keys of the variants that have been tried.
+    seen: BTreeSet<u64>,
+    insufficient: Vec<Vec<Measure>>,
+}
+
+enum Screened {
+    Accepted(Variant),
+    Insufficient,
+    Refused,
+    Repeated,
+}
+
+impl Screening<'_> {
+    fn alone_then_combined(&mut self, bundles: &[Vec<Measure>]) -> Option<Variant> {
+        for bundle in bundles {
+            match self.screen(bundle) {
+                Screened::Accepted(variant) => return Some(variant),
+                Screened::Insufficient => self.insufficient.push(bundle.clone()),
+                Screened::Refused | Screened::Repeated => {}
+            }
+        }
+
+        let mut pile = Vec::new();
+        for bundle in self.insufficient.clone() {
+            match self.screen(&[&pile[..], &bundle].concat()) {
+                Screened::Accepted(variant) => return Some(variant),
+                Screened::Insufficient | Screened::Repeated => pile.extend(bundle),
+                Screened::Refused => self.insufficient.retain(|other| *other != bundle),
+            }
+        }
+        None
+    }
+
+    /// Tries the changes that gain a demanded guarantee, and then the general search.
+    fn by_search(&mut self, scenario: &Scenario, run: &Run) -> Option<Variant> {
+        let Planner { bench, breadth, .. } = *self.planner;
+        if self.target.id.question <= Question::Data
+            && let Some(changes) = guaranteed_changes(&scenario.resolved, bench.job.registry, scenario, run)
+            && let Screened::Accepted(variant) = self.screen(&[Measure::of_changes(changes)])
+        {
+            return Some(variant);
+        }
+
+        let Target { test, is_confirmed, attempts, .. } = &*self.target;
+        let has_answer = attempts.redesign.is_some() || !attempts.trade_offs.is_empty();
+        if !is_confirmed
+            || attempts.rounds > 1
+            || !matches!(test, Test::Holds(..))
+            || bench.has_to_stop()
+            || has_answer && breadth == Breadth::Named
+        {
+            return None;
+        }
+
+        let (measures, tried) =
+            found_measures(bench, scenario, run, if has_answer { Breadth::Named } else { breadth });
+        self.target.attempts.tried += tried;
+        measures.into_iter().find_map(|measure| match self.screen(&[measure]) {
+            Screened::Accepted(variant) => Some(variant),
+            _ => None,
+        })
+    }
+
+    fn steps(&self, measures: &[Measure]) -> Vec<Step> {
+        let steps = measures.iter().map(|measure| Step {
+            measure: measure.clone(),
+            purpose: self.target.id.clone(),
+            is_kept: self.companions.contains(measure),
+        });
+        steps.collect()
+    }
+
+    fn screen(&mut self, measures: &[Measure]) -> Screened {
+        let Planner { bench, current, .. } = self.planner;
+        let variant = bench.extended(current, &self.steps(measures));
+        if bench.has_to_stop() || !self.seen.insert(variant.key) {
+            return Screened::Repeated;
+        }
+
+        self.target.attempts.tried += 1;
+        if !bench.passes(&self.target.test, &variant) {
+            if self.target.attempts.tried == 1 {
+                self.target.attempts.obvious = variant.steps[current.steps.len()..].to_vec();
+            }
+            return Screened::Insufficient;
+        }
+
+        let whole = variant.clone();
+        let variant = self.reduced(variant, &|fewer| bench.passes(&self.target.test, fewer));
+        let accompanied = bench.extended(&variant, &self.steps(self.companions));
+        if self.is_acceptable(&accompanied) {
+            return Screened::Accepted(accompanied);
+        }
+        let Some(regression) = self.objection(&variant) else { return Screened::Accepted(variant) };
+
+        // The rest of the bundle may make up for the harm. And work that is now repeated is safe if its stores recognise it.
+        let is_unsafe = matches!(Harm::of_regression(&regression), Harm::DamagesData | Harm::GivesUpPromise);
+        let safer = is_unsafe.then(|| bench.extended(&variant, &self.steps(&self.deduplication)));
+        if let Some(larger) = safer.into_iter().chain([whole]).find(|larger| self.is_acceptable(larger)) {
+            return Screened::Accepted(self.reduced(larger, &|fewer| self.is_acceptable(fewer)));
+        }
+
+        self.target.attempts.trade_offs.push((variant.steps[current.steps.len()..].to_vec(), regression));
+        Screened::Refused
+    }
+
+    fn is_acceptable(&self, variant: &Variant) -> bool {
+        self.planner.bench.passes(&self.target.test, variant) && self.objection(variant).is_none()
+    }
+
+    fn objection(&self, variant: &Variant) -> Option<Regression> {
+        let Planner { bench, current, tests_of_calls, .. } = self.planner;
+        let new = &variant.steps[current.steps.len()..];
+        let of_calls = tests_of_calls.iter().filter(|(callee, _)| {
+            new.iter().any(|it| it.measure.service == *callee && it.measure.technique.is_of_callers())
+        });
+        self.gate
+            .iter()
+            .copied()
+            .chain(of_calls.map(|(_, test)| test))
+            .find_map(|test| bench.objection(test, variant))
+    }
+
+    /// Takes the new steps out from the last, for as long as the rest is enough.
+    fn reduced(&self, mut variant: Variant, is_enough: &dyn Fn(&Variant) -> bool) -> Variant {
+        let Planner { bench, current, .. } = self.planner;
+        let new = variant.steps[current.steps.len()..].to_vec();
+
+        for step in new.iter().rev() {
+            let fewer =
+                bench.extended(current, variant.steps[current.steps.len()..].iter().filter(|other| *other != step));
+            if is_enough(&fewer) {
+                variant = fewer;
+            }
+        }
+        variant
+    }
+}

@@ -1,0 +1,77 @@
+//! The original design with a list of measures.
+
+use std::rc::Rc;
+
+use serde_json::Value;
+
+use partita_kernel::stable_hash_str;
+use partita_scenario::{Document, Registry, Scenario};
+
+use crate::origin::canonical;
+use crate::remedies::change::Change;
+use crate::remedies::measures::{Draft, Measure, Profile};
+use crate::weaknesses::{Mechanism, Question, WeaknessId};
+
+#[derive(Clone, PartialEq)]
+pub(super) struct Step {
+    pub(super) measure: Measure,
+    /// The finding for which it was taken.
+    pub(super) purpose: WeaknessId,
+    /// Whether it stays even if no known scenario needs it.
+    pub(super) is_kept: bool,
+}
+
+impl Step {
+    /// Whether it keeps data or adds a second machine. Only such a step may cost time, or lead to further repairs.
+    pub(super) fn is_essential(&self) -> bool {
+        self.purpose.question == Question::Data || self.purpose.mechanism == Mechanism::Single
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Variant {
+    pub(super) steps: Vec<Step>,
+    /// The changes of each step. None is empty.
+    pub(super) changes: Vec<Vec<Change>>,
+    pub(super) draft: Rc<Draft>,
+    pub(super) scenario: Rc<Scenario>,
+    /// The hash of the resolved design.
+    pub(super) key: u64,
+}
+
+impl Variant {
+    pub(super) fn of(file: Value, registry: &Registry) -> Option<Self> {
+        let scenario = Scenario::read(&Document::without_text(&file), registry).ok()?;
+        Some(Self {
+            steps: Vec::new(),
+            changes: Vec::new(),
+            key: stable_hash_str(&canonical(&scenario.resolved)),
+            draft: Rc::new(Draft::new(file, &scenario)),
+            scenario: Rc::new(scenario),
+        })
+    }
+
+    /// Takes further steps, except for those that change nothing or make the design invalid.
+    pub(super) fn with<'s>(
+        &self,
+        steps: impl IntoIterator<Item = &'s Step>,
+        profile: &Profile,
+        registry: &Registry,
+    ) -> Self {
+        let mut variant = self.clone();
+        for step in steps {
+            let mut draft = Draft::clone(&variant.draft);
+            let changes = step.measure.apply(&mut draft, profile);
+            if changes.is_empty() || variant.steps.iter().any(|taken| taken.measure == step.measure) {
+                continue;
+            }
+
+            if let Some(next) = Self::of(draft.file, registry).filter(|next| next.key != variant.key) {
+                variant = Self { steps: variant.steps, changes: variant.changes, ..next };
+                variant.steps.push(step.clone());
+                variant.changes.push(changes);
+            }
+        }
+        variant
+    }
+}

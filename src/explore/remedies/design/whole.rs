@@ -1,0 +1,182 @@
+//! The repair of all weaknesses of a design, and the account of what was done and what is left.
+
+use std::sync::Arc;
+
+use partita_check::{Concern, Subject};
+
+use crate::remedies::budget::SearchBudget;
+use crate::remedies::change::differences;
+use crate::remedies::price::{Cost, Price, lost_guarantees};
+use crate::weaknesses::{Review, WeaknessId, WeaknessSearch};
+
+use super::bench::{Bench, DesignRepair, RepairProgress, RepairStage};
+use super::outcome::{AppliedRepair, Choice, Decision, OpenFinding, RepairedDesign};
+use super::planner::{Planner, State, Target};
+use super::rounds::{Rounds, Terms};
+use super::table::Table;
+use super::variant::{Step, Variant};
+
+/// No further measure is tried after the events of this many first reviews, and this many more.
+const REVIEWS_IN_BUDGET: u64 = 20;
+const SPARE_EVENTS: u64 = 50_000_000;
+
+/// The figures of resources that one run measures reliably.
+const EQUIPMENT: [&str; 4] = ["replicas", "replica_time", "cores", "zones"];
+
+impl DesignRepair<'_> {
+    /// Repairs the weaknesses that are not accepted. `search` is the strict review of the design, with a budget of `events`.
+    /// After a cancellation, the result has the best design that has been reviewed so far.
+    #[must_use]
+    pub fn of_all(&self, search: &WeaknessSearch, accepted: &[String], events: u64) -> RepairedDesign {
+        let before = Arc::new(search.run(self.pool, accepted, |progress| {
+            (self.watch)(RepairProgress {
+                stage: Some(RepairStage::Review { number: 1, progress }),
+                spent: SearchBudget::default(),
+            });
+        }));
+        let mut result = self.unchanged(&before);
+
+        let budget = SearchBudget { runs: u64::MAX, events: REVIEWS_IN_BUDGET * before.events + SPARE_EVENTS };
+        let Some(bench) = Bench::new(self, search, budget) else { return result };
+        bench.charge(result.spent);
+
+        let mut rounds = Rounds::new(&bench, search, Terms { only: None, is_strict: true, accepted, events });
+        rounds.start_from(before);
+        rounds.improve_and_confirm();
+        let best = rounds.best().expect("the original passes the gate");
+        let best = rounds.reviewed[best].clone();
+
+        result.open.clear();
+        for finding in best.review.open_findings() {
+            add_leftover(&rounds.planner, &best.variant, &finding.id, &mut result);
+        }
+        RepairedDesign {
+            edits: differences(&bench.original.draft.file, &best.variant.draft.file),
+            resolved: best.variant.scenario.resolved.clone(),
+            repairs: repairs(&rounds.planner, &best.variant),
+            after: best.review,
+            second: best.second,
+            reviews: rounds.reviews,
+            spent: bench.spent(),
+            ..result
+        }
+    }
+
+    fn unchanged(&self, review: &Arc<Review>) -> RepairedDesign {
+        RepairedDesign {
+            edits: Vec::new(),
+            resolved: self.scenario.resolved.clone(),
+            repairs: Vec::new(),
+            decisions: Vec::new(),
+            open: review
+                .open_findings()
+                .map(|it| OpenFinding { id: it.id.clone(), obvious: Vec::new(), tried: 0 })
+                .collect(),
+            before: Arc::clone(review),
+            after: Arc::clone(review),
+            second: None,
+            reviews: 1,
+            spent: SearchBudget { runs: review.runs, events: review.events },
+        }
+    }
+}
+
+fn repairs(planner: &Planner<'_>, variant: &Variant) -> Vec<AppliedRepair> {
+    let bench = planner.bench;
+    let mut stages = vec![bench.original.clone()];
+    let mut repairs = Vec::new();
+    for (step, changes) in variant.steps.iter().zip(&variant.changes) {
+        let earlier = &stages[repairs.len()];
+        let later = bench.extended(earlier, [step]);
+
+        let price = price(bench, earlier, &later);
+        repairs.push(AppliedRepair {
+            measure: step.measure.clone(),
+            changes: changes.clone(),
+            findings: vec![step.purpose.clone()],
+            price,
+        });
+        stages.push(later);
+    }
+
+    // A finding that has gone on the way belongs to the repair from which on its scenario holds.
+    for target in planner.targets.iter().filter(|target| target.is_confirmed && target.state == State::Repaired) {
+        if repairs.iter().all(|repair| !repair.findings.contains(&target.id)) {
+            let first = stages[1..].partition_point(|stage| !bench.passes(&target.test, stage));
+            if let Some(repair) = repairs.get_mut(first) {
+                repair.findings.push(target.id.clone());
+            }
+        }
+    }
+    repairs
+}
+
+/// The price comes from one pair of runs, so it leaves out the tails and the peaks, which differ by chance.
+fn price(bench: &Bench<'_>, earlier: &Variant, later: &Variant) -> Price {
+    let guarantees = lost_guarantees(&earlier.scenario.guarantees(), &later.scenario.guarantees());
+    let [Some(before), Some(after)] = [earlier, later].map(|it| bench.healthy_outcome(&bench.healthy, it)) else {
+        return Price { guarantees, ..Price::default() };
+    };
+
+    let all = Price::of(&[[&before.sheet, &after.sheet]]).costs;
+    let mut costs = Vec::<Cost>::new();
+    for cost in &all {
+        let is_listed = match (&cost.before.subject, cost.before.name) {
+            (Subject::Client(_), "availability" | "degraded") => true,
+            // The latency of a whole client repeats that of its endpoints, and a p90 often repeats the median.
+            (Subject::Client(client), "latency_p50" | "latency_p90") => {
+                later.scenario.resolved["clients"][client]["endpoints"].is_null()
+                    && costs.iter().all(|it| (&it.before.subject, it.after) != (&cost.before.subject, cost.after))
+            }
+            (_, name) => EQUIPMENT.contains(&name),
+        };
+        if is_listed {
+            costs.push(Cost { concern: cost.concern.min(Concern::Resources), ..cost.clone() });
+        }
+    }
+    Price { guarantees, costs, ..Price::default() }
+}
+
+/// Lists a weakness of the repaired design as a decision, or else as open.
+fn add_leftover(planner: &Planner<'_>, variant: &Variant, id: &WeaknessId, result: &mut RepairedDesign) {
+    let targets = planner.targets.iter().filter(|target| target.id == *id && target.is_confirmed);
+    let target = targets.max_by_key(|target| target.state != State::Repaired);
+
+    let Some(choice) = target.and_then(|target| choice(planner, variant, target)) else {
+        let attempts = target.map(|target| target.attempts.clone()).unwrap_or_default();
+        let obvious = planner.bench.extended(variant, &attempts.obvious).changes[variant.steps.len()..].concat();
+        result.open.push(OpenFinding { id: id.clone(), obvious, tried: attempts.tried });
+        return;
+    };
+
+    match result.decisions.iter_mut().find(|decision| decision.choice == choice) {
+        Some(decision) => decision.findings.push(id.clone()),
+        None => result.decisions.push(Decision { choice, findings: vec![id.clone()] }),
+    }
+}
+
+fn choice(planner: &Planner<'_>, variant: &Variant, target: &Target) -> Option<Choice> {
+    let bench = planner.bench;
+    if let Some(redesign) = &target.attempts.redesign {
+        return Some(Choice::Redesign(redesign.clone()));
+    }
+
+    let table = Table { id: &target.id, causes: &[], draft: &variant.draft, profile: &bench.profile };
+    let offers = table.offers().into_iter().map(|measures| {
+        let steps = measures.into_iter().map(|measure| Step { measure, purpose: target.id.clone(), is_kept: false });
+        (steps.collect(), None)
+    });
+    let trade_offs =
+        target.attempts.trade_offs.iter().map(|(steps, regression)| (steps.clone(), Some(regression.clone())));
+
+    trade_offs.chain(offers).find_map(|(steps, known): (Vec<_>, _)| {
+        let changed = bench.extended(variant, &steps);
+        let measure = changed.steps.get(variant.steps.len())?.measure.clone();
+        bench.passes(&target.test, &changed).then(|| Choice::Offer {
+            measure,
+            changes: changed.changes[variant.steps.len()..].concat(),
+            edits: differences(&variant.draft.file, &changed.draft.file),
+            regression: planner.objection(&changed).or(known),
+        })
+    })
+}

@@ -1,0 +1,267 @@
+//! The measures that change how a service is called.
+
+use serde_json::{Value, json};
+
+use partita_kernel::Span;
+
+use crate::remedies::change::{Action, kind_of};
+use crate::weaknesses::seconds;
+
+use super::call_sites::{CallForm, CallSite};
+use super::draft::Draft;
+use super::profile::{Profile, rounded_up};
+
+/// A real call meets pauses that a model lacks, so a call that a request needs gets at least this long.
+const SHORTEST_TIMEOUT: Span = Span::from_secs(1);
+/// A timeout that a small delay exceeds is raised to this.
+const RELAXED_TIMEOUT: Span = Span::from_millis(300);
+const USUAL_LOOKUP_TIMEOUT: Span = Span::from_millis(100);
+const OPEN_FOR: Span = Span::from_secs(5);
+
+/// The size of a bulkhead with little load, if the caller has no limit of which it could take a share.
+const USUAL_BULKHEAD: u64 = 10;
+
+fn of_services(sites: &[CallSite]) -> impl Iterator<Item = &CallSite> {
+    sites.iter().filter(|site| site.form != CallForm::Client)
+}
+
+fn is_dispensable(draft: &Draft, site: &CallSite) -> bool {
+    site.form == CallForm::Lookup
+        || draft.get(&site.own, "optional") == true
+        || !draft.guards_on(site, "fallback").is_empty()
+}
+
+pub(super) fn add_fencing(draft: &mut Draft, sites: &[CallSite]) {
+    for site in sites.iter().filter(|site| site.is_under_lock && site.form == CallForm::Step) {
+        if draft.service(&site.callee).is_some_and(|callee| callee.is_store) {
+            draft.set(&site.own, "fencing", true);
+        }
+    }
+}
+
+pub(super) fn stop_resending(draft: &mut Draft, sites: &[CallSite]) {
+    for site in sites {
+        let guards = ["retry", "hedge"].into_iter().flat_map(|kind| draft.guards_on(site, kind));
+        let mut settings: Vec<_> = guards.map(|(holder, guard)| (holder, format!("{guard}/resend_writes"))).collect();
+        settings.push((&site.own, "resend_writes".to_owned()));
+
+        for (holder, path) in settings {
+            if draft.get(holder, &path) == true {
+                draft.set(holder, &path, false);
+            }
+        }
+    }
+}
+
+pub(super) fn add_retries(draft: &mut Draft, sites: &[CallSite]) {
+    for site in sites {
+        let retries_itself = site.form == CallForm::Client && !draft.has(&site.own, "guards");
+        if !retries_itself && !is_dispensable(draft, site) && draft.guards_on(site, "retry").is_empty() {
+            draft.add_guard(&site.own, json!({ "retry": { "attempts": 3, "budget": "20%" } }));
+        }
+    }
+}
+
+/// A batch job has time to wait, and loses each item that it does not send again.
+pub(super) fn let_jobs_persist(draft: &mut Draft, sites: &[CallSite], profile: &Profile) {
+    for site in sites {
+        let client = &site.own;
+        if !draft.has(client, "arrivals/batch") {
+            continue;
+        }
+
+        // The default backoff reaches its longest wait after six attempts, and then allows two a second.
+        let attempts = (6 + 2 * draft.span(client, "timeout").map_or(1, |it| seconds(it) as u64)).min(100);
+        draft.write_out_retries(site);
+        if let Some(retry) = draft.guards(client, "retry").first() {
+            draft.raise(client, &format!("{retry}/attempts"), attempts);
+            draft.set(client, &format!("{retry}/resend_writes"), true);
+        } else {
+            draft.add_guard(client, json!({ "retry": { "attempts": attempts, "resend_writes": true } }));
+        }
+
+        if let Some(timeout) = fitted_timeout(draft, site, profile, false)
+            && draft.guards(client, "timeout").is_empty()
+        {
+            draft.add_guard(client, json!({ "timeout": timeout.to_string() }));
+        }
+    }
+}
+
+fn fitted_timeout(draft: &Draft, site: &CallSite, profile: &Profile, is_tight: bool) -> Option<Span> {
+    let usual = profile.of_site(site)?;
+    let tail = usual.tail()?;
+
+    Some(if site.form == CallForm::Lookup {
+        rounded_up(tail).max(profile.part_of_objective(if is_tight { 10 } else { 5 }).min(USUAL_LOOKUP_TIMEOUT))
+    } else if is_dispensable(draft, site) {
+        let margin = if is_tight { Span::ZERO } else { Span::from_nanos(usual.p999.as_nanos() / 4) };
+        rounded_up(usual.p999 + margin).max(profile.part_of_objective(if is_tight { 4 } else { 2 }))
+    } else {
+        rounded_up(tail).max(SHORTEST_TIMEOUT)
+    })
+}
+
+pub(super) fn shorten_timeouts(draft: &mut Draft, sites: &[CallSite], profile: &Profile, is_tight: bool) {
+    for site in of_services(sites) {
+        let Some(timeout) = fitted_timeout(draft, site, profile, is_tight) else { continue };
+        let is_dispensable = is_dispensable(draft, site);
+
+        match (draft.guards_on(site, "timeout").pop(), &site.shared) {
+            (Some((holder, path)), _) if holder.pointer == site.own.pointer => draft.shorten(holder, &path, timeout),
+            _ if site.form == CallForm::Lookup => {
+                if draft.span(&site.own, "timeout").is_none_or(|old| old > timeout) {
+                    draft.set(&site.own, "timeout", timeout.to_string());
+                }
+            }
+            // A timeout that the steps share has to suit the slowest of them.
+            (old, Some(shared))
+                if !is_dispensable || draft.calls_to(&site.callee, Some(&shared.owner)).len() == 1 =>
+            {
+                let siblings = sites.iter().filter(|other| other.own.owner == shared.owner);
+                let all: Option<Vec<_>> =
+                    siblings.map(|other| fitted_timeout(draft, other, profile, is_tight)).collect();
+                match (all.and_then(|all| all.into_iter().max()), old) {
+                    (Some(longest), Some((_, path))) => draft.shorten(shared, &path, longest),
+                    (Some(longest), None) => draft.add_guard(shared, json!({ "timeout": longest.to_string() })),
+                    (None, _) => {}
+                }
+            }
+            (Some((shared, path)), _) if draft.span(shared, &path) <= Some(timeout) => {}
+            _ => draft.add_guard(&site.own, json!({ "timeout": timeout.to_string() })),
+        }
+    }
+}
+
+pub(super) fn lengthen_timeouts(draft: &mut Draft, sites: &[CallSite]) {
+    for site in of_services(sites) {
+        for (holder, path) in draft.guards_on(site, "timeout") {
+            draft.lengthen(holder, &path, RELAXED_TIMEOUT);
+        }
+    }
+}
+
+/// The bulkheads of one caller share half of its workers or of its pool. Tight ones have only the places that their calls need while all
+/// replicas of the caller run.
+pub(super) fn add_bulkheads(draft: &mut Draft, sites: &[CallSite], profile: &Profile, is_tight: bool) {
+    for site in of_services(sites) {
+        let Some(usual) = profile.of_site(site) else { continue };
+        let caller = &site.own.owner;
+        let siblings = sites.iter().filter(|other| other.own.owner == *caller).count() as u64;
+        let workers = draft.get(&draft.kind(caller), "max_concurrent").as_u64();
+
+        let needed = usual.places(profile.running(caller));
+        let size = match workers.into_iter().chain(shared_limit(draft, site)).min() {
+            _ if is_tight => usual.places(profile.running(caller) + 1),
+            Some(limit) => needed.max(limit / 2 / siblings),
+            None => USUAL_BULKHEAD.max(2 * needed),
+        };
+        if workers.is_some_and(|workers| size >= workers) {
+            continue;
+        }
+
+        match draft.guards(&site.own, "bulkhead").first().map(|guard| format!("{guard}/max_concurrent")) {
+            Some(path) if draft.get(&site.own, &path).as_u64() > Some(size) => draft.set(&site.own, &path, size),
+            Some(_) => {}
+            None => draft.add_guard(&site.own, json!({ "bulkhead": { "max_concurrent": size } })),
+        }
+    }
+}
+
+fn shared_limit(draft: &Draft, site: &CallSite) -> Option<u64> {
+    let shared = site.shared.as_ref()?;
+    let bulkheads = draft.guards(shared, "bulkhead").into_iter().map(|guard| format!("{guard}/max_concurrent"));
+    bulkheads.chain(["pool".to_owned()]).filter_map(|path| draft.get(shared, &path).as_u64()).min()
+}
+
+pub(super) fn add_breakers(draft: &mut Draft, sites: &[CallSite], profile: &Profile) {
+    for site in of_services(sites) {
+        let tail =
+            if is_dispensable(draft, site) { profile.of_site(site).and_then(|usual| usual.tail()) } else { None };
+        let slow_after = tail.map(|tail| rounded_up(tail).max(USUAL_LOOKUP_TIMEOUT).to_string());
+
+        match (draft.guards_on(site, "circuit_breaker").first(), slow_after) {
+            (None, slow_after) => {
+                let mut breaker = json!({ "window": 20, "min_calls": 10, "open_for": OPEN_FOR.to_string() });
+                if let Some(time) = slow_after
+                    && draft.guards_on(site, "timeout").is_empty()
+                {
+                    breaker["slow_after"] = time.into();
+                }
+                draft.add_guard(&site.own, json!({ "circuit_breaker": breaker }));
+            }
+            (Some((holder, guard)), Some(time)) => draft.set(holder, &format!("{guard}/slow_after"), time),
+            (Some(_), None) => {}
+        }
+    }
+}
+
+pub(super) fn close_breakers_sooner(draft: &mut Draft, sites: &[CallSite]) {
+    for site in sites {
+        for (holder, guard) in draft.guards_on(site, "circuit_breaker") {
+            draft.shorten(holder, &format!("{guard}/open_for"), OPEN_FOR);
+        }
+    }
+}
+
+pub(super) fn split_breakers(draft: &mut Draft, sites: &[CallSite]) {
+    const BREAKER: &str = "circuit_breaker";
+
+    for steps in sites.chunk_by(|one, other| one.own.owner == other.own.owner).filter(|steps| steps.len() > 1) {
+        let Some(shared) = &steps[0].shared else { continue };
+        let removed = draft
+            .remove_from(shared, "guards", Action::Remove(BREAKER.to_owned()), |guard| kind_of(guard) == BREAKER);
+        let Some(breaker) = removed.first() else { continue };
+
+        for step in steps {
+            if draft.guards(&step.own, BREAKER).is_empty() {
+                draft.add_guard(&step.own, breaker.clone());
+            }
+        }
+    }
+}
+
+pub(super) fn add_budgets(draft: &mut Draft, sites: &[CallSite]) {
+    for site in sites {
+        if draft.get(&site.own, "attempts").as_u64() > Some(1) {
+            draft.write_out_retries(site);
+        }
+        for (holder, guard) in draft.guards_on(site, "retry") {
+            let path = format!("{guard}/budget");
+            if !draft.has(holder, &path) {
+                draft.set(holder, &path, json!({ "share": "10%", "at_least": 2 }));
+            }
+        }
+    }
+}
+
+pub(super) fn make_optional(draft: &mut Draft, sites: &[CallSite], profile: &Profile) {
+    for site in sites {
+        if draft.get(&site.own, "as") == "read" && !is_dispensable(draft, site) {
+            draft.set(&site.own, "optional", true);
+            shorten_timeouts(draft, std::slice::from_ref(site), profile, false);
+        }
+    }
+}
+
+pub(super) fn make_parallel(draft: &mut Draft, sites: &[CallSite]) {
+    for site in sites {
+        let times = draft.get(&site.own, "times");
+        if let Some(most) = times.get("to").or(Some(times)).and_then(Value::as_u64) {
+            draft.set(&site.own, "at_once", most);
+        }
+    }
+}
+
+pub(super) fn add_quotas(draft: &mut Draft, sites: &[CallSite], profile: &Profile) {
+    for site in sites.iter().filter(|site| site.form == CallForm::Client) {
+        let Some(usual) = profile.of_site(site) else { continue };
+        let rate = (1.5 * usual.per_second).ceil() as u64;
+
+        draft.write_out_retries(site);
+        draft.add_guard(
+            &site.own,
+            json!({ "rate_limit": { "rate": format!("{rate}/s"), "burst": (2 * rate).max(10) } }),
+        );
+    }
+}

@@ -1,0 +1,93 @@
+//! The failures that usually need another structure than any setting gives. For them the search makes no guesses.
+
+use std::collections::BTreeSet;
+
+use partita_scenario::settings::{Part, Role};
+use partita_scenario::{Document, Guarantee, Registry, Run, Scenario};
+
+use crate::weaknesses::{Mechanism, WeaknessId};
+
+use super::change::set;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Redesign {
+    /// Stores disagree, and one service writes to several others.
+    Outbox,
+    /// A write has overwritten another one that it had not read, and no call is fenced.
+    FencedLock,
+    /// A history is not linearizable, and the stores only have quorums.
+    Consensus,
+    /// This service is one machine, and its kind has no replicas.
+    ReplicatedKind(String),
+    /// This consumer gets a message that always fails for ever.
+    DeadLetterQueue(String),
+    /// Repeated work takes effect twice in a service that cannot recognise it.
+    IdempotentWrites,
+    /// All endpoints reach this service through the same calls, so no guard can keep them apart.
+    CallsByEndpoint(String),
+}
+
+impl Redesign {
+    /// Returns the pattern against a finding of a review, given the refuted run of its scenario.
+    pub(super) fn against_weakness(
+        id: &WeaknessId,
+        scenario: &Scenario,
+        run: &Run,
+        registry: &Registry,
+    ) -> Option<Self> {
+        match id.mechanism {
+            Mechanism::Single if !can_have_replicas(&id.part, scenario, registry) => {
+                Some(Self::ReplicatedKind(id.part.clone()))
+            }
+            Mechanism::Message if !has_limited_deliveries(&id.part, scenario) => {
+                Some(Self::DeadLetterQueue(id.part.clone()))
+            }
+            Mechanism::Doubled => Some(Self::IdempotentWrites),
+            Mechanism::Endpoint if !has_calls_by_endpoint(&id.part, scenario) => {
+                Some(Self::CallsByEndpoint(id.part.clone()))
+            }
+            _ => Self::against(scenario, run),
+        }
+    }
+
+    /// Returns the pattern against the failure of a run of a design.
+    pub(crate) fn against(design: &Scenario, run: &Run) -> Option<Self> {
+        let check = run.checks.iter().find(|check| check.verdict == run.verdict)?;
+        let explained = run.details().finding(check);
+        let given: BTreeSet<_> = design.guarantees().into_iter().flat_map(|(_, own)| own).collect();
+
+        match explained.finding.check.as_str() {
+            "agree" if design.has_dual_write() => Some(Self::Outbox),
+            "linearizable" if design.has_only_weak_quorums() => Some(Self::Consensus),
+            _ if given.contains(&Guarantee::Fencing) => None,
+            _ => {
+                explained.settings().iter().any(|it| it.is_cause && it.name == "fencing").then_some(Self::FencedLock)
+            }
+        }
+    }
+}
+
+fn can_have_replicas(name: &str, scenario: &Scenario, registry: &Registry) -> bool {
+    let index = scenario.indexed();
+    let service = index.parts(Part::Service).filter(|service| service.name == name);
+    service.flat_map(|service| service.with_role(Role::Replicas)).any(|replicas| {
+        let mut file = scenario.resolved.clone();
+        set(&mut file, &replicas.pointer, 3.into());
+        replicas.value != 1 || Scenario::read(&Document::without_text(&file), registry).is_ok()
+    })
+}
+
+fn has_limited_deliveries(consumer: &str, scenario: &Scenario) -> bool {
+    let services = scenario.design_facts().services;
+    let mut sources =
+        services.iter().filter(|source| source.consumers.iter().any(|&it| services[it].name == consumer));
+    sources.any(|source| source.declaration.max_deliveries().is_some())
+}
+
+fn has_calls_by_endpoint(callee: &str, scenario: &Scenario) -> bool {
+    scenario
+        .indexed()
+        .parts(Part::Endpoint)
+        .flat_map(|branch| branch.call_steps())
+        .any(|(called, _)| called == callee)
+}

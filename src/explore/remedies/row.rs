@@ -1,0 +1,291 @@
+//! A proposed change with its evidence, its harms and its label. Seeds, hunts and reviews are three kinds of evidence for one kind of row.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use partita_check::finding::Finding;
+use partita_check::{Concern, Quantity};
+use partita_scenario::{Guarantee, Scenario};
+
+use crate::hunt::Hunt;
+use crate::row::Failure;
+use crate::weaknesses::{Review, Weakness};
+
+use super::change::{Change, Edit, Relevance, edits};
+use super::gate::Regression;
+use super::measures::Technique;
+use super::price::{Cost, Price};
+use super::trial::Outcome;
+use super::validation::Validation;
+
+/// The loss of availability from which a change sacrifices a client, in parts per billion.
+const SACRIFICE: u64 = 50_000_000;
+
+#[derive(Clone, Default)]
+pub struct Row {
+    pub changes: Vec<Change>,
+    pub edits: Vec<Edit>,
+    /// The usual repairs from which the changes come, if any.
+    pub techniques: Vec<Technique>,
+    /// Whether it has passed all tests of its search.
+    pub is_confirmed: bool,
+    /// Whether the failure remains with it, or another takes its place.
+    pub is_insufficient: bool,
+    /// Whether it is meant to meet an objective of availability or latency, and not to remove a bug.
+    pub is_for_objective: bool,
+    /// Whether it avoids a violation of safety only by durations, thresholds or speed, or has a duration that outlasts the load.
+    pub relies_on_timing: bool,
+    pub price: Price,
+    /// The reasons why it fails the gate.
+    pub regressions: Vec<Regression>,
+
+    pub seeds: Option<SeedEvidence>,
+    pub validation: Validation,
+    pub miss: Option<NearMiss>,
+    pub replays: Option<ReplayEvidence>,
+    pub hunt: Option<RowHunt>,
+    pub review: Option<ReviewEvidence>,
+}
+
+/// The runs of a change under the seeds of the unchanged scenario.
+#[derive(Clone, Debug)]
+pub struct SeedEvidence {
+    /// The number of seeds under which the hypothesis holds.
+    pub holding: u64,
+    /// The ids of the faults that have no effect under some seed. The edits give them `may_miss`.
+    pub missed: Vec<String>,
+    /// The seed that it was screened with, if the search ended before it had run the others.
+    pub only_seed: Option<u64>,
+    /// A check that meets its limit under a seed that failed, but has too few operations to hold.
+    pub unproven: Option<Finding>,
+}
+
+/// A seed under which the hypothesis does not hold after a change.
+#[derive(Clone, Debug)]
+pub struct NearMiss {
+    pub seed: u64,
+    pub misses: Vec<Miss>,
+}
+
+#[derive(Clone, Debug)]
+pub struct Miss {
+    /// The finding of the unchanged scenario under the same seed; `None` if the check held.
+    pub before: Option<Finding>,
+    pub after: Finding,
+}
+
+/// The replays of the failures that hunts have found.
+#[derive(Clone, Default)]
+pub struct ReplayEvidence {
+    /// The scenarios that the change has survived.
+    pub scenarios: Vec<Arc<Scenario>>,
+    /// Whether it restores safeguards or gains guarantees that the checks demand.
+    pub is_supported: bool,
+    /// The loss of availability under the load and the faults of the failure.
+    pub price: Price,
+}
+
+#[derive(Clone, Debug)]
+pub struct RowHunt {
+    /// The edits of the row, and possibly one that leaves only the violated checks in the hypothesis.
+    pub edits: Vec<Edit>,
+    pub result: HuntResult,
+}
+
+/// The result that `partita hunt` has for a design.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HuntResult {
+    pub seeds: Range<u64>,
+    /// The number of these seeds under which all checks hold.
+    pub holding: u64,
+    pub is_inconclusive: bool,
+    /// The last seed and its failure, if it fails.
+    pub found: Option<(u64, Failure)>,
+}
+
+/// The review of the changed design.
+#[derive(Clone)]
+pub struct ReviewEvidence {
+    pub review: Arc<Review>,
+    /// The finding that the same part still fails the same question, or may do so.
+    pub remaining: Option<Weakness>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Label {
+    Remedy,
+    TradeOff,
+    NotConfirmed,
+    NotEnough,
+}
+
+/// A reason why a change that holds is a trade-off and not a remedy, the mildest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Harm {
+    DegradesAnswers,
+    /// A raised threshold or another timing fails under other seeds.
+    PassesByChance,
+    /// A raised threshold or another timing fails under longer faults.
+    OutlastsFault,
+    OpensWeakness,
+    BreaksExpectation,
+    GivesUpPromise,
+    /// One client is served worse, so that others are served better.
+    SacrificesClient,
+    HarmsHealthySystem,
+    WithdrawsAcknowledgement,
+    LeavesWorkUndone,
+    DamagesData,
+}
+
+impl Row {
+    pub(super) fn of(changes: Vec<Change>) -> Self {
+        Self { edits: edits(&changes), changes, ..Self::default() }
+    }
+
+    #[must_use]
+    pub fn label(&self) -> Label {
+        if self.is_insufficient {
+            return if self.miss.as_ref().is_some_and(NearMiss::is_undecided) {
+                Label::NotConfirmed
+            } else {
+                Label::NotEnough
+            };
+        }
+        match (self.is_trade_off(), self.is_confirmed) {
+            (true, _) => Label::TradeOff,
+            (false, true) => Label::Remedy,
+            (false, false) => Label::NotConfirmed,
+        }
+    }
+
+    /// Returns the seed that its evidence is about, if that is a single one.
+    #[must_use]
+    pub fn only_seed(&self) -> Option<u64> {
+        match (&self.seeds, &self.miss, &self.hunt) {
+            (Some(runs), ..) => runs.only_seed,
+            (None, Some(miss), _) => Some(miss.seed),
+            (None, None, Some(RowHunt { result, .. })) => {
+                Some(result.found.as_ref().map_or(result.seeds.start, |(seed, _)| *seed))
+            }
+            (None, None, None) => self.review.as_ref().map(|evidence| evidence.review.seed),
+        }
+    }
+
+    #[must_use]
+    pub fn is_trade_off(&self) -> bool {
+        !self.harms().is_empty()
+    }
+
+    /// Returns the harms, the worst first.
+    #[must_use]
+    pub fn harms(&self) -> Vec<Harm> {
+        let mut harms: Vec<_> = self.price.costs.iter().filter_map(|cost| self.harm_of(cost)).collect();
+        harms.extend(self.price.checks.first().map(|_| Harm::DamagesData));
+        harms.extend(self.price.guarantees.iter().filter_map(|&(_, guarantee)| Harm::of_losing(guarantee)));
+        harms.extend(self.regressions.iter().map(Harm::of_regression));
+
+        let only_waits = self.relies_on_timing || self.changes.iter().any(Change::raises_patience);
+        if only_waits && !self.validation.failing_seeds.is_empty() {
+            harms.push(Harm::PassesByChance);
+        }
+
+        // A new retry is the right answer to random loss even if a rare seed fails, but it can only wait out an outage. The same
+        // goes for a new hedge and a removed timeout.
+        if (only_waits || self.changes.iter().any(|change| change.keeps_trying))
+            && self.validation.fails_longer_faults()
+        {
+            harms.push(Harm::OutlastsFault);
+        }
+
+        harms.sort_unstable_by(|one, other| other.cmp(one));
+        harms.dedup();
+        harms
+    }
+
+    fn harm_of(&self, cost: &Cost) -> Option<Harm> {
+        match (cost.concern, cost.before.quantity, cost.after) {
+            (Concern::Data, ..) => Some(Harm::DamagesData),
+            (Concern::Work, ..) => Some(Harm::LeavesWorkUndone),
+            (Concern::Answers, ..) => (!self.only_reaches_fallback()).then_some(Harm::DegradesAnswers),
+            // Availability is the usual price of safety, unless the change merely admits less work.
+            (Concern::Clients, Quantity::Share(before), Quantity::Share(after))
+                if self.is_for_objective || self.changes.iter().any(|it| it.lowers_limit) =>
+            {
+                (before >= after + SACRIFICE).then_some(Harm::SacrificesClient)
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether it guards a call as the cause suggests, so that requests which used to fail now reach a fallback that the design has.
+    fn only_reaches_fallback(&self) -> bool {
+        let guards_call = |change: &Change| {
+            change.callee.is_some() && !change.concerns("fallback") && change.relevance != Relevance::Unnamed
+        };
+        !self.price.loses_full_answers && self.changes.iter().all(guards_call)
+    }
+
+    /// Whether it adds a resource or raises a limit, or makes an autoscaler use more replicas.
+    #[must_use]
+    pub fn adds_capacity(&self) -> bool {
+        self.changes.iter().any(|change| change.is_capacity) || self.price.has("replica_time")
+    }
+}
+
+impl Harm {
+    pub(super) const fn of_losing(guarantee: Guarantee) -> Option<Self> {
+        match guarantee {
+            Guarantee::EarlyAcknowledgement => Some(Self::WithdrawsAcknowledgement),
+            Guarantee::SpareReplicas(1) => Some(Self::OpensWeakness),
+            _ if guarantee.is_matter_of_degree() => None,
+            _ => Some(Self::GivesUpPromise),
+        }
+    }
+
+    #[must_use]
+    pub fn of_regression(regression: &Regression) -> Self {
+        match regression {
+            Regression::Figure(cost) if cost.concern == Concern::Data => Self::DamagesData,
+            Regression::Failures { .. } | Regression::Latency { .. } | Regression::Figure(_) => {
+                Self::HarmsHealthySystem
+            }
+            Regression::Expectation(_) => Self::BreaksExpectation,
+            Regression::Damage { .. } | Regression::Hunt(_) => Self::DamagesData,
+            Regression::Weakness(_) | Regression::Warning(_) => Self::OpensWeakness,
+            &Regression::Promise(_, guarantee) => Self::of_losing(guarantee).unwrap_or(Self::GivesUpPromise),
+        }
+    }
+}
+
+impl NearMiss {
+    pub(super) fn of(unchanged: &Outcome, changed: &Outcome) -> Self {
+        let misses = changed
+            .failed
+            .iter()
+            .map(|check| Miss { before: unchanged.counterpart(check).cloned(), after: check.1.clone() });
+        Self { seed: changed.seed, misses: misses.collect() }
+    }
+
+    /// Whether no check is refuted after the changes, so that they may be a remedy.
+    #[must_use]
+    pub fn is_undecided(&self) -> bool {
+        self.misses.iter().all(|miss| !miss.after.is_refuted())
+    }
+}
+
+impl HuntResult {
+    pub(super) fn of(first_seed: u64, hunt: &Hunt) -> Self {
+        Self {
+            seeds: first_seed..first_seed + hunt.runs,
+            holding: hunt.runs - hunt.inconclusive - u64::from(hunt.found.is_some()),
+            is_inconclusive: hunt.is_inconclusive(),
+            found: hunt.found.clone(),
+        }
+    }
+
+    #[must_use]
+    pub const fn count(&self) -> u64 {
+        self.seeds.end - self.seeds.start
+    }
+}
