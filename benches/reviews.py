@@ -7,11 +7,16 @@ reviews the bundled weak designs and their repaired twins, without their faults.
     python3 benches/reviews.py large PROGRAM...
 
 reviews 5 services at 10,000 requests a second, and 50 services at 100.
+
+    python3 benches/reviews.py repairs PROGRAM
+
+compares `--repair`, and `why` on the first finding, with one strict review of each bundled weak design.
 """
 
 import json
 import re
 import resource
+import statistics
 import subprocess
 import sys
 from pathlib import Path
@@ -28,9 +33,9 @@ def without_faults(name: str) -> Scenario:
     return {**file, "faults": [], "controls": {}, "answer": "", "hypothesis": {"always": phases.get("always", []) + healthy}}
 
 
-def pairs() -> dict[str, Scenario]:
+def pairs(*, with_twins: bool = True) -> dict[str, Scenario]:
     rows = re.findall(r'\("(\w+)/([\w-]+)", "([\w-]+)"', (ROOT / "tests/support/pairs.rs").read_text())
-    return {name: without_faults(f"{folder}/{name}") for folder, *names in rows for name in names}
+    return {name: without_faults(f"{folder}/{name}") for folder, *names in rows for name in names[: 1 + with_twins]}
 
 
 def gateway(services: int, rate: int) -> Scenario:
@@ -64,18 +69,39 @@ def gateway(services: int, rate: int) -> Scenario:
     return {"version": 1, "title": "", "duration": "30s", "services": parts, "clients": {"users": users}, "hypothesis": hypothesis}
 
 
-def review(program: str, file: Scenario) -> tuple[float, Scenario]:
+def timed(program: str, file: Scenario, *arguments: str) -> tuple[float, Scenario]:
     before = sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-    command = [program, "weaknesses", "-", "--jobs", "1", "--format", "json"]
+    command = [program, *arguments, "-", "--jobs", "1", "--format", "json"]
     result = subprocess.run(command, input=json.dumps(file), capture_output=True, text=True, check=False)
     if result.returncode not in (0, 1, 3):
         sys.exit(result.stderr)
     return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - before, json.loads(result.stdout)
 
 
+def repairs(program: str) -> None:
+    ratios: list[tuple[float, float]] = []
+    for name, file in pairs(with_twins=False).items():
+        of_review, review = timed(program, file, "weaknesses", "--strict")
+        if review["verdict"] != "refuted":
+            continue
+
+        of_repair, repair = timed(program, file, "weaknesses", "--repair", "/dev/null")
+        of_why, _ = timed(program, review["findings"][0]["scenario"], "why")
+        ratios.append((of_repair / of_review, of_why / of_review))
+        counts = ", ".join(f"{len(repair[part])} {part}" for part in ("repairs", "decisions", "open"))
+        print(f"{name:34}{of_review:6.1f} s, repair {ratios[-1][0]:5.1f}x, why {ratios[-1][1]:5.1f}x; {counts}", flush=True)
+
+    repair_median, why_median = (statistics.median(column) for column in zip(*ratios, strict=True))
+    print(f"median of {len(ratios)}: repair {repair_median:.1f}x, why {why_median:.1f}x")
+
+
 def main() -> None:
-    if len(sys.argv) < 3 or sys.argv[1] not in ("pairs", "large"):
+    if len(sys.argv) < 3 or sys.argv[1] not in ("pairs", "large", "repairs"):
         sys.exit(__doc__)
+    if sys.argv[1] == "repairs":
+        repairs(sys.argv[2])
+        return
+
     programs = sys.argv[2:]
     designs = pairs() if sys.argv[1] == "pairs" else {"50 at 100/s": gateway(50, 100), "5 at 10,000/s": gateway(5, 10_000)}
 
@@ -83,7 +109,7 @@ def main() -> None:
     for name, file in designs.items():
         print(f"{name:34}", end="")
         for place, program in enumerate(programs):
-            seconds, result = review(program, file)
+            seconds, result = timed(program, file, "weaknesses")
             totals[place] += seconds
             print(f"{seconds:8.2f} s {result['events'] / 1e6:7.1f}M events {len(result['experiments']):4} experiments", end="")
         print(flush=True)

@@ -107,7 +107,8 @@ pub(super) fn weaknesses(
     });
     let filled = filled.map(|folder| PathBuf::from(files::operand(&folder.path.display().to_string())));
     let text = ReviewText { review, audience, folder: filled.as_deref(), elapsed };
-    let repairs = repaired.map(|result| RepairReport { result, review: text, is_written: written.is_some() });
+    let repairs =
+        repaired.map(|result| RepairReport { result, review: text, is_written: written.is_some(), is_interrupted });
 
     if let Some(path) = &arguments.report {
         let scenario = written.as_ref().map_or(&scenario, |file| &file.scenario);

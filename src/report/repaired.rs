@@ -29,6 +29,7 @@ pub(crate) struct RepairReport<'a> {
     /// The review of the repaired design. Its commands name the written file.
     pub(crate) review: ReviewText<'a>,
     pub(crate) is_written: bool,
+    pub(crate) is_interrupted: bool,
 }
 
 impl RepairReport<'_> {
@@ -54,6 +55,7 @@ impl RepairReport<'_> {
 
         self.add_decisions(&mut text);
         self.add_open(&mut text);
+        self.review.add_notes(&mut text);
         text.push('\n');
         text += &self.review.answers();
         text.push('\n');
@@ -75,6 +77,7 @@ impl RepairReport<'_> {
         if !repair.price.costs.is_empty() || !repair.price.guarantees.is_empty() {
             lines.push(format!("price: {}", price_words(&repair.price)));
         }
+        lines.extend(repair.price_of_delay.iter().map(|delay| format!("price: {}", regression_words(delay))));
         if let Some(words) = assumption(&repair.measure.technique)
             && assumed.insert(words)
         {
@@ -123,7 +126,7 @@ impl RepairReport<'_> {
         let mut heading = "\nstill open\n";
         for finding in &after.findings {
             let open = open.iter().find(|open| open.id == finding.id);
-            if open.is_none() && (finding.level != Level::Unclear || finding.is_accepted) {
+            if open.is_none() && (finding.level != Level::Unclear || finding.is_accepted || self.is_interrupted) {
                 continue;
             }
 
@@ -137,6 +140,7 @@ impl RepairReport<'_> {
 
     fn open_words(&self, open: &OpenFinding) -> String {
         let attempts = match (&open.obvious[..], open.tried) {
+            _ if self.is_interrupted => "The search for its repair was interrupted.".to_owned(),
             (_, 0) => "No usual repair was tried for it.".to_owned(),
             ([], tried) => {
                 format!("The search tried {}, and found none that removes it without harm.", counted(tried, "change"))
@@ -172,11 +176,12 @@ impl RepairReport<'_> {
             1 => paint.red("REFUTED"),
             _ => paint.yellow("INCONCLUSIVE"),
         };
-        let [before, after] = [&result.before, &result.after].map(|review| review.open_findings().count());
+        let [before, after] = [&result.before, &result.after]
+            .map(|review| review.open_findings().filter(|it| it.merged_into.is_none()).count());
         let _ = writeln!(
             text,
             "{verdict}  {} before and {after} now, after {} and {:.1}s.",
-            counted(before, "open finding"),
+            words::weaknesses(before),
             counted(result.reviews, "review"),
             self.review.elapsed.as_secs_f64()
         );
@@ -254,6 +259,7 @@ fn repair_document(repair: &AppliedRepair) -> Value {
         "change": changes_words(&repair.changes),
         "findings": ids(&repair.findings),
         "assumes": assumption(&repair.measure.technique),
+        "delay_words": repair.price_of_delay.as_ref().map(regression_words),
     });
     add_price(&mut document, &repair.price);
     document

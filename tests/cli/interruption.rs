@@ -97,6 +97,20 @@ fn an_interrupted_review_reports_its_results_and_keeps_whole_ones() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn an_interrupted_repair_never_replaces_its_design() {
+    let folder = Folder::new("interrupted-repair");
+    let design = support::text_of("tests/cli/whole_repairs/draft.json");
+    folder.write("a.json", &design);
+
+    let printed = interrupted(&folder, "weaknesses a.json --repair a.json --jobs 1", |process| {
+        hears(process) && user_ticks(process) > 30
+    });
+    assert_eq!(folder.read("a.json"), design);
+    assert_eq!(folder.path("a.partial.json").exists(), printed.stderr.contains("a.partial.json has the best design"));
+}
+
+#[test]
 #[cfg(debug_assertions)]
 fn an_interrupted_search_for_remedies_prints_what_it_has() {
     let folder = Folder::new("interrupted-why");

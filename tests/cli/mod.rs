@@ -53,4 +53,5 @@ mod trace;
 mod untested_goals;
 mod weak_designs;
 mod weaknesses;
+mod whole_repairs;
 mod why;

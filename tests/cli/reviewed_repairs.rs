@@ -124,10 +124,10 @@ fn the_repair_of_a_hang_also_survives_slow_answers() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_small_budget_confirms_no_remedy() {
+fn a_small_budget_goes_to_a_change_and_confirms_none() {
     let search = Workbench::new("budget", &text_of("tests/cli/untested_goals/optional.json"))
         .search("isolation:recs.hang", "--runs 20");
-    assert_eq!(json!([search["end"], search["remedies"]]), json!(["runs", []]));
+    assert_eq!(json!([search["end"], search["remedies"][0]["confirmed"]]), json!(["runs", false]));
 }
 
 #[test]
@@ -153,20 +153,19 @@ fn a_zone_that_also_holds_a_lone_store_is_repaired_by_placement() {
 /// With two replicas, a primary that waits for its standby cannot write while either is down.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_repair_that_opens_a_weakness_is_a_trade_off() {
-    let rows = Workbench::of_file("pair").search("data:db.lost", "")["remedies"].take();
-    let row = list(&rows).iter().find(|row| row["design_edits"].to_string().contains("wait_for")).expect("a row");
-    assert!(list(&row["harms"]).contains(&json!("opens_weakness")), "{row:#}");
+fn a_synchronous_standby_comes_with_a_spare_one() {
+    let edits = Workbench::of_file("pair").repair("data:db.lost", 0);
+    assert!(edits.contains("wait_for") && edits.contains(r#"/replicas","value":3"#), "{edits}");
 }
 
-/// No single change makes quorums of one overlap among five replicas.
+/// Each replica of a cache keeps its own copy, and a write invalidates only one.
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_change_that_leaves_the_weakness_is_not_enough() {
-    let bench = Workbench::of_file("quorums-of-one");
-    bench.review(1);
-
-    // Such changes are listed only if the search ends before it has a remedy. Sloppy quorums that overlap pass all but the hunt.
-    let report = bench.folder.run("why found/data-db-inconsistent.json --runs 250", 1).stdout;
-    assert!(report.contains("not enough") && report.contains("it leaves data:design.inconsistent"), "{report}");
+fn the_obvious_change_says_why_it_is_no_remedy() {
+    let bench = Workbench::new("cache", &text_of("tests/cli/whole_repairs/one-cache.json"));
+    let row = bench.search("redundancy:cache.single", "")["remedies"][0].take();
+    assert!(
+        text(&row["change"]).contains("replicas 1 -> 2") && text(&row["harm_words"]).contains("stale reads"),
+        "{row:#}"
+    );
 }

@@ -44,7 +44,7 @@ fn rows(list: &Json) -> &[Json] {
 }
 
 /// Returns the parts of a resolved scenario that no remedy may change.
-fn world(mut file: Json) -> Vec<Json> {
+pub(super) fn world(mut file: Json) -> Vec<Json> {
     for (part, design) in ["may_miss", "wait_for_ready", "drain", "max_surge"]
         .map(|it| ("faults", it))
         .into_iter()

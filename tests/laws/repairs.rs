@@ -1,4 +1,5 @@
 //! With a remedy applied to the design, no failure that its search has met is refuted, and its command gives the printed result.
+//! The repair of a whole design keeps its world, has the verdict of the written file, and leaves nothing for a second repair.
 
 use partita::explore::remedies::Search;
 use partita::explore::remedies::repair::RepairSearch;
@@ -6,8 +7,9 @@ use partita::explore::{Hunt, Pool};
 use partita::scenario::{Registry, WholeFailure};
 use serde_json::{Value as Json, json};
 
+use super::cases::{for_a_sample, for_pairs};
 use super::cases_of_harms;
-use super::remedies::{edited, output_of};
+use super::remedies::{edited, output_of, world};
 use crate::support::{self, by_tier, scratch};
 
 /// Returns a design with one or two independent mistakes.
@@ -106,4 +108,52 @@ fn a_replay_repeats_its_run_and_keeps_nothing_of_an_old_design() {
         let faults = leased.resolved["faults"].to_string();
         assert!(!faults.contains("500000000ppb") && !faults.contains("election_timeout"), "seed {seed}");
     }
+}
+
+/// Returns whether anything was repaired.
+fn check_whole_repair(test: &str, file: &Json) -> bool {
+    let [design, out, again] =
+        ["design", "out", "again"].map(|it| scratch(format!("whole-{test}-{it}.json")).display().to_string());
+    let text = |path: &str| std::fs::read_to_string(path).expect("a file");
+    let repair = |from: &str, to: &str, jobs: u32| {
+        let _ = std::fs::remove_file(to);
+        output_of(&format!("partita weaknesses '{from}' --repair '{to}' --jobs {jobs}"))
+    };
+
+    std::fs::write(&design, format!("{file:#}")).expect("a file");
+    let result = repair(&design, &out, 1);
+    if result["repairs"] == json!([]) {
+        assert_eq!(text(&out), text(&design));
+        return false;
+    }
+
+    let [before, after] = [file, &serde_json::from_str(&text(&out)).expect("JSON")].map(support::read);
+    assert!(after.warnings.len() <= before.warnings.len(), "{}", after.warnings);
+    assert_eq!(world(after.resolved), world(before.resolved));
+
+    // Without a repair, the result is the plain review of the written file.
+    let second = repair(&out, &again, 2);
+    assert_eq!(second["edits"], json!([]), "after {}", result["edits"]);
+    assert_eq!(
+        [&second["verdict"], &second["questions"], &second["events"]],
+        [&result["verdict"], &result["questions"], &result["events"]]
+    );
+
+    if by_tier(false, false, true) {
+        let parallel = repair(&design, &again, 3);
+        assert_eq!([&parallel["edits"], &parallel["effort"]], [&result["edits"], &result["effort"]]);
+    }
+    true
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_repair_of_a_generated_design_keeps_its_world_and_is_final() {
+    for_a_sample(64, super::weaknesses::design, |file| check_whole_repair("generated", file));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_repair_of_a_bundled_design_keeps_its_world_and_is_final() {
+    for_pairs(|file| check_whole_repair("bundled", file));
 }

@@ -68,7 +68,7 @@ fn small_systems(case: u64) -> impl Iterator<Item = Json> {
 }
 
 /// Returns the first small system that gets experiments, and not too many.
-fn design(case: u64) -> Json {
+pub(super) fn design(case: u64) -> Json {
     let forecast = |file: &Json| {
         WeaknessSearch::new(&document(file), &Registry::standard(), &read(file), 1, MOST_EVENTS).events_needed()
     };

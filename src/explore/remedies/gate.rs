@@ -17,6 +17,8 @@ const GROWTH: f64 = 1.3;
 /// The further shares of the requests that may fail, and that may be degraded or stale.
 const FURTHER_FAILURES: f64 = 0.0005;
 const FURTHER_BLEMISHES: f64 = 0.002;
+/// The further share of the requests that may fail while a service is slow.
+const FURTHER_FAILURES_IN_DELAY: f64 = 0.01;
 /// A quantile of latency may grow by a fifth, and by this much.
 const FURTHER_LATENCY: Span = Span::from_millis(10);
 
@@ -49,6 +51,14 @@ pub enum Regression {
         seeds: u64,
         before: u64,
         after: u64,
+    },
+    /// More of these requests fail while a service answers late.
+    Delay {
+        service: String,
+        delay: Span,
+        scope: Scope,
+        before: Tally,
+        after: Tally,
     },
     /// A hunt refutes this check only with the change.
     Hunt(String),
@@ -84,6 +94,28 @@ pub(super) fn regressions(original: &Outcome, paced: &Outcome, changed: &Outcome
     let grown = costs.filter(|cost| cost.concern <= Concern::Answers && has_grown(cost, changed.operations));
     found.extend(grown.map(Regression::Figure));
     found
+}
+
+/// Compares two runs in which a service answers late, and names the flow that loses most. `as_whole` judges all requests together.
+pub(super) fn under_delay(service: &str, delay: Span, runs: [&Outcome; 2], as_whole: bool) -> Option<Regression> {
+    let [old, new] = [runs[0].requests.as_ref()?, runs[1].requests.as_ref()?];
+    let tallies = |flows: &[usize]| [old, new].map(|it| it.timeline.tally(flows, None, &it.window));
+    let is_worse = |[before, after]: [Tally; 2]| {
+        exceeds(
+            after.failed as f64,
+            before.bad_share() * after.due as f64,
+            1.0 + FURTHER_FAILURES_IN_DELAY * after.due as f64,
+        )
+    };
+    if as_whole && !is_worse(tallies(&Vec::from_iter(0..old.flows.len()))) {
+        return None;
+    }
+
+    let harmed =
+        old.flows.iter().map(|scope| (scope, tallies(&scope.flows))).filter(|&(_, tallies)| is_worse(tallies));
+    let (scope, [before, after]) =
+        harmed.max_by_key(|(_, [before, after])| after.failed.saturating_sub(before.failed))?;
+    Some(Regression::Delay { service: service.to_owned(), delay, scope: scope.clone(), before, after })
 }
 
 /// Whether a count exceeds an earlier one by more than the allowed growth, chance and some slack.

@@ -40,7 +40,7 @@ pub use change::{Action, Change, Edit, differences, is_within, kind_of, set};
 pub use driver::Search;
 pub use gate::Regression;
 pub use inquiry::{Advice, FollowedDesign, Inquirer, Inquiry};
-pub use measures::{Measure, Technique};
+pub use measures::{Measure, Reach, Technique};
 pub use price::{BrokenCheck, Cost, Price, price_of};
 pub use redesign::Redesign;
 pub use result::{Control, Judge, Remedies};

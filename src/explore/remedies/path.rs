@@ -132,6 +132,12 @@ impl WitnessPath {
     }
 }
 
+/// Returns the settings that the causes of all refuted checks name.
+pub(super) fn causes_of(run: &Run) -> Vec<NamedSetting> {
+    let refuted = run.checks.iter().filter(|check| check.verdict.class().is_some());
+    refuted.flat_map(|check| run.details().finding(check).settings()).collect()
+}
+
 fn service_of<'a>(run: &'a Run, node: &str) -> Option<&'a String> {
     run.homes.get(run.names.iter().position(|name| name == node)?)?.service.as_ref()
 }

@@ -8,6 +8,7 @@ use partita_scenario::{Document, Guarantee, Registry, Run, Scenario};
 use crate::weaknesses::{Mechanism, WeaknessId};
 
 use super::change::set;
+use super::path::causes_of;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Redesign {
@@ -23,6 +24,8 @@ pub enum Redesign {
     DeadLetterQueue(String),
     /// Repeated work takes effect twice in a service that cannot recognise it.
     IdempotentWrites,
+    /// Messages have used up their deliveries, and nothing brings them back.
+    Redrive,
     /// All endpoints reach this service through the same calls, so no guard can keep them apart.
     CallsByEndpoint(String),
 }
@@ -41,6 +44,9 @@ impl Redesign {
             }
             Mechanism::Message if !has_limited_deliveries(&id.part, scenario) => {
                 Some(Self::DeadLetterQueue(id.part.clone()))
+            }
+            Mechanism::Lost | Mechanism::DeadLetters if causes_of(run).iter().any(|it| it.name == "max_receives") => {
+                Some(Self::Redrive)
             }
             Mechanism::Doubled => Some(Self::IdempotentWrites),
             Mechanism::Endpoint if !has_calls_by_endpoint(&id.part, scenario) => {

@@ -237,7 +237,6 @@ impl Harm {
     pub(super) const fn of_losing(guarantee: Guarantee) -> Option<Self> {
         match guarantee {
             Guarantee::EarlyAcknowledgement => Some(Self::WithdrawsAcknowledgement),
-            Guarantee::SpareReplicas(1) => Some(Self::OpensWeakness),
             _ if guarantee.is_matter_of_degree() => None,
             _ => Some(Self::GivesUpPromise),
         }
@@ -252,8 +251,8 @@ impl Harm {
             }
             Regression::Expectation(_) => Self::BreaksExpectation,
             Regression::Damage { .. } | Regression::Hunt(_) => Self::DamagesData,
-            Regression::Weakness(_) | Regression::Warning(_) => Self::OpensWeakness,
-            &Regression::Promise(_, guarantee) => Self::of_losing(guarantee).unwrap_or(Self::GivesUpPromise),
+            Regression::Weakness(_) | Regression::Delay { .. } | Regression::Warning(_) => Self::OpensWeakness,
+            &Regression::Promise(_, guarantee) => Self::of_losing(guarantee).unwrap_or(Self::OpensWeakness),
         }
     }
 }

@@ -22,6 +22,9 @@ use super::price::PriceSheet;
 /// The number of requests of a run without faults.
 pub(super) const HEALTHY_REQUESTS: u64 = 5_000;
 
+/// Such a run starts this much earlier, because the first election of a replicated store is no harm to a running system.
+const FIRST_ELECTIONS: Span = Span::from_secs(2);
+
 /// A file, its refuted run, and the faults that the refuted checks need.
 pub struct FailingFile<'a> {
     pub document: &'a Document,
@@ -83,8 +86,9 @@ fn healthy_file(scenario: &Scenario, operations: u64) -> Value {
     }
 
     if scenario.design_facts().clients.iter().any(|client| client.pacing != Pacing::Finite) {
-        file["duration"] =
-            scenario.duration.times((HEALTHY_REQUESTS / operations.max(1)).clamp(1, 5)).to_string().into();
+        let duration = scenario.duration.times((HEALTHY_REQUESTS / operations.max(1)).clamp(1, 5));
+        file["duration"] = (duration + FIRST_ELECTIONS).to_string().into();
+        file["warm_up"] = (scenario.warm_up + FIRST_ELECTIONS).to_string().into();
     }
     file
 }
@@ -108,7 +112,7 @@ impl Trial {
         let (_, mut scenario) = self.original.edited(&self.edits)?;
         if let Some(operations) = self.without_faults {
             let healthy = self.original.healthy(&scenario, operations)?;
-            return Some(Outcome::of_healthy(&healthy, &healthy.measure(self.seed).ok()?));
+            return Some(Outcome::with_requests(&healthy, &healthy.measure(self.seed).ok()?));
         }
 
         if self.is_audited {
@@ -196,7 +200,7 @@ impl Outcome {
         }
     }
 
-    pub(super) fn of_healthy(scenario: &Scenario, run: &Run) -> Self {
+    pub(super) fn with_requests(scenario: &Scenario, run: &Run) -> Self {
         let facts = scenario.design_facts();
         let requests = Requests {
             flows: (0..facts.flows.len()).map(|flow| Scope::of_flow(&facts, flow)).collect(),

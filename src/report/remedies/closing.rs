@@ -106,6 +106,7 @@ pub(crate) const fn pattern(redesign: &Redesign) -> Option<&'static str> {
         Redesign::Consensus => Some("cap/one-key-raft"),
         Redesign::ReplicatedKind(_)
         | Redesign::DeadLetterQueue(_)
+        | Redesign::Redrive
         | Redesign::IdempotentWrites
         | Redesign::CallsByEndpoint(_) => None,
     }
@@ -123,6 +124,10 @@ pub(crate) fn redesign_words(redesign: &Redesign) -> String {
         Redesign::Consensus => {
             "Overlapping quorums alone are not linearizable. That needs another kind of store, such as one that uses \
              consensus."
+        }
+        Redesign::Redrive => {
+            "A long outage uses up any `max_receives`. Keep such messages in a dead-letter queue, and plan who sends them \
+             again."
         }
         Redesign::IdempotentWrites => {
             "A write that is sent or delivered again has to be idempotent. That needs a receiver that checks idempotency \

@@ -73,6 +73,13 @@ pub(crate) fn regression_words(regression: &Regression) -> String {
             words::trigger(fault, false),
             counted(*after, "violation")
         ),
+        Regression::Delay { service, delay, scope, before, after } => format!(
+            "if \"{service}\" answers {delay} later than usual, {} fail {} times in {}, against {} before",
+            words::requests(scope),
+            after.failed,
+            after.due,
+            before.failed
+        ),
         Regression::Hunt(check) => format!("a hunt then refutes `{check}`"),
         Regression::Weakness(id) => format!("it opens {id}"),
         Regression::Promise(owner, guarantee) => loss_words(owner, *guarantee),

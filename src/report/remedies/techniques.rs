@@ -15,6 +15,7 @@ pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> Stri
         Technique::DurableWrites => "store each write before confirming it",
         Technique::LateAcknowledgement => "give up no message before its work is done",
         Technique::LongerRetention => "keep messages through a long outage of their consumer",
+        Technique::SoonerRedelivery => "deliver a failed message again sooner",
         Technique::Deduplication => "apply a repeated write only once",
         Technique::FencingTokens => "check the token of the lock with each call",
         Technique::NoResentWrites => &format!("do not resend a write that {service} may have applied"),
@@ -42,7 +43,7 @@ pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> Stri
         Technique::Coalescing => "fetch a missing value only once",
         Technique::SmallerBatches => "take smaller batches",
         Technique::Spreading => "spread the replicas over the zones",
-        Technique::SpareReplica => "add replicas, so that one may fail",
+        Technique::SpareReplica => "add replicas, so that the objectives hold with a bad one",
         Technique::MoreReplicas { .. } => "add replicas",
         Technique::MoreCores { .. } => "add cores",
         Technique::LargerQueue => "hold the messages of ten minutes",
@@ -60,6 +61,10 @@ pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> Stri
 /// Returns what real software has to do, so that a repair works there as in the model.
 pub(crate) const fn assumption(technique: &Technique) -> Option<&'static str> {
     Some(match technique {
+        Technique::SoonerRedelivery => "the work for a message never takes that long",
+        Technique::NoResentWrites => {
+            "callers can deal with a write whose outcome is unknown, which a second attempt used to settle"
+        }
         Technique::CautiousEjection => "the load balancer can limit the share of the replicas that it ejects",
         Technique::CountedErrors => {
             "the load balancer reads the status of each answer, and may send a failed request to another replica"
@@ -107,7 +112,6 @@ pub(crate) const fn assumption(technique: &Technique) -> Option<&'static str> {
         Technique::Quota => "this client may be refused above one and a half times its usual rate",
         Technique::SpareStandby
         | Technique::LongerRetention
-        | Technique::NoResentWrites
         | Technique::LongerTimeout
         | Technique::ShorterOpenBreaker
         | Technique::BreakerForEachStep

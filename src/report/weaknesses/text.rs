@@ -41,16 +41,19 @@ impl ReviewText<'_> {
             self.add_finding(&mut text, finding, true);
         }
 
-        let mut notes = review.findings.iter().filter(|finding| finding.level == Level::Note).peekable();
-        if notes.peek().is_some() {
-            text += "\nnotes\n";
-            notes.for_each(|note| self.add_short_form(&mut text, note));
-        }
-
+        self.add_notes(&mut text);
         text.push('\n');
         self.add_remarks(&mut text);
         self.add_ending(&mut text);
         self.paint().finish(&text)
+    }
+
+    pub(crate) fn add_notes(&self, text: &mut String) {
+        let mut notes = self.review.findings.iter().filter(|finding| finding.level == Level::Note).peekable();
+        if notes.peek().is_some() {
+            *text += "\nnotes\n";
+            notes.for_each(|note| self.add_short_form(text, note));
+        }
     }
 
     const fn paint(&self) -> Paint {

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use partita_check::{Class, Verdict};
 use partita_kernel::stable_hash_str;
-use partita_scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Document, Guarantee, Registry, Run, RunError, RunOptions, Scenario};
 
 use crate::pool::Pool;
 use crate::remedies::budget::SearchBudget;
@@ -107,7 +107,7 @@ impl<'a> Bench<'a> {
         bench
             .outcomes
             .get_mut()
-            .insert((hash_of(&file), job.seed), Some(Rc::new(Outcome::of_healthy(&scenario, &run))));
+            .insert((hash_of(&file), job.seed), Some(Rc::new(Outcome::with_requests(&scenario, &run))));
         Some(bench)
     }
 
@@ -154,23 +154,24 @@ impl<'a> Bench<'a> {
         Some(run)
     }
 
-    fn outcome(&self, file: &Value, seed: u64, is_healthy: bool) -> Option<Rc<Outcome>> {
+    fn outcome(&self, file: &Value, seed: u64, is_detailed: bool) -> Option<Rc<Outcome>> {
         let key = (hash_of(file), seed);
         if let Some(known) = self.outcomes.borrow().get(&key) {
             return known.clone();
         }
 
         let scenario = self.read(file)?;
-        let scenario = if is_healthy { scenario.audited() } else { scenario };
+        let scenario = if is_detailed { scenario.audited() } else { scenario };
         let run = self.counted(|| scenario.measure(seed));
         let outcome = run.map(|run| {
-            Rc::new(if is_healthy { Outcome::of_healthy(&scenario, &run) } else { Outcome::of(&scenario, &run) })
+            Rc::new(if is_detailed { Outcome::with_requests(&scenario, &run) } else { Outcome::of(&scenario, &run) })
         });
         self.outcomes.borrow_mut().insert(key, outcome.clone());
         outcome
     }
 
-    pub(super) fn healthy_outcome(&self, witness: &Witness, variant: &Variant) -> Option<Rc<Outcome>> {
+    /// Returns a run with its requests and all checks of data.
+    pub(super) fn detailed_outcome(&self, witness: &Witness, variant: &Variant) -> Option<Rc<Outcome>> {
         self.outcome(&witness.file_for(variant), witness.seed, true)
     }
 
@@ -204,6 +205,11 @@ impl<'a> Bench<'a> {
                 self.failing_seed(witness, check, variant).map(|_| Regression::Hunt(check.clone()))
             }
             Test::NoMoreDamage(witness, fault) => self.further_damage(witness, fault, variant),
+            Test::RidesOut(witness, service, delay) => {
+                let original =
+                    self.detailed_outcome(witness, &self.original).filter(|it| it.verdict.class().is_none())?;
+                gate::under_delay(service, *delay, [&original, &*self.detailed_outcome(witness, variant)?], true)
+            }
             Test::StaysHealthy(witness) => {
                 self.of_settings(variant).or_else(|| match self.without_faults(witness, variant) {
                     Some(regressions) => regressions.into_iter().next(),
@@ -224,7 +230,9 @@ impl<'a> Bench<'a> {
     fn of_settings(&self, variant: &Variant) -> Option<Regression> {
         let [old, new] = [&self.original, variant].map(|it| &it.scenario);
         let mut lost = lost_guarantees(&old.guarantees(), &new.guarantees()).into_iter();
-        if let Some((owner, guarantee)) = lost.find(|&(_, guarantee)| Harm::of_losing(guarantee).is_some()) {
+        if let Some((owner, guarantee)) = lost
+            .find(|&(_, guarantee)| guarantee == Guarantee::SpareReplicas(1) || Harm::of_losing(guarantee).is_some())
+        {
             return Some(Regression::Promise(owner, guarantee));
         }
 
@@ -237,18 +245,18 @@ impl<'a> Bench<'a> {
 
     /// Returns `None` if a run cannot be made.
     fn without_faults(&self, witness: &Witness, variant: &Variant) -> Option<Vec<Regression>> {
-        let changed = self.healthy_outcome(witness, variant)?;
-        let usual = self.healthy_outcome(&self.healthy, &self.original)?;
+        let changed = self.detailed_outcome(witness, variant)?;
+        let usual = self.detailed_outcome(&self.healthy, &self.original)?;
         let essential = self.extended(&self.original, variant.steps.iter().filter(|step| step.is_essential()));
-        let paced = self.healthy_outcome(&self.healthy, &essential)?;
+        let paced = self.detailed_outcome(&self.healthy, &essential)?;
 
         // The original needs a longer run of its own only if the usual one leaves a doubt.
         if gate::regressions(&usual, &paced, &changed).is_empty() {
             return Some(Vec::new());
         }
         Some(gate::regressions(
-            &*self.healthy_outcome(witness, &self.original)?,
-            &*self.healthy_outcome(witness, &essential)?,
+            &*self.detailed_outcome(witness, &self.original)?,
+            &*self.detailed_outcome(witness, &essential)?,
             &changed,
         ))
     }

@@ -45,7 +45,10 @@ pub(super) fn found_measures(
 }
 
 fn is_dodge(row: &Row) -> bool {
-    row.relies_on_timing || row.harms().iter().any(|harm| matches!(harm, Harm::OutlastsFault | Harm::PassesByChance))
+    // Dozens of attempts only wait for the end of the fault.
+    row.changes.iter().any(|change| change.keeps_trying && change.growth() > Some(3))
+        || row.relies_on_timing
+        || row.harms().iter().any(|harm| matches!(harm, Harm::OutlastsFault | Harm::PassesByChance))
 }
 
 fn is_conventional(row: &Row) -> bool {

@@ -11,6 +11,7 @@ mod fallback;
 mod one_finding;
 mod outcome;
 mod planner;
+mod pricing;
 mod rounds;
 mod table;
 mod variant;

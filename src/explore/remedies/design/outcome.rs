@@ -34,6 +34,8 @@ pub struct AppliedRepair {
     pub findings: Vec<WeaknessId>,
     /// What it adds to the price of the repairs before it, without faults.
     pub price: Price,
+    /// The smallest delay of a service under which it makes more requests fail.
+    pub price_of_delay: Option<Regression>,
 }
 
 /// Some weaknesses whose repair depends on what only the author knows.

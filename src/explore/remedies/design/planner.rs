@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use partita_scenario::{NamedSetting, Run, Scenario};
+use partita_scenario::{Run, Scenario};
 
 use crate::remedies::gate::Regression;
 use crate::remedies::measures::Measure;
+use crate::remedies::path::causes_of;
 use crate::remedies::redesign::Redesign;
 use crate::remedies::repair::guaranteed_changes;
 use crate::remedies::row::Harm;
@@ -59,7 +60,7 @@ pub(super) struct Planner<'a> {
     pub(super) targets: Vec<Target>,
     /// The tests that the original passes, and that each variant therefore has to pass.
     pub(super) gate: Vec<Test>,
-    /// The tests of data under the faults of each service. They apply to a change of the calls to it.
+    /// The tests under the faults of each service. They apply to a change of the calls to it.
     pub(super) tests_of_calls: Vec<(String, Test)>,
     breadth: Breadth,
     pruned: Vec<Measure>,
@@ -116,6 +117,12 @@ impl<'a> Planner<'a> {
 
     pub(super) fn objection(&self, variant: &Variant) -> Option<Regression> {
         self.gate.iter().find_map(|test| self.bench.objection(test, variant))
+    }
+
+    fn tests_for<'s>(&'s self, steps: &'s [Step]) -> impl Iterator<Item = &'s Test> {
+        let is_affected =
+            |callee| steps.iter().any(|step| step.measure.affects_calls_to(callee, &self.current.draft));
+        self.tests_of_calls.iter().filter(move |(callee, _)| is_affected(callee)).map(|(_, test)| test)
     }
 
     /// Takes back the steps with which the current variant fails the gate. An essential one gets the chance of a further repair.
@@ -183,8 +190,8 @@ impl<'a> Planner<'a> {
         };
 
         screening
-            .alone_then_combined(&proposals.of_design)
-            .or_else(|| screening.alone_then_combined(&proposals.of_capacity))
+            .alone_then_combined(&proposals.preferred)
+            .or_else(|| screening.alone_then_combined(&proposals.last_resorts))
             .or_else(|| screening.by_search(&scenario, &run))
     }
 
@@ -210,17 +217,15 @@ impl<'a> Planner<'a> {
             // A guard is worth having against a part of a weakness, but further machines are not.
             repaired.retain(|target| !step.measure.technique.adds_capacity() || !self.is_stuck(&target.id));
             repaired.sort_by_key(|target| target.id != step.purpose);
-            if repaired.iter().all(|target| bench.passes(&target.test, &fewer)) && self.objection(&fewer).is_none() {
+            if repaired.iter().all(|target| bench.passes(&target.test, &fewer))
+                && self.objection(&fewer).is_none()
+                && self.tests_for(&fewer.steps).all(|test| bench.passes(test, &fewer))
+            {
                 self.current = fewer;
                 self.pruned.push(step.measure);
             }
         }
     }
-}
-
-fn causes_of(run: &Run) -> Vec<NamedSetting> {
-    let refuted = run.checks.iter().filter(|check| check.verdict.class().is_some());
-    refuted.flat_map(|check| run.details().finding(check).settings()).collect()
 }
 
 /// The trial of the proposals for one target.
@@ -319,21 +324,28 @@ impl Screening<'_> {
 
         let whole = variant.clone();
         let variant = self.reduced(variant, &|fewer| bench.passes(&self.target.test, fewer));
-        let accompanied = bench.extended(&variant, &self.steps(self.companions));
-        if self.is_acceptable(&accompanied) {
-            return Screened::Accepted(accompanied);
-        }
-        let Some(regression) = self.objection(&variant) else { return Screened::Accepted(variant) };
+        let Some(regression) = self.objection(&variant) else { return self.accept(variant) };
 
         // The rest of the bundle may make up for the harm. And work that is now repeated is safe if its stores recognise it.
         let is_unsafe = matches!(Harm::of_regression(&regression), Harm::DamagesData | Harm::GivesUpPromise);
         let safer = is_unsafe.then(|| bench.extended(&variant, &self.steps(&self.deduplication)));
         if let Some(larger) = safer.into_iter().chain([whole]).find(|larger| self.is_acceptable(larger)) {
-            return Screened::Accepted(self.reduced(larger, &|fewer| self.is_acceptable(fewer)));
+            return self.accept(self.reduced(larger, &|fewer| self.is_acceptable(fewer)));
         }
 
         self.target.attempts.trade_offs.push((variant.steps[current.steps.len()..].to_vec(), regression));
         Screened::Refused
+    }
+
+    /// Adds those companions that pass the gate.
+    fn accept(&self, mut variant: Variant) -> Screened {
+        for companion in self.steps(self.companions) {
+            let accompanied = self.planner.bench.extended(&variant, [&companion]);
+            if self.is_acceptable(&accompanied) {
+                variant = accompanied;
+            }
+        }
+        Screened::Accepted(variant)
     }
 
     fn is_acceptable(&self, variant: &Variant) -> bool {
@@ -341,16 +353,8 @@ impl Screening<'_> {
     }
 
     fn objection(&self, variant: &Variant) -> Option<Regression> {
-        let Planner { bench, current, tests_of_calls, .. } = self.planner;
-        let new = &variant.steps[current.steps.len()..];
-        let of_calls = tests_of_calls.iter().filter(|(callee, _)| {
-            new.iter().any(|it| it.measure.service == *callee && it.measure.technique.is_of_callers())
-        });
-        self.gate
-            .iter()
-            .copied()
-            .chain(of_calls.map(|(_, test)| test))
-            .find_map(|test| bench.objection(test, variant))
+        let of_calls = self.planner.tests_for(&variant.steps[self.planner.current.steps.len()..]);
+        of_calls.chain(self.gate.iter().copied()).find_map(|test| self.planner.bench.objection(test, variant))
     }
 
     /// Takes the new steps out from the last, for as long as the rest is enough.

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use partita_kernel::Span;
 use partita_scenario::{Document, Scenario};
 
 use crate::remedies::budget::SearchBudget;
@@ -20,6 +21,9 @@ const MOST_ROUNDS: usize = 6;
 
 /// The last run without faults is this much longer than those of the screening.
 const LONG_RUN: u64 = 4;
+
+/// Such delays are everyday events, so a guard against a hang must not turn them into failures.
+const MILD_DELAYS: [Span; 2] = [Span::from_millis(100), Span::from_millis(250)];
 
 pub(super) struct Terms<'a> {
     /// The weakness to repair; `None` for all.
@@ -65,6 +69,17 @@ pub(super) struct Rounds<'a> {
 impl<'a> Rounds<'a> {
     pub(super) fn new(bench: &'a Bench<'a>, original: &'a WeaknessSearch, terms: Terms<'a>) -> Self {
         let mut planner = Planner::new(bench, if terms.only.is_some() { Breadth::All } else { Breadth::Named });
+
+        for (service, delay) in
+            bench.original.draft.facts.services.iter().flat_map(|it| MILD_DELAYS.map(|delay| (&it.name, delay)))
+        {
+            let witness = original
+                .file_with_delay(service, delay)
+                .and_then(|file| Witness::new(&file, &bench.original, bench.job.registry));
+            planner
+                .tests_of_calls
+                .extend(witness.map(|it| (service.clone(), Test::RidesOut(it, service.clone(), delay))));
+        }
 
         // A call that gives up between two writes is the usual way for a guard to damage data. Testing that early saves a review.
         if original.compares_stores() {
@@ -249,8 +264,11 @@ impl<'a> Rounds<'a> {
         let findings = review.findings.iter().filter(|it| it.level == Level::Weakness || it.id.is_of_hunt());
         let mut tests: Vec<_> = findings
             .filter(|it| {
-                self.first_review()
-                    .is_none_or(|first| first.findings.iter().all(|old| (&old.id, old.level) != (&it.id, it.level)))
+                // The same id may now stand for a milder fault. Damage to data is compared by its counts instead.
+                it.id.question != Question::Data
+                    || self.first_review().is_none_or(|first| {
+                        first.findings.iter().all(|old| (&old.id, old.level) != (&it.id, it.level))
+                    })
             })
             .filter_map(|finding| Test::of_finding(finding, variant, bench.job.registry))
             .collect();
@@ -263,7 +281,7 @@ impl<'a> Rounds<'a> {
             Test::SurvivesHunt(_, check) => {
                 !bench.broken_checks.borrow().contains(check) && bench.passes(test, &bench.original)
             }
-            Test::NoMoreDamage(..) | Test::StaysHealthy(_) => false,
+            Test::NoMoreDamage(..) | Test::RidesOut(..) | Test::StaysHealthy(_) => false,
         });
         tests.retain(|test| !bench.passes(test, variant));
         tests

@@ -5,7 +5,7 @@
 use partita_scenario::NamedSetting;
 
 use crate::remedies::measures::Technique::{self, *};
-use crate::remedies::measures::{Draft, Measure, Profile};
+use crate::remedies::measures::{Draft, Measure, Profile, Reach};
 use crate::weaknesses::{Mechanism, Question, WeaknessId};
 
 /// The utilisation from which a service may be the bottleneck.
@@ -13,17 +13,19 @@ const BUSY: f64 = 0.15;
 
 const TIMEOUT: Technique = Timeout { is_tight: false };
 const TIGHT_TIMEOUT: Technique = Timeout { is_tight: true };
-const BULKHEAD: Technique = Bulkhead { is_tight: false };
-const TIGHT_BULKHEAD: Technique = Bulkhead { is_tight: true };
+const BULKHEAD: Technique = Bulkhead { percent: 75, reach: Reach::AllSteps };
+const TIGHT_BULKHEAD: Technique = Bulkhead { percent: 50, reach: Reach::AllSteps };
+const STEP_BULKHEADS: [Technique; 2] =
+    [Bulkhead { percent: 75, reach: Reach::EachStep }, Bulkhead { percent: 50, reach: Reach::EachStep }];
 
 /// Each entry is tried as a whole, and then reduced to the measures that it needs.
 pub(super) type Bundles = Vec<Vec<Measure>>;
 
 #[derive(Default)]
 pub(super) struct Proposals {
-    pub(super) of_design: Bundles,
-    /// Capacity hides causes, so it comes last unless a cause names it.
-    pub(super) of_capacity: Bundles,
+    pub(super) preferred: Bundles,
+    /// Capacity hides causes, and a tight timeout fails slow requests. So they come last, unless a cause names them.
+    pub(super) last_resorts: Bundles,
     /// The measures that join any repair, although its scenario may hold without them.
     pub(super) companions: Vec<Measure>,
 }
@@ -41,15 +43,15 @@ impl Table<'_> {
         let named = &self.named();
         let all = &self.all();
 
-        let (usual, of_capacity) = match self.id.mechanism {
+        let (usual, last_resorts) = match self.id.mechanism {
             Mechanism::Panic | Mechanism::Transition | Mechanism::Message => return Proposals::default(),
             Mechanism::Lost | Mechanism::Doubled | Mechanism::Inconsistent | Mechanism::DeadLetters => {
-                return Proposals { of_design: self.of_data(), ..Proposals::default() };
+                return Proposals { preferred: self.of_data(), ..Proposals::default() };
             }
             Mechanism::Single => {
                 return Proposals {
-                    of_design: self.each(&[Failover, SpareReplica, SpareStandby, FasterDetection], own),
-                    of_capacity: Vec::new(),
+                    preferred: self.each(&[Failover, SpareReplica, SpareStandby, FasterDetection], own),
+                    last_resorts: Vec::new(),
                     companions: self.together(&LeastRequest, own),
                 };
             }
@@ -61,9 +63,10 @@ impl Table<'_> {
                 Vec::new(),
                 self.each(&[EarlierScaling, MoreReplicas { percent: 150 }, MoreReplicas { percent: 200 }], own),
             ),
-            Mechanism::Backlog | Mechanism::Stale => {
-                (self.each(&[ShorterOpenBreaker, TIMEOUT], named), [self.consumers(), self.capacity()].concat())
-            }
+            Mechanism::Backlog | Mechanism::Stale => (
+                self.each(&[ShorterOpenBreaker, TIMEOUT, SoonerRedelivery], all),
+                [self.consumers(), self.capacity()].concat(),
+            ),
             // More capacity would only invite a larger surge of that client.
             Mechanism::Surge if self.draft.facts.clients.iter().any(|client| client.name == self.id.part) => {
                 (self.against_overload(), Vec::new())
@@ -77,13 +80,17 @@ impl Table<'_> {
                 [self.each(&[SpareReplica, MoreReplicas { percent: 150 }], own), self.consumers()].concat(),
             ),
             Mechanism::Zone => (
-                self.each(&[Spreading, SpareStandby, Failover, OutlierDetection, TIMEOUT, FasterDetection], all),
+                self.each(
+                    &[Spreading, SpareStandby, Failover, OutlierDetection, TIMEOUT, TIGHT_TIMEOUT, FasterDetection],
+                    all,
+                ),
                 self.capacity(),
             ),
             Mechanism::Resets => (self.each(&[CautiousEjection, Retry, ShorterOpenBreaker], own), Vec::new()),
-            Mechanism::Endpoint => {
-                (self.each(&[BULKHEAD, TIMEOUT, TIGHT_BULKHEAD, BreakerForEachStep], own), self.workers())
-            }
+            Mechanism::Endpoint => (
+                [self.each(&STEP_BULKHEADS, own), self.each(&[TIMEOUT, BreakerForEachStep], own)].concat(),
+                self.workers(),
+            ),
             Mechanism::Lag => (self.each(&[LongerTimeout, TIMEOUT, TIGHT_TIMEOUT, BULKHEAD], own), self.workers()),
 
             Mechanism::Down
@@ -93,18 +100,32 @@ impl Table<'_> {
             | Mechanism::Follower
             | Mechanism::Shard => {
                 if self.id.question == Question::Redundancy {
-                    let usual =
-                        [SpareStandby, TIMEOUT, FencedPrimary, OutlierDetection, FasterDetection, Retry, BULKHEAD];
+                    let usual = [
+                        SpareStandby,
+                        TIMEOUT,
+                        FencedPrimary,
+                        OutlierDetection,
+                        TIGHT_TIMEOUT,
+                        FasterDetection,
+                        Retry,
+                        BULKHEAD,
+                    ];
                     (
                         self.each(&usual, own),
                         [self.each(&[SpareReplica], own), self.capacity(), self.consumers()].concat(),
                     )
                 } else {
-                    let usual = [TIMEOUT, BULKHEAD, TIGHT_BULKHEAD, TIGHT_TIMEOUT, Breaker];
+                    let usual = [TIMEOUT, BULKHEAD, TIGHT_BULKHEAD];
                     let upstream = self.each(&[CautiousEjection, BULKHEAD, ShallowProbes], &self.above(own));
                     (
                         [self.each(&usual, own), upstream, self.against_overload()].concat(),
-                        [self.each(&[LargerQueue], &self.above(own)), self.workers(), self.capacity()].concat(),
+                        [
+                            self.each(&[LargerQueue], &self.above(own)),
+                            self.workers(),
+                            self.each(&[TIGHT_TIMEOUT, Breaker], own),
+                            self.capacity(),
+                        ]
+                        .concat(),
                     )
                 }
             }
@@ -114,6 +135,15 @@ impl Table<'_> {
         let repeaters = self.causes.iter().filter(|cause| cause.name == "budget");
         let mut companions: Vec<_> = repeaters.flat_map(|cause| self.at_place_of(cause, &RetryBudget)).collect();
 
+        // A bulkhead keeps other requests safe, but its own places stay taken until the calls end.
+        if self.id.question == Question::Isolation
+            && matches!(self.id.mechanism, Mechanism::Hang | Mechanism::Slow | Mechanism::Cut)
+        {
+            let serves_requests = |caller: &String| !self.draft.calls_to(caller, None).is_empty();
+            companions
+                .extend(self.together(&TIMEOUT, own).into_iter().filter(|it| it.caller.iter().all(serves_requests)));
+        }
+
         // Whatever a bad replica goes on to cause, the usual repair is to avoid it. A probe alone would pass the scenario of a
         // hang, and leave a replica that answers with errors.
         let by_causes = self.named_by_causes(true);
@@ -121,9 +151,9 @@ impl Table<'_> {
         if is_of_replica {
             companions.extend(self.together(&OutlierDetection, own));
         }
-        let mut of_design = if is_of_replica { [usual, by_causes] } else { [by_causes, usual] }.concat();
-        of_design.push(self.together(&PersistentJob, all));
-        Proposals { of_design, of_capacity, companions }
+        let mut preferred = if is_of_replica { [usual, by_causes] } else { [by_causes, usual] }.concat();
+        preferred.push(self.together(&PersistentJob, all));
+        Proposals { preferred, last_resorts, companions }
     }
 
     /// Returns the changes that are the author's to make.
@@ -162,7 +192,11 @@ impl Table<'_> {
         let mut bundles = Vec::new();
         for cause in self.causes.iter().filter(|it| it.is_cause == is_cause && !it.is_removal) {
             let techniques: &[_] = match (cause.name.as_str(), &cause.callee) {
-                ("bulkhead", Some(_)) => &[BULKHEAD],
+                ("bulkhead", Some(_)) if cause.endpoint.is_some() || self.id.mechanism == Mechanism::Endpoint => {
+                    &STEP_BULKHEADS
+                }
+                ("bulkhead", Some(_)) => &[BULKHEAD, TIGHT_BULKHEAD],
+                ("timeout", Some(callee)) if self.can_do_without(callee) => &[TIMEOUT, TIGHT_TIMEOUT],
                 ("timeout", Some(_)) => &[TIMEOUT],
                 ("circuit_breaker", _) if cause.endpoint.is_some() => &[BreakerForEachStep],
                 ("slow_after", _) => &[TIMEOUT, Breaker],
@@ -187,7 +221,7 @@ impl Table<'_> {
 
             for technique in techniques {
                 // The calls next to the faulty part are the narrowest place for a guard.
-                if [BULKHEAD, TIMEOUT].contains(technique) {
+                if matches!(technique, Bulkhead { .. } | Timeout { .. }) {
                     bundles.push(self.together(technique, &self.own()));
                 }
                 bundles.push(self.at_place_of(cause, technique));
@@ -213,7 +247,8 @@ impl Table<'_> {
     fn against_bad_replica(&self) -> Bundles {
         let own = &self.own();
         let counting = self.each(&[CountedErrors, CautiousEjection], own).concat();
-        let further = self.each(&[TIMEOUT, ReadinessProbe, LongerEjection, Retry, FasterDetection, BULKHEAD], own);
+        let further = self
+            .each(&[TIMEOUT, ReadinessProbe, LongerEjection, Retry, TIGHT_TIMEOUT, FasterDetection, BULKHEAD], own);
         let with_balancer =
             [counting].into_iter().chain(further).map(|bundle| [self.together(&LeastRequest, own), bundle].concat());
         self.each(&[LeastRequest, OutlierDetection], own).into_iter().chain(with_balancer).collect()
@@ -240,7 +275,9 @@ impl Table<'_> {
 
     fn workers(&self) -> Bundles {
         let more = self.together(&MoreWorkers, &self.above(&self.own()));
-        vec![[more, self.together(&BULKHEAD, &self.own())].concat()]
+        let bulkheads =
+            if self.id.mechanism == Mechanism::Endpoint { STEP_BULKHEADS } else { [BULKHEAD, TIGHT_BULKHEAD] };
+        self.each(&bulkheads, &self.own()).into_iter().map(|guards| [more.clone(), guards].concat()).collect()
     }
 
     fn consumers(&self) -> Bundles {
@@ -283,6 +320,11 @@ impl Table<'_> {
         let mut all: Vec<_> = used.map(|service| service.name.as_str()).collect();
         all.sort_by_key(|&name| (name != self.id.part, !self.is_named(name)));
         all
+    }
+
+    fn can_do_without(&self, service: &str) -> bool {
+        let facts = &self.draft.facts;
+        facts.flows.iter().flat_map(|flow| &flow.needs).all(|&needed| facts.services[needed].name != service)
     }
 
     fn is_named(&self, service: &str) -> bool {

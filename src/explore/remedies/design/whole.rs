@@ -2,16 +2,14 @@
 
 use std::sync::Arc;
 
-use partita_check::{Concern, Subject};
-
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::differences;
-use crate::remedies::price::{Cost, Price, lost_guarantees};
 use crate::weaknesses::{Review, WeaknessId, WeaknessSearch};
 
 use super::bench::{Bench, DesignRepair, RepairProgress, RepairStage};
-use super::outcome::{AppliedRepair, Choice, Decision, OpenFinding, RepairedDesign};
+use super::outcome::{Choice, Decision, OpenFinding, RepairedDesign};
 use super::planner::{Planner, State, Target};
+use super::pricing::repairs;
 use super::rounds::{Rounds, Terms};
 use super::table::Table;
 use super::variant::{Step, Variant};
@@ -19,9 +17,6 @@ use super::variant::{Step, Variant};
 /// No further measure is tried after the events of this many first reviews, and this many more.
 const REVIEWS_IN_BUDGET: u64 = 20;
 const SPARE_EVENTS: u64 = 50_000_000;
-
-/// The figures of resources that one run measures reliably.
-const EQUIPMENT: [&str; 4] = ["replicas", "replica_time", "cores", "zones"];
 
 impl DesignRepair<'_> {
     /// Repairs the weaknesses that are not accepted. `search` is the strict review of the design, with a budget of `events`.
@@ -53,7 +48,7 @@ impl DesignRepair<'_> {
         RepairedDesign {
             edits: differences(&bench.original.draft.file, &best.variant.draft.file),
             resolved: best.variant.scenario.resolved.clone(),
-            repairs: repairs(&rounds.planner, &best.variant),
+            repairs: repairs(&rounds.planner, search, &best.variant),
             after: best.review,
             second: best.second,
             reviews: rounds.reviews,
@@ -79,62 +74,6 @@ impl DesignRepair<'_> {
             spent: SearchBudget { runs: review.runs, events: review.events },
         }
     }
-}
-
-fn repairs(planner: &Planner<'_>, variant: &Variant) -> Vec<AppliedRepair> {
-    let bench = planner.bench;
-    let mut stages = vec![bench.original.clone()];
-    let mut repairs = Vec::new();
-    for (step, changes) in variant.steps.iter().zip(&variant.changes) {
-        let earlier = &stages[repairs.len()];
-        let later = bench.extended(earlier, [step]);
-
-        let price = price(bench, earlier, &later);
-        repairs.push(AppliedRepair {
-            measure: step.measure.clone(),
-            changes: changes.clone(),
-            findings: vec![step.purpose.clone()],
-            price,
-        });
-        stages.push(later);
-    }
-
-    // A finding that has gone on the way belongs to the repair from which on its scenario holds.
-    for target in planner.targets.iter().filter(|target| target.is_confirmed && target.state == State::Repaired) {
-        if repairs.iter().all(|repair| !repair.findings.contains(&target.id)) {
-            let first = stages[1..].partition_point(|stage| !bench.passes(&target.test, stage));
-            if let Some(repair) = repairs.get_mut(first) {
-                repair.findings.push(target.id.clone());
-            }
-        }
-    }
-    repairs
-}
-
-/// The price comes from one pair of runs, so it leaves out the tails and the peaks, which differ by chance.
-fn price(bench: &Bench<'_>, earlier: &Variant, later: &Variant) -> Price {
-    let guarantees = lost_guarantees(&earlier.scenario.guarantees(), &later.scenario.guarantees());
-    let [Some(before), Some(after)] = [earlier, later].map(|it| bench.healthy_outcome(&bench.healthy, it)) else {
-        return Price { guarantees, ..Price::default() };
-    };
-
-    let all = Price::of(&[[&before.sheet, &after.sheet]]).costs;
-    let mut costs = Vec::<Cost>::new();
-    for cost in &all {
-        let is_listed = match (&cost.before.subject, cost.before.name) {
-            (Subject::Client(_), "availability" | "degraded") => true,
-            // The latency of a whole client repeats that of its endpoints, and a p90 often repeats the median.
-            (Subject::Client(client), "latency_p50" | "latency_p90") => {
-                later.scenario.resolved["clients"][client]["endpoints"].is_null()
-                    && costs.iter().all(|it| (&it.before.subject, it.after) != (&cost.before.subject, cost.after))
-            }
-            (_, name) => EQUIPMENT.contains(&name),
-        };
-        if is_listed {
-            costs.push(Cost { concern: cost.concern.min(Concern::Resources), ..cost.clone() });
-        }
-    }
-    Price { guarantees, costs, ..Price::default() }
 }
 
 /// Lists a weakness of the repaired design as a decision, or else as open.

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use serde_json::Value;
 
+use partita_kernel::Span;
 use partita_scenario::{Document, Registry, Scenario};
 
 use crate::origin::{FoundBy, Origin};
@@ -62,6 +63,8 @@ pub(super) enum Test {
     SurvivesHunt(Witness, String),
     /// This fault damages no more data than in the original design.
     NoMoreDamage(Witness, Experiment),
+    /// If the original rides out this delay of a service, so does the variant.
+    RidesOut(Witness, String, Span),
     /// A run without faults is no worse than that of the original design.
     StaysHealthy(Witness),
 }
@@ -84,6 +87,7 @@ impl Test {
             Self::Holds(witness, _)
             | Self::SurvivesHunt(witness, _)
             | Self::NoMoreDamage(witness, _)
+            | Self::RidesOut(witness, ..)
             | Self::StaysHealthy(witness) => witness,
         }
     }

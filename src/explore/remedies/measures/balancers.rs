@@ -22,7 +22,7 @@ pub(super) fn avoid_bad_replicas(draft: &mut Draft, sites: &[CallSite], prefers_
         }
 
         draft.write_out_retries(site);
-        let holder = balancer_of(site);
+        let holder = &draft.dependency_of(site).unwrap_or_else(|| site.own.clone());
         let balance = draft.get(holder, "balance");
         let rule = balance.get("by").unwrap_or(balance).as_str();
         if prefers_idle && matches!(rule, None | Some("round_robin" | "random")) {
@@ -48,8 +48,9 @@ pub(super) fn eject_for_longer(draft: &mut Draft, sites: &[CallSite]) {
 /// A failure that all replicas share must not leave the caller without any.
 pub(super) fn eject_cautiously(draft: &mut Draft, sites: &[CallSite]) {
     for holder in sites.iter().map(balancer_of) {
-        if draft.share(holder, "balance/outlier_detection/max_ejected") > Some(0.5) {
-            draft.set(holder, "balance/outlier_detection/max_ejected", "50%");
+        let path = "balance/outlier_detection/max_ejected";
+        if draft.share(holder, path) > Some(0.5) {
+            draft.set(holder, path, if draft.get(holder, path).is_string() { json!("50%") } else { json!(0.5) });
         }
     }
 }

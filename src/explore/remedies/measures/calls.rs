@@ -11,15 +11,16 @@ use super::call_sites::{CallForm, CallSite};
 use super::draft::Draft;
 use super::profile::{Profile, rounded_up};
 
-/// A real call meets pauses that a model lacks, so a call that a request needs gets at least this long.
+/// A real call meets pauses that a model lacks, so a call that a request needs gets seconds.
+const USUAL_TIMEOUT: Span = Span::from_secs(5);
 const SHORTEST_TIMEOUT: Span = Span::from_secs(1);
 /// A timeout that a small delay exceeds is raised to this.
 const RELAXED_TIMEOUT: Span = Span::from_millis(300);
 const USUAL_LOOKUP_TIMEOUT: Span = Span::from_millis(100);
 const OPEN_FOR: Span = Span::from_secs(5);
 
-/// The size of a bulkhead with little load, if the caller has no limit of which it could take a share.
-const USUAL_BULKHEAD: u64 = 10;
+/// The number of workers from which a bulkhead takes its share, if its caller has little load and no limit.
+const USUAL_WORKERS: u64 = 40;
 
 fn of_services(sites: &[CallSite]) -> impl Iterator<Item = &CallSite> {
     sites.iter().filter(|site| site.form != CallForm::Client)
@@ -80,7 +81,7 @@ pub(super) fn let_jobs_persist(draft: &mut Draft, sites: &[CallSite], profile: &
             draft.add_guard(client, json!({ "retry": { "attempts": attempts, "resend_writes": true } }));
         }
 
-        if let Some(timeout) = fitted_timeout(draft, site, profile, false)
+        if let Some(timeout) = fitted_timeout(draft, site, profile, true)
             && draft.guards(client, "timeout").is_empty()
         {
             draft.add_guard(client, json!({ "timeout": timeout.to_string() }));
@@ -96,16 +97,45 @@ fn fitted_timeout(draft: &Draft, site: &CallSite, profile: &Profile, is_tight: b
         rounded_up(tail).max(profile.part_of_objective(if is_tight { 10 } else { 5 }).min(USUAL_LOOKUP_TIMEOUT))
     } else if is_dispensable(draft, site) {
         let margin = if is_tight { Span::ZERO } else { Span::from_nanos(usual.p999.as_nanos() / 4) };
-        rounded_up(usual.p999 + margin).max(profile.part_of_objective(if is_tight { 4 } else { 2 }))
-    } else {
+        let outer_calls =
+            draft.sites.iter().filter(|outer| is_dispensable(draft, outer) && leads_to(draft, outer, site));
+        let halvings = 1 + u32::from(is_tight) + u32::from(outer_calls.count() > 0);
+        rounded_up(usual.p999 + margin).max(profile.part_of_objective(1 << halvings))
+    } else if is_tight {
         rounded_up(tail).max(SHORTEST_TIMEOUT)
+    } else {
+        rounded_up(tail.times(2)).max(USUAL_TIMEOUT)
     })
 }
 
+/// Whether the inner call is made while the outer one waits.
+fn leads_to(draft: &Draft, outer: &CallSite, inner: &CallSite) -> bool {
+    let upstream = draft.service(&inner.own.owner).into_iter().flat_map(|service| &service.upstream);
+    outer.callee == inner.own.owner
+        || upstream
+            .map(|&index| &draft.facts.services[index])
+            .any(|it| it.name == outer.callee && it.consumers.is_empty())
+}
+
 pub(super) fn shorten_timeouts(draft: &mut Draft, sites: &[CallSite], profile: &Profile, is_tight: bool) {
-    for site in of_services(sites) {
+    // An optional call within another has to give up first, or its fault would cost the whole outer answer.
+    let mut nested = draft.sites.clone();
+    nested.retain(|inner| {
+        is_dispensable(draft, inner)
+            && sites.iter().any(|outer| is_dispensable(draft, outer) && leads_to(draft, outer, inner))
+    });
+
+    for site in of_services(sites).chain(&nested) {
         let Some(timeout) = fitted_timeout(draft, site, profile, is_tight) else { continue };
         let is_dispensable = is_dispensable(draft, site);
+
+        // If the deadline of each request ends the call sooner, this timeout would never expire.
+        let has_deadline = draft
+            .service(&site.own.owner)
+            .is_some_and(|it| !it.declaration.ignores_deadlines() && it.timeout.is_some());
+        if has_deadline && draft.facts.clients.iter().all(|client| client.timeout <= timeout) {
+            continue;
+        }
 
         match (draft.guards_on(site, "timeout").pop(), &site.shared) {
             (Some((holder, path)), _) if holder.pointer == site.own.pointer => draft.shorten(holder, &path, timeout),
@@ -118,9 +148,9 @@ pub(super) fn shorten_timeouts(draft: &mut Draft, sites: &[CallSite], profile: &
             (old, Some(shared))
                 if !is_dispensable || draft.calls_to(&site.callee, Some(&shared.owner)).len() == 1 =>
             {
-                let siblings = sites.iter().filter(|other| other.own.owner == shared.owner);
+                let siblings = draft.calls_to(&site.callee, Some(&shared.owner));
                 let all: Option<Vec<_>> =
-                    siblings.map(|other| fitted_timeout(draft, other, profile, is_tight)).collect();
+                    siblings.iter().map(|other| fitted_timeout(draft, other, profile, is_tight)).collect();
                 match (all.and_then(|all| all.into_iter().max()), old) {
                     (Some(longest), Some((_, path))) => draft.shorten(shared, &path, longest),
                     (Some(longest), None) => draft.add_guard(shared, json!({ "timeout": longest.to_string() })),
@@ -141,29 +171,35 @@ pub(super) fn lengthen_timeouts(draft: &mut Draft, sites: &[CallSite]) {
     }
 }
 
-/// The bulkheads of one caller share half of its workers or of its pool. Tight ones have only the places that their calls need while all
-/// replicas of the caller run.
-pub(super) fn add_bulkheads(draft: &mut Draft, sites: &[CallSite], profile: &Profile, is_tight: bool) {
+/// A bulkhead refuses calls as soon as its callee is slow, so it is as large as its purpose allows. Steps that cannot share one divide it.
+pub(super) fn add_bulkheads(draft: &mut Draft, sites: &[CallSite], profile: &Profile, percent: u64, is_shared: bool) {
     for site in of_services(sites) {
-        let Some(usual) = profile.of_site(site) else { continue };
         let caller = &site.own.owner;
-        let siblings = sites.iter().filter(|other| other.own.owner == *caller).count() as u64;
-        let workers = draft.get(&draft.kind(caller), "max_concurrent").as_u64();
-
-        let needed = usual.places(profile.running(caller));
-        let size = match workers.into_iter().chain(shared_limit(draft, site)).min() {
-            _ if is_tight => usual.places(profile.running(caller) + 1),
-            Some(limit) => needed.max(limit / 2 / siblings),
-            None => USUAL_BULKHEAD.max(2 * needed),
+        let siblings = draft.calls_to(&site.callee, Some(caller)).len() as u64;
+        let dependency = if is_shared && siblings > 1 { draft.dependency_of(site) } else { None };
+        let covered = CallSite {
+            sent_endpoint: if dependency.is_some() { None } else { site.sent_endpoint.clone() },
+            ..site.clone()
         };
-        if workers.is_some_and(|workers| size >= workers) {
+        let Some(needed) = profile.of_site(&covered).map(|usual| usual.places(profile.running(caller))) else {
+            continue;
+        };
+
+        let workers = draft.get(&draft.kind(caller), "max_concurrent").as_u64();
+        let limit = if is_shared { workers } else { workers.into_iter().chain(shared_limit(draft, site)).min() };
+        let parts = if is_shared && dependency.is_none() { siblings } else { 1 };
+        let size = needed.max(limit.unwrap_or(USUAL_WORKERS.max(4 * needed)) * percent / 100 / parts);
+
+        // With less than a fifth of the workers left, the caller needs more of them.
+        if workers.is_some_and(|workers| 5 * size > 4 * workers) {
             continue;
         }
 
-        match draft.guards(&site.own, "bulkhead").first().map(|guard| format!("{guard}/max_concurrent")) {
-            Some(path) if draft.get(&site.own, &path).as_u64() > Some(size) => draft.set(&site.own, &path, size),
+        let holder = dependency.as_ref().unwrap_or(&site.own);
+        match draft.guards(holder, "bulkhead").first().map(|guard| format!("{guard}/max_concurrent")) {
+            Some(path) if draft.get(holder, &path).as_u64() > Some(size) => draft.set(holder, &path, size),
             Some(_) => {}
-            None => draft.add_guard(&site.own, json!({ "bulkhead": { "max_concurrent": size } })),
+            None => draft.add_guard(holder, json!({ "bulkhead": { "max_concurrent": size } })),
         }
     }
 }

@@ -72,6 +72,21 @@ impl Draft {
         sites.cloned().collect()
     }
 
+    /// Returns the declared dependency of a step. If several steps call that service, and could share a new declaration, it returns that.
+    pub(super) fn dependency_of(&self, site: &CallSite) -> Option<Holder> {
+        let owner = &site.own.owner;
+        let steps = self.calls_to(&site.callee, Some(owner));
+        let can_share =
+            |it: &CallSite| it.form == CallForm::Step && !self.has(&it.own, "balance") && !self.has(&it.own, "pool");
+
+        (site.shared.is_some() || steps.len() > 1 && steps.iter().all(can_share)).then(|| Holder {
+            pointer: format!("{}/dependencies/{}", self.kind(owner).pointer, site.callee),
+            context: Some("dependencies".to_owned()),
+            endpoint: None,
+            ..site.own.clone()
+        })
+    }
+
     /// Returns the object of a service, which has its `host` and its `scale`.
     pub(super) fn whole(&self, service: &str) -> Holder {
         Holder { pointer: format!("/services/{service}"), owner: service.to_owned(), ..Holder::default() }
@@ -253,7 +268,12 @@ impl Draft {
     /// Returns a list as it is written, and as it is resolved.
     fn lists(&self, holder: &Holder, path: &str) -> [Vec<Value>; 2] {
         let resolved = self.get(holder, path).as_array().cloned().unwrap_or_default();
-        let written = self.file.pointer(&format!("{}/{path}", holder.pointer)).and_then(Value::as_array);
+        let written = self.file.pointer(&format!("{}/{path}", holder.pointer));
+
+        // A list that is a parameter is copied without its defaults. A variant may override it, so then the resolved one counts.
+        let parameter = written.and_then(|it| self.file["parameters"].get(it.as_str()?.strip_prefix('$')?));
+        let written =
+            if self.file["variant"].is_null() { parameter.or(written) } else { written }.and_then(Value::as_array);
         [written.filter(|it| it.len() == resolved.len()).unwrap_or(&resolved).clone(), resolved]
     }
 

@@ -25,6 +25,7 @@ pub enum Technique {
     DurableWrites,
     LateAcknowledgement,
     LongerRetention,
+    SoonerRedelivery,
     Deduplication,
     FencingTokens,
 
@@ -40,8 +41,10 @@ pub enum Technique {
         is_tight: bool,
     },
     LongerTimeout,
+    /// It gets this percentage of the caller's workers, or of its pool.
     Bulkhead {
-        is_tight: bool,
+        percent: u64,
+        reach: Reach,
     },
     Breaker,
     ShorterOpenBreaker,
@@ -80,6 +83,15 @@ pub enum Technique {
 
     /// The changes that a search has found.
     Other(Vec<Change>),
+}
+
+/// How a bulkhead covers several steps that call one service.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reach {
+    /// They share one limit, which protects the requests that do not call the service.
+    AllSteps,
+    /// Each has the whole limit, which protects them from each other.
+    EachStep,
 }
 
 impl Technique {
@@ -128,6 +140,12 @@ impl Measure {
         Self { service: changes[0].owner.clone(), caller: None, technique: Technique::Other(changes) }
     }
 
+    /// Whether it may end or refuse a request that waits for this service.
+    pub(crate) fn affects_calls_to(&self, callee: &str, draft: &Draft) -> bool {
+        self.technique.is_of_callers() && self.service == callee
+            || self.technique == Technique::Shedding && !draft.calls_to(callee, Some(&self.service)).is_empty()
+    }
+
     /// Edits a draft, and returns the changes. Their values are fitted to the profile of the healthy design.
     pub(crate) fn apply(&self, draft: &mut Draft, profile: &Profile) -> Vec<Change> {
         let name = self.service.as_str();
@@ -145,6 +163,7 @@ impl Measure {
             Technique::DurableWrites => stores::make_durable(draft, name),
             Technique::LateAcknowledgement => stores::acknowledge_late(draft, name),
             Technique::LongerRetention => stores::retain_longer(draft, name),
+            Technique::SoonerRedelivery => stores::redeliver_sooner(draft, name),
             Technique::Deduplication => stores::deduplicate(draft, name),
             Technique::FencingTokens => calls::add_fencing(draft, sites),
 
@@ -158,7 +177,9 @@ impl Measure {
             Technique::PersistentJob => calls::let_jobs_persist(draft, sites, profile),
             &Technique::Timeout { is_tight } => calls::shorten_timeouts(draft, sites, profile, is_tight),
             Technique::LongerTimeout => calls::lengthen_timeouts(draft, sites),
-            &Technique::Bulkhead { is_tight } => calls::add_bulkheads(draft, sites, profile, is_tight),
+            &Technique::Bulkhead { percent, reach } => {
+                calls::add_bulkheads(draft, sites, profile, percent, reach == Reach::AllSteps)
+            }
             Technique::Breaker => calls::add_breakers(draft, sites, profile),
             Technique::ShorterOpenBreaker => calls::close_breakers_sooner(draft, sites),
             Technique::BreakerForEachStep => calls::split_breakers(draft, sites),

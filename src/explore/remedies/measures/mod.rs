@@ -14,5 +14,5 @@ mod services;
 mod stores;
 
 pub(super) use draft::Draft;
-pub use measure::{Measure, Technique};
+pub use measure::{Measure, Reach, Technique};
 pub(super) use profile::Profile;

@@ -90,8 +90,22 @@ impl Profile {
     pub(super) fn of_site(&self, site: &CallSite) -> Option<UsualCalls> {
         let group =
             |endpoint| CallGroup { caller: Some(site.own.owner.clone()), callee: site.callee.clone(), endpoint };
-        let of_endpoint = self.calls.get(&group(site.sent_endpoint.as_deref().map(EndpointId::new)));
-        of_endpoint.or_else(|| self.calls.get(&group(None))).copied()
+        if let Some(&own) =
+            site.sent_endpoint.as_ref().and_then(|name| self.calls.get(&group(Some(EndpointId::new(name)))))
+        {
+            return Some(own);
+        }
+
+        // A call that carries all endpoints has to suit the slowest, however rare that is.
+        let mut all = *self.calls.get(&group(None))?;
+        let groups = self.calls.range(group(None)..);
+        for (_, part) in
+            groups.take_while(|(it, _)| it.caller.as_ref() == Some(&site.own.owner) && it.callee == site.callee)
+        {
+            all.p99 = all.p99.max(part.p99);
+            all.p999 = all.p999.max(part.p999);
+        }
+        Some(all)
     }
 
     pub(super) fn of_service(&self, service: &str) -> Option<UsualCalls> {

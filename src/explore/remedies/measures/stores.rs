@@ -83,6 +83,10 @@ pub(super) fn retain_longer(draft: &mut Draft, name: &str) {
     draft.lengthen(&kind, "keep_for", Span::from_secs(24 * 60 * 60));
 }
 
+pub(super) fn redeliver_sooner(draft: &mut Draft, name: &str) {
+    draft.shorten(&draft.kind(name), "visibility_timeout", Span::from_secs(30));
+}
+
 pub(super) fn enlarge_queue(draft: &mut Draft, name: &str, profile: &Profile) {
     if draft.service(name).is_some_and(|service| service.declaration.is_queue()) {
         let rate: f64 =

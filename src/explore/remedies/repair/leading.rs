@@ -10,6 +10,7 @@ use partita_scenario::{Document, Guarantee, Registry, Run, Scenario};
 
 use crate::remedies::change::{Change, Relevance};
 use crate::remedies::measures::{Draft, Measure, Profile, Technique};
+use crate::remedies::path::causes_of;
 
 use super::agenda::Agenda;
 use super::proposals::{Candidate, REASONED};
@@ -28,18 +29,15 @@ pub(crate) fn leading_proposals(
 ) -> Vec<Vec<Change>> {
     let file = document.self_contained();
     let mut measures = Vec::new();
-    for check in run.checks.iter().filter(|check| check.verdict.class().is_some()) {
-        for cause in run.details().finding(check).settings().into_iter().filter(|cause| cause.is_cause) {
-            match (cause.name.as_str(), &cause.callee) {
-                ("circuit_breaker", Some(callee)) if cause.endpoint.is_some() => {
-                    measures
-                        .push(Measure { caller: cause.owner, ..Measure::new(Technique::BreakerForEachStep, callee) });
-                }
-                ("delay", _) => {
-                    measures.extend(scenario.services().map(|(name, _)| Measure::new(Technique::LongerDrain, name)))
-                }
-                _ => {}
+    for cause in causes_of(run).into_iter().filter(|cause| cause.is_cause) {
+        match (cause.name.as_str(), &cause.callee) {
+            ("circuit_breaker", Some(callee)) if cause.endpoint.is_some() => {
+                measures.push(Measure { caller: cause.owner, ..Measure::new(Technique::BreakerForEachStep, callee) });
             }
+            ("delay", _) => {
+                measures.extend(scenario.services().map(|(name, _)| Measure::new(Technique::LongerDrain, name)))
+            }
+            _ => {}
         }
     }
 

@@ -104,6 +104,13 @@ fn extended(design: &Design, base: &Candidate, change: &Change, is_of_liveness: 
 /// A primary that now waits for its only standby gets another one, or the loss of either machine would stop its writes.
 fn with_spare_standby(design: &Design, variant: &Variant) -> Option<Variant> {
     let (store, _) = variant.lost.iter().find(|(_, guarantee)| *guarantee == Guarantee::SpareReplicas(1))?;
+    if design
+        .guarantees
+        .iter()
+        .any(|(of, own)| of.name == *store && own.iter().any(|it| matches!(it, Guarantee::SpareReplicas(2..))))
+    {
+        return None;
+    }
     let (document, scenario) = design.original.edited(&edits(&variant.changes))?;
 
     let mut draft = Draft::new(document.tree().to_value(), &scenario);

@@ -85,7 +85,7 @@ impl PlannedRun {
             failure,
             outcome: match wanted {
                 Wanted::Price => Some(Outcome::of(scenario, &run)),
-                Wanted::Health => Some(Outcome::of_healthy(scenario, &run)),
+                Wanted::Health => Some(Outcome::with_requests(scenario, &run)),
                 Wanted::Verdict | Wanted::Causes | Wanted::Failure => None,
             },
         })

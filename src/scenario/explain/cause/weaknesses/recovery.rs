@@ -62,7 +62,11 @@ impl<'a> Diagnosis<'_, 'a> {
         let done = backlog.messages.iter().filter(|it| period.contains(&it.ended)).count();
         let waiting = backlog.messages.iter().filter(|it| it.arrived < period.end && period.end < it.ended).count();
         let [arriving, finished] = [arrived, done].map(|count| Rate::of(count, period.end.since(healed)));
-        (waiting >= FEWEST && (arrived..arrived * 2).contains(&done))
+
+        // If later messages have passed it, it has waited for something else, such as its visibility timeout.
+        let overtaking =
+            backlog.messages.iter().filter(|it| it.arrived > message.arrived && period.contains(&it.ended)).count();
+        (waiting >= FEWEST && overtaking * 2 <= done && (arrived..arrived * 2).contains(&done))
             .then_some(Weakness::SlowDrain { arriving, finished })
     }
 
