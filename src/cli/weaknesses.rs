@@ -124,7 +124,9 @@ pub(super) fn weaknesses(
 
     if is_interrupted {
         output.hint(&match (repaired, &written) {
-            (_, Some(_)) => format!("interrupted: {name} has the best design that was reviewed so far"),
+            (_, Some(_)) => format!(
+                "interrupted: {name} has the best design that was reviewed so far, and its prices may be incomplete"
+            ),
             (Some(_), None) => "interrupted: no repaired design was written".to_owned(),
             (None, None) => "interrupted: these are the findings so far".to_owned(),
         });

@@ -17,7 +17,7 @@ use super::remedies::changes::changes_words;
 use super::remedies::closing::{pattern, redesign_words};
 use super::remedies::harms::regression_words;
 use super::remedies::json::edits_document;
-use super::remedies::techniques::{assumption, headline};
+use super::remedies::techniques::{assumption, headline, price_under_faults};
 use super::values::integer;
 use super::visible::Paint;
 use super::weaknesses::page::markup::{paragraph, prose, section};
@@ -74,10 +74,7 @@ impl RepairReport<'_> {
 
         let mut lines =
             vec![changes_words(&repair.changes), format!("repairs: {}", Text::list(findings, usize::MAX))];
-        if !repair.price.costs.is_empty() || !repair.price.guarantees.is_empty() {
-            lines.push(format!("price: {}", price_words(&repair.price)));
-        }
-        lines.extend(repair.price_of_delay.iter().map(|delay| format!("price: {}", regression_words(delay))));
+        lines.extend(whole_price(repair).map(|words| format!("price: {words}")));
         if let Some(words) = assumption(&repair.measure.technique)
             && assumed.insert(words)
         {
@@ -110,8 +107,8 @@ impl RepairReport<'_> {
 
         match &decision.choice {
             Choice::Redesign(redesign) => format!("{harm} {}", redesign_words(redesign)),
-            Choice::Offer { measure, changes, regression, .. } => {
-                let catch = match (regression, assumption(&measure.technique)) {
+            Choice::Offer { technique, changes, regression, .. } => {
+                let catch = match (regression, assumption(technique)) {
                     (Some(regression), _) => format!(" It was not made, because {}.", regression_words(regression)),
                     (None, Some(words)) => format!(" It assumes that {words}."),
                     (None, None) => String::new(),
@@ -152,13 +149,7 @@ impl RepairReport<'_> {
             ),
         };
         let is_new = self.result.before.findings.iter().all(|finding| finding.id != open.id);
-        if is_new {
-            format!(
-                "{attempts} The first review did not show it, but the original design does not pass its scenario either."
-            )
-        } else {
-            attempts
-        }
+        if is_new { format!("{attempts} The first review did not show this finding.") } else { attempts }
     }
 
     fn add_ending(&self, text: &mut String) {
@@ -253,15 +244,25 @@ fn edits_of(decision: &Decision) -> &[Edit] {
     if let Choice::Offer { edits, .. } = &decision.choice { edits } else { &[] }
 }
 
+fn whole_price(repair: &AppliedRepair) -> Option<String> {
+    let is_measured = !repair.price.costs.is_empty() || !repair.price.guarantees.is_empty();
+    let mut parts = Vec::from_iter(is_measured.then(|| price_words(&repair.price)));
+    parts.extend(price_under_faults(&repair.measure.technique).map(str::to_owned));
+    parts.extend(repair.price_of_delay.as_ref().map(regression_words));
+    (!parts.is_empty()).then(|| parts.join("; "))
+}
+
 fn repair_document(repair: &AppliedRepair) -> Value {
     let mut document = json!({
         "description": headline(&repair.measure),
         "change": changes_words(&repair.changes),
         "findings": ids(&repair.findings),
         "assumes": assumption(&repair.measure.technique),
-        "delay_words": repair.price_of_delay.as_ref().map(regression_words),
     });
     add_price(&mut document, &repair.price);
+    if let Some(words) = whole_price(repair) {
+        document["price_words"] = words.into();
+    }
     document
 }
 

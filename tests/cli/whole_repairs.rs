@@ -167,6 +167,9 @@ fn no_repair_leaves_more_payments_without_an_order() {
     let agree = r#"--set /hypothesis={"always":[{"agree":{"stores":["pay","db"],"endpoint":"checkout"}}]}"#;
     let hasty = r#"--set /services/app/handler/steps/1/by_endpoint/checkout/0/guards=[{"timeout":"1s"}]"#;
     assert!(folder.read("out.json").contains("bulkhead"));
+    let checkout =
+        parsed(&folder.read("out.json"))["services"]["app"]["handler"]["steps"][1]["by_endpoint"]["checkout"].take();
+    assert!(checkout[1]["call"] == "db" && !checkout[1].to_string().contains("bulkhead"), "{checkout}");
     folder.run(&format!("run out.json {agree}"), 0);
     folder.run(&format!("run out.json {agree} {hasty}"), 1);
 }

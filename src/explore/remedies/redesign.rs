@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use partita_scenario::settings::design::Replication;
 use partita_scenario::settings::{Part, Role};
 use partita_scenario::{Document, Guarantee, Registry, Run, Scenario};
 
@@ -26,6 +27,8 @@ pub enum Redesign {
     IdempotentWrites,
     /// Messages have used up their deliveries, and nothing brings them back.
     Redrive,
+    /// This service needs a majority of its replicas, and they are in two zones.
+    ThirdZone(String),
     /// All endpoints reach this service through the same calls, so no guard can keep them apart.
     CallsByEndpoint(String),
 }
@@ -48,6 +51,7 @@ impl Redesign {
             Mechanism::Lost | Mechanism::DeadLetters if causes_of(run).iter().any(|it| it.name == "max_receives") => {
                 Some(Self::Redrive)
             }
+            Mechanism::Zone => majority_in_two_zones(&id.part, scenario, run).map(Self::ThirdZone),
             Mechanism::Doubled => Some(Self::IdempotentWrites),
             Mechanism::Endpoint if !has_calls_by_endpoint(&id.part, scenario) => {
                 Some(Self::CallsByEndpoint(id.part.clone()))
@@ -79,7 +83,8 @@ fn can_have_replicas(name: &str, scenario: &Scenario, registry: &Registry) -> bo
     service.flat_map(|service| service.with_role(Role::Replicas)).any(|replicas| {
         let mut file = scenario.resolved.clone();
         set(&mut file, &replicas.pointer, 3.into());
-        replicas.value != 1 || Scenario::read(&Document::without_text(&file), registry).is_ok()
+        let is_queue = scenario.services().any(|(of, kind)| of == name && kind.declaration().is_queue());
+        is_queue || replicas.value != 1 || Scenario::read(&Document::without_text(&file), registry).is_ok()
     })
 }
 
@@ -96,4 +101,19 @@ fn has_calls_by_endpoint(callee: &str, scenario: &Scenario) -> bool {
         .parts(Part::Endpoint)
         .flat_map(|branch| branch.call_steps())
         .any(|(called, _)| called == callee)
+}
+
+/// Returns a replicated store that the cause blames for its placement, if no other placement in the design's two zones could help.
+fn majority_in_two_zones(zone: &str, scenario: &Scenario, run: &Run) -> Option<String> {
+    let services = scenario.design_facts().services;
+    let zones: BTreeSet<_> =
+        services.iter().filter(|service| !service.is_external).flat_map(|service| &service.zones).collect();
+    let causes = causes_of(run);
+
+    let crowded = services.iter().find(|service| {
+        matches!(service.replication, Replication::Elected | Replication::Primary { fails_over: true })
+            && 2 * service.zones.iter().filter(|it| *it == zone).count() >= service.zones.len()
+            && causes.iter().any(|cause| cause.name == "placement" && cause.owner.as_ref() == Some(&service.name))
+    })?;
+    (zones.len() == 2).then(|| crowded.name.clone())
 }

@@ -44,8 +44,14 @@ impl WeaknessSearch {
     pub(crate) fn file_with_checks_of_data(&self, experiment: &Experiment) -> Option<Value> {
         let control = self.control.as_ref().ok()?;
         let goals = data::goals(control, experiment);
+
+        // The fault of bad requests has no end of its own.
+        let mut experiment = experiment.clone();
+        if let (Mode::SlowEndpoint, Strength::Time(delay)) = (experiment.mode, experiment.strength) {
+            experiment.length = delay.times(2).max(SHORTEST_WINDOW);
+        }
         (!goals.is_empty())
-            .then(|| control.runner.file(&first_setup(control, experiment).judging(Phase::Always, &goals)))
+            .then(|| control.runner.file(&first_setup(control, &experiment).judging(Phase::Always, &goals)))
     }
 
     /// Returns the design with a service that answers late; `None` if no other service calls it.

@@ -106,6 +106,7 @@ pub(crate) const fn pattern(redesign: &Redesign) -> Option<&'static str> {
         Redesign::Consensus => Some("cap/one-key-raft"),
         Redesign::ReplicatedKind(_)
         | Redesign::DeadLetterQueue(_)
+        | Redesign::ThirdZone(_)
         | Redesign::Redrive
         | Redesign::IdempotentWrites
         | Redesign::CallsByEndpoint(_) => None,
@@ -141,6 +142,10 @@ pub(crate) fn redesign_words(redesign: &Redesign) -> String {
         Redesign::DeadLetterQueue(consumer) => &format!(
             "Nothing limits the deliveries of a message to \"{consumer}\". A queue can set it aside with `max_receives` \
              and `dead_letters_to`, and the consumer of a topic can skip it. Either way, somebody has to handle it."
+        ),
+        Redesign::ThirdZone(store) => &format!(
+            "\"{store}\" needs a majority of its replicas, and one of two zones always has at least half of them. It needs \
+             a third zone."
         ),
         Redesign::CallsByEndpoint(service) => &format!(
             "All endpoints share the same calls to \"{service}\", so no guard can keep them apart. Give the slow endpoint \

@@ -58,6 +58,25 @@ pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> Stri
     format!("{}: {action}", caller.as_ref().unwrap_or(service))
 }
 
+/// Returns the cost of a repair that shows only under some faults, so that no run without faults measures it.
+#[cfg(feature = "cli")]
+pub(crate) const fn price_under_faults(technique: &Technique) -> Option<&'static str> {
+    Some(match technique {
+        Technique::SynchronousStandby | Technique::Failover => {
+            "writes wait or fail while the primary reaches no standby"
+        }
+        Technique::LateAcknowledgement => "a failed message is repeated, and may hold up those behind it",
+        Technique::Timeout { .. } => "a call that takes longer now fails, and is repeated if anything retries it",
+        Technique::Bulkhead { .. } | Technique::Shedding => {
+            "requests that would have waited out a pause may be refused"
+        }
+        Technique::Breaker => "calls are refused for a few seconds after their fault has ended",
+        Technique::Retry => "a failing service gets further calls",
+        Technique::RetryBudget => "fewer failures are retried if many occur at once",
+        _ => return None,
+    })
+}
+
 /// Returns what real software has to do, so that a repair works there as in the model.
 pub(crate) const fn assumption(technique: &Technique) -> Option<&'static str> {
     Some(match technique {
@@ -90,7 +109,7 @@ pub(crate) const fn assumption(technique: &Technique) -> Option<&'static str> {
             "real calls are as fast as in the file, the timeout includes connecting, and the client library does not retry by itself"
         }
         Technique::Bulkhead { .. } => {
-            "the file has your peak load, and a call beyond the limit of its replica fails at once, even if the callee is only slow"
+            "the file has your peak load, and a call beyond the limit of its replica fails at once"
         }
         Technique::Breaker => "each replica has its own breaker, which counts timeouts as failures",
         Technique::RetryBudget => "no other layer retries these calls",

@@ -60,6 +60,9 @@ pub enum RepairStage<'a> {
     Finding { id: &'a WeaknessId, done: usize, total: usize },
 }
 
+/// The hash of a file, and a seed.
+type RunKey = (u64, u64);
+
 pub(super) struct Bench<'a> {
     pub(super) job: &'a DesignRepair<'a>,
     pub(super) original: Variant,
@@ -71,8 +74,7 @@ pub(super) struct Bench<'a> {
     source: Original,
     events_per_second: Option<f64>,
     spent: Cell<SearchBudget>,
-    /// By the hash of the file and the seed.
-    outcomes: RefCell<BTreeMap<(u64, u64), Option<Rc<Outcome>>>>,
+    outcomes: RefCell<BTreeMap<RunKey, Option<Rc<Outcome>>>>,
     failing_seeds: RefCell<BTreeMap<(u64, String), Option<u64>>>,
 }
 
@@ -195,7 +197,7 @@ impl<'a> Bench<'a> {
         self.objection(test, variant).is_none()
     }
 
-    /// Returns why a variant fails a test. A run that cannot be made passes nothing.
+    /// Returns why a variant fails a test. A comparison under a fault is void if that fault does not fit the variant.
     pub(super) fn objection(&self, test: &Test, variant: &Variant) -> Option<Regression> {
         match test {
             Test::Holds(witness, id) => {

@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::{Change, Edit};
 use crate::remedies::gate::Regression;
-use crate::remedies::measures::Measure;
+use crate::remedies::measures::{Measure, Technique};
 use crate::remedies::price::Price;
 use crate::remedies::redesign::Redesign;
 use crate::weaknesses::{Review, WeaknessId};
@@ -49,10 +49,10 @@ pub enum Choice {
     Redesign(Redesign),
     /// These changes of the repaired design remove the findings, but they alter what users get, or have this regression.
     Offer {
-        measure: Measure,
+        technique: Technique,
         changes: Vec<Change>,
         edits: Vec<Edit>,
-        regression: Option<Regression>,
+        regression: Option<Box<Regression>>,
     },
 }
 

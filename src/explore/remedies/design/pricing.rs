@@ -5,7 +5,7 @@ use partita_kernel::Span;
 
 use crate::remedies::gate::{self, Regression};
 use crate::remedies::price::{Cost, Price, lost_guarantees};
-use crate::weaknesses::WeaknessSearch;
+use crate::weaknesses::{Review, WeaknessSearch};
 
 use super::bench::Bench;
 use super::outcome::AppliedRepair;
@@ -18,7 +18,12 @@ const PRICED_DELAYS_MS: [u64; 6] = [250, 500, 1_000, 2_000, 6_000, 20_000];
 /// The figures of resources that one run measures reliably.
 const EQUIPMENT: [&str; 4] = ["replicas", "replica_time", "cores", "zones"];
 
-pub(super) fn repairs(planner: &Planner<'_>, search: &WeaknessSearch, variant: &Variant) -> Vec<AppliedRepair> {
+pub(super) fn repairs(
+    planner: &Planner<'_>,
+    search: &WeaknessSearch,
+    first: &Review,
+    variant: &Variant,
+) -> Vec<AppliedRepair> {
     let bench = planner.bench;
     let mut stages = vec![bench.original.clone()];
     let mut repairs = Vec::new();
@@ -39,9 +44,11 @@ pub(super) fn repairs(planner: &Planner<'_>, search: &WeaknessSearch, variant: &
 
     // A finding that has gone on the way belongs to the repair from which on its scenario holds.
     for target in planner.targets.iter().filter(|target| target.is_confirmed && target.state == State::Repaired) {
-        if repairs.iter().all(|repair| !repair.findings.contains(&target.id)) {
-            let first = stages[1..].partition_point(|stage| !bench.passes(&target.test, stage));
-            if let Some(repair) = repairs.get_mut(first) {
+        if first.open_findings().any(|it| it.id == target.id)
+            && repairs.iter().all(|repair| !repair.findings.contains(&target.id))
+        {
+            let place = stages[1..].partition_point(|stage| !bench.passes(&target.test, stage));
+            if let Some(repair) = repairs.get_mut(place) {
                 repair.findings.push(target.id.clone());
             }
         }

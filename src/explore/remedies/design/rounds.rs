@@ -83,11 +83,9 @@ impl<'a> Rounds<'a> {
 
         // A call that gives up between two writes is the usual way for a guard to damage data. Testing that early saves a review.
         if original.compares_stores() {
-            for experiment in original
-                .experiments()
-                .iter()
-                .filter(|it| matches!(it.mode, Mode::Hang | Mode::Slow) && !it.builds_on_others())
-            {
+            for experiment in original.experiments().iter().filter(|it| {
+                matches!(it.mode, Mode::Hang | Mode::Slow | Mode::SlowEndpoint) && !it.builds_on_others()
+            }) {
                 let test = test_of_data(bench, original, &bench.original, experiment);
                 planner.tests_of_calls.extend(test.map(|test| (experiment.part.clone(), test)));
             }

@@ -48,7 +48,7 @@ impl DesignRepair<'_> {
         RepairedDesign {
             edits: differences(&bench.original.draft.file, &best.variant.draft.file),
             resolved: best.variant.scenario.resolved.clone(),
-            repairs: repairs(&rounds.planner, search, &best.variant),
+            repairs: repairs(&rounds.planner, search, &result.before, &best.variant),
             after: best.review,
             second: best.second,
             reviews: rounds.reviews,
@@ -110,12 +110,12 @@ fn choice(planner: &Planner<'_>, variant: &Variant, target: &Target) -> Option<C
 
     trade_offs.chain(offers).find_map(|(steps, known): (Vec<_>, _)| {
         let changed = bench.extended(variant, &steps);
-        let measure = changed.steps.get(variant.steps.len())?.measure.clone();
+        let technique = changed.steps.get(variant.steps.len())?.measure.technique.clone();
         bench.passes(&target.test, &changed).then(|| Choice::Offer {
-            measure,
+            technique,
             changes: changed.changes[variant.steps.len()..].concat(),
             edits: differences(&variant.draft.file, &changed.draft.file),
-            regression: planner.objection(&changed).or(known),
+            regression: planner.objection(&changed).or(known).map(Box::new),
         })
     })
 }

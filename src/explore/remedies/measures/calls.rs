@@ -102,7 +102,9 @@ fn fitted_timeout(draft: &Draft, site: &CallSite, profile: &Profile, is_tight: b
         let halvings = 1 + u32::from(is_tight) + u32::from(outer_calls.count() > 0);
         rounded_up(usual.p999 + margin).max(profile.part_of_objective(1 << halvings))
     } else if is_tight {
-        rounded_up(tail).max(SHORTEST_TIMEOUT)
+        // Only a client with little patience justifies less than the usual time.
+        let patience = draft.facts.clients.iter().map(|client| client.timeout).max().unwrap_or_default();
+        rounded_up(tail.max(Span::from_nanos(patience.as_nanos() / 4).clamp(SHORTEST_TIMEOUT, USUAL_TIMEOUT)))
     } else {
         rounded_up(tail.times(2)).max(USUAL_TIMEOUT)
     })
@@ -171,12 +173,45 @@ pub(super) fn lengthen_timeouts(draft: &mut Draft, sites: &[CallSite]) {
     }
 }
 
+/// Whether a request makes this call after it has written to one of several stores that have to agree. A refusal would leave it half done.
+fn follows_write(draft: &Draft, site: &CallSite) -> bool {
+    let facts = &draft.facts;
+    let may_be_same = |one: Option<&str>, other: Option<&str>| one.zip(other).is_none_or(|(one, other)| one == other);
+    let endpoint = site.own.endpoint.as_deref();
+
+    let checks = facts.expectations.iter().map(|it| &it.written).chain(&facts.implied_checks);
+    let comparisons =
+        checks.filter_map(|it| it.get("agree")).filter(|it| may_be_same(it["endpoint"].as_str(), endpoint));
+    let stores = comparisons
+        .filter_map(|it| it["stores"].as_array())
+        .flatten()
+        .filter_map(|name| draft.service(name.as_str()?));
+    let leading: Vec<_> = stores
+        .flat_map(|it| it.upstream.iter().map(|&index| &facts.services[index].name).chain([&it.name]))
+        .collect();
+
+    let mut earlier = draft.sites.iter().take_while(|it| it.own.pointer != site.own.pointer);
+    !is_dispensable(draft, site)
+        && earlier.any(|it| {
+            it.own.owner == site.own.owner
+                && may_be_same(it.own.endpoint.as_deref(), endpoint)
+                && leading.contains(&&it.callee)
+                && draft.get(&it.own, "as") != "read"
+        })
+}
+
 /// A bulkhead refuses calls as soon as its callee is slow, so it is as large as its purpose allows. Steps that cannot share one divide it.
 pub(super) fn add_bulkheads(draft: &mut Draft, sites: &[CallSite], profile: &Profile, percent: u64, is_shared: bool) {
     for site in of_services(sites) {
         let caller = &site.own.owner;
-        let siblings = draft.calls_to(&site.callee, Some(caller)).len() as u64;
-        let dependency = if is_shared && siblings > 1 { draft.dependency_of(site) } else { None };
+        if follows_write(draft, site) {
+            continue;
+        }
+
+        let steps = draft.calls_to(&site.callee, Some(caller));
+        let siblings = steps.iter().filter(|step| !follows_write(draft, step)).count();
+        let dependency =
+            if is_shared && siblings > 1 && siblings == steps.len() { draft.dependency_of(site) } else { None };
         let covered = CallSite {
             sent_endpoint: if dependency.is_some() { None } else { site.sent_endpoint.clone() },
             ..site.clone()
@@ -187,7 +222,7 @@ pub(super) fn add_bulkheads(draft: &mut Draft, sites: &[CallSite], profile: &Pro
 
         let workers = draft.get(&draft.kind(caller), "max_concurrent").as_u64();
         let limit = if is_shared { workers } else { workers.into_iter().chain(shared_limit(draft, site)).min() };
-        let parts = if is_shared && dependency.is_none() { siblings } else { 1 };
+        let parts = if is_shared && dependency.is_none() { siblings as u64 } else { 1 };
         let size = needed.max(limit.unwrap_or(USUAL_WORKERS.max(4 * needed)) * percent / 100 / parts);
 
         // With less than a fifth of the workers left, the caller needs more of them.
@@ -217,6 +252,7 @@ pub(super) fn add_breakers(draft: &mut Draft, sites: &[CallSite], profile: &Prof
         let slow_after = tail.map(|tail| rounded_up(tail).max(USUAL_LOOKUP_TIMEOUT).to_string());
 
         match (draft.guards_on(site, "circuit_breaker").first(), slow_after) {
+            (None, _) if follows_write(draft, site) => {}
             (None, slow_after) => {
                 let mut breaker = json!({ "window": 20, "min_calls": 10, "open_for": OPEN_FOR.to_string() });
                 if let Some(time) = slow_after

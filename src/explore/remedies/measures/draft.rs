@@ -9,7 +9,7 @@ use partita_scenario::settings::Part;
 use partita_scenario::settings::design::{DesignFacts, ServiceFacts};
 use partita_scenario::{Scenario, duration};
 
-use crate::remedies::change::{Action, Change, Relevance, Tier, Versions, kind_of, set};
+use crate::remedies::change::{Action, Change, Edit, Relevance, Tier, Versions, kind_of, set};
 use crate::remedies::values::ratio;
 
 use super::call_sites::{CallForm, CallSite, Holder, call_sites};
@@ -269,17 +269,29 @@ impl Draft {
     fn lists(&self, holder: &Holder, path: &str) -> [Vec<Value>; 2] {
         let resolved = self.get(holder, path).as_array().cloned().unwrap_or_default();
         let written = self.file.pointer(&format!("{}/{path}", holder.pointer));
-
-        // A list that is a parameter is copied without its defaults. A variant may override it, so then the resolved one counts.
-        let parameter = written.and_then(|it| self.file["parameters"].get(it.as_str()?.strip_prefix('$')?));
-        let written =
-            if self.file["variant"].is_null() { parameter.or(written) } else { written }.and_then(Value::as_array);
+        let written = written.and_then(|it| self.parameter(it).unwrap_or(it).as_array());
         [written.filter(|it| it.len() == resolved.len()).unwrap_or(&resolved).clone(), resolved]
     }
 
-    fn record(&mut self, holder: &Holder, path: &str, action: Action, written: Value, resolved: Value) {
-        let target = format!("{}/{path}", holder.pointer);
-        let mut edit = Versions { file: &self.file, resolved: &self.resolved }.edit(&target, written);
+    /// Returns the value to which a reference refers, as its author wrote it. A variant may override that value, so then there is none.
+    fn parameter(&self, reference: &Value) -> Option<&Value> {
+        let name = reference.as_str()?.strip_prefix('$')?;
+        if self.file["variant"].is_null() { self.file["parameters"].get(name) } else { None }
+    }
+
+    /// Sets a value in the file, and returns that edit.
+    fn write(&mut self, target: &str, value: Value) -> Edit {
+        let mut edit = Versions { file: &self.file, resolved: &self.resolved }.edit(target, value.clone());
+
+        // A parameter on the way is copied without the defaults that its resolved form has.
+        if let Some(copy) = self.file.pointer(&edit.pointer).and_then(|it| self.parameter(it)).cloned()
+            && edit.pointer != target
+            && self.parameter(&copy).is_none()
+        {
+            set(&mut self.file, &edit.pointer, copy);
+            self.write(target, value);
+            return Edit { value: self.file.pointer(&edit.pointer).cloned().unwrap_or_default(), ..edit };
+        }
 
         // If the edit turns a short form into the long one, that has to keep the word.
         let short_form = SHORT_FORMS.iter().find(|(setting, _)| edit.pointer.rsplit('/').next() == Some(setting));
@@ -290,6 +302,12 @@ impl Draft {
             fields.shift_insert(0, (*field).to_owned(), word.clone());
         }
         set(&mut self.file, &edit.pointer, edit.value.clone());
+        edit
+    }
+
+    fn record(&mut self, holder: &Holder, path: &str, action: Action, written: Value, resolved: Value) {
+        let target = format!("{}/{path}", holder.pointer);
+        let edit = self.write(&target, written);
         set(&mut self.resolved, &target, resolved);
 
         let in_guard = path.strip_prefix("guards/").and_then(|rest| rest.split_once('/'));

@@ -136,6 +136,8 @@ pub(super) fn add_replicas(draft: &mut Draft, name: &str, profile: &Profile, per
     let for_load = (running as f64 * profile.busy(name) / HIGHEST_UTILISATION).ceil() as u64 + 1;
     let wanted = if is_stateless { for_load.max(running + 1).max((running * percent).div_ceil(100)) } else { 3 };
 
+    // Only a durable queue can have replicas.
+    draft.replace_in_kind(name, "durable", false, true);
     draft.raise(&draft.kind(name), "replicas", wanted);
     draft.raise(&draft.whole(name), "scale/min", wanted);
     draft.raise(&draft.whole(name), "scale/initial", wanted);
