@@ -154,6 +154,11 @@ impl<'a> Planner<'a> {
             for target in self.targets.iter_mut().filter(|target| target.state == State::Repaired) {
                 target.state = State::Pending;
             }
+
+            // A bulkhead may have been large enough only with the workers that have just been taken back.
+            let failed: Vec<_> =
+                self.tests_for(&self.current.steps).filter(|it| !bench.passes(it, &self.current)).cloned().collect();
+            self.gate.extend(failed);
         }
     }
 
@@ -163,6 +168,11 @@ impl<'a> Planner<'a> {
             false => self.search(target),
         };
         target.state = if repaired.is_some() { State::Repaired } else { State::Stuck(self.current.key) };
+
+        // Only a search that has run out of proposals shows that another structure is needed.
+        if repaired.is_some() || self.bench.has_to_stop() {
+            target.attempts.redesign = None;
+        }
         self.current = repaired.unwrap_or_else(|| self.current.clone());
     }
 

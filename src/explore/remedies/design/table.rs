@@ -98,38 +98,15 @@ impl Table<'_> {
             | Mechanism::Slow
             | Mechanism::Cut
             | Mechanism::Follower
-            | Mechanism::Shard => {
-                if self.id.question == Question::Redundancy {
-                    let usual = [
-                        SpareStandby,
-                        TIMEOUT,
-                        FencedPrimary,
-                        OutlierDetection,
-                        TIGHT_TIMEOUT,
-                        FasterDetection,
-                        Retry,
-                        BULKHEAD,
-                    ];
-                    (
-                        self.each(&usual, own),
-                        [self.each(&[SpareReplica], own), self.capacity(), self.consumers()].concat(),
-                    )
-                } else {
-                    let usual = [TIMEOUT, BULKHEAD, TIGHT_BULKHEAD];
-                    let upstream = self.each(&[CautiousEjection, BULKHEAD, ShallowProbes], &self.above(own));
-                    (
-                        [self.each(&usual, own), upstream, self.against_overload()].concat(),
-                        [
-                            self.each(&[LargerQueue], &self.above(own)),
-                            self.workers(),
-                            self.each(&[TIGHT_TIMEOUT, Breaker], own),
-                            self.capacity(),
-                        ]
-                        .concat(),
-                    )
-                }
-            }
+            | Mechanism::Shard => self.against_outage(),
         };
+
+        self.with_causes(usual, last_resorts)
+    }
+
+    /// Adds the measures that the causes name, and the companions.
+    fn with_causes(&self, usual: Bundles, last_resorts: Bundles) -> Proposals {
+        let own = &self.own();
 
         // A shorter waiting line may pass a review by itself, and leave the retries to cause the next outage.
         let repeaters = self.causes.iter().filter(|cause| cause.name == "budget");
@@ -152,7 +129,7 @@ impl Table<'_> {
             companions.extend(self.together(&OutlierDetection, own));
         }
         let mut preferred = if is_of_replica { [usual, by_causes] } else { [by_causes, usual] }.concat();
-        preferred.push(self.together(&PersistentJob, all));
+        preferred.push(self.together(&PersistentJob, &self.all()));
         Proposals { preferred, last_resorts, companions }
     }
 
@@ -242,6 +219,40 @@ impl Table<'_> {
                     .is_none_or(|owner| owner == caller.as_ref().unwrap_or(service) || is_client_of(owner))
         });
         measures
+    }
+
+    /// Returns the preferred measures and the last resorts against a service or a leader that fails.
+    fn against_outage(&self) -> (Bundles, Bundles) {
+        let own = &self.own();
+        if self.id.question == Question::Redundancy {
+            let usual = [
+                SpareStandby,
+                TIMEOUT,
+                FencedPrimary,
+                OutlierDetection,
+                TIGHT_TIMEOUT,
+                FasterDetection,
+                Retry,
+                BULKHEAD,
+            ];
+            return (
+                self.each(&usual, own),
+                [self.each(&[SpareReplica], own), self.capacity(), self.consumers()].concat(),
+            );
+        }
+
+        let usual = [TIMEOUT, BULKHEAD, TIGHT_BULKHEAD];
+        let upstream = self.each(&[CautiousEjection, BULKHEAD, ShallowProbes], &self.above(own));
+        (
+            [self.each(&usual, own), upstream, self.against_overload()].concat(),
+            [
+                self.each(&[LargerQueue], &self.above(own)),
+                self.workers(),
+                self.each(&[TIGHT_TIMEOUT, Breaker], own),
+                self.capacity(),
+            ]
+            .concat(),
+        )
     }
 
     fn against_bad_replica(&self) -> Bundles {
