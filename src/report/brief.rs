@@ -18,7 +18,7 @@ use super::screen::{LINES, Part, fitted, height};
 use super::served::served;
 use super::visible::Paint;
 
-#[cfg(any(feature = "cli", feature = "playground"))]
+#[cfg(feature = "cli")]
 pub(super) use checks::failure_lines;
 
 /// The largest number of notes, and of statements on the needed faults, that are shown.

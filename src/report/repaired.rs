@@ -152,14 +152,19 @@ impl RepairReport<'_> {
         if is_new { format!("{attempts} The first review did not show this finding.") } else { attempts }
     }
 
+    fn contradiction_words(&self) -> Option<String> {
+        let seed = self.result.second.as_ref()?.seed;
+        let listed = Text::list(self.result.contradictions().iter().map(ToString::to_string), usize::MAX);
+        (!listed.is_empty()).then(|| format!("With --seed {seed}, the review also finds {listed}."))
+    }
+
     fn add_ending(&self, text: &mut String) {
         let result = self.result;
         let audience = self.review.audience;
         let paint = Paint(audience.colour);
 
-        if let (Some(second), contradictions @ [_, ..]) = (&result.second, &result.contradictions()[..]) {
-            let listed = Text::list(contradictions.iter().map(ToString::to_string), usize::MAX);
-            wrap(text, &format!("With --seed {}, the review also finds {listed}.", second.seed), "", audience.width);
+        if let Some(words) = self.contradiction_words() {
+            wrap(text, &words, "", audience.width);
         }
 
         let verdict = match result.exit_code() {
@@ -218,7 +223,10 @@ impl RepairReport<'_> {
         let findings = before.open_findings().map(|it| item(&it.id.to_string(), &[words::description(before, it)]));
         let state = paragraph(&format!("The answers were {}.", Vec::from_iter(answers).join("; "))) + &list(findings);
 
-        let mut html = String::new();
+        let mut html = self
+            .contradiction_words()
+            .map(|it| section("second-seed", "Another seed disagrees", &paragraph(&it)))
+            .unwrap_or_default();
         let mut assumed = BTreeSet::new();
         if !repairs.is_empty() {
             html += &section(

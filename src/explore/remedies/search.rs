@@ -118,6 +118,9 @@ impl RemedySearch {
         // Controls do not affect a run, and the reader tries each of their values.
         let document = document.set("/controls", "null").unwrap_or_else(|_| document.clone());
         let original = Original::new(document, registry, scenario);
+        let has_gate =
+            !run.faults.is_empty() && !scenario.has_only_scripts() && original.healthy(scenario, 1).is_some();
+
         let mut search = Self {
             file: original.document.tree().to_value(),
             resolved: scenario.resolved.clone(),
@@ -132,7 +135,7 @@ impl RemedySearch {
             fresh_seeds: FRESH_SEEDS,
             stage: Stage::Seeds(0),
             baseline: Baseline { runs: vec![Outcome::of(scenario, run)], harmless: BTreeSet::new() },
-            has_gate: !run.faults.is_empty() && !scenario.has_only_scripts(),
+            has_gate,
             healthy: None,
             planned_control: None,
             control: None,

@@ -109,16 +109,16 @@ impl RemedySearch {
         let Stage::Gate(mut passed) = std::mem::replace(&mut self.stage, Stage::Screen) else { return false };
         match (&self.healthy, outcome) {
             // If the scenario fails without faults too, its own runs are the comparison, and their price shows any harm.
-            (None, outcome) => {
-                self.healthy = outcome.filter(|healthy| healthy.verdict.class().is_none());
-                self.has_gate = self.healthy.is_some();
+            (None, Some(original)) => {
+                self.has_gate = original.verdict.class().is_none();
+                self.healthy = Some(original);
             }
             (Some(original), Some(changed)) => {
                 let paced = if self.baseline.violates_safety() { &changed } else { original };
                 passed.row.regressions = gate::regressions(original, paced, &changed);
                 passed.has_faced_gate = true;
             }
-            (Some(_), None) => return false,
+            (_, None) => return false,
         }
         self.shortlist.waiting.insert(0, passed);
         false
