@@ -196,6 +196,12 @@ impl Plan {
     }
 
     pub(super) fn start_with(&mut self, candidates: Vec<Candidate>) {
+        for step in &mut self.steps {
+            if let Step::Round(round) = step {
+                round.retain(|old| candidates.iter().all(|new| edits(&new.changes) != edits(&old.changes)));
+            }
+        }
+
         match self.steps.front_mut() {
             Some(Step::Round(first)) => _ = first.splice(..0, candidates),
             _ => self.steps.push_front(Step::Round(candidates)),
