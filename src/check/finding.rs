@@ -5,6 +5,7 @@
     reason = "only Partita's own packages use this module"
 )]
 
+mod harm;
 mod measure;
 mod omission;
 mod order;
@@ -20,6 +21,7 @@ use crate::verdict::{Check, Class, Edge, Prefix, Verdict};
 use crate::window::Phase;
 
 pub use crate::text;
+pub use harm::{HarmKind, HarmedItem};
 pub use measure::{ALL_DECIMALS, Limit, Measure, Number};
 pub use omission::{Omission, Reason};
 pub use order::OutdatedRead;
@@ -95,6 +97,8 @@ pub struct Witness {
     /// The operations that show the violation, the clearest first.
     pub operations: Vec<usize>,
     pub links: Vec<Link>,
+    /// All items that a refuted check has counted, if it counts requests or writes.
+    pub harmed: Vec<HarmedItem>,
     /// The operations that play a special part in the anomaly, each with a word for it, such as `doubled`.
     pub parts: Vec<(usize, &'static str)>,
     /// What the replicas hold at the end, if that is a part of the evidence and no link has it; otherwise empty.
@@ -128,6 +132,11 @@ impl Witness {
         };
         Self {
             operations: operations(self.operations),
+            harmed: self
+                .harmed
+                .iter()
+                .map(|it| HarmedItem { operation: it.operation.and_then(|index| places[index]), ..*it })
+                .collect(),
             links: self.links.into_iter().filter_map(link).collect(),
             parts: self.parts.iter().filter_map(|&(operation, part)| Some((places[operation]?, part))).collect(),
             stale_reads: self

@@ -245,6 +245,7 @@ fn sandbox(fields: &mut Fields<'_>) {
 
 fn sandbox_store(fields: &mut Fields<'_>) {
     fields.required("label", "The words on its button.", line());
+    fields.maybe("about", "A sentence on how it works.", line());
     fields.required("service", "A replicated store, as among the `services` of a scenario.", anything());
     fields.maybe("client", "Further settings of both clients, such as `reads`.", map(anything()));
 }
@@ -253,6 +254,11 @@ fn sandbox_goal(fields: &mut Fields<'_>) {
     fields.required("action", "The request.", word_among(["alice_writes", "alice_reads", "bob_writes", "bob_reads"]));
     fields.required("ends", "Its result. A stale read is not `ok`.", word_among(["ok", "stale", "error"]));
     fields.maybe("wall", "Whether the wall has to be up or down then; by default it may be either.", boolean());
+    fields.maybe(
+        "sees_previous",
+        "Whether a read has to return the value of the request that met the previous goal.",
+        boolean(),
+    );
 }
 
 fn sandbox_solution(fields: &mut Fields<'_>) {

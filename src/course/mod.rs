@@ -7,6 +7,9 @@ pub(crate) mod answers;
 pub(crate) mod bases;
 pub(crate) mod bundled;
 #[cfg(any(feature = "cli", feature = "playground"))]
+#[cfg_attr(not(feature = "cli"), expect(dead_code, reason = "the playground edits no file with a base"))]
+pub(crate) mod edits;
+#[cfg(any(feature = "cli", feature = "playground"))]
 mod file;
 #[cfg(any(feature = "cli", feature = "playground"))]
 mod format;

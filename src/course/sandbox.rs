@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
+use crate::host::{self, Request};
 use crate::load::Outcome;
 use crate::report::stale_reads_of;
 use crate::scenario::{Document, Place, Problem, Problems, Registry, Run, Scenario};
@@ -43,6 +44,8 @@ struct Goal {
     action: Action,
     ends: Ending,
     wall: Option<bool>,
+    #[serde(default)]
+    sees_previous: bool,
 }
 
 #[derive(Deserialize)]
@@ -82,6 +85,9 @@ pub(crate) struct Turn {
     /// The index of its operation in the history. The actions of the wall have neither an operation nor an ending.
     operation: Option<usize>,
     ends: Option<Ending>,
+    /// The value that it wrote or read.
+    #[serde(skip)]
+    value: Option<host::Value>,
 }
 
 impl Action {
@@ -164,14 +170,23 @@ impl Sandbox {
 
     /// Returns the index of the first goal that the learner's turns miss. They have to meet the goals in order.
     pub(crate) fn first_missed_goal(&self, turns: &[Turn]) -> Option<usize> {
-        let mut own = turns.iter().skip(1);
-        self.goals.iter().position(|goal| !own.any(|turn| goal.is_met_by(turn)))
+        // The turns at which the goals so far can have been met. Turn 0 is the write that precedes the learner's actions.
+        let mut reached = vec![0];
+        self.goals.iter().position(|goal| {
+            reached = (1..turns.len())
+                .filter(|&now| reached.iter().any(|&last| last < now && goal.is_met_by(&turns[now], &turns[last])))
+                .collect();
+            reached.is_empty()
+        })
     }
 }
 
 impl Goal {
-    fn is_met_by(&self, turn: &Turn) -> bool {
-        turn.action == self.action && turn.ends == Some(self.ends) && self.wall.is_none_or(|wall| wall == turn.wall)
+    fn is_met_by(&self, turn: &Turn, previous: &Turn) -> bool {
+        turn.action == self.action
+            && turn.ends == Some(self.ends)
+            && self.wall.is_none_or(|wall| wall == turn.wall)
+            && (!self.sees_previous || turn.value.is_some() && turn.value == previous.value)
     }
 }
 
@@ -239,8 +254,13 @@ pub(crate) fn turns(actions: &[Action], run: &Run) -> Vec<Turn> {
             _ => Ending::Error,
         });
 
+        let value = operation.and_then(|(_, operation)| match (&operation.request, &operation.outcome) {
+            (Request::Write { value, .. }, _) | (_, Outcome::Ok(value)) => Some(value.clone()),
+            _ => None,
+        });
+
         let until = (second + TURN_SECONDS) as u64 * 1_000_000_000 - 1;
-        turns.push(Turn { action, wall, until, operation: operation.map(|(index, _)| index), ends });
+        turns.push(Turn { action, wall, until, operation: operation.map(|(index, _)| index), ends, value });
     }
     turns
 }

@@ -70,6 +70,12 @@ pub fn answer(request: &str, tell: &mut dyn FnMut(&str)) -> String {
         Ok(PageRequest::Review(design)) => {
             review::review(&registry, &design, &mut tell).unwrap_or_else(texts::problems)
         }
+        Ok(PageRequest::Repair(design)) => {
+            review::repair(&registry, &design, &mut tell).unwrap_or_else(texts::problems)
+        }
+        Ok(PageRequest::Replay { experiment, design, changed }) => {
+            review::replay(&registry, experiment, &design, &changed).unwrap_or_else(texts::problems)
+        }
         Ok(PageRequest::Why { of, panicked }) => {
             remedies::why(&registry, &of, &panicked, &mut tell).unwrap_or_else(texts::problems)
         }

@@ -15,10 +15,11 @@ function licences() {
     return [...new Set(packages.map(([path]) => read(path, 'LICENSE')))].join('\n');
 }
 
-const styles = [...['head.css', 'page.css', 'views.css', 'picture/picture.css', 'narration/narration.css'].map((name) => read('../report/page/web', name)), read('web', 'playground.css'), read('web', 'build.css'), read('web', 'course', 'course.css'), read('web', 'challenges', 'challenges.css'), read('web', 'sandbox', 'sandbox.css'), read('web', 'review', 'review.css')];
+const styles = [...['head.css', 'page.css', 'views.css', 'picture/picture.css', 'narration/narration.css', 'review/summary.css'].map((name) => read('../report/page/web', name)), read('web', 'playground.css'), read('web', 'build.css'), read('web', 'course', 'course.css'), read('web', 'challenges', 'challenges.css'), read('web', 'sandbox', 'sandbox.css'), read('web', 'review', 'review.css')];
 /** @type {Record<string, string>} */
 const parts = {
     licences: licences(),
+    shop: read('../../examples/shop.json'),
     style: styles.join(''),
     worker: bundle(here('web', 'worker.js'), 'iife'),
     engine: gzipSync(readFileSync(engine), { level: 9 }).toString('base64'),

@@ -43,6 +43,10 @@ pub(super) enum PageRequest {
     Sandbox { task: Sandbox, store: usize, actions: Vec<Action> },
     /// The weaknesses of a design.
     Review(EditorText),
+    /// The repair of all weaknesses of a design.
+    Repair(EditorText),
+    /// An experiment from the review of a design, run with that design and with a changed one.
+    Replay { experiment: EditorText, design: EditorText, changed: EditorText },
     /// The remedies of a refuted run.
     Why {
         of: EditorText,

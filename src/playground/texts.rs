@@ -15,6 +15,11 @@ use super::request::{EditorText, TextChange};
 const END: &str = "/-";
 
 impl EditorText {
+    /// Returns another text with the same name and seed.
+    pub(super) fn with_text(&self, text: String) -> Self {
+        Self { name: self.name.clone(), text: Some(text), seed: self.seed, changes: Vec::new() }
+    }
+
     /// The text with its changes made, and the scenario that it holds.
     pub(super) fn scenario(&self, registry: &Registry) -> Result<(Document, Scenario), Problems> {
         let text = self.text.as_deref().or_else(|| find(&self.name).map(|bundled| bundled.text)).unwrap_or_default();
@@ -84,7 +89,7 @@ fn by_hand(value: &Value) -> String {
 }
 
 /// A problem of the whole text.
-fn one_problem(document: &Document, says: String) -> Problems {
+pub(super) fn one_problem(document: &Document, says: String) -> Problems {
     let mut problems = document.problems();
     problems.add(Problem::new(&Place { pointer: String::new(), span: 0..0 }, says));
     problems

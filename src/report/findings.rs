@@ -2,7 +2,7 @@
 
 use crate::check::Verdict;
 use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
-use crate::kernel::Time;
+use crate::kernel::{Span, Time};
 use crate::load::History;
 use crate::scenario::ExplainedFinding;
 
@@ -22,13 +22,21 @@ pub(super) struct Printer<'a> {
     /// The operations whose times are left out.
     untimed: Vec<OperationMention>,
     omits_asides: bool,
+    is_plain: bool,
     names: ValueNames,
 }
 
 impl<'a> Printer<'a> {
     /// A printer with the digits of the JSON report.
     pub(super) const fn full(finding: &'a Finding) -> Self {
-        Self { finding, is_short: false, untimed: Vec::new(), omits_asides: false, names: ValueNames::Short }
+        Self {
+            finding,
+            is_short: false,
+            untimed: Vec::new(),
+            omits_asides: false,
+            is_plain: false,
+            names: ValueNames::Short,
+        }
     }
 
     /// A printer with [`SHORT_DECIMALS`].
@@ -46,6 +54,11 @@ impl<'a> Printer<'a> {
         Self { omits_asides: true, ..self }
     }
 
+    /// Prints for a first look: operations have neither ids nor times, and durations have three digits.
+    pub(super) fn plain(self) -> Self {
+        Self { is_plain: true, ..self }
+    }
+
     /// Leaves out the times of the witness's operations, for a report that lists those operations by themselves.
     pub(super) fn without_times(self, history: &History) -> Self {
         let listed = self.finding.witness.operations.iter().take(MOST_MENTIONED);
@@ -56,7 +69,11 @@ impl<'a> Printer<'a> {
     /// Rounds a number. It gets more decimals if it would otherwise look like the limit, or as if it were on the limit's other side.
     /// The limit and its quantile have all their digits.
     pub(super) fn rounded(&self, number: Number) -> Measure {
-        let usual = if self.is_short { number.decimals.min(SHORT_DECIMALS) } else { number.decimals };
+        let usual = match number.value {
+            Measure::Duration(span) if self.is_plain => plain_decimals(span),
+            _ if self.is_short => number.decimals.min(SHORT_DECIMALS),
+            _ => number.decimals,
+        };
         let Some(limit) = self.finding.limit else { return number.rounded(usual) };
         if limit.quantile.map(Measure::Share) == Some(number.value) {
             return number.value;
@@ -72,7 +89,7 @@ impl<'a> Printer<'a> {
     }
 
     pub(super) fn print(&self, text: &Text) -> String {
-        self.pieces(text).into_iter().map(|piece| self.piece(piece)).collect()
+        self.printed_pieces(text).map(|(_, printed)| printed).collect()
     }
 
     pub(super) fn observed(&self) -> String {
@@ -115,9 +132,8 @@ impl<'a> Printer<'a> {
     /// Prints a text in the parts after which a report may cut it off. Each part but the last ends with a space.
     pub(super) fn sentences(&self, text: &Text) -> Vec<String> {
         let (mut done, mut current) = (Vec::new(), String::new());
-        let mut pieces = self.pieces(text).into_iter().peekable();
-        while let Some(piece) = pieces.next() {
-            let printed = self.piece(piece);
+        let mut pieces = self.printed_pieces(text).peekable();
+        while let Some((piece, printed)) = pieces.next() {
             if let Piece::Prose(_) = piece {
                 for (place, sentence) in fallback::at_full_stops(&printed).into_iter().enumerate() {
                     done.extend((place > 0).then(|| std::mem::take(&mut current)));
@@ -126,7 +142,7 @@ impl<'a> Printer<'a> {
                 continue;
             }
             current += &printed;
-            if *piece == Piece::Break && pieces.peek().is_some_and(|next| !is_detail(next)) {
+            if *piece == Piece::Break && pieces.peek().is_some_and(|(next, _)| !is_detail(next)) {
                 done.push(std::mem::take(&mut current));
             }
         }
@@ -145,6 +161,29 @@ impl<'a> Printer<'a> {
             }
         }
         pieces
+    }
+
+    fn printed_pieces<'t>(&self, text: &'t Text) -> impl Iterator<Item = (&'t Piece, String)> {
+        let mut article = "A";
+        self.pieces(text).into_iter().map(move |piece| {
+            let printed = if self.is_plain { self.plain_piece(piece, article) } else { self.piece(piece) };
+            article = if *piece == Piece::Break { "A" } else { "a" };
+            (piece, printed)
+        })
+    }
+
+    fn plain_piece(&self, piece: &Piece, article: &str) -> String {
+        match piece {
+            Piece::Instant(at) => Span::from_millis(at.as_nanos() / 1_000_000).to_string(),
+            Piece::Operation(mention) => {
+                let failure =
+                    mention.failure.as_ref().map(|why| format!(" ({})", self.prose(why))).unwrap_or_default();
+                format!("{article} request of {} {}{failure}", caller(&mention.id), self.print(&mention.deed))
+            }
+            Piece::OperationId { id, follows_noun: true } => format!("of {}", caller(id)),
+            Piece::OperationId { id, follows_noun: false } => format!("{article} request of {}", caller(id)),
+            other => self.piece(other),
+        }
     }
 
     fn piece(&self, piece: &Piece) -> String {
@@ -170,6 +209,19 @@ impl<'a> Printer<'a> {
     fn prose(&self, string: &str) -> String {
         let string = fallback::without_times(string, &self.untimed);
         self.names.print(&if self.is_short { fallback::shortened(&string) } else { string })
+    }
+}
+
+/// Returns the client or the node in the id of an operation.
+fn caller(id: &str) -> Text {
+    Text::service(id.rsplit_once('-').map_or(id, |(caller, _)| caller))
+}
+
+/// Returns the decimals that leave a duration three digits in its unit.
+fn plain_decimals(span: Span) -> u32 {
+    match span.as_nanos().checked_ilog10() {
+        Some(power @ ..12) => 2 - power % 3,
+        _ => 0,
     }
 }
 
@@ -205,7 +257,6 @@ mod tests {
     use super::*;
     use crate::check::finding::{Limit, text};
     use crate::check::{BILLION, Class};
-    use crate::kernel::Span;
 
     fn finding(verdict: Verdict, limit: Limit) -> Finding {
         Finding { limit: Some(limit), ..Finding::new(verdict, "", "") }

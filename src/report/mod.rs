@@ -111,10 +111,10 @@ pub(crate) use values::digest;
 #[cfg(any(feature = "cli", feature = "playground"))]
 pub(crate) use values::integer;
 pub(crate) use visible::visible;
-#[cfg(feature = "playground")]
-pub(crate) use weaknesses::labelled_review_document;
 #[cfg(feature = "cli")]
 pub(crate) use weaknesses::{ReviewText, finding_file, review_document, review_page};
+#[cfg(feature = "playground")]
+pub(crate) use weaknesses::{labelled_repair_document, labelled_review_document};
 #[cfg(feature = "cli")]
 pub(crate) use why::{GivenFile, SearchReport, SearchText, why_document, why_head};
 #[doc(hidden)]

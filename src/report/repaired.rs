@@ -6,18 +6,16 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::check::counted;
-use crate::check::finding::Text;
-use crate::explore::remedies::Edit;
-use crate::explore::remedies::design::{AppliedRepair, Choice, Decision, OpenFinding, RepairedDesign};
+use crate::explore::remedies::design::{AppliedRepair, Choice, RepairedDesign};
 use crate::explore::weaknesses::{Level, Review, WeaknessId};
 
 use super::audience::{typed, wrap};
-use super::price::{add_price, price_words};
+use super::price::add_price;
 use super::remedies::changes::changes_words;
-use super::remedies::closing::{pattern, redesign_words};
-use super::remedies::harms::regression_words;
+use super::remedies::closing::pattern;
 use super::remedies::json::edits_document;
-use super::remedies::techniques::{assumption, headline, price_under_faults};
+use super::remedies::techniques::{assumption, headline};
+use super::remedies::whole::{RepairWords, edits_of, whole_price};
 use super::values::integer;
 use super::visible::Paint;
 use super::weaknesses::page::markup::{paragraph, prose, section};
@@ -33,6 +31,10 @@ pub(crate) struct RepairReport<'a> {
 }
 
 impl RepairReport<'_> {
+    const fn words(&self) -> RepairWords<'_> {
+        RepairWords { result: self.result, is_interrupted: self.is_interrupted }
+    }
+
     pub(crate) fn text(&self) -> String {
         let result = self.result;
         let audience = self.review.audience;
@@ -48,7 +50,7 @@ impl RepairReport<'_> {
         let mut assumed = BTreeSet::new();
         for repair in &result.repairs {
             let _ = writeln!(text, "\n  {}", paint.bold(&headline(&repair.measure)));
-            for line in self.details(repair, &mut assumed) {
+            for line in self.words().details(repair, &mut assumed) {
                 wrap(&mut text, &line, "    ", audience.width);
             }
         }
@@ -64,25 +66,6 @@ impl RepairReport<'_> {
         paint.finish(&text)
     }
 
-    /// Returns the lines below the headline of a repair. An assumption is stated only once.
-    fn details(&self, repair: &AppliedRepair, assumed: &mut BTreeSet<&'static str>) -> Vec<String> {
-        let findings =
-            repair.findings.iter().map(|id| match self.result.after.open_findings().any(|it| it.id == *id) {
-                true => format!("a part of {id}"),
-                false => id.to_string(),
-            });
-
-        let mut lines =
-            vec![changes_words(&repair.changes), format!("repairs: {}", Text::list(findings, usize::MAX))];
-        lines.extend(whole_price(repair).map(|words| format!("price: {words}")));
-        if let Some(words) = assumption(&repair.measure.technique)
-            && assumed.insert(words)
-        {
-            lines.push(format!("assumes: {words}"));
-        }
-        lines
-    }
-
     fn add_decisions(&self, text: &mut String) {
         let audience = self.review.audience;
         if !self.result.decisions.is_empty() {
@@ -91,30 +74,12 @@ impl RepairReport<'_> {
 
         for decision in &self.result.decisions {
             let _ = writeln!(text, "\n  {}", Paint(audience.colour).bold(&ids(&decision.findings).join(", ")));
-            wrap(text, &self.decision_words(decision), "    ", audience.width);
+            wrap(text, &self.words().decision_words(decision), "    ", audience.width);
             if !edits_of(decision).is_empty() {
                 let _ =
                     writeln!(text, "    try:    {}", with_edits(audience, "weaknesses", "--set", edits_of(decision)));
             }
             let _ = writeln!(text, "    accept: --accept {}", ids(&decision.findings).join(" --accept "));
-        }
-    }
-
-    fn decision_words(&self, decision: &Decision) -> String {
-        let review = &self.result.after;
-        let first = review.findings.iter().find(|finding| decision.findings.contains(&finding.id));
-        let harm = first.map(|finding| words::description(review, finding)).unwrap_or_default();
-
-        match &decision.choice {
-            Choice::Redesign(redesign) => format!("{harm} {}", redesign_words(redesign)),
-            Choice::Offer { technique, changes, regression, .. } => {
-                let catch = match (regression, assumption(technique)) {
-                    (Some(regression), _) => format!(" It was not made, because {}.", regression_words(regression)),
-                    (None, Some(words)) => format!(" It assumes that {words}."),
-                    (None, None) => String::new(),
-                };
-                format!("{harm} This change prevents that: {}.{catch}", changes_words(changes))
-            }
         }
     }
 
@@ -130,32 +95,9 @@ impl RepairReport<'_> {
             let _ = writeln!(text, "{}", std::mem::take(&mut heading));
             self.review.add_finding(text, finding, false);
             if let Some(open) = open {
-                wrap(text, &self.open_words(open), "  ", self.review.audience.width);
+                wrap(text, &self.words().open_words(open), "  ", self.review.audience.width);
             }
         }
-    }
-
-    fn open_words(&self, open: &OpenFinding) -> String {
-        let attempts = match (&open.obvious[..], open.tried) {
-            _ if self.is_interrupted => "The search for its repair was interrupted.".to_owned(),
-            (_, 0) => "No usual repair was tried for it.".to_owned(),
-            ([], tried) => {
-                format!("The search tried {}, and found none that removes it without harm.", counted(tried, "change"))
-            }
-            (obvious, tried) => format!(
-                "Its scenario still fails after the first change that the search tried ({}). It tried {} in all.",
-                changes_words(obvious),
-                counted(tried, "change")
-            ),
-        };
-        let is_new = self.result.before.findings.iter().all(|finding| finding.id != open.id);
-        if is_new { format!("{attempts} The first review did not show this finding.") } else { attempts }
-    }
-
-    fn contradiction_words(&self) -> Option<String> {
-        let seed = self.result.second.as_ref()?.seed;
-        let listed = Text::list(self.result.contradictions().iter().map(ToString::to_string), usize::MAX);
-        (!listed.is_empty()).then(|| format!("With --seed {seed}, the review also finds {listed}."))
     }
 
     fn add_ending(&self, text: &mut String) {
@@ -163,7 +105,7 @@ impl RepairReport<'_> {
         let audience = self.review.audience;
         let paint = Paint(audience.colour);
 
-        if let Some(words) = self.contradiction_words() {
+        if let Some(words) = self.words().contradiction_words() {
             wrap(text, &words, "", audience.width);
         }
 
@@ -191,13 +133,15 @@ impl RepairReport<'_> {
         let decisions = result.decisions.iter().map(|decision| {
             json!({
                 "findings": ids(&decision.findings),
-                "description": self.decision_words(decision),
+                "description": self.words().decision_words(decision),
                 "edits": edits_document(edits_of(decision)),
                 "pattern": if let Choice::Redesign(redesign) = &decision.choice { pattern(redesign) } else { None },
             })
         });
-        let open =
-            result.open.iter().map(|it| json!({ "finding": it.id.to_string(), "description": self.open_words(it) }));
+        let open = result
+            .open
+            .iter()
+            .map(|it| json!({ "finding": it.id.to_string(), "description": self.words().open_words(it) }));
 
         let mut document = review_document(&result.after, self.review.audience.scenario);
         if result.exit_code() != result.after.exit_code() {
@@ -224,6 +168,7 @@ impl RepairReport<'_> {
         let state = paragraph(&format!("The answers were {}.", Vec::from_iter(answers).join("; "))) + &list(findings);
 
         let mut html = self
+            .words()
             .contradiction_words()
             .map(|it| section("second-seed", "Another seed disagrees", &paragraph(&it)))
             .unwrap_or_default();
@@ -232,12 +177,13 @@ impl RepairReport<'_> {
             html += &section(
                 "repairs",
                 "Repairs",
-                &list(repairs.iter().map(|it| item(&headline(&it.measure), &self.details(it, &mut assumed)))),
+                &list(repairs.iter().map(|it| item(&headline(&it.measure), &self.words().details(it, &mut assumed)))),
             );
             html += &section("before", "Before the repairs", &state);
         }
         if !decisions.is_empty() {
-            let items = decisions.iter().map(|it| item(&ids(&it.findings).join(", "), &[self.decision_words(it)]));
+            let items =
+                decisions.iter().map(|it| item(&ids(&it.findings).join(", "), &[self.words().decision_words(it)]));
             html += &section("decisions", "Yours to decide", &list(items));
         }
         html
@@ -246,18 +192,6 @@ impl RepairReport<'_> {
 
 fn ids(findings: &[WeaknessId]) -> Vec<String> {
     findings.iter().map(ToString::to_string).collect()
-}
-
-fn edits_of(decision: &Decision) -> &[Edit] {
-    if let Choice::Offer { edits, .. } = &decision.choice { edits } else { &[] }
-}
-
-fn whole_price(repair: &AppliedRepair) -> Option<String> {
-    let is_measured = !repair.price.costs.is_empty() || !repair.price.guarantees.is_empty();
-    let mut parts = Vec::from_iter(is_measured.then(|| price_words(&repair.price)));
-    parts.extend(price_under_faults(&repair.measure.technique).map(str::to_owned));
-    parts.extend(repair.price_of_delay.as_ref().map(regression_words));
-    (!parts.is_empty()).then(|| parts.join("; "))
 }
 
 fn repair_document(repair: &AppliedRepair) -> Value {

@@ -82,11 +82,11 @@ export async function withFolder(act) {
     }
 }
 
-/** Chromium on the path: the headless shell if it is there, which needs less processor time than the whole browser. */
-function findChromium() {
+/** Returns the first of some programs that is on the path. */
+export function findBrowser(...names) {
     const folders = (process.env.PATH ?? '').split(delimiter);
-    const found = ['chromium-headless-shell', 'chromium'].flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
-    if (!found) throw new Error('neither chromium-headless-shell nor chromium is on the path; tests/browser/run installs one');
+    const found = names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+    if (!found) throw new Error(`neither ${names.join(' nor ')} is on the path; tests/browser/run installs one`);
     return found;
 }
 
@@ -96,7 +96,8 @@ export class Browser {
 
     static async start() {
         const browser = new Browser();
-        browser.chromium = await chromium.launch({ executablePath: findChromium(), headless: true, args: FLAGS });
+        // The headless shell needs less processor time than the whole browser.
+        browser.chromium = await chromium.launch({ executablePath: findBrowser('chromium-headless-shell', 'chromium'), headless: true, args: FLAGS });
         return browser;
     }
 

@@ -7,6 +7,7 @@ import { anomalies } from './anomalies.mjs';
 import { Browser, drawn, hasColour, oddPage, pageOf, pixels, withFolder } from './browser.mjs';
 import { drawings } from './drawings.mjs';
 import { findings } from './findings.mjs';
+import { harm } from './harm.mjs';
 import { learner } from './learner.mjs';
 import { looks } from './looks.mjs';
 import { narration } from './narration.mjs';
@@ -433,6 +434,7 @@ const tests = {
     },
 
     ...findings,
+    ...harm,
     ...learner,
     ...narration,
     ...system,

@@ -354,10 +354,8 @@ async function picture(browser, file) {
     await lesson.locator('.is-solved').waitFor();
     await lesson.screenshot({ path: join(ROOT, 'docs/images/playground-sandbox.png') });
 
-    await open(lesson, 'challenges/review');
-    await showPanel(lesson, 'Review');
-    await lesson.getByRole('button', { name: 'Search for remedies' }).click();
-    await lesson.locator('[data-why="apply"]').waitFor({ timeout: 120_000 });
+    for (const name of ['Review a design', 'Repair the design', 'Watch: shop: limit']) await lesson.getByRole('button', { name }).click({ timeout: 120_000 });
+    await lesson.locator('.review-evidence figcaption').first().waitFor();
     await drawn(lesson);
     await lesson.screenshot({ path: join(ROOT, 'docs/images/playground-review.png') });
 }

@@ -47,6 +47,15 @@ export async function reviewImage(browser, folder) {
 }
 
 export const review = {
+    async 'the curve of lost writes rises to their number'(context) {
+        const { page } = await openReview(context, ['examples/shop.json']);
+        const card = page.locator('[id="data:ledger.lost"]');
+        const [, count] = (await card.locator('.review-claim').innerText()).match(/(\d+) lost writes/);
+        const label = await card.locator('.review-curve svg').first().getAttribute('aria-label');
+        assert.match(label, new RegExp(`lost writes.*: 0 at first.* ${count} at the end`));
+        await page.close();
+    },
+
     async 'a review marks the faulty part and the harmed path, and draws both curves'(context) {
         const { page, complaints } = await openReview(context, [SHOP]);
         const marked = (mark) => page.locator(`${HANG} > .exhibit [data-mark="${mark}"]`);

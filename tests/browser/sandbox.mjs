@@ -43,6 +43,43 @@ function refutedBySavedFile(page) {
 }
 
 export const sandbox = {
+    'overlapping quorums are solved only by reading the value that was written behind the wall': inSandbox(
+        '#lesson=17.1&part=2',
+        async (page) => {
+            const start = ['Start over', 'Raise the wall', 'Write as Alice'];
+            for (const detour of [['Take the wall down', 'Write as Alice'], ['Write as Bob']]) {
+                assert.match(await press(page, ...start, ...detour, 'Read as Bob'), /^Bob reads.* 30/);
+                assert.equal(await page.getByText(/^Solved/).count(), 0);
+            }
+            await press(page, ...start, 'R = 2, W = 2', 'Take the wall down', 'Read as Bob');
+            assert.equal(await page.getByText(/^Solved/).count(), 1);
+        },
+    ),
+
+    'the consistent store says why an old copy does no harm': inSandbox('', async (page) => {
+        assert.match(
+            await press(page, 'Consistent store', 'Raise the wall', 'Write as Alice', 'Take the wall down'),
+            /still hold 20 and 10.*asks a majority/,
+        );
+    }),
+
+    'lesson 16 keeps the drawing of the sandbox, and a step says whose request it is': inSandbox(
+        '#lesson=16.1&part=3',
+        async (page) => {
+            await page.evaluate(() => location.assign('#lesson=16.3&part=17'));
+            await page.getByText(/^Bob reads 10/).waitFor();
+            await drawn(page);
+            const boxes = (selector) =>
+                page.locator(selector).evaluateAll((all) => all.map((it) => it.getBoundingClientRect().toJSON()));
+            const [[alice, bob], [wall], [value], [digit]] = await Promise.all(
+                ['.client', '.wall', '.held-value text', '.digit'].map((it) => boxes(`.picture ${it}`)),
+            );
+            assert.ok(
+                alice.right < wall.x && wall.right < bob.x && wall.height > wall.width && value.height > digit.height,
+            );
+        },
+    ),
+
     'in the sandbox the same actions end in a stale read or a refusal, as they do on the command line': inSandbox(
         '',
         async (page) => {

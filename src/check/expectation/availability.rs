@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{AVAILABILITY_ALLOWANCE, Evidence, Expectation, Finding, NAMED, share_finding};
-use crate::finding::{Measure, Omission, Reason, Text, UnservedDemand, text};
+use crate::finding::{HarmKind, Measure, Omission, Reason, Text, UnservedDemand, text};
 use crate::metrics::{Metrics, Reached, reaches};
 use crate::sentence::{by_number, clause};
 use crate::verdict::Class;
@@ -117,7 +117,10 @@ impl Evidence<'_> {
     /// Adds the witness and the numbers of judged and omitted operations to a finding. `bad` lists the clearest
     /// examples first.
     fn accounted(&self, finding: Finding, test: ShareTest, bad: &[usize], demand: UnservedDemand) -> Finding {
+        let is_answered = |&index: &usize| self.history.operations[index].outcome.is_answered();
         let mut finding = finding
+            .harming(HarmKind::LateAnswer, self.history, bad.iter().copied().filter(is_answered))
+            .harming(HarmKind::Failed, self.history, bad.iter().copied().filter(|it| !is_answered(it)))
             .with_operations(bad.iter().copied().take(NAMED))
             .judging(test.all)
             .omitting(test.weigh(demand.left_out))

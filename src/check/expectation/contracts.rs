@@ -9,7 +9,7 @@ use crate::contracts::{
     GENERATE, QueueAnomaly, QueueLimits, judged_sums, mutual_exclusion, on_mixed_counters, queue_account, unique_ids,
 };
 use crate::final_state::LiveReplicas;
-use crate::finding::{Finding, Measure, Omission, Reason, Text, Violations, text};
+use crate::finding::{Finding, HarmKind, Measure, Omission, Reason, Text, Violations, text};
 use crate::roles::{InRole, RoleLimit, Together, in_role};
 use crate::verdict::Class;
 use crate::window::Phase;
@@ -93,7 +93,10 @@ impl Evidence<'_> {
             operation.request.is_read() && matches!(operation.outcome, Outcome::Ok(_)) && self.counts(phase, index)
         };
         let mixed = of_other_kinds(on_mixed_counters(self.history).filter(is_read).count(), "read", TWO_KINDS, true);
-        finding.counting(bad.len()).of_population((judged, "sum"), self.when(phase), [mixed])
+        finding
+            .counting(bad.len())
+            .harming(HarmKind::Wrong, self.history, bad.iter().map(|sum| sum.operation))
+            .of_population((judged, "sum"), self.when(phase), [mixed])
     }
 
     pub(super) fn mutual_exclusion(&self, phase: Phase) -> Finding {
@@ -130,7 +133,10 @@ impl Evidence<'_> {
         };
         let issued =
             self.succeeded(phase, |request| matches!(request, Request::Custom { name, .. } if name == GENERATE));
-        finding.counting(ids.repeated.len()).of_population((issued.count(), "id"), self.when(phase), [])
+        finding
+            .counting(ids.repeated.len())
+            .harming(HarmKind::Wrong, self.history, ids.repeated.iter().map(|&(again, _)| again))
+            .of_population((issued.count(), "id"), self.when(phase), [])
     }
 
     pub(super) fn one_leader_per_epoch(&self, phase: Phase) -> Finding {

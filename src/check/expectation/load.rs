@@ -1,7 +1,7 @@
 //! Verdicts on degraded answers and on the load of services.
 
 use super::super::final_state::LiveReplicas;
-use super::super::finding::{Finding, Measure, Omission, Reason, Text, text};
+use super::super::finding::{Finding, HarmKind, HarmedItem, Measure, Omission, Reason, Text, text};
 use super::super::metrics::{BILLION, share_of};
 use super::super::sentence::{by_number, clause};
 use super::super::verdict::{Class, Verdict};
@@ -91,9 +91,26 @@ impl Evidence<'_> {
         let finding = match is_above(part, whole, at_most) {
             false => Finding::holds(observed, story),
             true => Finding::refuted(Class::Availability, observed, story)
+                .harming(HarmKind::Degraded, self.history, degraded.iter().copied())
                 .with_operations(degraded.into_iter().take(NAMED)),
         };
         finding.measuring(share).judging(whole)
+    }
+
+    /// Returns an item for each doubled element, with its first append. One without an append shows at the end of the history.
+    fn doubled_items(&self, mut elements: BTreeSet<(Key, i64)>) -> Vec<HarmedItem> {
+        let mut items = Vec::new();
+        for (index, operation) in self.history.operations.iter().enumerate() {
+            if let Request::Append { key, element } = operation.request
+                && elements.remove(&(key, element))
+            {
+                items.push(HarmedItem::new(HarmKind::Doubled, self.history, index));
+            }
+        }
+
+        let at = self.history.operations.last().map(|it| it.completed).unwrap_or_default();
+        items.extend(elements.iter().map(|_| HarmedItem { kind: HarmKind::Doubled, operation: None, at }));
+        items
     }
 
     /// Checks for elements that appear more than once in a replica's log, although each was appended by one operation.
@@ -119,7 +136,12 @@ impl Evidence<'_> {
             }
             (None, None) => "Every element appears once.".into(),
         };
-        let finding = Finding::new(count_verdict(doubled.len(), at_most), observed, story).counting(doubled.len());
+        let mut finding =
+            Finding::new(count_verdict(doubled.len(), at_most), observed, story).counting(doubled.len());
+        if finding.is_refuted() {
+            finding.witness.harmed = self.doubled_items(doubled.clone());
+        }
+
         let is_unseen =
             |request: &Request| matches!(request, Request::Append { key, .. } if end.assigned(*key).next().is_none());
         let unseen = self.succeeded(Phase::Always, is_unseen).count();

@@ -7,7 +7,7 @@ use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, count_verdict, sha
 use crate::conflicts::conflicting_reads;
 use crate::durability::resurrected_typed;
 use crate::final_state::LiveReplicas;
-use crate::finding::{Measure, Omission, OutdatedRead, Reason, Text, Violations, text};
+use crate::finding::{HarmKind, Measure, Omission, OutdatedRead, Reason, Text, Violations, text};
 use crate::metrics::{Reached, reaches, share_of};
 use crate::precedence::objects;
 use crate::sentence::clause;
@@ -47,7 +47,10 @@ impl Evidence<'_> {
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
         let omitted = self.omitted_reads(phase, &reads, |more| (stale.len() + more.len()) as u64 > at_most);
 
-        let mut finding = Finding::new(verdict, observed, story).counting(stale.len()).with_operations(operations);
+        let mut finding = Finding::new(verdict, observed, story)
+            .counting(stale.len())
+            .harming(HarmKind::Stale, self.history, stale.iter().map(|it| it.read))
+            .with_operations(operations);
         finding.witness.stale_reads =
             stale.iter().take(NAMED / 2).map(|it| OutdatedRead { read: it.read, newer: it.overwritten_by }).collect();
         self.unless_vacuous(finding).of_population((reads.len(), READ), self.when(phase), omitted)
@@ -69,7 +72,10 @@ impl Evidence<'_> {
             let all = conflicting_reads(&split.history).into_iter();
             all.filter(|&read| self.counts(phase, split.origin(read))).count() as u64 > at_most
         });
-        let finding = finding.counting(reads.len()).with_operations(reads.into_iter().take(NAMED));
+        let finding = finding
+            .counting(reads.len())
+            .harming(HarmKind::Wrong, self.history, reads.iter().copied())
+            .with_operations(reads.into_iter().take(NAMED));
         finding.of_population((self.single_reads(phase).count(), READ), self.when(phase), [omitted])
     }
 
@@ -102,8 +108,10 @@ impl Evidence<'_> {
         let share = Measure::Share(share_of(all - bad, all));
         let observed = text!("{} ({} of {})", share, all - bad, all);
         let operations = stale.iter().flat_map(|stale| [stale.read, stale.overwritten_by]).take(NAMED);
-        let finding =
-            share_finding(reached, Class::Safety, observed, story).measuring(share).with_operations(operations);
+        let finding = share_finding(reached, Class::Safety, observed, story)
+            .measuring(share)
+            .harming(HarmKind::Stale, self.history, stale.iter().map(|it| it.read))
+            .with_operations(operations);
         self.unless_vacuous(finding).of_population((reads.len(), READ), self.when(phase), omitted)
     }
 
@@ -146,7 +154,9 @@ impl Evidence<'_> {
         };
         let verdict = if age > at_most { Verdict::Refuted(Class::Safety) } else { Verdict::Holds };
         let operations = oldest.into_iter().flat_map(|stale| [stale.read, stale.overwritten_by]);
-        let finding = Finding::new(verdict, text!("{} old", age), story);
+        let too_old = reads.iter().filter_map(|read| read.stale).filter(|it| it.by > at_most).map(|it| it.read);
+        let finding =
+            Finding::new(verdict, text!("{} old", age), story).harming(HarmKind::Stale, self.history, too_old);
         let finding = self.unless_vacuous(finding.measuring(Measure::Duration(age)).with_operations(operations));
         let omitted = self.omitted_reads(phase, &reads, |more| more.iter().any(|stale| stale.by > at_most));
         finding.of_population((reads.len(), READ), self.when(phase), omitted)

@@ -34,6 +34,11 @@ pub enum Piece {
     Number(Number),
     Instant(Time),
     Operation(Box<OperationMention>),
+    /// The id of an operation, which may follow a noun, as in `the write shoppers-17`.
+    OperationId {
+        id: String,
+        follows_noun: bool,
+    },
     /// Requests or the values of objects, as the history prints them.
     Data(String),
     Node(String),
@@ -83,6 +88,16 @@ impl Text {
 
     pub fn data(value: impl fmt::Display) -> Self {
         Piece::Data(value.to_string()).into()
+    }
+
+    /// An id that stands for its operation.
+    pub fn operation(id: impl Into<String>) -> Self {
+        Piece::OperationId { id: id.into(), follows_noun: false }.into()
+    }
+
+    /// The id of an operation after a noun such as "the write".
+    pub fn id(id: impl Into<String>) -> Self {
+        Piece::OperationId { id: id.into(), follows_noun: true }.into()
     }
 
     pub fn node(name: impl Into<String>) -> Self {
@@ -186,6 +201,7 @@ impl fmt::Display for Piece {
             Self::Instant(at) => write!(f, "{at}"),
             Self::Operation(mention) => write!(f, "{} {} ({})", mention.id, mention.deed, mention.times),
             Self::Data(string) | Self::Node(string) | Self::Prose(string) => f.write_str(string),
+            Self::OperationId { id, .. } => f.write_str(id),
             Self::Aside(text) => text.fmt(f),
             Self::Service(name) => write!(f, "\"{name}\""),
             Self::Fault { id, kind } => write!(f, "\"{id}\" ({kind})"),

@@ -36,7 +36,7 @@ import { LESSON_PARAMETER, addressOf } from './share.js';
 /** As many steps can be undone. */
 const MOST_STEPS = 200;
 
-/** Dispatches `text`, `page`, `busy` and `problems`; `opened` when it takes the screen for a scenario, and `hidden` when it gives it up. `build`, `review` and `why` ask for those panels, and `reviewed` follows a review. */
+/** Dispatches `text`, `page`, `busy` and `problems`; `opened` when it takes the screen for a scenario, and `hidden` when it gives it up. `build`, `review` and `why` ask for those panels, `start-review` asks for a review, `reviewed` follows one, and `undone` precedes the run of an earlier text. */
 export class Desk extends EventTarget {
     /**
      * @param {import('./engine.js').Engine} engine
@@ -56,7 +56,7 @@ export class Desk extends EventTarget {
         this.before = null;
         /** The failure that the last hunt has found, and the text of its design. @type {{ failure: Held, design: string } | null} */
         this.hunted = null;
-        /** The last review, and the text of its design. @type {{ review: import('./review/matrix.js').Review, design: string } | null} */
+        /** The last review, and the text of its design. @type {{ review: import('./review/result.js').Review, design: string } | null} */
         this.reviewed = null;
         /** @type {Held[]} */
         this.past = [];
@@ -224,6 +224,7 @@ export class Desk extends EventTarget {
         if (!last) return;
         this.future.push(this.held);
         this.held = last;
+        this.tell('undone');
         void this.play(last);
     }
 

@@ -18,7 +18,7 @@ import { Stopped, Trapped } from './engine.js';
 /**
  * Runs the search to its end. A panic ends the engine, so the search starts again without the trial that panicked.
  * @param {Pick<import('./engine.js').Engine, 'ask'>} engine
- * @param {import('./desk.js').Held} of
+ * @param {import('./desk.js').Side} of
  * @param {(progress: { spent: number, search?: Search, runs?: number }) => void} tell
  */
 export async function searchRemedies(engine, of, tell) {
@@ -42,7 +42,7 @@ export async function searchRemedies(engine, of, tell) {
 export class Remedies {
     /**
      * @param {import('./engine.js').Engine} beside the search gets a twin of it, so the scenario can be changed meanwhile
-     * @param {(changes: import('./desk.js').Change[], design: string | undefined) => void} apply
+     * @param {(changes: import('./desk.js').Change[], design: string | undefined, words: string) => void} apply
      * @param {() => void} start is called by the button that starts a search
      */
     constructor(beside, apply, start) {
@@ -50,7 +50,7 @@ export class Remedies {
         this.apply = apply;
         /** @type {import('./engine.js').Engine | null} */
         this.engine = null;
-        /** The scenario that the rows are about. @type {import('./desk.js').Held | null} */
+        /** The scenario that the rows are about. @type {import('./desk.js').Side | null} */
         this.about = null;
         /** @type {Search | undefined} */
         this.found = undefined;
@@ -78,7 +78,7 @@ export class Remedies {
         this.start.hidden = false;
     }
 
-    /** Searches and shows the result. Returns it too, unless another search has taken its place. @param {import('./desk.js').Held} of */
+    /** Searches and shows the result. Returns it too, unless another search has taken its place. @param {import('./desk.js').Side} of */
     async search(of) {
         this.clear();
         this.about = of;
@@ -147,7 +147,7 @@ export class Remedies {
     /** @private @param {string} state @param {string} label @param {Row} row @param {string} facts */
     row(state, label, { change, edits, design_edits: ofDesign = edits }, facts) {
         const changes = ofDesign.map(({ pointer, value }) => ({ at: pointer, value }));
-        const onclick = () => this.apply(changes, this.found?.design);
+        const onclick = () => this.apply(changes, this.found?.design, change);
         const button = element(
             'button',
             { class: 'tool', 'data-why': 'apply', 'aria-label': `Apply: ${change}`, onclick },

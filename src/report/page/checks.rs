@@ -10,6 +10,7 @@ use super::super::fallback;
 use super::super::findings::Printer;
 use super::drawings::DrawnHistory;
 use super::figures::{amount, measured_amount, percent};
+use super::harm::{harm, sites};
 
 /// The largest number of a check's operations that the page shows.
 const MOST_OPERATIONS: usize = 100;
@@ -50,7 +51,8 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
     let (count, noun) = count_and_noun(finding).unzip();
     let cause = cause(&explained);
     let (seen, reasons) = observations_and_reasons(finding, &cause);
-    let brief = Printer::short(finding).with_values_of(run.history()).without_asides();
+    let plain = || Printer::short(finding).with_values_of(run.history()).plain();
+    let brief = plain().without_asides();
     json!({
         "name": check.name,
         "kind": finding.check,
@@ -68,7 +70,11 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "observed": printer.observed(),
         "expected": printer.expected(),
         "explanation": explanation(run, &explained),
-        "cause": sentences(&printer, &cause),
+        "cause": sentences(&plain(), &cause),
+        "leadWithIds": sentences(&printer, &cause).first(),
+        "result": brief.observed(),
+        "harm": harm(run, finding, shown),
+        "sites": sites(run, &explained),
         "mainCause": sentences(&brief, &cause),
         "seen": sentences(&brief, &seen),
         "reasons": sentences(&brief, &reasons),

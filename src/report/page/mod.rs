@@ -13,6 +13,7 @@ mod differences;
 mod drawings;
 mod events;
 mod figures;
+pub(super) mod harm;
 mod levels;
 mod model;
 mod moments;
@@ -85,6 +86,7 @@ const MODULES: &[&str] = &[
     include_str!("web/picture/marks.js"),
     include_str!("web/picture/tags.js"),
     include_str!("web/picture/messages.js"),
+    include_str!("web/picture/finding.js"),
     include_str!("web/picture/tally.js"),
     include_str!("web/picture/conditions.js"),
     include_str!("web/picture/journeys.js"),
@@ -94,6 +96,8 @@ const MODULES: &[&str] = &[
     include_str!("web/picture/errors.js"),
     include_str!("web/picture/stations.js"),
     include_str!("web/picture/arrows.js"),
+    include_str!("web/picture/causes.js"),
+    include_str!("web/picture/facing.js"),
     include_str!("web/picture/drawing.js"),
     include_str!("web/picture/traffic.js"),
     include_str!("web/picture/captions.js"),
@@ -138,7 +142,7 @@ pub(super) fn static_page(title: &str, content: &str, anomalies: &Value) -> Stri
 }
 
 /// Returns the page of a review around its finished HTML. Its script draws the `exhibits`.
-#[cfg(feature = "cli")]
+#[cfg(any(feature = "cli", feature = "playground"))]
 pub(super) fn review_frame(title: &str, content: &str, exhibits: &Value) -> String {
     const MODULES: &[&str] = &[
         include_str!("web/static.js"),
@@ -148,8 +152,12 @@ pub(super) fn review_frame(title: &str, content: &str, exhibits: &Value) -> Stri
         include_str!("web/review/system.js"),
         include_str!("web/review/main.js"),
     ];
-    const STYLE: &str =
-        concat!(include_str!("web/head.css"), include_str!("web/page.css"), include_str!("web/review/review.css"));
+    const STYLE: &str = concat!(
+        include_str!("web/head.css"),
+        include_str!("web/page.css"),
+        include_str!("web/review/summary.css"),
+        include_str!("web/review/review.css")
+    );
 
     let notice = "<noscript>The drawings and downloads of this page need JavaScript.</noscript>";
     framed(title, &format!("<main class=\"review\">\n{notice}\n{content}</main>"), exhibits, MODULES, STYLE)

@@ -6,3 +6,4 @@ pub(super) mod evidence;
 pub(super) mod harms;
 pub(super) mod json;
 pub(super) mod techniques;
+pub(super) mod whole;

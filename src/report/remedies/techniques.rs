@@ -1,10 +1,8 @@
 //! The words for the usual repairs.
 
-#[cfg(feature = "cli")]
 use crate::explore::remedies::Measure;
 use crate::explore::remedies::Technique;
 
-#[cfg(feature = "cli")]
 pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> String {
     let action: &str = match technique {
         Technique::SynchronousStandby => "wait for a standby before confirming a write",
@@ -59,7 +57,6 @@ pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> Stri
 }
 
 /// Returns the cost of a repair that shows only under some faults, so that no run without faults measures it.
-#[cfg(feature = "cli")]
 pub(crate) const fn price_under_faults(technique: &Technique) -> Option<&'static str> {
     Some(match technique {
         Technique::SynchronousStandby | Technique::Failover => {

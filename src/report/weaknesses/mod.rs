@@ -2,7 +2,6 @@
 
 mod cells;
 mod json;
-#[cfg(feature = "cli")]
 pub(super) mod page;
 #[cfg(feature = "playground")]
 mod playground;
@@ -10,6 +9,6 @@ mod text;
 pub(super) mod words;
 
 #[cfg(feature = "playground")]
-pub(crate) use playground::labelled_review_document;
+pub(crate) use playground::{labelled_repair_document, labelled_review_document};
 #[cfg(feature = "cli")]
 pub(crate) use {json::review_document, page::review_page, text::ReviewText, text::finding_file};

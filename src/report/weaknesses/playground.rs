@@ -1,27 +1,65 @@
-//! The JSON of a review, with the further words that the playground shows.
+//! The JSON of a review, with the further words and the parts of its page that the playground shows.
+
+use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::explore::weaknesses::{Question, Review};
+use crate::explore::remedies::design::RepairedDesign;
+use crate::explore::weaknesses::Review;
+use crate::report::remedies::json::edits_document;
+use crate::report::remedies::techniques::headline;
+use crate::report::remedies::whole::{RepairWords, edits_of};
 
 use super::json::review_document;
-use super::{cells, words};
+use super::{cells, page, words};
 
 pub(crate) fn labelled_review_document(review: &Review, name: &str) -> Value {
     let mut document = review_document(review, name);
-    for (place, question) in Question::ALL.into_iter().enumerate() {
-        document["questions"][place]["asks"] = words::question(question).into();
-    }
+    document["answers_html"] = page::answers(review).into();
+    document["matrix_html"] = page::matrix::tables(review).into();
 
+    // Scenarios are texts here, because a seed may not fit into a number of JavaScript.
+    for (place, finding) in review.findings.iter().enumerate() {
+        document["findings"][place]["cause"] = words::plain_cause(finding).into();
+        document["findings"][place]["scenario"] = finding.scenario.to_string().into();
+    }
     for (place, report) in review.experiments.iter().enumerate() {
-        let (sign, grade) = cells::sign_and_name(report.grade);
+        let (_, grade) = cells::sign_and_name(report.grade);
         document["experiments"][place]["cell"] = json!({
-            "part": cells::row_of(&report.experiment),
-            "fault": words::mode(report.experiment.mode),
-            "sign": sign,
             "grade": grade,
             "outcome": cells::outcome(review, report),
+            "scenario": report.scenario.is_object().then(|| report.scenario.to_string()),
         });
     }
     document
+}
+
+/// `playground/web/review/changes.js` has the type.
+pub(crate) fn labelled_repair_document(result: &RepairedDesign, name: &str) -> Value {
+    let words = RepairWords { result, is_interrupted: false };
+    let repairs = result.repairs.iter().map(|repair| {
+        json!({
+            "title": headline(&repair.measure),
+            "details": words.details(repair, &mut BTreeSet::new()),
+            "findings": Value::from_iter(repair.findings.iter().map(ToString::to_string)),
+            "undo": edits_document(&repair.undo),
+        })
+    });
+    let decisions = result
+        .decisions
+        .iter()
+        .map(|it| json!({ "says": words.decision_words(it), "edits": edits_document(edits_of(it)) }));
+    let open = result.open.iter().map(|it| format!("Still open: `{}`. {}", it.id, words.open_words(it)));
+
+    let mut after = labelled_review_document(&result.after, name);
+    if result.exit_code() != result.after.exit_code() {
+        after["verdict"] = "inconclusive".into();
+    }
+    json!({
+        "before": labelled_review_document(&result.before, name),
+        "after": after,
+        "repairs": Value::from_iter(repairs),
+        "decisions": Value::from_iter(decisions),
+        "remarks": Value::from_iter(open.chain(words.contradiction_words())),
+    })
 }

@@ -328,6 +328,15 @@ fn refuted_check(review: &Review, finding: &Finding, purpose: Purpose, when: &st
 
 /// Returns the first sentences of the cause of a finding.
 pub(crate) fn cause(finding: &Weakness) -> Option<String> {
+    printed_cause(finding, |printer| printer)
+}
+
+/// Returns the cause without ids and with fewer digits, for a page.
+pub(crate) fn plain_cause(finding: &Weakness) -> Option<String> {
+    printed_cause(finding, |printer| printer.plain())
+}
+
+fn printed_cause(finding: &Weakness, style: fn(Printer<'_>) -> Printer<'_>) -> Option<String> {
     let explained = finding.explained.as_ref()?;
     let (text, count) = match explained.account() {
         Some(account) => (account, CAUSE_SENTENCES),
@@ -335,7 +344,7 @@ pub(crate) fn cause(finding: &Weakness) -> Option<String> {
         None => (explained.explanation(), 4 * CAUSE_SENTENCES),
     };
 
-    let sentences = Printer::short(&explained.finding).without_asides().sentences(&text);
+    let sentences = style(Printer::short(&explained.finding).without_asides()).sentences(&text);
     let first: String = sentences.into_iter().take(count).collect();
     Some(first.trim_end().to_owned()).filter(|first| !first.is_empty())
 }

@@ -9,6 +9,7 @@ use crate::explain::facts::settings::{NamedSetting, named_settings};
 use crate::explain::facts::signature::CauseSignature;
 use crate::explain::facts::writes::WriteLoss;
 use crate::explain::words::causes;
+use crate::explain::words::sites::{CauseSite, sites};
 use crate::judge::lead::{Judged, Lead};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
@@ -62,6 +63,12 @@ impl ExplainedFinding {
             }
             _ => None,
         })
+    }
+
+    /// Returns the places that the main cause names.
+    #[must_use]
+    pub fn sites(&self) -> Vec<CauseSite> {
+        sites(&self.causes)
     }
 
     /// Whether the explanation goes beyond what the checker saw.

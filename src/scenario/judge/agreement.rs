@@ -4,7 +4,7 @@ mod operations;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::finding::{Finding, FindingSubject, Reason, Text, text};
+use partita_check::finding::{Finding, FindingSubject, HarmKind, Reason, Text, text};
 use partita_check::{Class, Phase, Verdict};
 use partita_host::{Key, Request};
 
@@ -336,6 +336,10 @@ impl<'a> Comparison<'a> {
             }
             Item::Operation(place) => {
                 let disagreement = self.disagreement(&self.operations[place], stores, is_unfinished);
+                let indices = items.iter().filter_map(|item| match item {
+                    Item::Operation(place) => Some(self.operations[*place].index),
+                    Item::Object(_) => None,
+                });
                 let all = Text::count(due, "operation");
                 let observed =
                     text!("{} of {} {}", items.len(), all, if is_late { "not yet complete" } else { "incomplete" });
@@ -353,6 +357,7 @@ impl<'a> Comparison<'a> {
                     } else {
                         "missing"
                     })
+                    .harming(HarmKind::Incomplete, self.run.history(), indices)
                     .with_operations([disagreement.index]);
                 (finding, Lead::Disagreement(disagreement))
             }
@@ -406,7 +411,7 @@ impl<'a> Comparison<'a> {
     /// Says which stores have an operation, and which lack it.
     fn story_of_operation(&self, Disagreement { index, stores, .. }: &Disagreement) -> Text {
         let operation = &self.run.history().operations[*index];
-        let id = self.run.history().id(operation);
+        let id = Text::operation(self.run.history().id(operation));
         let lacking = self.names(|store| !stores[store].1, " or ");
 
         match self.names(|store| stores[store].1, " and ") {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use partita_check::Class;
-use partita_check::finding::{Finding, text};
+use partita_check::finding::{Finding, Text, text};
 use partita_host::{CallError, Key, Reply, Request, Value};
 use partita_kernel::{Gather, Time};
 use partita_load::Outcome;
@@ -35,7 +35,7 @@ impl ServiceEvidence<'_> {
         let (place, read, key, element, at) = places.into_iter().find_map(stale)?;
         let explanation = text!(
             "{} began at {} and found the element {} in {}, but {} had acknowledged its compensation at {}.",
-            recording.history.id(read),
+            Text::operation(recording.history.id(read)),
             read.invoked,
             element,
             key,

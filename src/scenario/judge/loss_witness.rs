@@ -191,7 +191,7 @@ impl ServiceEvidence<'_> {
         let write = &self.history().operations[from];
         let words = text!(
             "{} ({}) was acknowledged at {}, and {}.",
-            self.history().id(write),
+            Text::operation(self.history().id(write)),
             write.request,
             write.completed,
             proof

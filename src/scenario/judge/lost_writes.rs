@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::finding::{Finding, Measure, Reason, Text, Witness, text};
+use partita_check::finding::{Finding, HarmKind, HarmedItem, Measure, Reason, Text, Witness, text};
 use partita_check::{Class, Expectation, Phase, Verdict, by_number};
 
 use crate::judge::endings;
@@ -31,6 +31,8 @@ struct LossCheck<'e, 'a> {
     counts: BTreeMap<Fate, FateCount>,
     /// The lost writes that were due before the phase. Its faults may still have caused their loss.
     earlier_losses: u64,
+    /// The lost and the late writes of the phase.
+    harmed: Vec<HarmedItem>,
 }
 
 /// Judges the writes of all endpoints and stores of a service together. `tally` has the omissions that are not in its ledgers.
@@ -43,7 +45,7 @@ pub(super) fn judge_lost_writes(
     let check = LossCheck::new(service, phase, limit);
     check.add_to(&mut tally);
 
-    let ServiceFinding { finding, trail } = match tally.verdict(limit) {
+    let ServiceFinding { mut finding, trail } = match tally.verdict(limit) {
         Verdict::Refuted(Class::Liveness) => check.late(tally),
         refuted @ Verdict::Refuted(_) => check.decided(tally, refuted),
         Verdict::Inconclusive if check.has_unknown_fates() => check.undecided(tally).into(),
@@ -51,6 +53,9 @@ pub(super) fn judge_lost_writes(
         // The remaining doubts need no explanation of their own, and are weighed like those of any other check.
         _ => check.decided(tally, Verdict::Holds),
     };
+    if finding.is_refuted() {
+        finding.witness.harmed = check.harmed;
+    }
     ServiceFinding { finding: finding.of_expectation(&Expectation::LostWrites { at_most: limit }, phase), trail }
 }
 
@@ -64,6 +69,7 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         let mut counts = BTreeMap::new();
         let mut first_wait = None;
         let mut first_repeat = None;
+        let mut harmed = Vec::new();
         service.for_each_write(&|due| is_judged_in(phase, windows, due), &mut |part, entry| {
             let fate = match entry.fate {
                 Fate::Unknown(Uncertainty::Waiting(_)) => *first_wait.get_or_insert(entry.fate),
@@ -71,8 +77,9 @@ impl<'e, 'a> LossCheck<'e, 'a> {
                 fate => fate,
             };
             counts.entry(fate).or_insert(FateCount { count: 0, part, first: entry }).count += 1;
+            harmed.extend(harmed_item(service.part_at(part), entry));
         });
-        Self { service, phase, limit, counts, earlier_losses }
+        Self { service, phase, limit, counts, earlier_losses, harmed }
     }
 
     fn add_to(&self, tally: &mut Tally) {
@@ -226,7 +233,7 @@ impl<'e, 'a> LossCheck<'e, 'a> {
                 let write = &history.operations[first.write];
                 text!(
                     "A replica still shows {} ({}), but no final read returned it.",
-                    history.id(write),
+                    Text::operation(history.id(write)),
                     write.request
                 )
             }
@@ -301,6 +308,18 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         let has_required_writes = self.service.further_parts().iter().any(|part| !part.is_optional());
         self.service.scenario.without_store(self.service.place()).filter(|_| !has_required_writes)
     }
+}
+
+fn harmed_item(part: &ServiceEvidence<'_>, entry: LedgerEntry) -> Option<HarmedItem> {
+    let kind = match entry.fate {
+        Fate::Lost(_) => HarmKind::Lost,
+        Fate::Late | Fate::Unserved(_) => HarmKind::LateWrite,
+        Fate::Kept | Fate::Doubtful(_) | Fate::Unknown(_) | Fate::Stranded { .. } => return None,
+    };
+    Some(HarmedItem {
+        operation: part.place_in_run(entry.write),
+        ..HarmedItem::new(kind, part.history(), entry.write)
+    })
 }
 
 /// Returns the reason of the omission for a doubt, and its description.

@@ -180,7 +180,7 @@ pub(crate) fn merge<L>(
     let gravest = (0..parts.len()).rev().max_by_key(|&place| (parts[place].gravity(), parts[place].harm()));
     let gravest = parts.remove(gravest.expect("a check has a part"));
     let explanation = gravest.explanation();
-    let Finding { verdict, mut observed, mut measured, limit, witness, states_expected, .. } = gravest.finding;
+    let Finding { verdict, mut observed, mut measured, limit, mut witness, states_expected, .. } = gravest.finding;
 
     // Objects that are only late do not count among those that violate safety.
     parts.retain(|part| part.finding.verdict == verdict || !matches!(verdict, Verdict::Refuted(_)));
@@ -189,6 +189,7 @@ pub(crate) fn merge<L>(
         let of_others: u64 = parts.iter().map(|part| measured_count(&part.finding)).sum();
         if let Some(violations) = added_violations(expectation).filter(|_| of_others > 0) {
             tally.violations += of_others;
+            witness.harmed.extend(parts.iter().flat_map(|part| &part.finding.witness.harmed));
             measured = Some(Measure::Count(tally.violations).into());
             observed = violations.in_words(tally.violations as usize);
         }

@@ -20,3 +20,4 @@ mod witness;
 
 pub use bench::{DesignRepair, RepairProgress, RepairStage};
 pub use outcome::{AppliedRepair, Choice, Decision, OpenFinding, RepairedDesign};
+pub use witness::with_changed_design;

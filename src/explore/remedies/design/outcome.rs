@@ -36,6 +36,10 @@ pub struct AppliedRepair {
     pub price: Price,
     /// The smallest delay of a service under which it makes more requests fail.
     pub price_of_delay: Option<Regression>,
+    /// The edits of the repaired design that take back only this repair. There are none if another repair builds on it.
+    pub undo: Vec<Edit>,
+    /// The places of its steps in the repaired variant.
+    pub(super) steps: Vec<usize>,
 }
 
 /// Some weaknesses whose repair depends on what only the author knows.

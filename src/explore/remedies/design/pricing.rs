@@ -3,6 +3,7 @@
 use partita_check::{Concern, Subject};
 use partita_kernel::Span;
 
+use crate::remedies::change::{Edit, differences};
 use crate::remedies::gate::{self, Regression};
 use crate::remedies::price::{Cost, Price, lost_guarantees};
 use crate::weaknesses::{Review, WeaknessSearch};
@@ -38,6 +39,8 @@ pub(super) fn repairs(
             findings: vec![step.purpose.clone()],
             price,
             price_of_delay: price_of_delay(bench, search, step, [earlier, &later]),
+            undo: Vec::new(),
+            steps: vec![repairs.len()],
         });
         stages.push(later);
     }
@@ -53,7 +56,22 @@ pub(super) fn repairs(
             }
         }
     }
-    joined(repairs)
+
+    let mut repairs = joined(repairs);
+    for repair in &mut repairs {
+        repair.undo = edits_without(bench, variant, &repair.steps);
+    }
+    repairs
+}
+
+/// Returns the edits that take some steps out of a variant, or none if its other steps would then make other changes.
+fn edits_without(bench: &Bench<'_>, variant: &Variant, steps: &[usize]) -> Vec<Edit> {
+    let others = (0..variant.steps.len()).filter(|place| !steps.contains(place));
+    let without = bench.extended(&bench.original, others.clone().map(|place| &variant.steps[place]));
+    if !without.changes.iter().map(Vec::len).eq(others.map(|place| variant.changes[place].len())) {
+        return Vec::new();
+    }
+    differences(&variant.draft.file, &without.draft.file)
 }
 
 /// Joins a repair that only tunes an earlier one with that one.
@@ -68,6 +86,7 @@ fn joined(repairs: Vec<AppliedRepair>) -> Vec<AppliedRepair> {
             continue;
         };
 
+        earlier.steps.extend(&repair.steps);
         for old in &mut earlier.changes {
             for new in &repair.changes {
                 *old = old.continued_by(new).unwrap_or_else(|| old.clone());

@@ -36,23 +36,29 @@ impl Witness {
     }
 
     pub(super) fn file_for(&self, variant: &Variant) -> Value {
-        let mut file = Value::clone(&self.resolved);
-        let has_own_faults = file["faults"] == self.design.resolved["faults"];
-
-        for edit in differences(&self.design.resolved, &variant.scenario.resolved) {
-            if has_own_faults || !edit.pointer.starts_with("/faults") {
-                set(&mut file, &edit.pointer, edit.value);
-            }
-        }
-
-        // The review has started each autoscaler at its settled size, which may lie below a new minimum.
-        for service in file["services"].as_object_mut().into_iter().flat_map(|services| services.values_mut()) {
-            if let Some(initial) = service.pointer("/scale/initial").and_then(Value::as_u64) {
-                service["scale"]["initial"] = service["scale"]["min"].as_u64().unwrap_or(0).max(initial).into();
-            }
-        }
-        file
+        with_changed_design(&self.resolved, &self.design, &variant.scenario)
     }
+}
+
+/// Puts a changed design under the load and the faults of a resolved experiment from the review of `design`.
+#[must_use]
+pub fn with_changed_design(experiment: &Value, design: &Scenario, changed: &Scenario) -> Value {
+    let mut file = experiment.clone();
+    let has_own_faults = file["faults"] == design.resolved["faults"];
+
+    for edit in differences(&design.resolved, &changed.resolved) {
+        if has_own_faults || !edit.pointer.starts_with("/faults") {
+            set(&mut file, &edit.pointer, edit.value);
+        }
+    }
+
+    // The review has started each autoscaler at its settled size, which may lie below a new minimum.
+    for service in file["services"].as_object_mut().into_iter().flat_map(|services| services.values_mut()) {
+        if let Some(initial) = service.pointer("/scale/initial").and_then(Value::as_u64) {
+            service["scale"]["initial"] = service["scale"]["min"].as_u64().unwrap_or(0).max(initial).into();
+        }
+    }
+    file
 }
 
 #[derive(Clone)]

@@ -6,7 +6,7 @@ import { answerText } from '../../../report/page/web/model.js';
 import { outcome } from '../../../report/page/web/outcome.js';
 import { measuredValue } from '../../../report/page/web/tiles.js';
 import { Stopped } from '../engine.js';
-import { reviewSentence } from '../review/matrix.js';
+import { reviewSentence } from '../review/result.js';
 import { SEEDS, checkOf, isWon, judge, unmetGoals } from './judge.js';
 import { CHALLENGES, challengeOf, taskOf } from './list.js';
 import { openChallenges, startChallenge } from './picker.js';

@@ -7,7 +7,7 @@ import { recordWin } from './wins.js';
 
 /**
  * Says whether a design wins, and records a win. It says nothing while the design keeps the rules but has a weakness.
- * @param {import('./list.js').Challenge} challenge @param {import('../system.js').System} system @param {import('../review/matrix.js').Review} review
+ * @param {import('./list.js').Challenge} challenge @param {import('../system.js').System} system @param {import('../review/result.js').Review} review
  */
 export function judgeReview(challenge, system, review) {
     const broken = brokenRule(challenge, system.file);

@@ -6,6 +6,7 @@ import { Narrator } from '../../../report/page/web/narration/narrator.js';
 import { Clock, beforeOutcome } from '../../../report/page/web/picture/clock.js';
 import { Picture } from '../../../report/page/web/picture/picture.js';
 import { transport } from '../../../report/page/web/picture/transport.js';
+import { prefersStillness } from '../../../report/page/web/plot.js';
 
 /** @typedef {import('../../../report/page/web/model.js').Run} Run */
 
@@ -38,12 +39,13 @@ export class Stage {
     /**
      * Plays runs to their end.
      * @param {Run[]} runs
-     * @param {{ captions?: Node[], fault?: import('../desk.js').Touched | null }} [options] they start at a new fault, or where the preview stopped
+     * @param {{ captions?: Node[], fault?: import('../desk.js').Touched | null, showsFinding?: boolean }} [options] they start at a new fault, or where the preview stopped
      */
-    play(runs, { captions = [], fault } = {}) {
-        const clock = this.mount(runs, captions);
+    play(runs, { captions = [], fault, showsFinding = false } = {}) {
+        const clock = this.mount(runs, captions, showsFinding);
         clock.seek(fault?.at ?? Math.min(...runs.map(beforeOutcome)));
-        clock.start(fault);
+        if (showsFinding && prefersStillness()) clock.open();
+        else clock.start(fault);
     }
 
     /** Shows a step of a narration. @param {Run} run @param {import('../../../report/page/web/narration/script.js').Script} script @param {number} step */
@@ -57,10 +59,10 @@ export class Stage {
     }
 
     /** @private @param {Run[]} runs @param {Node[]} captions */
-    mount(runs, captions) {
+    mount(runs, captions, showsFinding = false) {
         this.clear();
         const clock = (this.clock = new Clock(runs));
-        this.pictures = runs.map((run) => new Picture(run, clock));
+        this.pictures = runs.map((run) => new Picture(run, clock, undefined, { showsFinding }));
         const sides = this.pictures.map((picture, side) => element('figure', { class: 'lesson-side' }, captions[side], element('div', { class: 'lesson-picture' }, picture.element)));
         sides[0].classList.add('is-chosen');
         for (const side of sides.length > 1 ? sides : []) {

@@ -59,13 +59,15 @@ export class Welcome {
             card('Challenges', 'Repair a design within a budget.', () => openChallenges(desk)),
             card('All lessons and scenarios', 'Choose any of them.', () => picker.open()),
         ];
+        const review = card('Review a design', 'Partita breaks each part of a small shop, finds its weaknesses, and repairs them. You watch each fault before and after.', () => this.reviewShop());
+        review.classList.add('welcome-review');
         const open = element('button', { class: 'tool', onclick: () => this.file.click() }, 'Open a course file …');
         const save = COURSE !== WORKSHOP && element('button', { class: 'tool', onclick: () => this.save() }, 'Save with this course');
 
         this.element.replaceChildren(
             element('header', {}, element('span', { class: 'wordmark' }, 'partita'), element('h1', {}, COURSE.title)),
             element('div', { class: 'welcome-problems', role: 'alert' }, ...problems.map((problem) => element('p', {}, problem))),
-            ...(COURSE.sandbox ? this.sandboxParts(COURSE.sandbox) : [element('p', { class: 'welcome-lead' }, WHAT_THIS_IS)]),
+            ...(COURSE.sandbox ? this.sandboxParts(COURSE.sandbox, review) : [element('p', { class: 'welcome-lead' }, WHAT_THIS_IS), review]),
             element('div', { class: 'welcome-cards is-course' }, ...routes),
             element('div', { class: 'welcome-cards' }, ...others),
             element('p', { class: 'welcome-teachers' }, 'For teachers:', open, this.file, save, save && 'Only “partita validate” checks its answers.'),
@@ -73,8 +75,8 @@ export class Welcome {
         this.element.hidden = false;
     }
 
-    /** Returns the sandbox with its task. @private @param {import('../sandbox/sandbox.js').SandboxTask} task */
-    sandboxParts(task) {
+    /** Returns the sandbox with its task. @private @param {import('../sandbox/sandbox.js').SandboxTask} task @param {HTMLElement} beside */
+    sandboxParts(task, beside) {
         if (this.sandbox?.task !== task) {
             const sandbox = new Sandbox(this.course.sandboxRunner, task);
             const words = element('span', {}, task.says);
@@ -87,7 +89,14 @@ export class Welcome {
             this.prompt.replaceChildren(words, help);
             this.sandbox = sandbox;
         }
-        return [this.prompt, this.sandbox.element];
+        return [this.prompt, element('div', { class: 'welcome-first' }, this.sandbox.element, beside)];
+    }
+
+    /** Opens the shop of the README, and starts its review. @private */
+    async reviewShop() {
+        await this.desk.open({ name: 'shop', seed: null, text: document.getElementById('shop')?.textContent ?? '' });
+        this.desk.tell('review');
+        this.desk.tell('start-review');
     }
 
     /** Reads the chosen file as a course. @private */

@@ -1,39 +1,41 @@
 // @ts-check
-// The right side of the Review panel: one finding with its run and its remedies, or what a pass rests on.
+// The right side of the Review panel: the run of a finding or an experiment, a fault before and after a change, or the answers.
 
 import { element, withCode } from '../../../report/page/web/bus.js';
 import { readDocument } from '../../../report/page/web/model.js';
 import { Stage } from '../course/stage.js';
 import { Stopped } from '../engine.js';
 import { Remedies } from '../remedies.js';
+import { pagePart, paragraph } from './result.js';
 
-/** @param {string | null} text */
-const paragraph = (text) => (text ? element('p', {}, ...withCode(text)) : '');
+/**
+ * @typedef {import('./result.js').Finding} Finding
+ * @typedef {import('../../../report/page/web/model.js').Run} Run
+ */
 
-/** Says which requests the cause of a finding counts, if the picture counts more. @param {any} scenario */
-function scopeSentence(scenario) {
-    const { during, after } = scenario.hypothesis ?? {};
-    if (!during && !after) return null;
-
-    const delay = (during ?? after).within;
-    const start = `${delay ? `${delay} after ` : ''}the ${during ? 'start' : 'end'} of the fault`;
-    return `The text above counts only from ${start}. The picture counts all requests so far.`;
+/** Says whether a design has met the goals of an experiment. @param {Run} run @param {number} side */
+function sideCaption({ verdict }, side) {
+    const result = verdict.name === 'holds' ? '✓ survives' : verdict.name === 'refuted' ? '✕ fails' : 'inconclusive';
+    return element(
+        'figcaption',
+        { 'data-verdict': verdict.name },
+        element('strong', {}, `${side === 0 ? 'Before' : 'After'}: ${result}`),
+    );
 }
 
 export class Evidence {
-    /** @param {import('../desk.js').Desk} desk */
-    constructor(desk) {
+    /** @param {import('../desk.js').Desk} desk @param {(changes: import('../desk.js').Change[], words: string) => void} change applies a remedy */
+    constructor(desk, change) {
         this.desk = desk;
+        this.change = change;
         /** It runs the scenario of a finding, so the design stays on the desk. @type {import('../engine.js').Engine | null} */
         this.engine = null;
-        /** The scenario of the finding that is shown. @type {import('../desk.js').Held | null} */
-        this.scenario = null;
-        /** Whether that scenario has the design's own faults. */
-        this.hasOwnFaults = false;
+        /** The finding that is shown. @type {Finding | null} */
+        this.finding = null;
         this.stage = new Stage();
         this.remedies = new Remedies(
             desk.engine,
-            (changes) => this.apply(changes),
+            (changes, _, words) => this.apply(changes, words),
             () => void this.searchRemedies(),
         );
         this.element = element('div', { class: 'review-evidence' });
@@ -45,66 +47,94 @@ export class Evidence {
     /** Replaces what is shown. @param {...(Node | string)} parts */
     show(...parts) {
         this.engine?.stop();
+        this.finding = null;
         this.remedies.clear();
         this.stage.clear();
         this.element.replaceChildren(...parts);
     }
 
-    /** @param {import('./matrix.js').Review} review */
-    showAnswers({ questions, findings, remarks }) {
-        const answers = questions.map(({ asks, answer, summary }) =>
-            element(
-                'p',
-                { 'data-review-answer': answer },
-                element('strong', {}, asks),
-                `${answer.replaceAll('_', ' ')}: ${summary}`,
-            ),
-        );
-        const notes = findings.map(({ description }) => `Note: ${description}`);
-        this.show(...answers, ...[...notes, ...remarks].map(paragraph));
+    /** @param {import('./result.js').Review} review */
+    showAnswers({ answers_html: answers, findings, remarks }) {
+        const notes = findings
+            .filter(({ level }) => level === 'note')
+            .map(({ description }) => `Note: ${description}`);
+        this.show(pagePart(answers), ...[...notes, ...remarks].map(paragraph));
     }
 
-    /** @param {import('./matrix.js').Experiment} experiment */
-    showExperiment({ description, cell }) {
-        this.show(element('h3', {}, `If ${description}: ${cell.grade}`), paragraph(cell.outcome));
-    }
-
-    /** @param {import('./matrix.js').Finding} finding @param {string} [remark] stands before it */
-    async showFinding({ id, level, description, cause, doubt, scenario }, remark = '') {
-        const title = element('h3', {}, ...withCode(description));
+    /** @param {import('./result.js').Experiment} experiment @param {Finding} [finding] one that another experiment has shown first */
+    showExperiment({ description, hunt, cell }, finding) {
+        const outcome = finding ? `This fault triggers \`${finding.id}\` too.` : cell.outcome;
         this.show(
-            paragraph(remark),
-            title,
+            element('h3', {}, `If ${description}: ${cell.grade}`),
+            paragraph(hunt ? `${outcome} This is one such run.` : outcome),
+            this.stage.element,
+        );
+        if (cell.scenario) void this.play({ run: { sides: [this.sideOf(cell.scenario)] } }, false);
+    }
+
+    /** @param {Finding} finding @param {boolean} offersSearch */
+    showFinding(finding, offersSearch) {
+        const { level, description, cause, doubt, scenario } = finding;
+        const search = offersSearch
+            ? this.remedies.element
+            : paragraph('Try a change of your own in Build. After that, you can search for remedies here.');
+        this.show(
+            element('h3', {}, ...withCode(description)),
             paragraph(cause),
             paragraph(doubt),
             this.stage.element,
-            paragraph(cause && scopeSentence(scenario)),
-            level === 'weakness' ? this.remedies.element : '',
+            level === 'weakness' ? search : '',
         );
+        this.finding = finding;
+        void this.play({ run: { sides: [this.sideOf(scenario)] } }, true);
+    }
 
-        const { name, seed } = this.desk.held;
-        this.scenario = { name, text: JSON.stringify(scenario), seed: String(scenario.seed ?? seed) };
-        this.hasOwnFaults = id === 'health:design.own_faults';
+    /** Plays the fault of a finding with the design that had it, and with the present one. @param {Finding} finding @param {string} design @param {string} change */
+    showComparison({ description, scenario }, design, change) {
+        this.show(
+            element('h3', {}, ...withCode(change)),
+            paragraph(`The weakness was: ${description}`),
+            this.stage.element,
+        );
+        const [experiment, before, changed] = [scenario, design, this.desk.held.text].map((text) =>
+            this.sideOf(text),
+        );
+        void this.play({ replay: { experiment, design: before, changed } }, true);
+    }
+
+    /** The scenario of an experiment has its own seed. @private @param {string} text */
+    sideOf(text) {
+        return { name: this.desk.held.name, text };
+    }
+
+    /** @private @param {object} request @param {boolean} showsFinding */
+    async play(request, showsFinding) {
         this.engine ??= this.desk.engine.twin();
         this.stage.element.append('Running this experiment …');
         try {
-            const reply = await this.engine.ask({ run: { sides: [this.scenario] } });
+            const reply = await this.engine.ask(request);
             if (reply.problems) throw new Error(reply.problems[0].says);
-            this.stage.play(readDocument(reply.page));
+
+            const runs = readDocument(reply.page);
+            this.stage.play(runs, { captions: runs.length > 1 ? runs.map(sideCaption) : [], showsFinding });
         } catch (error) {
             if (!(error instanceof Stopped))
                 this.stage.element.replaceChildren(`This experiment cannot be shown. ${error}`);
         }
     }
 
-    /** The fault of an experiment is no part of the design, so a change of it is left out. @private @param {import('../desk.js').Change[]} changes */
-    apply(changes) {
-        void this.desk.change(changes.filter(({ at }) => this.hasOwnFaults || !at.startsWith('/faults')));
+    /** The fault of an experiment is no part of the design, so a change of it is left out. @private @param {import('../desk.js').Change[]} changes @param {string} words */
+    apply(changes, words) {
+        const hasOwnFaults = this.finding?.id === 'health:design.own_faults';
+        this.change(
+            changes.filter(({ at }) => hasOwnFaults || !at.startsWith('/faults')),
+            words,
+        );
     }
 
     /** @private */
     async searchRemedies() {
-        const found = this.scenario && (await this.remedies.search({ ...this.scenario }));
+        const found = this.finding && (await this.remedies.search(this.sideOf(this.finding.scenario)));
         const store = found?.unreplicated;
         if (!store || !JSON.parse(this.desk.held.text).services?.[store]?.single) return;
 
@@ -115,7 +145,11 @@ export class Evidence {
         ];
         this.remedies.closing.append(
             ' ',
-            element('button', { class: 'tool', onclick: () => this.apply(changes) }, 'Try three replicas with Raft'),
+            element(
+                'button',
+                { class: 'tool', onclick: () => this.apply(changes, `${store}: three replicas with Raft`) },
+                'Try three replicas with Raft',
+            ),
         );
     }
 }

@@ -13,7 +13,7 @@ import { actionWords, resultWords, turnSentence } from './words.js';
  * @typedef {import('./turns.js').Turn} Turn
  *
  * A task of a course. `src/course/format.rs` describes all its fields.
- * @typedef {{ says: string, found: string, stores: { label: string }[], solution: { store: string, actions: Action[] } }} SandboxTask
+ * @typedef {{ says: string, found: string, stores: { label: string, about?: string }[], solution: { store: string, actions: Action[] } }} SandboxTask
  */
 
 /** The engine has the same limit. */
@@ -41,6 +41,7 @@ export class Sandbox extends EventTarget {
         this.isSolved = false;
         this.isNarrow = false;
 
+        this.about = element('span', { class: 'sandbox-about' });
         this.scene = element('div', { class: 'sandbox-scene' });
         this.sentence = element('p', { class: 'sandbox-sentence', role: 'status' }, 'Starting the simulation …');
         this.history = element('div', { class: 'sandbox-history', role: 'group', 'aria-label': 'What has happened' });
@@ -89,6 +90,7 @@ export class Sandbox extends EventTarget {
             'div',
             { class: 'sandbox-toolbar' },
             stores,
+            this.about,
             element('div', { class: 'sandbox-tools' }, ...tools),
         );
     }
@@ -147,6 +149,7 @@ export class Sandbox extends EventTarget {
         const different = isSwitch ? turns.findLastIndex(({ ends }, place) => ends !== this.turns[place]?.ends) : -1;
         this.turns = turns;
         this.text = reply.text;
+        this.about.textContent = this.task.stores[this.wanted.store].about ?? '';
         this.replicasWithBob = reply.replicasWithBob;
 
         const entries = turns.map((turn, place) => {
@@ -169,7 +172,8 @@ export class Sandbox extends EventTarget {
         this.scene.replaceChildren(scene(this.turns[place], this.replicasWithBob, this.isNarrow));
 
         const moment = place + 1 < this.turns.length ? `Earlier, at step ${place + 1} of ${this.turns.length}: ` : '';
-        this.sentence.textContent = moment + turnSentence(this.turns.slice(0, place + 1), this.replicasWithBob);
+        this.sentence.textContent =
+            moment + turnSentence(this.turns.slice(0, place + 1), this.replicasWithBob, this.about.textContent ?? '');
         this.sentence.dataset.ends = this.turns[place].ends ?? '';
 
         const entries = [...this.history.querySelectorAll('button')];

@@ -28,11 +28,11 @@ function holdersClause(values, value) {
     return `${count} of the ${values.length} replicas ${count === 1 ? 'holds' : 'hold'} it`;
 }
 
-/** @param {Turn} turn @param {Turn[]} earlier */
-function healingSentence({ values }, earlier) {
+/** @param {Turn} turn @param {Turn[]} earlier @param {string} about how the store works */
+function healingSentence({ values }, earlier, about) {
     const distinct = [...new Set(values)];
     if (distinct.length > 1)
-        return `The wall is down, and the replicas still hold ${joinedWords(distinct)}. Try what a read returns now.`;
+        return `The wall is down, and the replicas still hold ${joinedWords(distinct)}. ${about || 'Try what a read returns now.'}`;
 
     // A conflict is a saved value that the other side overwrote without having seen it.
     const parted = earlier.slice(earlier.findLastIndex(({ wall }) => !wall) + 1);
@@ -69,12 +69,12 @@ function readSentence({ ends, wall, lastWrite }, { person, value, quorum }, ownS
     return `${person} reads the last saved value, ${value}${shared.length > 0 ? overlap : ''}.`;
 }
 
-/** Says what happened in the last of some turns. @param {Turn[]} turns @param {number} replicasWithBob */
-export function turnSentence(turns, replicasWithBob) {
+/** Says what happened in the last of some turns. @param {Turn[]} turns @param {number} replicasWithBob @param {string} about how the store works */
+export function turnSentence(turns, replicasWithBob, about) {
     const turn = turns[turns.length - 1];
     const { request, values, wall, ends } = turn;
     if (!request && wall) return 'The wall is up: the network is partitioned, and no message gets across.';
-    if (!request) return healingSentence(turn, turns.slice(0, -1));
+    if (!request) return healingSentence(turn, turns.slice(0, -1), about);
 
     const ownSide = request.person === 'Alice' ? values.slice(0, -replicasWithBob) : values.slice(-replicasWithBob);
     if (ends === 'error') return errorSentence(turn, request, ownSide.length);

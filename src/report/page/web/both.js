@@ -54,7 +54,7 @@ export class Both {
         this.counts = runs.map(countsOf);
         this.labels = sideLabels(runs);
         this.clock = new Clock(runs);
-        this.pictures = runs.map((run) => new Picture(run, this.clock));
+        this.pictures = runs.map((run) => new Picture(run, this.clock, undefined, { showsFinding: true }));
         this.raceWidth = 0;
         this.race = element('div', { class: 'charts races' });
         place.append(

@@ -4,6 +4,7 @@
 import { element, table } from './bus.js';
 import { timeWords } from './model.js';
 import { faultBandsOf, hatching, numberWords, powersAround, shareWords, svg, ticksUpTo } from './plot.js';
+import { wrongOf } from './wrong.js';
 
 /** Room at the left and right of a chart, above and below. */
 const MARGIN = { left: 64, right: 14, top: 6, bottom: 22 };
@@ -68,7 +69,9 @@ export function chartsOf(run) {
 }
 
 /** Counts the lost writes by the slice of their acknowledgement. It counts none unless the page knows them all. @param {import('./model.js').Run} run */
-function lostWritesBySlice({ series, operations: { lost, lostTotal, completed } }) {
+function lostWritesBySlice(run) {
+    const { series, operations: { lostTotal, completed } } = run;
+    const lost = [...wrongOf(run)].flatMap(([operation, word]) => (word === 'lost' ? [operation] : []));
     const counts = series.invoked.map(() => 0);
     if (lost.length < lostTotal) return counts;
 

@@ -3,6 +3,7 @@
 
 import { element, withCode } from './bus.js';
 import { outcome, resultSentence } from './outcome.js';
+import { refutedChecks } from './picture/finding.js';
 import { tilesOf } from './tiles.js';
 import { badge } from './verdict.js';
 
@@ -30,10 +31,9 @@ export function head(run, reveal) {
 }
 
 /** Draws what failed and why. Damaged data comes before missed objectives. @param {import('./model.js').Run} run */
-function findingCard({ checks, isAnswerComputed }) {
-    const refuted = checks.filter(({ verdict }) => verdict.name === 'refuted');
-    const check = refuted.find(({ verdict }) => verdict.class === 'safety') ?? refuted.at(0);
-    if (!check || isAnswerComputed) return null;
+function findingCard(run) {
+    const [check] = refutedChecks(run);
+    if (!check || run.isAnswerComputed) return null;
 
     const details = [check.statesExpected ? '' : `Expected: ${check.expected}.`, check.seen[0]].filter(Boolean).join(' ');
     const reasons = check.reasons.slice(0, check.verdict.class === 'safety' ? MOST_REASONS.ofData : MOST_REASONS.ofOthers).join(' ');

@@ -10,14 +10,16 @@
  * @typedef {{ name: string, kind: string, subject: string | null, phase: string, verdict: Verdict, measured: Amount | null,
  *   window: string | null, count: number | null, noun: string | null, limit: Amount | null, percentile: number | null, lateWrites: number,
  *   statesExpected: boolean, observed: string, expected: string, explanation: string, cause: string[], mainCause: string[],
- *   seen: string[], reasons: string[],
+ *   seen: string[], reasons: string[], result: string, leadWithIds: string | null,
+ *   harm: import('./picture/finding.js').HarmGroup[], sites: import('./picture/finding.js').Site[],
  *   notJudged: string | null, decisiveNotJudged: string | null, operations: number[], drawings: import('./timeline.js').Drawing[],
  *   faults: string[], lostWrite: number | null, outdatedRead: { read: number, newer: number } | null }} Check
  *   `count` is the measured value if that is a count, and `noun` names the counted things. `statesExpected` says that `observed`
  *   implies `expected`. `cause` has the sentences that explain the verdict, and `mainCause` has
  *   them without advice and lesser causes. `notJudged` lists what the check left out, and `decisiveNotJudged` the parts of that which
  *   could have changed the verdict. Scripts display the sentences, and never search them.
- *   `seen` and `reasons` divide `mainCause` into what the checker saw and why it happened.
+ *   `seen` and `reasons` divide `mainCause` into what the checker saw and why it happened. They name no ids, and `result` is `observed` in
+ *   the same plain form. `leadWithIds` is the first sentence of `cause` with its ids.
  *   `faults` has the ids that the cause names. `lostWrite` and `outdatedRead` are the first of each that the witness proves.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
  * @typedef {{ id: string, kind: string, started: boolean, muted: boolean, hasWindow: boolean, from: number, to: number, isOpen: boolean, targets: number[],

@@ -65,7 +65,7 @@ export function resultSentence(check) {
     const needsLabel = measured !== null && (count === null || kind === 'waiting');
     return needsLabel
         ? `${capital(checkLabel(check))} ${kind === 'degraded' || kind === 'hits' ? 'are' : 'is'} ${measuredValue(check)}.`
-        : `${capital(check.observed)}${when}.`;
+        : `${capital(check.result)}${when}.`;
 }
 
 /** Capitalises a phrase for the start of a sentence. Key names such as `k0` stay as they are. @param {string} phrase */

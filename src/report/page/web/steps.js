@@ -3,6 +3,8 @@
 
 import { element, table, withCode } from './bus.js';
 import { nodeName, timeWords } from './model.js';
+import { conditionOf } from './picture/conditions.js';
+import { refutedChecks } from './picture/finding.js';
 import { Storyline } from './storyline.js';
 
 /** Keys by which a run is told to a room; remote controls send the first two. @type {Record<string, 1 | -1>} */
@@ -20,6 +22,21 @@ export function stepByKeys(bus, turn) {
     };
     document.addEventListener('keydown', press);
     return () => document.removeEventListener('keydown', press);
+}
+
+/**
+ * Whether the steps show more than the cause at the head of the page: an election, an overload over time, or how the copies of damaged
+ * data differ.
+ * @param {import('./model.js').Run} run
+ */
+function addsToCause(run) {
+    const [check] = refutedChecks(run);
+    if (!check?.reasons.length) return true;
+
+    const states = run.moments.slice(0, -1).map(({ at, replicas }) => replicas.map(([node]) => ({ node, ...conditionOf(run, node, at) })));
+    const leaders = new Set(states.map((all) => all.flatMap(({ node, leads }) => (leads ? [node] : [])).join()).filter(Boolean));
+    const hasCopies = check.verdict.class === 'safety' && (run.values?.replicas.size ?? 0) > 1;
+    return leaders.size > 1 || hasCopies || states.flat().some(({ isSaturated }) => isSaturated);
 }
 
 /** @type {import('./bus.js').View} */
@@ -55,13 +72,18 @@ export const STEPS = {
             says.replaceChildren(...withCode(moments[step]?.says ?? 'Press next to begin.'));
             held.replaceChildren(...replicas(run, moments[step]?.replicas ?? []));
         };
-        place.append(line.place, element('div', { class: 'telling' }, element('div', { class: 'steps' }, says, back, next, when), held));
+        const parts = [line.place, element('div', { class: 'telling' }, element('div', { class: 'steps' }, says, back, next, when), held)];
+        const fold = element('details', { class: 'twin' }, element('summary', {}, `Show the ${moments.length} steps`), ...parts);
+        const unfold = () => fold.replaceWith(...parts);
+        place.append(fold);
+        if (addsToCause(run) || bus.get('step') >= 0 || bus.get('presenting')) unfold();
+
         // At once, so that nothing below it moves later.
         line.draw();
         say(bus.get('step'));
         // A room is told the narration instead, if the run has one.
         const endKeys = stepByKeys(bus, (by) => document.getElementById('narration') || go(bus.get('step') + by));
-        const ends = [bus.on('step', say), endKeys, () => line.resize.disconnect()];
+        const ends = [bus.on('step', say), bus.on('presenting', unfold), endKeys, () => line.resize.disconnect()];
         return () => ends.forEach((end) => end());
     },
 };

@@ -4,6 +4,7 @@
 import { element, foldedTable, table, withCode } from './bus.js';
 import { nodeName, operationId, operationWords, timeWords } from './model.js';
 import { sidesOf } from './partitions.js';
+import { refutedChecks } from './picture/finding.js';
 
 /** @type {Record<string, string>} */
 const MARKS = { holds: '✓', refuted: '✕', inconclusive: '?', nondeterministic: '≠' };
@@ -93,7 +94,7 @@ function checkCard(run, bus, check) {
         element('header', {}, badge(check.verdict), element('h3', {}, check.name), element('span', { class: 'phase' }, [check.phase, check.verdict.class].filter(Boolean).join(', '))),
         element('p', { class: 'observed' }, check.observed),
         element('p', { class: 'expected' }, `expected ${check.expected}`),
-        check.verdict.name !== 'holds' && check.explanation ? element('p', {}, ...withCode(check.explanation)) : null,
+        check.verdict.name !== 'holds' && check.explanation ? explanationOf(run, check) : null,
         operations.length > 0 ? element('ul', {}, ...operations) : null,
         check.notJudged ? element('p', { class: 'not-judged' }, element('strong', {}, 'Not judged: '), ...withCode(`${check.notJudged}.`)) : null,
     );
@@ -119,6 +120,15 @@ function faultTable(run, bus) {
         table('What broke, and how much it touched', ['fault', 'kind', 'when', 'targets', 'touched'], rows),
         more > 0 ? element('p', { class: 'quiet' }, `and ${more} more`) : null,
     );
+}
+
+/** The explanation is folded if the head of the page or another card has its cause. @param {import('./model.js').Run} run @param {import('./model.js').Check} check */
+function explanationOf(run, check) {
+    const whole = element('p', {}, ...withCode(check.explanation));
+    const refuted = refutedChecks(run);
+    const first = refuted.find(({ reasons }) => reasons.length > 0 && reasons.join() === check.reasons.join());
+    if (!first || (first === check && check !== refuted[0])) return whole;
+    return element('details', { class: 'twin' }, element('summary', {}, first === check ? 'The whole explanation' : `The same cause as for ${first.name}`), whole);
 }
 
 /** The figures that are looked at first. */

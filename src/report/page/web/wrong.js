@@ -1,15 +1,14 @@
 // @ts-check
 // The marks on operations whose answers were wrong.
 
-/** The mark on the operations of a refuted check, by the kind of check. @type {Record<string, string>} */
-const BY_CHECK = { lost_writes: 'lost', doubled: 'doubled' };
-
 /** The meaning of each mark. @type {Record<string, string>} */
 export const WRONG = {
     stale: 'Stale: a newer value was there before this read began.',
     lost: 'Lost: acknowledged, and gone later.',
     late: 'Late: acknowledged, and not yet stored when the run ended.',
     doubled: 'Doubled: it took effect more than once.',
+    incomplete: 'Incomplete: some of the compared stores lack it.',
+    wrong: 'Wrong: the check counts this answer as a violation.',
 };
 
 /** The marks of each run, once computed. @type {WeakMap<import('./model.js').Run, Map<number, string>>} */
@@ -23,15 +22,13 @@ export function wrongOf(run) {
     let wrong = KNOWN.get(run);
     if (wrong) return wrong;
     wrong = new Map();
-    for (const check of run.checks) {
-        const { kind, lateWrites, operations, verdict } = check;
-        const word = verdict.name !== 'refuted' ? undefined : lateWrites > 0 ? 'late' : BY_CHECK[kind];
-        // A lost write is named with the read that missed it.
-        const are = operations.filter((operation) => run.text(run.operations.kind[operation]) !== 'read');
-        if (word) are.forEach((operation) => wrong?.set(operation, word));
+    const groups = run.checks.flatMap(({ harm }) => harm).filter(({ row }) => row === 'wrong');
+    for (const { word, operations } of groups) for (const operation of operations) wrong.set(operation, word);
+
+    // The figures of a run show stale reads and lost writes even if no check refutes them.
+    for (const word of /** @type {const} */ (['lost', 'stale'])) {
+        if (groups.every((group) => group.word !== word)) for (const operation of run.operations[word]) wrong.set(operation, word);
     }
-    for (const operation of run.operations.lost) wrong.set(operation, 'lost');
-    for (const operation of run.operations.stale) wrong.set(operation, 'stale');
     KNOWN.set(run, wrong);
     return wrong;
 }

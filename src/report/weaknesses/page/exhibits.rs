@@ -7,8 +7,10 @@ use std::ops::Range;
 
 use serde_json::{Value, json};
 
+use crate::check::Class;
 use crate::explore::weaknesses::{Curve, Experiment, ExperimentReport, Harm, Place, Review, Target, Weakness};
 use crate::kernel::Span;
+use crate::report::page::harm::harm_words;
 use crate::report::weaknesses::text::finding_file;
 use crate::report::weaknesses::words;
 use crate::scenario::Scenario;
@@ -57,13 +59,39 @@ fn of_finding(review: &Review, finding: &Weakness) -> Value {
     };
 
     json!({
-        "curve": curve(&finding.curve, &measured),
+        "curve": damage_curve(finding).unwrap_or_else(|| curve(&finding.curve, &measured)),
         "fault": trigger.map(words::fault),
         "faulty": trigger.map(|it| faulty_parts(&review.facts, it)).unwrap_or_default(),
         "harmed": finding.harmed,
         "file": finding_file(&finding.id),
         "scenario": format!("{:#}\n", finding.scenario),
     })
+}
+
+/// Returns the curve of a finding about data, on which the share of answers says nothing: the damaged items so far, as shares of their
+/// `total`. It has no steps if the check counts no items.
+fn damage_curve(weakness: &Weakness) -> Option<Value> {
+    let Harm::Check { finding, .. } = &weakness.harm else { return None };
+    if finding.verdict.class() != Some(Class::Safety) && finding.witness.late_writes == 0 {
+        return None;
+    }
+    let Some(kind) = finding.witness.harmed.iter().map(|item| item.kind).min() else {
+        return Some(curve(&Curve::default(), ""));
+    };
+
+    let mut times: Vec<_> =
+        finding.witness.harmed.iter().filter(|it| it.kind == kind).map(|it| it.at.as_nanos()).collect();
+    times.sort_unstable();
+    let Curve { from, step, ref good, .. } = weakness.curve;
+    let shares = (1..=good.len()).map(|steps| {
+        let until = if steps == good.len() { u64::MAX } else { from.as_nanos() + steps as u64 * step.as_nanos() };
+        Some(times.partition_point(|&at| at < until) as f64 / times.len() as f64)
+    });
+
+    let damage = Curve { good: shares.collect(), control: Vec::new(), judged: None, ..weakness.curve.clone() };
+    let mut document = curve(&damage, &format!("The {} so far, by the time of their answers", harm_words(kind).1));
+    document["total"] = times.len().into();
+    Some(document)
 }
 
 const ALL_REQUESTS: &str = "Share of all requests answered in time";

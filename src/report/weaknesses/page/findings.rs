@@ -61,7 +61,13 @@ fn folded(review: &Review, is_listed: impl Fn(&Weakness) -> bool) -> String {
 
 fn evidence(review: &Review, index: usize) -> String {
     let finding = &review.findings[index];
-    let sentences = words::cause(finding).into_iter().chain(finding.doubt.as_ref().map(words::doubt));
+    // A merged finding has the cause of its card.
+    let cause = if finding.merged_into.is_some() && finding.level != Level::Note {
+        None
+    } else {
+        words::plain_cause(finding)
+    };
+    let sentences = cause.into_iter().chain(finding.doubt.as_ref().map(words::doubt));
     let mut html: String = sentences.map(|sentence| paragraph(&sentence)).collect();
 
     let smallest = finding.smallest_trigger.as_ref().map(|it| words::trigger(it, finding.fault_stays));

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use crate::explore::weaknesses::{Experiment, ExperimentReport, Grade, Level, Mode, Place, Review, Target};
+use crate::explore::weaknesses::{Experiment, ExperimentReport, Grade, Level, Mode, Place, Review};
 use crate::report::page::in_html;
 use crate::report::weaknesses::cells::{outcome, row_of, sign_and_name};
 use crate::report::weaknesses::words;
@@ -34,10 +34,15 @@ pub(super) fn matrix(review: &Review) -> String {
         return String::new();
     }
 
-    let mut html =
-        "<p class=\"lead\">Each sign is one experiment, and opens its evidence. An empty cell has none. If the design has long timers, a cell has a brief fault and a long one.</p>\n\
-                    <ul class=\"review-legend\">\n"
-            .to_owned();
+    let mut html = "<p class=\"lead\">Each sign is one experiment, and opens its evidence. An empty cell has none. If the design has long timers, a cell has a brief fault and a long one.</p>\n".to_owned();
+    html += &tables(review);
+    html.extend((0..review.experiments.len()).map(|index| dialog(review, index)));
+    section("experiments", "Experiments", &html)
+}
+
+/// Returns the legend and the tables, which the playground shows too.
+pub(crate) fn tables(review: &Review) -> String {
+    let mut html = "<ul class=\"review-legend\">\n".to_owned();
     for grade in GRADES {
         let count = review.experiments.iter().filter(|report| report.grade == grade).count();
         let (sign, name) = sign_and_name(grade);
@@ -48,9 +53,7 @@ pub(super) fn matrix(review: &Review) -> String {
 
     html += "</ul>\n<div class=\"review-matrix\">\n";
     html.extend(["service", "zone", "load", "design"].map(|name| table(review, name)));
-    html += "</div>\n";
-    html.extend((0..review.experiments.len()).map(|index| dialog(review, index)));
-    section("experiments", "Experiments", &html)
+    html + "</div>\n"
 }
 
 fn table(review: &Review, name: &str) -> String {
@@ -61,9 +64,8 @@ fn table(review: &Review, name: &str) -> String {
     }
     let experiments = || reports.iter().map(|(_, report)| &report.experiment);
 
-    // The faults of a whole part come before those of a replica or a shard.
-    let mut modes = Vec::from_iter(experiments().map(|it| it.mode).collect::<BTreeSet<Mode>>());
-    modes.sort_by_key(|&mode| experiments().any(|it| it.mode == mode && it.target != Target::Whole));
+    // The order depends on nothing that a repair could change.
+    let modes: BTreeSet<Mode> = experiments().map(|it| it.mode).collect();
     let heads: String =
         modes.iter().map(|&mode| format!("<th scope=\"col\"><span>{}</span></th>", words::mode(mode))).collect();
     let mut html = format!("<div><table>\n<thead><tr><th scope=\"col\">{name}</th>{heads}</tr></thead>\n");
@@ -89,7 +91,7 @@ fn button(index: usize, report: &ExperimentReport) -> String {
     let (sign, _) = sign_and_name(report.grade);
     let title = title(report);
     format!(
-        "<button data-grade=\"{}\" data-opens=\"experiment-{index}\" aria-haspopup=\"dialog\" aria-label=\"{title}\" \
+        "<button data-grade=\"{}\" data-experiment=\"{index}\" aria-label=\"{title}\" \
          title=\"{title}\">{sign}</button>",
         report.grade.name(),
     )

@@ -5,7 +5,7 @@
 mod exhibits;
 mod findings;
 pub(crate) mod markup;
-mod matrix;
+pub(super) mod matrix;
 
 use std::fmt::Write as _;
 
@@ -60,7 +60,7 @@ fn head(scenario: &Scenario, review: &Review, command: &str) -> String {
     )
 }
 
-fn answers(review: &Review) -> String {
+pub(super) fn answers(review: &Review) -> String {
     let mut html = "<ul class=\"review-answers\" aria-label=\"The answers\">\n".to_owned();
     for (question, label) in words::asked_questions(review) {
         let (tone, answer) = match review.answer(question) {

@@ -11,7 +11,6 @@ use partita_store::Declaration;
 
 use super::repetitions::Repetitions;
 use crate::explain::facts::names::{Group, NodeName, Nodes, Owner};
-use crate::explain::facts::time::{Activity, TimeUse};
 use crate::observe::finished::FinishedRun;
 use crate::run::health_log::HealthLog;
 
@@ -137,10 +136,14 @@ impl<'a> Explainer<'a> {
     /// Returns the span of an operation of the run's history or of a service's history, in which it may be the call of a service.
     pub(crate) fn span_of_operation(&self, history: &History, operation: &Operation) -> Option<usize> {
         let caller = history.clients.get(operation.client as usize)?;
-        match self.run.history().clients.contains(caller) {
-            true => self.trees.roots_of(caller)(operation.number),
-            false => self.trees.call(operation.number),
+        if !self.run.history().clients.contains(caller) {
+            return self.trees.call(operation.number);
         }
+
+        // A client's write that has bypassed the judged service is in its history as a call, and has the number of that call.
+        let spans = self.trees.all();
+        let root = self.trees.roots_of(caller)(operation.number).filter(|&it| spans[it].start == operation.intended);
+        root.or_else(|| self.trees.call(operation.number).filter(|&it| spans[it].start == operation.invoked))
     }
 
     pub(crate) fn root_of_operation(&self, history: &History, operation: &Operation) -> Option<usize> {
@@ -186,9 +189,5 @@ impl Explainer<'_> {
     pub(crate) fn node_names(&self, nodes: &[NodeId]) -> Nodes {
         debug_assert!(!nodes.is_empty(), "a cause has a place");
         Nodes(nodes.iter().map(|&node| self.node_name(node)).collect())
-    }
-
-    pub(crate) fn activity(&self, used: TimeUse, nodes: &[NodeId], guard: Option<&str>) -> Activity {
-        Activity { used, nodes: self.node_names(nodes), guard: guard.map(str::to_owned) }
     }
 }

@@ -12,6 +12,7 @@ use super::faults::{Whereabouts, active_at, fault_names, separates};
 use super::slowdown::Slowdown;
 use crate::explain::facts::chain::{Account, Cause, Chain};
 use crate::explain::facts::requests::{Attempt, Failed, Failure, FailureCause, FailureMode};
+use crate::explain::facts::time::Sightings;
 use crate::explain::facts::time::{Admitter, TimeUse};
 use crate::explain::facts::weaknesses::TcpTimer;
 use crate::format::faults::Harm;
@@ -126,7 +127,15 @@ impl<'a> Diagnosis<'_, 'a> {
             CauseKind::Slow(used) => self.timeout(used, group, population),
             CauseKind::Ended(outcome) => self.ending(outcome, group),
         };
-        (Failure { count: group.len(), nodes: self.explainer.node_names(&nodes), mode }, behind)
+        (
+            Failure {
+                count: group.len(),
+                nodes: self.explainer.node_names(&nodes),
+                mode,
+                sightings: sightings_of(group),
+            },
+            behind,
+        )
     }
 
     /// Explains the guard that refused or delayed a group, unless the group is itself behind another failure. Probes are the
@@ -179,7 +188,7 @@ impl<'a> Diagnosis<'_, 'a> {
             behind = FailureCause::ShortTimeout { caller: self.explainer.owner(caller), timeout }.into();
         }
 
-        let activity = self.explainer.activity(used, &nodes, group[0].name);
+        let activity = self.explainer.activity(used, &nodes, (group[0].name, group[0].behind), sightings_of(group));
         let is_of_call_only = group.iter().any(|cause| cause.is_of_call_only);
         (FailureMode::TimedOut { activity, condition, is_of_call_only }, behind)
     }
@@ -230,4 +239,12 @@ impl<'a> Diagnosis<'_, 'a> {
             limit: held.limit,
         })
     }
+}
+
+/// A call that times out may end long after its cause, so its start counts. A process dies at the end of the call.
+fn sightings_of(group: &[RequestCause<'_>]) -> Sightings {
+    group
+        .iter()
+        .map(|it| if matches!(it.kind, CauseKind::Died | CauseKind::Killed) { it.to } else { it.from })
+        .collect()
 }

@@ -3,6 +3,7 @@
 //! The numbers in an account add up: each request has exactly one cause, and the parts of a critical path sum to the latency. A
 //! run that kept no record of its requests has no account.
 
+mod activities;
 mod backlog;
 mod clock_order;
 mod compensations;

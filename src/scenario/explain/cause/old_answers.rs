@@ -122,8 +122,10 @@ impl Diagnosis<'_, '_> {
             OldEntry::NotInvalidated(Some(other)) => {
                 ReadCause::NotInvalidated(Some(explainer.node_name(other))).into()
             }
-            OldEntry::NotInvalidated(None) => Chain::from(ReadCause::NotInvalidated(None))
-                .then(explainer.failure_of(root).map(|cause| self.of_attempt(Attempt::Write, cause))),
+            OldEntry::NotInvalidated(None) => Chain::from(
+                self.bypassed_cache(spans[root].node, spans[answer].node).unwrap_or(ReadCause::NotInvalidated(None)),
+            )
+            .then(explainer.failure_of(root).map(|cause| self.of_attempt(Attempt::Write, cause))),
             OldEntry::Refilled { invalidated, filled, source: serve } => {
                 let source = serve.map(|serve| (explainer.node_name(spans[serve].node), spans[serve].end));
                 Chain::from(ReadCause::Refilled { invalidated, filled, source })

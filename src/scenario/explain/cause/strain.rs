@@ -253,7 +253,8 @@ impl Diagnosis<'_, '_> {
             };
         }
 
-        let activity = explainer.activity(used, &[node], cause.name.filter(|_| wait.kind == GuardWait));
+        let guard = if wait.kind == GuardWait { cause.name } else { None };
+        let activity = explainer.activity(used, &[node], (guard, wait.peer), std::iter::once(wait.start).collect());
         Some(Chain::from(TimeCause::LongestWait(activity, condition)).then(behind))
     }
 }

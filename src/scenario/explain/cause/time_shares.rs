@@ -24,7 +24,10 @@ pub(crate) struct TimeShare<'a> {
 
 impl TimeShare<'_> {
     pub(crate) fn activity(&self, explainer: &Explainer<'_>) -> Activity {
-        explainer.activity(self.used, &self.nodes(), self.guard)
+        let longest = self.segments.iter().max_by_key(|it| it.length()).expect("a share has a segment");
+        let behind = explainer.trees.all()[longest.span].peer;
+        let sightings = self.long_segments().into_iter().map(|(_, (from, _))| from).collect();
+        explainer.activity(self.used, &self.nodes(), (self.guard, behind), sightings)
     }
 
     pub(crate) fn nodes(&self) -> Vec<NodeId> {

@@ -1,6 +1,6 @@
 //! Where an outdated answer came from, and why that node lacked a write.
 
-use partita_kernel::Time;
+use partita_kernel::{Span, Time};
 
 use super::names::{NodeName, Owner};
 
@@ -14,6 +14,12 @@ pub(crate) enum ReadCause {
     Source(NodeName, SourceRole),
     /// The write sent this replica of a cache nothing. It may have told another replica.
     NotInvalidated(Option<NodeName>),
+    /// The client that made the write calls the store directly.
+    Bypassed {
+        writer: Owner,
+        cache: Owner,
+        ttl: Option<Span>,
+    },
     /// The cache stored an old value after the invalidation. `source` is the read that supplied the value.
     Refilled {
         invalidated: Time,

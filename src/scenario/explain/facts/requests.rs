@@ -4,7 +4,7 @@ use partita_host::{CallLoss, SpanOutcome};
 use partita_kernel::{Span, Time};
 
 use super::names::{Faults, Group, NodeName, Nodes, Owner};
-use super::time::{Activity, Condition};
+use super::time::{Activity, Condition, Sightings};
 
 #[derive(Clone, Debug)]
 pub(crate) enum FailureCause {
@@ -149,6 +149,7 @@ pub(crate) struct Failure {
     pub(crate) count: usize,
     pub(crate) nodes: Nodes,
     pub(crate) mode: FailureMode,
+    pub(crate) sightings: Sightings,
 }
 
 #[derive(Clone, Debug)]

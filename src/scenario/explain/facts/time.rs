@@ -33,6 +33,37 @@ pub(crate) struct Activity {
     pub(crate) nodes: Nodes,
     /// The guard that was waited for.
     pub(crate) guard: Option<String>,
+    pub(crate) sightings: Sightings,
+    pub(crate) queue: Option<Box<GuardQueue>>,
+}
+
+/// A sample of the instants at which a cause held, in ascending order. It includes the first and the last.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Sightings(pub(crate) Vec<Time>);
+
+impl FromIterator<Time> for Sightings {
+    fn from_iter<I: IntoIterator<Item = Time>>(instants: I) -> Self {
+        const STEPS: usize = 16;
+
+        let mut all = Vec::from_iter(instants);
+        all.sort_unstable();
+        if all.len() <= STEPS {
+            return Self(all);
+        }
+        Self((0..=STEPS).map(|step| all[step * (all.len() - 1) / STEPS]).collect())
+    }
+}
+
+/// The requests that waited for a guard in front of a service.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct GuardQueue {
+    /// The name of that service.
+    pub callee: String,
+    /// The time between two samples.
+    pub step: Span,
+    /// The number of requests at each sample, from the start of the run.
+    pub lengths: Vec<u32>,
 }
 
 /// The largest activities with their percentages, the largest first.

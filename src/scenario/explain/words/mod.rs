@@ -7,6 +7,7 @@ pub(crate) mod names;
 mod nodes;
 mod reads;
 mod requests;
+pub(crate) mod sites;
 pub(crate) mod time;
 mod weaknesses;
 mod writes;

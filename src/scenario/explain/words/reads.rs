@@ -7,10 +7,16 @@ use crate::explain::facts::reads::{ReadCause, SourceRole};
 
 pub(super) fn sentences(cause: &ReadCause) -> Text {
     match cause {
-        ReadCause::MissedWrite { read, write } => text!("The read {} missed the write {}.", read, write),
+        ReadCause::MissedWrite { read, write } => {
+            text!("The read {} missed the write {}.", Text::id(read), Text::id(write))
+        }
         ReadCause::Source(node, role) => text!("The value came from {}.", source(node, role)),
         ReadCause::NotInvalidated(Some(other)) => text!("That write went to {}, and left this copy alone.", other),
         ReadCause::NotInvalidated(None) => text!("That write had sent no invalidation there."),
+        ReadCause::Bypassed { writer, cache, ttl } => {
+            let expiry = ttl.map(|ttl| text!(", which keeps a value for {}", ttl));
+            text!("{} writes past {}{}.", writer, cache, expiry)
+        }
         ReadCause::Refilled { invalidated, filled, source } => {
             let read = source.as_ref().map(|(node, at)| text!(", from a read of {} at {}", node, at));
             text!("It was put back at {}, after the invalidation at {}{}.", filled, invalidated, read)

@@ -150,7 +150,7 @@ fn attempt_name(attempt: &Attempt) -> Text {
 }
 
 /// Describes a failure from the verb to the end of the sentence.
-fn predicate(failure @ Failure { count, nodes, mode }: &Failure) -> Text {
+fn predicate(failure @ Failure { count, nodes, mode, .. }: &Failure) -> Text {
     let were = was(*count);
     match mode {
         FailureMode::Lost(loss, faults) => lost_call(failure, *loss, faults),

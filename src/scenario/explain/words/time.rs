@@ -69,7 +69,7 @@ fn breakdown(Breakdown(shares): &Breakdown) -> Text {
 }
 
 /// Describes an activity and its condition, in words that follow "time was spent".
-pub(super) fn spent(Activity { used, nodes, guard }: &Activity, condition: Option<&Condition>) -> Text {
+pub(super) fn spent(Activity { used, nodes, guard, .. }: &Activity, condition: Option<&Condition>) -> Text {
     let place = match used {
         TimeUse::Network => text!("on the network to and from {}", nodes),
         TimeUse::LostCall => text!("waiting for lost calls to {}", nodes),

@@ -18,7 +18,9 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
         WriteCause::PrimaryRestarted(faults) => text!("The restart was due to {}.", faults),
         WriteCause::Queued => text!("The first of them waited in a queue."),
         WriteCause::Late(writes, it) => obstacle(it, *writes),
-        WriteCause::Repeated(write) => text!("The write {} was repeated after it had reached its store.", write),
+        WriteCause::Repeated(write) => {
+            text!("The write {} was repeated after it had reached its store.", Text::id(write))
+        }
         WriteCause::Hedged(node) => text!("{} sent a hedge while its first attempt was still open.", node),
         WriteCause::KeyForgotten(service, after) => text!(
             "The repetition came {} later, when {} no longer knew its idempotency key.",
@@ -30,13 +32,19 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
         WriteCause::MissingAtReplica { replica, write, acknowledged_by, at } => text!(
             "The replica {} lacks the write {}, which {} acknowledged at {}.",
             Text::node(replica),
-            write,
+            Text::id(write),
             acknowledged_by,
             at
         ),
-        WriteCause::MissingAtStore(store, write) => text!("{} lacks the write {}.", store, write),
+        WriteCause::MissingAtStore(store, write) => text!("{} lacks the write {}.", store, Text::id(write)),
         WriteCause::OutOfOrder { store, older, at, later } => {
-            text!("{} got the write {} only at {}, after the later write {}.", store, older, at, later)
+            text!(
+                "{} got the write {} only at {}, after the later write {}.",
+                store,
+                Text::id(older),
+                at,
+                Text::id(later)
+            )
         }
         WriteCause::Fate(store, it) => fate(&store.0, *it),
         WriteCause::Unfinished => text!("Its work was still in a queue or under way at the end."),
@@ -189,7 +197,13 @@ fn duplication(Duplication { store, source, .. }: &Duplication) -> Text {
 
 pub(super) fn resent(ResentWrite { write, service, store, times }: &ResentWrite) -> Text {
     let (service, store) = (Text::service(service), Text::service(store));
-    text!("{} got the write {} {} times from its callers; {} applies every copy.", service, write, times, store)
+    text!(
+        "{} got the write {} {} times from its callers; {} applies every copy.",
+        service,
+        Text::id(write),
+        times,
+        store
+    )
 }
 
 fn fate(store: &str, fate: WriteFate) -> Text {
@@ -218,8 +232,9 @@ fn fate(store: &str, fate: WriteFate) -> Text {
 }
 
 pub(super) fn clock_inversion(ClockInversion { older, newer, .. }: &ClockInversion) -> Text {
-    let reading =
-        |it: &ClockReading| text!("{} read {} for {}", Text::node(&it.node), since_start(it.nanos), it.write);
+    let reading = |it: &ClockReading| {
+        text!("{} read {} for {}", Text::node(&it.node), since_start(it.nanos), Text::operation(&it.write))
+    };
     text!(
         "The clock of {}, and that of {}: so the older write counts as the newer one.",
         reading(older),

@@ -66,5 +66,5 @@ export function conclusionOf(run, { check, requests }) {
         const found = old === 'nil' ? 'found nothing' : `returned the older value ${old}`;
         return { says: `Request ${number(read)} began after ${proof}, and yet it ${found}.`, operation: read, usesIds: false };
     }
-    return { says: check.mainCause[0] ?? check.observed, operation: -1, usesIds: true };
+    return { says: check.leadWithIds ?? check.observed, operation: -1, usesIds: true };
 }

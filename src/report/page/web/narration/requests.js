@@ -278,8 +278,11 @@ function enoughClause(run, server, answers) {
     return 'Enough replicas have answered';
 }
 
-/** A gist names the request, because the step that sends it is left out. @param {Run} run @param {number} operation @param {number} number */
-const numberedRequest = (run, operation, number) => `${number} (${run.text(run.operations.request[operation])})`;
+/** Returns the client of a request as a proper name. @param {Run} run @param {number} operation */
+const askerOf = (run, operation) => nodeName(run, run.operations.node[operation]).replace(/^[a-z](?=[a-z]*$)/, (letter) => letter.toUpperCase());
+
+/** A gist names the request and its client, because the step that sends it is left out. @param {Run} run @param {number} operation @param {number} number */
+const numberedRequest = (run, operation, number) => `${number} of ${askerOf(run, operation)} (${run.text(run.operations.request[operation])})`;
 
 /**
  * Returns the sentences and the arrows between replicas with which a write is acknowledged.
@@ -357,7 +360,7 @@ function answerBeat(run, operation, legs, exchange, number) {
     const isReported = reports.some(({ value }) => value && plainValue(value) === said);
     const unrepaired = isRead && isReported && kept && kept === own && plainValue(kept) !== said ? ` Its own copy stays ${plainValue(kept)}.` : '';
     const sources = heard.length > 0 ? `, after hearing from ${joinedNames(run, heard.map(({ node }) => node))}` : '';
-    const gist = `${server} returns ${valueOrNothing(run.text(answer[operation]))} for request ${request}${sources}`;
+    const gist = `${askerOf(run, operation)} ${isRead ? 'reads' : 'gets'} ${valueOrNothing(run.text(answer[operation]))} in request ${number}: ${server} answers${sources}`;
     return { at, answers: operation, gist, says: `${server}${basis} answers request ${number}: ${said}.${unrepaired}${enough}`, messages: [...arrows, ...back(said)] };
 }
 

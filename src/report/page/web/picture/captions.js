@@ -25,7 +25,7 @@ export function journeyCaption(run, journey, time) {
     const hop = moving.find(({ cargo }) => cargo !== 'copy') ?? moving[0];
     if (time >= end || (time >= answered && !hop && resting.length === 0)) return ending;
     const [from, to] = hop ? [nodeName(run, hop.from), nodeName(run, hop.to)] : [];
-    const verb = hop && { request: 'asks', copy: 'messages', answered: 'answers', wrong: 'answers', failed: 'returns an error to' }[hop.cargo];
+    const verb = hop && { request: 'asks', copy: 'messages', answered: 'answers', poor: 'answers', wrong: 'answers', failed: 'returns an error to' }[hop.cargo];
     const step = hop?.stretch === 'held' ? 'the network holds the message' : hop ? `${from} ${verb} ${to}` : resting[0] ? legWords(run, resting[0]) : `${nodeName(run, journey.client)} waits`;
     return `${run.text(run.operations.request[operation])}: ${step}`;
 }

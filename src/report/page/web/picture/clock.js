@@ -5,7 +5,7 @@ import { prefersStillness } from '../plot.js';
 import { troubleAt } from './conditions.js';
 import { journeysOf, usualLatency } from './journeys.js';
 import { paceOf, paceOfJourney } from './pace.js';
-import { instantOfOnlyAnomaly, mostTelling } from './still.js';
+import { instantOfOnlyAnomaly, instantsOfFinding, mostTelling } from './still.js';
 import { wrongAnswers } from './tally.js';
 
 /** @typedef {import('../model.js').Run} Run */
@@ -75,8 +75,17 @@ export class Clock extends EventTarget {
     /** Rests on the most telling still, unless the outcome is kept back or nothing happens to the runs. */
     open() {
         const isEventful = this.runs.some(({ verdict, faults }) => verdict.name === 'refuted' || faults.some(({ started }) => started));
-        if (isEventful && this.bound === this.last) this.seek(this.worst());
+        if (isEventful && this.bound === this.last) this.seek(this.instantOfFinding() ?? this.worst());
         else this.start();
+    }
+
+    /** Returns the most telling instant at which the cause of the only refuted run holds, or null. */
+    instantOfFinding() {
+        const [run, other] = this.runs.filter(({ verdict }) => verdict.name === 'refuted');
+        if (!run || other) return null;
+
+        const instants = instantsOfFinding(run);
+        return instantOfOnlyAnomaly(run) ?? (instants.length > 0 ? mostTelling([run], 0, instants) : null);
     }
 
     /** Plays from here, or from the beginning if it has reached the limit. */

@@ -47,7 +47,10 @@ export class Drawing {
         this.homes = new Map(this.stations.flatMap((station) => station.nodes.map((node) => [node, station])));
         // In reading order, which is also that of the Tab key.
         this.element = svg('g', {}, ...this.stations.flatMap((station, i) => [station.element, ...leaving[i].map(({ element }) => element)]));
-        this.element.append(...this.arrows.map(({ errorTag }) => errorTag.element));
+        /** The labels that no request may cover. */
+        this.labels = svg('g', {}, ...this.arrows.map(({ errorTag }) => errorTag.element));
+        /** Whether the wall through a ring stands upright. */
+        this.isUpright = plan.isDown || Boolean(plan.isFacing);
         /** The blocked links that are drawn. */
         this.blockage = '';
         /** @type {Map<string, Way>} */
@@ -94,7 +97,7 @@ export class Drawing {
      * @param {import('../model.js').Run} run @param {number} time
      */
     putWalls(run, time) {
-        const { isDown, gap } = this.plan;
+        const { isUpright, plan: { gap } } = this;
         const isApart = (/** @type {number} */ a, /** @type {number} */ b) => a >= 0 && b >= 0 && (isBlocked(run, a, b, time) || isBlocked(run, b, a, time));
         const isLinked = (/** @type {number} */ a, /** @type {number} */ b) => a < 0 || b < 0 || !isBlocked(run, a, b, time) || !isBlocked(run, b, a, time);
         const reaches = (/** @type {ArrowShape} */ arrow, /** @type {number[]} */ nodes) => arrow.from.some((a) => nodes.some((b) => !isApart(a, b)));
@@ -112,13 +115,13 @@ export class Drawing {
             }
             const callers = this.arrows.filter(({ route }) => route.call.to === part.at);
             const across = (/** @type {number[]} */ side) => {
-                const own = callers.filter((arrow) => reaches(arrow, side)).map(({ line }) => line.points[0][isDown ? 'x' : 'y']);
+                const own = callers.filter((arrow) => reaches(arrow, side)).map(({ line }) => line.points[0][isUpright ? 'x' : 'y']);
                 return own.length > 0 ? own.reduce((sum, at) => sum + at) / own.length : 1e6;
             };
             const sides = components(nodes, isLinked).sort((a, b) => across(a) - across(b));
             const sided = callers.map((arrow) => sides.filter((side) => reaches(arrow, side)));
             const isBetweenCallers = sides.length === 2 && sided.length === 2 && sided.every(({ length }) => length === 1) && sided[0][0] !== sided[1][0];
-            const middles = service.divide(sides, isApart, isDown, isBetweenCallers ? gap - 24 : 0);
+            const middles = service.divide(sides, isApart, isUpright, isBetweenCallers ? gap - 24 : 0);
             callers.forEach((arrow, i) => sides.length > 1 && sided[i].length === 1 && arrivals.set(arrow, { at: middles[sides.indexOf(sided[i][0])], side: sided[i][0] }));
         }
         for (const arrow of this.arrows) {
@@ -136,6 +139,7 @@ export class Drawing {
     spotOf(node) {
         const home = this.homes.get(node);
         if (home instanceof ServiceShape) return home.spotOf(node);
+        if (this.plan.isFacing && home) return home.box.calls[0].points()[0];
         const { x, y, width, height } = home?.box ?? { x: 0, y: 0, width: 0, height: 0 };
         return this.plan.isDown ? { x: x + width / 2, y: y + height } : { x: x + width, y: y + height / 2 };
     }
@@ -166,7 +170,7 @@ export class Drawing {
         const [first, last] = [a, b].map((node) => this.homes.get(node)).map((home) => (home instanceof ServiceShape ? home : null));
         if (first?.fenced.has(a)) return first.seating.radius;
         if (last?.fenced.has(b)) return length - last.seating.radius - 10;
-        const axis = this.plan.isDown ? 'x' : 'y';
+        const axis = this.isUpright ? 'x' : 'y';
         const crossings = [{ service: first, i: 1 }, { service: last, i: points.length - 1 }].flatMap(({ service, i }) => {
             const [from, to, long] = [points[i - 1][axis], points[i][axis], distances[i] - distances[i - 1]];
             const crossed = (service?.dividers ?? []).filter((at) => (at - from) * (at - to) < 0);

@@ -9,7 +9,7 @@ import { wrongAnswers } from './tally.js';
 /**
  * @typedef {import('../model.js').Run} Run
  * @typedef {import('../model.js').Leg} Leg
- * @typedef {'request' | 'copy' | 'answered' | 'failed' | 'wrong'} Cargo `copy` is a message between replicas
+ * @typedef {'request' | 'copy' | 'answered' | 'failed' | 'poor' | 'wrong'} Cargo `copy` is a message between replicas
  * @typedef {{ from: number, to: number, start: number, end: number, cargo: Cargo, stretch: 'whole' | 'until' | 'held' | 'onwards', death: string, label?: string }} Hop
  *   A message between two nodes. It covers the whole way, the way `until` an obstacle, or the way `onwards` from there; in between it is `held`.
  *   `label` says what it carries.
@@ -102,6 +102,7 @@ function journeyOf(run, { operation, legs }, isWrong, latency) {
         }
     });
     const end = [...hops, ...stays].reduce((latest, { end }) => Math.max(latest, Math.min(end, run.end)), completed[operation]);
-    const result = outcome[operation] > 1 ? 'failed' : isWrong ? 'wrong' : 'answered';
+    const isPoor = run.checks.some(({ harm }) => harm.some(({ row, operations }) => row === 'poor' && operations.includes(operation)));
+    const result = outcome[operation] > 1 ? 'failed' : isWrong ? 'wrong' : isPoor ? 'poor' : 'answered';
     return { operation, client: node[operation], start: invoked[operation], answered: completed[operation], end, outcome: result, hops, stays };
 }

@@ -6,14 +6,17 @@ import { clipped } from '../ink.js';
 import { prefersStillness, svg } from '../plot.js';
 import { ornamentWidth, wordsOfCall } from './arrows.js';
 import { faultCaption, journeyCaption } from './captions.js';
+import { CauseMarks } from './causes.js';
 import { faultsAt } from './conditions.js';
 import { Drawing } from './drawing.js';
+import { facingPlan } from './facing.js';
+import { findingCaption, refutedChecks } from './finding.js';
 import { put, putText } from './marks.js';
 import { messageArrows } from './messages.js';
 import { partAt, structureOfRun } from './parts.js';
 import { planned } from './plan.js';
 import { seatingOf } from './seats.js';
-import { BARE_CLIENT_SIZE, CLIENT_SIZE, ServiceShape, wordsOfPart } from './stations.js';
+import { BARE_CLIENT_SIZE, ServiceShape, clientSize, wordsOfPart } from './stations.js';
 import { hasOnlyShortValues } from './tags.js';
 import { Traffic } from './traffic.js';
 
@@ -59,9 +62,16 @@ function makeControl(shape, label, attributes) {
 export class Picture {
     /**
      * @param {import('../model.js').Run | null} run @param {import('./clock.js').Clock | null} clock @param {Editing} [editing]
-     * @param {{ isNarrated?: boolean }} [options] a narrated picture shows the messages of `showMessages` in place of traffic and counts
+     * @param {{ isNarrated?: boolean, showsFinding?: boolean }} [options] a narrated picture shows the messages of `showMessages` in place of
+     *   traffic and counts. One that shows the finding says what has failed, and marks the cause.
      */
-    constructor(run, clock, editing, { isNarrated = false } = {}) {
+    constructor(run, clock, editing, { isNarrated = false, showsFinding = false } = {}) {
+        this.finding = run && showsFinding ? refutedChecks(run).at(0) : undefined;
+        this.findingWords = element('p', { class: 'picture-finding' });
+        /** @type {CauseMarks | null} */
+        this.causes = null;
+        /** The factor by which labels are enlarged in a small picture. */
+        this.labelZoom = 1;
         this.isNarrated = isNarrated;
         /** @type {import('./messages.js').ShownMessage[]} */
         this.messages = [];
@@ -84,6 +94,7 @@ export class Picture {
         const key = run?.values?.replicas.size ? element('p', { class: 'value-key' }, `Values of ${run.values.name}`) : null;
         const errorKey = element('p', { class: 'error-key' }, 'Red arrows: the share of recent calls that failed');
         this.element = element('div', { class: `picture${isNarrated ? ' is-narrated' : ''}` }, this.svg, errorKey, ...(editing ? [] : [key, this.faults, this.caption]));
+        if (this.finding) this.element.append(this.findingWords);
         this.isVisible = false;
         /** The width for which the layout was last chosen. */
         this.fittedWidth = 0;
@@ -110,15 +121,15 @@ export class Picture {
         return { nodes, seating: part.role === 'client' ? null : seatingOf(part, count, size) };
     }
 
-    /** @param {boolean} isDown @param {number} gap @param {number} [fold] */
-    plan(isDown, gap, fold = 0) {
-        const sizeOf = (/** @type {import('./parts.js').Part} */ { at }) => this.members.get(at)?.seating ?? (this.isNarrated ? BARE_CLIENT_SIZE : CLIENT_SIZE);
-        return planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown, fold });
+    /** @param {boolean} isDown @param {number} gap @param {number} [fold] @param {boolean} [isFacing] */
+    plan(isDown, gap, fold = 0, isFacing = false) {
+        const sizeOf = (/** @type {import('./parts.js').Part} */ { at }) => this.members.get(at)?.seating ?? (this.isNarrated ? BARE_CLIENT_SIZE : clientSize(this.run, this.members.get(at)?.nodes[0] ?? -1));
+        return (isFacing && facingPlan(this.structure, sizeOf, gap)) || planned(this.structure, { sizeOf, ornament: (call) => ornamentWidth(call, this.worth), gap, isDown, fold });
     }
 
     leastGap() {
         const hasBreaker = this.structure.calls.some(({ guards }) => guards.some(({ kind }) => kind === 'circuit_breaker'));
-        return hasBreaker || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
+        return hasBreaker || this.finding?.sites.some(({ queue }) => queue) || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
     }
 
     /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. */
@@ -127,6 +138,10 @@ export class Picture {
         const straight = [this.plan(false, this.leastGap()), this.plan(true, Math.min(this.leastGap(), LAYER_GAP.laden * 0.75))];
         const scaled = (/** @type {import('./plan.js').Plan} */ plan) => ({ plan, scale: Math.min(width / plan.width, height / plan.height, LARGEST_SCALE) });
         const [right, down] = straight.map(scaled);
+
+        // A small run about one key is drawn as the sandbox draws it, if there is room.
+        const facing = scaled(this.plan(false, this.leastGap(), 0, !this.editing && hasOnlyShortValues(this.run)));
+        if (facing.plan.isFacing && facing.scale >= SCALE.tiny) return facing;
 
         // The captions of a narration differ in height, and that must not turn its picture between two steps.
         const kept = this.isNarrated && width === this.fittedWidth ? this.drawing?.plan.isDown : undefined;
@@ -145,11 +160,12 @@ export class Picture {
         const spare = (tight.isDown ? height / scale - tight.height : width / scale - tight.width) / tight.gaps;
         const gap = tight.gap + Math.floor(Math.max(0, Math.min(spare, LAYER_GAP.extra)) / 10) * 10;
         const known = this.drawing?.plan;
-        const plan = known?.isDown === tight.isDown && known.gap === gap && known.fold === tight.fold ? known : this.plan(tight.isDown, gap, tight.fold);
+        const plan = known?.isDown === tight.isDown && known.gap === gap && known.fold === tight.fold && known.isFacing === tight.isFacing ? known : this.plan(tight.isDown, gap, tight.fold, tight.isFacing);
         if (plan !== known) this.draw(plan);
         const [wide, tall] = [width / scale, height / scale];
         put(this.svg, 'viewBox', [(plan.width - wide) / 2, (plan.height - tall) / 2, wide, tall].map((length) => length.toFixed(1)).join(' '));
         this.keepLegible(scale);
+        this.paint();
     }
 
     /** Tells the style sheet how large words have to be at a scale, and shortens the titles that no longer fit. @param {number} scale */
@@ -158,6 +174,7 @@ export class Picture {
         this.element.classList.toggle('keeps-values', scale >= LEAST_SCALE_OF_VALUES && hasOnlyShortValues(this.run));
 
         const least = LEAST_TYPE / scale;
+        this.labelZoom = Math.max(1, least / 12);
         this.element.style.setProperty('--least', least.toFixed(2));
         for (const title of this.svg.querySelectorAll('.title')) {
             const whole = title.getAttribute('data-whole') ?? '';
@@ -178,6 +195,7 @@ export class Picture {
         const { run, clock, editing } = this;
         const drawing = (this.drawing = new Drawing(plan, run, this.members, this.worth));
         this.traffic = this.isNarrated ? null : run && clock && new Traffic(drawing, run, clock);
+        this.causes = run && this.finding ? new CauseMarks(drawing, run, this.finding) : null;
         const names = (/** @type {number[]} */ nodes) => nodes.map((node) => run?.nodes[node]?.name ?? '');
         const nameOf = (/** @type {string} */ at) => this.structure.parts.find((part) => part.at === at)?.name ?? '';
         const control = this.isNarrated ? () => {} : makeControl;
@@ -213,7 +231,7 @@ export class Picture {
         }
         const controls = () => [...this.svg.querySelectorAll('[role="button"]')];
         const focused = controls().find((shape) => shape === document.activeElement)?.getAttribute('data-label');
-        this.svg.replaceChildren(drawing.element, ...(this.traffic ? [this.traffic.element] : []), this.overlay);
+        this.svg.replaceChildren(drawing.element, ...(this.traffic ? [this.traffic.element] : []), drawing.labels, this.causes?.element ?? '', this.overlay);
         // Another layout must not take the focus away.
         if (focused) /** @type {SVGElement | undefined} */ (controls().find((shape) => shape.getAttribute('data-label') === focused))?.focus({ preventScroll: true });
         this.showMessages(this.messages);
@@ -255,6 +273,12 @@ export class Picture {
         traffic?.update(time);
         this.element.classList.toggle('has-errors', drawing?.arrows.some(({ errorTag }) => errorTag.text.textContent) ?? false);
         if (!run) return;
+
+        const isTold = clock?.bound === clock?.last;
+        this.element.classList.toggle('rests-on-finding', Boolean(this.finding) && isTold && !clock?.isPlaying && !clock?.followed);
+        this.causes?.update(time, isTold, this.labelZoom);
+        putText(this.findingWords, this.finding && isTold ? `✕ ${findingCaption(run, this.finding, time)}` : '');
+
         const faults = [...new Set(faultsAt(run, time).filter(({ kind }) => !this.isNarrated || kind !== 'message').map((fault) => faultCaption(run, fault)))];
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
         if (this.faults.textContent !== shown.join('')) this.faults.replaceChildren(...shown.map((words) => element('span', {}, words)));

@@ -10,7 +10,7 @@ import { layered } from './layers.js';
  *   The position is that of its upper left corner.
  * @typedef {{ call: import('./parts.js').Call, lead: number, points: (arrival?: number) => Spot[] }} Route
  *   `lead` is the length of the straight beginning that carries the guards; `arrival` moves the end along the side of its box.
- * @typedef {{ boxes: Box[], width: number, height: number, isDown: boolean, gap: number, fold: number, folds: number[], gaps: number }} Plan
+ * @typedef {{ boxes: Box[], width: number, height: number, isDown: boolean, isFacing?: boolean, gap: number, fold: number, folds: number[], gaps: number }} Plan
  *   `folds` are the layers at which a second row could begin, and `gaps` counts the gaps in the longer row.
  */
 

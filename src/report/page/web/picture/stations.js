@@ -17,7 +17,11 @@ import { tallyOf } from './tally.js';
  * @typedef {import('./plan.js').Spot} Spot
  */
 
-export const CLIENT_SIZE = { width: 164, height: 142 };
+/** Returns the counts that a client shows. @param {Run | null} run @param {number} node @returns {(keyof import('./tally.js').Counts)[]} */
+const rowsOfClient = (run, node) => (run && node >= 0 ? tallyOf(run, node).rows : ['answered', 'failed', 'wrong']);
+
+/** @param {Run | null} run @param {number} node */
+export const clientSize = (run, node) => ({ width: 164, height: 85 + 19 * Math.max(3, rowsOfClient(run, node).length) });
 
 /** The size of a client without its counts, as in a narration. */
 export const BARE_CLIENT_SIZE = { width: 130, height: 46 };
@@ -58,8 +62,9 @@ export class ClientShape {
         this.box = box;
         this.run = node < 0 ? null : run;
         this.nodes = [node];
-        const kinds = /** @type {const} */ (['answered', 'failed', 'wrong']);
-        const top = (box.height - CLIENT_SIZE.height) / 2;
+        const kinds = rowsOfClient(run, node);
+        const { height } = clientSize(run, node);
+        const top = (box.height - height) / 2;
         this.rows = kinds.map((kind, row) => {
             const count = svg('tspan', { class: 'tally-count', 'data-count': kind }, '0');
             const mark = svg('path', { d: GLYPHS[kind], transform: 'translate(0 -4.5) scale(0.9)' });
@@ -68,7 +73,7 @@ export class ClientShape {
         });
         this.bars = kinds.map((kind) => svg('path', { class: `bars is-${kind}` }));
         this.stripWidth = box.width - 24;
-        const strip = svg('g', { class: 'history', transform: moved({ x: 12, y: top + 131 }) }, svg('rect', { class: 'strip-ground', y: -26, width: this.stripWidth, height: 26, rx: 2 }), ...this.bars);
+        const strip = svg('g', { class: 'history', transform: moved({ x: 12, y: top + height - 11 }) }, svg('rect', { class: 'strip-ground', y: -26, width: this.stripWidth, height: 26, rx: 2 }), ...this.bars);
         this.bolt = svg('path', { class: 'bolt', d: GLYPHS.bolt, transform: `translate(${box.width - 3} 3) scale(1.7)` });
         const says = [wordsOfPart(box.part), this.run?.nodes[node].zone].filter(Boolean).join(' · ');
         this.handle = svg('g', {}, ...shellOf(box, says), ...this.rows.map(({ row }) => row), strip, this.bolt);
@@ -93,20 +98,20 @@ export class ClientShape {
         if (now === this.drawn) return;
         this.drawn = now;
         for (const { kind, count, word, row } of this.rows) {
-            const prefix = counts[kind] === 0 ? '' : kind === 'wrong' ? (tally.isWrongComplete ? '' : '≥ ') : tally.weight > 1 ? '≈ ' : '';
+            const prefix = counts[kind] === 0 ? '' : kind === 'wrong' ? (tally.isWrongComplete ? '' : '≥ ') : tally.weight > 1 && kind !== 'poor' ? '≈ ' : '';
             putText(count, prefix + thousands(counts[kind]));
-            // Before the first one, the kind would give the outcome away.
-            if (kind === 'wrong') putText(word, ` ${counts.wrong > 0 ? tally.wrongWord : kind}`);
+            putText(word, ` ${tally.wordOf(kind, counts[kind])}`);
             row.classList.toggle('none', counts[kind] === 0);
             row.classList.toggle('is-partial', kind === 'wrong' && !tally.isWrongComplete);
         }
-        const [paths, pitch] = [['', '', ''], this.stripWidth / STRIP_BARS];
+        const [paths, pitch] = [this.rows.map(() => ''), this.stripWidth / STRIP_BARS];
         for (let bar = 0; bar < STRIP_BARS && this.edges[bar] <= time; bar++) {
-            const { answered, failed, wrong } = tally.between(this.edges[bar], Math.min(time, this.edges[bar + 1]));
+            const { answered, failed, poor, wrong } = tally.between(this.edges[bar], Math.min(time, this.edges[bar + 1]));
             // A few failures must be visible beside many answers.
             const unit = (26 * Math.max(0.3, Math.sqrt((answered + failed) / this.most))) / Math.max(1, answered + failed);
             let top = 0;
-            [answered - wrong, failed, Math.min(wrong, answered + failed)].forEach((count, kind) => {
+            const stacked = { answered: answered - poor - wrong, failed, poor, wrong: Math.min(wrong, answered + failed) };
+            this.rows.map(({ kind }) => stacked[kind]).forEach((count, kind) => {
                 if (count <= 0) return;
                 const tall = Math.max(1.5, count * unit);
                 top = Math.min(26, top + tall);
@@ -140,7 +145,7 @@ class ReplicaShape {
             svg('circle', { class: 'disc', r: radius }),
             this.level,
             svg('circle', { class: 'rim', r: radius }),
-            svg('text', { class: 'digit', y: radius * 0.24, style: `--size: ${(radius * 0.68).toFixed(1)}px` }, hasWords ? number : ''),
+            svg('text', { class: 'digit', y: radius * 0.24, style: `--size: ${(radius * 0.68).toFixed(1)}px; --radius: ${radius}px` }, hasWords ? number : ''),
             this.sign,
             svg('path', { class: 'crown', d: GLYPHS.crown, transform: `translate(0 ${-radius * 1.18}) scale(${radius / 12})` }),
             this.holdings?.element ?? '',
@@ -199,7 +204,7 @@ export class ServiceShape {
         /** The nodes that are cut off without being on a side. @type {Set<number>} */
         this.fenced = new Set();
         this.lag = svg('text', { class: 'lag', x: box.width / 2, y: -6 });
-        this.refused = svg('text', { class: 'lag refused', x: box.width / 2, y: box.height, dy: '1.15em' });
+        this.refused = svg('text', { class: 'lag refused', x: box.width / 2, y: box.height + 10, dy: '1.15em' });
         const says = seating.head < 30 ? '' : part.shards > 1 ? `${part.shards} shards` : (KIND_NAMES[part.kind] ?? spoken(part.kind));
         this.handle = svg('g', {}, ...shellOf(box, says));
         const inside = svg('g', { transform: moved(this.middle) }, ...this.shardBands(), ...this.links.map(({ element }) => element), this.walls, ...this.replicas.map(({ element }) => element));

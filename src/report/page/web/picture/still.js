@@ -2,6 +2,7 @@
 // The choice of the instant that stands for a run when the picture does not move.
 
 import { faultsAt, openBreakers, troubleAt } from './conditions.js';
+import { harmUntil, instantsOfCause, periodOfCause, refutedChecks } from './finding.js';
 import { tallyOf } from './tally.js';
 
 /** @typedef {import('../model.js').Run} Run */
@@ -18,10 +19,10 @@ function hasOpenBreaker(run, time) {
     return openBreakers(run, nodes, nodes, time).size > 0;
 }
 
-/** Counts the operations of all clients that failed or became wrong in a period. @param {Run} run @param {number} from @param {number} to */
+/** Counts the operations of all clients that failed, were late or became wrong in a period. @param {Run} run @param {number} from @param {number} to */
 function harmIn(run, from, to) {
     const counts = run.nodes.flatMap(({ service }, node) => (service === null ? [tallyOf(run, node).between(from, to)] : []));
-    return counts.reduce((sum, { failed, wrong }) => sum + failed + wrong, 0);
+    return counts.reduce((sum, { failed, poor, wrong }) => sum + failed + poor + wrong, 0);
 }
 
 /**
@@ -51,4 +52,21 @@ export function mostTelling(runs, from, instants) {
 export function instantOfOnlyAnomaly(run) {
     const outdated = run.checks.find(({ outdatedRead }) => outdatedRead)?.outdatedRead;
     return outdated && harmIn(run, 0, run.end) <= 1 ? run.operations.completed[outdated.read] : null;
+}
+
+/** Returns the instants at which the cause of a run's finding holds, as far as the finding tells. @param {Run} run */
+export function instantsOfFinding(run) {
+    const [check] = refutedChecks(run);
+    if (!check) return [];
+
+    const sighted = instantsOfCause(run, check);
+    const { from, to } = periodOfCause(run, check);
+    const sampled = run.levels.at.filter((at) => at > run.warmUp && from <= at && at <= to);
+    const isFaulty = (/** @type {number} */ at) => faultsAt(run, at).some(({ id }) => check.faults.includes(id));
+    const showsHarm = (/** @type {number} */ at) => harmUntil(run, check.harm, at) > 0;
+
+    // A single slow request is counted only at its end, when the last sighting of its cause has passed.
+    const ofCounts = [sighted.filter(showsHarm), [...sampled, to].filter((at) => showsHarm(at) && (check.faults.length === 0 || isFaulty(at))), sighted];
+    const ofOthers = [sighted.length > 1 ? sighted : [], sampled.filter(isFaulty), from > 0 ? sampled : []];
+    return (check.harm.length > 0 ? ofCounts : ofOthers).find(({ length }) => length > 0) ?? [];
 }

@@ -84,6 +84,8 @@ export class HoldingsShape {
     /** @param {number} radius of the replica @param {boolean} hasNumber whether the replica shows its number */
     constructor(radius, hasNumber) {
         this.y = hasNumber ? radius * 0.48 : 0;
+        /** Whether the value takes the place of the number. @type {boolean | null} */
+        this.isCentred = null;
         this.value = new Tag('held-value');
         this.lease = svg('circle', { class: 'lease', r: 12, pathLength: 100, transform: 'rotate(-90)' });
         const sign = svg('path', { class: 'sign', d: SIGNS.lock, transform: 'translate(-8 -8.5)' });
@@ -100,7 +102,8 @@ export class HoldingsShape {
         const hasValue = holding !== null && !(isStranger && holding.value === 'nil');
         const ownership = !isStranger ? '' : hasValue ? 'stand-in' : 'non-owner';
 
-        this.value.show(hasValue ? shortValue(holding.value) : '', 0, this.y);
+        this.isCentred ??= hasOnlyShortValues(run);
+        this.value.show(hasValue ? shortValue(holding.value) : '', 0, this.isCentred ? 0 : this.y);
         put(this.value.element, 'data-state', holding?.isUnsynced ? 'unsynced' : holding?.value === 'nil' ? 'empty' : '');
         put(this.value.element, 'style', holding && holding.value !== 'nil' ? `--tag: ${colourOfValue(run, holding.value)}` : '');
         put(this.lock, 'display', lock ? 'inline' : 'none');

@@ -3,8 +3,9 @@
 
 import { lowerBound } from '../model.js';
 import { wrongOf } from '../wrong.js';
+import { harmUntil, instantOfLoss, refutedChecks } from './finding.js';
 
-/** @typedef {{ answered: number, failed: number, wrong: number }} Counts The wrong ones are among the answered. */
+/** @typedef {{ answered: number, failed: number, poor: number, wrong: number }} Counts The poor and the wrong ones are among the answered. */
 
 /** @type {WeakMap<import('../model.js').Run, Map<number, ClientTally>>} */
 const TALLIES = new WeakMap();
@@ -17,24 +18,27 @@ const TALLIES = new WeakMap();
  */
 export function wrongAnswers(run) {
     const { completed, outcome, lostTotal } = run.operations;
-    const lostAt = (/** @type {number} */ acknowledged) => {
-        const starts = run.faults.filter(({ started, from, to }) => started && Math.max(from, to) >= acknowledged).map(({ from }) => from + 1);
-        return starts.length > 0 ? Math.max(acknowledged, Math.min(...starts)) : acknowledged;
-    };
     const named = [...wrongOf(run)].filter(([operation]) => outcome[operation] <= 1);
-    const wrong = new Map(named.map(([operation, word]) => [operation, word === 'lost' ? lostAt(completed[operation]) : completed[operation]]));
+    const wrong = new Map(named.map(([operation, word]) => [operation, word === 'lost' ? instantOfLoss(run.faults, completed[operation]) : completed[operation]]));
     const unnamed = wrong.size === 0 ? run.checks.filter(({ verdict }) => verdict.name === 'refuted' && verdict.class === 'safety') : [];
-    for (const { operations } of unnamed) {
+    for (const { operations } of unnamed.filter(({ harm }) => harm.length === 0)) {
         const [last] = operations.filter((operation) => outcome[operation] <= 1).sort((a, b) => completed[b] - completed[a]);
         if (last !== undefined) wrong.set(last, completed[last]);
     }
-    // A check names only the first few of its operations.
-    const count = (/** @type {string} */ word) => named.filter(([, own]) => own === word).length;
-    const doubled = Math.max(0, ...run.checks.filter(({ kind }) => kind === 'doubled').map((check) => check.count ?? 0));
-    return { wrong, isComplete: unnamed.length === 0 && count('lost') >= lostTotal && count('doubled') >= doubled && run.checks.every((check) => count('late') >= check.lateWrites) };
+
+    // A damaged call between services belongs to no client.
+    const groups = run.checks.flatMap(({ harm }) => harm).filter(({ row }) => row === 'wrong');
+    const hasAllLosses = groups.some(({ word }) => word === 'lost') || run.operations.lost.length >= lostTotal;
+    return { wrong, isComplete: unnamed.length === 0 && hasAllLosses && groups.every(({ client }) => client !== null) };
 }
 
-/** The warm-up and the final reads are left out, as in the figures of the run. */
+/** Returns the harm that the refuted checks count for a client. If two count the same kind, the first decides. @param {import('../model.js').Run} run @param {number} client */
+function harmOfClient(run, client) {
+    const groups = refutedChecks(run).flatMap(({ harm }) => harm.filter((group) => group.client === client));
+    return groups.filter((group) => group === groups.find(({ noun }) => noun === group.noun));
+}
+
+/** The harm that a check has counted is taken from it. The other counts leave out the warm-up and the final reads, as the figures do. */
 class ClientTally {
     /** @param {import('../model.js').Run} run @param {number} node */
     constructor(run, node) {
@@ -47,25 +51,46 @@ class ClientTally {
         const ends = (/** @type {(operation: number) => boolean} */ counts) => Float64Array.from(own.filter(counts), (i) => completed[i]).sort();
         this.answered = ends((i) => outcome[i] <= 1);
         this.failed = ends((i) => outcome[i] > 1);
-        this.wrong = Float64Array.from(own.flatMap((i) => wrong.get(i) ?? [])).sort();
-        const words = new Set(own.filter((i) => wrong.has(i)).map((i) => wrongOf(run).get(i)));
+
+        const harm = harmOfClient(run, number);
+        this.run = run;
+        this.poorGroups = harm.filter(({ row }) => row === 'poor').slice(0, 1);
+        this.wrongGroups = harm.filter(({ row }) => row === 'wrong');
+        const checked = this.wrongGroups.map(({ word }) => word);
+        const unchecked = own.filter((i) => wrong.has(i) && !checked.includes(wrongOf(run).get(i) ?? ''));
+        this.wrong = Float64Array.from(unchecked, (i) => wrong.get(i) ?? 0).sort();
+
+        const words = new Set([...checked, ...unchecked.map((i) => wrongOf(run).get(i))]);
         /** `stale`, `lost` or `doubled` if all its wrong operations are of that kind. */
         this.wrongWord = (words.size === 1 && [...words][0]) || 'wrong';
         /** The page of a very long run has only every n-th operation; this is n. */
         this.weight = Math.max(1, Math.round(total / Math.max(count, 1)));
-        this.isWrongComplete = isComplete && this.weight === 1;
+        this.isWrongComplete = isComplete && (this.weight === 1 || unchecked.length === 0);
+
+        // "0 wrong" would be false if the run has damage that cannot be traced to a client.
+        /** The counts that are worth a row. @type {(keyof Counts)[]} */
+        this.rows = ['answered', 'failed'];
+        if (this.poorGroups.length > 0) this.rows.push('poor');
+        if (words.size > 0 || (isComplete && this.poorGroups.length === 0)) this.rows.push('wrong');
     }
 
     /** @param {number} time @returns {Counts} */
     at(time) {
         const until = (/** @type {Float64Array} */ ends) => lowerBound(ends, Math.floor(time) + 1);
-        return { answered: until(this.answered) * this.weight, failed: until(this.failed) * this.weight, wrong: until(this.wrong) };
+        const [poor, wrong] = [this.poorGroups, this.wrongGroups].map((groups) => harmUntil(this.run, groups, time));
+        return { answered: until(this.answered) * this.weight, failed: until(this.failed) * this.weight, poor, wrong: wrong + until(this.wrong) };
+    }
+
+    /** Returns the word beside a count. @param {keyof Counts} row @param {number} count */
+    wordOf(row, count) {
+        // Before the first wrong answer, its kind would give the outcome away.
+        return row === 'poor' ? this.poorGroups[0].word : row === 'wrong' && count > 0 ? this.wrongWord : row;
     }
 
     /** @param {number} from @param {number} to @returns {Counts} */
     between(from, to) {
         const [a, b] = [this.at(from), this.at(to)];
-        return { answered: b.answered - a.answered, failed: b.failed - a.failed, wrong: b.wrong - a.wrong };
+        return { answered: b.answered - a.answered, failed: b.failed - a.failed, poor: b.poor - a.poor, wrong: b.wrong - a.wrong };
     }
 }
 

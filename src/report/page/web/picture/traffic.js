@@ -79,14 +79,14 @@ export class Traffic {
             add(spot && kind === 'wait' && said !== 'step' && drawing.radiusOf(node) > 0 ? { x: spot.x - drawing.radiusOf(node) - 6, y: spot.y } : spot, 'request');
         }
         if (tokens.length === 0 && time < answered) add(at(client), 'request');
-        /** @param {number} since @param {() => import('./plan.js').Spot | null} spot @param {'answered' | 'failed' | 'wrong'} mark */
+        /** @param {number} since @param {() => import('./plan.js').Spot | null} spot @param {'answered' | 'failed' | 'poor' | 'wrong'} mark */
         const linger = (since, spot, mark, kind = `ending ${mark}`) => {
             const age = (clock.position - clock.pace.positionOf(since)) / LINGERS;
             if (since <= time && age < 1) add(spot(), kind, { mark: GLYPHS[mark], fade: Math.min(1, 3 * (1 - age)) });
         };
         for (const hop of hops) if (hop.death) linger(hop.end, () => this.spotOf(hop, 1), 'failed', 'lost');
         for (const { kind, start, node } of stays) if (kind === 'failure') linger(start, () => at(node), 'failed', 'lost');
-        linger(answered, () => at(client), /** @type {'answered' | 'failed' | 'wrong'} */ (outcome));
+        linger(answered, () => at(client), /** @type {'answered' | 'failed' | 'poor' | 'wrong'} */ (outcome));
         return tokens;
     }
 
@@ -114,7 +114,7 @@ export class Traffic {
         while (this.tokens.childElementCount < tokens.length) this.tokens.append(svg('g', {}, svg('circle', { class: 'grip', r: 20 }), svg('circle', { class: 'bead', r: 8 }), svg('path', {})));
         [...this.tokens.children].forEach((shape, i) => {
             const token = tokens[i];
-            put(shape, 'class', token ? `token ${token.kind.replace(/request|copy|answered|failed|wrong/, 'is-$&')}` : 'unused');
+            put(shape, 'class', token ? `token ${token.kind.replace(/request|copy|answered|failed|poor|wrong/, 'is-$&')}` : 'unused');
             if (!token) return;
             put(shape, 'transform', moved(token));
             put(shape, 'data-operation', token.operation);

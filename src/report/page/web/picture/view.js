@@ -35,7 +35,12 @@ function failingCalls(run, node, time) {
 
 /** @param {import('../model.js').Run} run @param {number} node @param {number} time */
 function stateInWords(run, node, time) {
-    if (run.nodes[node].service === null) return Object.entries(tallyOf(run, node).at(time)).map(([kind, count]) => `${thousands(count)} ${kind}`);
+    if (run.nodes[node].service === null) {
+        const tally = tallyOf(run, node);
+        const counts = tally.at(time);
+        return tally.rows.map((row) => `${thousands(counts[row])} ${tally.wordOf(row, counts[row])}`);
+    }
+
     const { life, role, fill, isSaturated, waiting, behind } = conditionOf(run, node, time);
     const load = [fill > 0 && `${Math.round(fill * 100)}% used`, isSaturated && 'saturated', waiting > 0 && `${thousands(waiting)} waiting`];
     return [{ absent: 'not running', unready: 'not ready' }[/** @type {string} */ (life)] ?? life, !role.startsWith('circuit') && role, ...load, behind > 0 && `${thousands(behind)} behind`];
@@ -51,7 +56,7 @@ export const SYSTEM = {
     isWanted: () => true,
     mount(place, run, bus) {
         const clock = (SYSTEM.clock = new Clock([run]));
-        const picture = new Picture(run, clock);
+        const picture = new Picture(run, clock, undefined, { showsFinding: true });
         const next = () => {
             const allowed = clock.journeysOfAll().filter(({ start }) => start < clock.bound);
             const since = clock.followed?.journey.start ?? -1;

@@ -8,7 +8,7 @@ import { shareWords, svg, ticksUpTo } from '../plot.js';
  * Times are in seconds from the start of the run. A step without requests has no share.
  * @typedef {(number | null)[]} Shares
  * @typedef {{ measured: string, from: number, step: number, good: Shares, control: Shares, fault: number[] | null,
- *   judged: number[] | null }} Curve
+ *   judged: number[] | null, total?: number }} Curve A curve of damaged data has shares of its `total`.
  */
 
 const CURVE_BOX = { width: 340, height: 176, left: 42, right: 324, top: 18, bottom: 152 };
@@ -25,6 +25,9 @@ function placeOfTime(curve, time) {
     return CURVE_BOX.left + share * (CURVE_BOX.right - CURVE_BOX.left);
 }
 
+/** @param {Curve} curve @param {number} share */
+const levelWords = ({ total }, share) => (total ? String(Math.round(share * total)) : shareWords(share));
+
 /** Returns a path with a level for each step. @param {Curve} curve @param {Shares} shares */
 function staircase(curve, shares) {
     const steps = shares.map((share, index) => {
@@ -39,9 +42,9 @@ function staircase(curve, shares) {
 /** The times are those of the run, as in the causes of findings. @param {Curve} curve */
 function curveAxes(curve) {
     const { left, right, bottom } = CURVE_BOX;
-    const marks = [0, 0.5, 1].flatMap((share) => [
+    const marks = (curve.total ? [0, 1] : [0, 0.5, 1]).flatMap((share) => [
         svg('path', { class: 'review-grid', d: `M${left} ${heightOfShare(share)}H${right}` }),
-        svg('text', { x: left - 6, y: heightOfShare(share) + 4, 'text-anchor': 'end' }, shareWords(share)),
+        svg('text', { x: left - 6, y: heightOfShare(share) + 4, 'text-anchor': 'end' }, levelWords(curve, share)),
     ]);
 
     const gap = Math.max(1, ticksUpTo(lengthOfCurve(curve), 6)[1]);
@@ -68,7 +71,9 @@ export function curveFigure(curve) {
     if (known.length === 0) return null;
 
     const { width, height, top, bottom } = CURVE_BOX;
-    const [first, lowest, last] = [known[0], Math.min(...known), known[known.length - 1]].map(shareWords);
+    const [first, lowest, last] = [known[0], Math.min(...known), known[known.length - 1]].map((share) =>
+        levelWords(curve, share),
+    );
     const label = `${curve.measured}: ${first} at first, ${lowest} at the lowest, ${last} at the end`;
     const plot = svg(
         'svg',

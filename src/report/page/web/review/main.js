@@ -31,7 +31,7 @@ function fillExhibit(place) {
 function followClick({ target }) {
     if (!(target instanceof Element)) return;
 
-    const dialog = document.getElementById(target.getAttribute('data-opens') ?? '');
+    const dialog = document.getElementById(`experiment-${target.getAttribute('data-experiment')}`);
     if (dialog instanceof HTMLDialogElement) {
         dialog.querySelectorAll('.exhibit:empty').forEach(fillExhibit);
         dialog.showModal();

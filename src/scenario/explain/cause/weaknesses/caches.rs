@@ -11,6 +11,7 @@ use crate::explain::cause::diagnosis::Diagnosis;
 use crate::explain::cause::faults::{Whereabouts, hits};
 use crate::explain::cause::overload::RECENT;
 use crate::explain::facts::load::MissReason;
+use crate::explain::facts::reads::ReadCause;
 use crate::explain::facts::weaknesses::Weakness;
 
 fn shortly_before(instant: Time) -> Time {
@@ -18,6 +19,20 @@ fn shortly_before(instant: Time) -> Time {
 }
 
 impl Diagnosis<'_, '_> {
+    /// Finds that a client writes directly to a store, so that its writes invalidate nothing in a cache.
+    pub(crate) fn bypassed_cache(&self, writer: NodeId, replica: NodeId) -> Option<ReadCause> {
+        let explainer = self.explainer;
+        let scenario = explainer.run.scenario;
+        let client = scenario.clients.iter().find(|client| client.node == writer)?;
+        if !scenario.routes.is_store(client.service) {
+            return None;
+        }
+
+        let cache = explainer.owner(replica);
+        let ttl = Design::of(scenario).service(&cache)?.span("ttl");
+        Some(ReadCause::Bypassed { writer: explainer.owner(writer), cache, ttl })
+    }
+
     /// Finds a cache of some nodes whose fault has raised their load by at least half.
     pub(crate) fn lost_cache(&self, nodes: &[NodeId], places: &[Whereabouts]) -> Option<Weakness> {
         let service = self.explainer.service(nodes[0])?;

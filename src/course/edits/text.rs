@@ -8,7 +8,7 @@ use crate::scenario::{Document, Tree, TreeValue};
 
 use super::references::counterparts;
 
-pub(super) fn rewritten(document: &Document, wanted: &Value) -> String {
+pub(crate) fn rewritten(document: &Document, wanted: &Value) -> String {
     let text = document.source().text.as_str();
     let root = document.tree();
     let layout = Layout::of(text);

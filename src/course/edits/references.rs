@@ -6,7 +6,7 @@ use crate::explore::remedies::{Edit, differences, is_within, kind_of, set};
 use crate::scenario::pointer_of;
 
 /// Returns the places that have lost their reference to a parameter, each with that reference.
-pub(super) fn replaced(old: &Value, new: &Value) -> Vec<(String, String)> {
+pub(crate) fn replaced(old: &Value, new: &Value) -> Vec<(String, String)> {
     let mut references = Vec::new();
     let mut open: Vec<_> =
         ["hosts", "services", "clients", "faults"].map(|part| (format!("/{part}"), &old[part], &new[part])).into();
@@ -33,7 +33,7 @@ pub(super) fn replaced(old: &Value, new: &Value) -> Vec<(String, String)> {
 }
 
 /// Returns, for each element of a changed list, the place of the old element from which it comes.
-pub(super) fn counterparts(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
+pub(crate) fn counterparts(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
     let mut free: Vec<_> = (0..old.len()).collect();
     let mut places = vec![None; new.len()];
     let likenesses: [fn(&Value, &Value) -> bool; 2] =
@@ -48,7 +48,7 @@ pub(super) fn counterparts(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
 }
 
 /// If a repair has replaced all uses of a parameter, the parameter gets the new value instead, as its author would have done.
-pub(super) fn with_parameters_in_use(old: &Value, new: &Value) -> Value {
+pub(crate) fn with_parameters_in_use(old: &Value, new: &Value) -> Value {
     let mut file = new.clone();
     let replaced = replaced(old, new);
     let text = new.to_string();
@@ -76,7 +76,7 @@ pub(super) fn with_parameters_in_use(old: &Value, new: &Value) -> Value {
 }
 
 /// Corrects the pointers of controls and sweeps to guards that a new guard has moved.
-pub(super) fn follow_moved_guards(file: &mut Value) {
+pub(crate) fn follow_moved_guards(file: &mut Value) {
     let design = file.clone();
     let fields = file.as_object_mut().into_iter().flatten();
     let mut open: Vec<_> =
@@ -106,7 +106,7 @@ fn moved_pointer(pointer: &str, design: &Value) -> Option<String> {
 }
 
 /// Returns the content with which a file gives the wanted design. `assembled` is what it gives now, together with its bases.
-pub(super) fn own_part(own: &Value, assembled: &Value, wanted: &Value) -> Value {
+pub(crate) fn own_part(own: &Value, assembled: &Value, wanted: &Value) -> Value {
     if own.get("extends").is_none() {
         return wanted.clone();
     }

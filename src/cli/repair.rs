@@ -1,15 +1,13 @@
 //! The file that `partita weaknesses --repair` writes: the user's own text, with the edits.
 
-mod references;
-mod text;
-
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
 use crate::course::bases;
+use crate::course::edits::text::rewritten;
+use crate::course::edits::{is_reviewed_design, references, repaired_forms, standalone_form};
 use crate::explore::remedies::design::RepairedDesign;
-use crate::explore::remedies::{differences, set};
 use crate::scenario::{Document, ExpectedVerdict, Registry, Scenario};
 
 use super::destinations::Destination;
@@ -17,12 +15,8 @@ use super::encoding::encoded_like;
 use super::files::{self, ChangedFile};
 use super::output::{CommandError, Output};
 use super::{backups, inputs};
-use text::rewritten;
 
 const FLAG: &str = "--repair";
-
-/// The fields that affect no run, and that may point to a setting which a repair has removed.
-const POINTING_FIELDS: [&str; 2] = ["/controls", "/sweep"];
 
 pub(super) struct RepairSource<'a> {
     /// The scenario as the command line names it.
@@ -91,11 +85,7 @@ impl RepairSource<'_> {
         let assembled = if self.is_embedded { own.clone() } else { files::document(self.name)? }.tree().to_value();
 
         let old = self.document.tree().to_value();
-        let mut repaired = old.clone();
-        result.edits.iter().for_each(|edit| set(&mut repaired, &edit.pointer, edit.value.clone()));
-        references::follow_moved_guards(&mut repaired);
-
-        for wanted in [references::with_parameters_in_use(&old, &repaired), repaired] {
+        for wanted in repaired_forms(&old, result) {
             let text =
                 self.moved(rewritten(&own, &references::own_part(&own.tree().to_value(), &assembled, &wanted)), name);
             if let Some(scenario) = self.read_back(&text, name, result) {
@@ -106,9 +96,7 @@ impl RepairSource<'_> {
             }
         }
 
-        let mut whole = self.document.self_contained();
-        result.edits.iter().for_each(|edit| set(&mut whole, &edit.pointer, edit.value.clone()));
-        POINTING_FIELDS.iter().for_each(|field| set(&mut whole, field, Value::Null));
+        let whole = standalone_form(self.document, result);
         output.hint(&format!("warning: the edits do not fit the references of {}, so {name} stands alone, and has no `controls` or `sweep`", self.name));
 
         let text = rewritten(self.document, &whole);
@@ -142,8 +130,7 @@ impl RepairSource<'_> {
         let document = bases::with_bases(own, |path| inputs::read_once(path).map(|bytes| bytes.to_vec())).ok()?;
         let (_, scenario) = ChangedFile::of(name, &document, &[]).ok()?.read(self.registry, document, &[]).ok()?;
 
-        let differing = differences(&result.resolved, &scenario.resolved);
-        differing.iter().all(|edit| POINTING_FIELDS.contains(&edit.pointer.as_str())).then_some(scenario)
+        is_reviewed_design(&scenario, result).then_some(scenario)
     }
 }
 

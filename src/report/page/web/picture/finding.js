@@ -1,0 +1,98 @@
+// @ts-check
+// The finding from which a picture is drawn: what its check has counted up to an instant, and when its cause holds.
+
+import { lowerBound } from '../model.js';
+import { checkLabel, measuredValue, windowWords } from '../tiles.js';
+import { thousands } from './marks.js';
+
+/**
+ * `src/report/page/harm.rs` writes these.
+ * @typedef {import('../model.js').Run} Run
+ * @typedef {import('../model.js').Check} Check
+ * @typedef {{ row: 'failed' | 'poor' | 'wrong', word: string, noun: string, client: number | null, count: number, step: number,
+ *   at: number[], operations: number[] }} HarmGroup
+ *   The counted items of one kind and client. Each time in `at` stands for `step` items. A poor answer is late or degraded.
+ * @typedef {{ nodes: number[], label: string, at: number[], isSlow: boolean,
+ *   queue: { callee: string, step: number, lengths: number[] } | null }} Site
+ */
+
+/** Returns the refuted checks, those of damaged data first. The first one leads the page. @param {Run} run */
+export function refutedChecks({ checks }) {
+    const rank = (/** @type {Check} */ { verdict }) => Number(verdict.class !== 'safety');
+    return checks.filter(({ verdict }) => verdict.name === 'refuted').sort((a, b) => rank(a) - rank(b));
+}
+
+/**
+ * Returns the instant from which a write counts as lost. That is no sooner than the next of the faults that may have lost it.
+ * @param {import('../model.js').Fault[]} faults @param {number} acknowledged
+ */
+export function instantOfLoss(faults, acknowledged) {
+    const later = faults.filter(({ started, from, to }) => started && Math.max(from, to) >= acknowledged);
+    return later.length > 0 ? Math.max(acknowledged, Math.min(...later.map(({ from }) => from + 1))) : acknowledged;
+}
+
+/** @type {WeakMap<HarmGroup, number[]>} */
+const HARM_TIMES = new WeakMap();
+
+/** Returns the instants from which the items of a group count. @param {Run} run @param {HarmGroup} group */
+function timesOfHarm(run, group) {
+    let times = HARM_TIMES.get(group);
+    if (!times) {
+        // A lost update needs no fault, so it does not wait for one.
+        const waits =
+            group.word === 'lost' && run.checks.some(({ harm, faults }) => harm.includes(group) && faults.length > 0);
+        times = group.at
+            .map((at) => Math.min(run.end, waits ? instantOfLoss(run.faults, at) : at))
+            .sort((a, b) => a - b);
+        HARM_TIMES.set(group, times);
+    }
+    return times;
+}
+
+/** Counts the items of some groups up to an instant. @param {Run} run @param {HarmGroup[]} groups @param {number} time */
+export function harmUntil(run, groups, time) {
+    const counts = groups.map((group) =>
+        Math.min(group.count, group.step * lowerBound(timesOfHarm(run, group), Math.floor(time) + 1)),
+    );
+    return counts.reduce((sum, count) => sum + count, 0);
+}
+
+/** Returns the instants at which the cause of a check is known to hold, or else some at which harm occurs. @param {Run} run @param {Check} check */
+export function instantsOfCause(run, { sites, harm }) {
+    const sighted = sites.find(({ at }) => at.length > 0)?.at;
+    if (sighted) return sighted;
+
+    const times = harm.flatMap((group) => timesOfHarm(run, group)).sort((a, b) => a - b);
+    return times.filter((_, place) => place % Math.ceil(times.length / 16) === 0);
+}
+
+/** Returns the time for which the sites of a check are marked. Damaged data stays damaged. @param {Run} run @param {Check} check */
+export function periodOfCause(run, check) {
+    const ends = check.harm
+        .map((group) => timesOfHarm(run, group))
+        .flatMap((times) => [times[0], times[times.length - 1]]);
+    const known = [...instantsOfCause(run, check), ...ends];
+    const starts = run.faults.filter(({ id }) => check.faults.includes(id)).map(({ from }) => from);
+
+    const first = [known, starts, [0]].find(({ length }) => length > 0) ?? [];
+    return {
+        from: Math.min(...first),
+        to: ends.length > 0 && check.verdict.class !== 'safety' ? Math.max(...known) : run.end,
+    };
+}
+
+/** Says what has failed, with the counts up to an instant. @param {Run} run @param {Check} check @param {number} time */
+export function findingCaption(run, check, time) {
+    if (check.harm.length === 0) {
+        const value = check.count === null ? measuredValue(check) : '';
+        return value ? `${checkLabel(check)}: ${value}` : `${check.kind.replaceAll('_', ' ')}: ${check.result}`;
+    }
+
+    const counts = [...new Set(check.harm.map(({ noun }) => noun))].map((noun) => {
+        const groups = check.harm.filter((group) => group.noun === noun);
+        const [now, all] = [time, run.end].map((until) => thousands(harmUntil(run, groups, until)));
+        return `${noun}: ${now === all ? all : `${now} so far, ${all} in all`}`;
+    });
+    const scope = `${check.subject ?? ''}${windowWords(check)}`.trim();
+    return counts.join('; ') + (scope ? ` (${scope})` : '');
+}
