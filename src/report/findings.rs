@@ -176,8 +176,7 @@ impl<'a> Printer<'a> {
         match piece {
             Piece::Instant(at) => Span::from_millis(at.as_nanos() / 1_000_000).to_string(),
             Piece::Operation(mention) => {
-                let failure =
-                    mention.failure.as_ref().map(|why| format!(" ({})", self.prose(why))).unwrap_or_default();
+                let failure = if mention.failure.is_some() { " (it failed or timed out)" } else { "" };
                 format!("{article} request of {} {}{failure}", caller(&mention.id), self.print(&mention.deed))
             }
             Piece::OperationId { id, follows_noun: true } => format!("of {}", caller(id)),

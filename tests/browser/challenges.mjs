@@ -112,7 +112,7 @@ export const challenges = {
         const cause = 'The last attempt for one of them was sent to orders-0, which was down: the fault "outage" (crash).';
         assert.equal(await page.locator('.came').innerText(), `At the end, ${late} acknowledged writes had not reached the store yet. ${cause}`);
         await page.locator('.build .rail input').press('End');
-        await page.locator('.build [data-at="/clients/shoppers"]').filter({ hasText: /≥ \d+/, hasNotText: 'lost' }).waitFor();
+        await page.locator('.build [data-at="/clients/shoppers"]').filter({ hasText: `${late} late`, hasNotText: 'lost' }).waitFor();
     },
 
     async 'a goal is judged when the clients call different services'({ page }) {

@@ -328,7 +328,7 @@ export const course = {
         withCourse(context, '#lesson=16.5&part=1', async (page) => {
             const steps = [];
             for (; (await hashOf(page)).includes('part='); await turn(page)) steps.push(...(await textsOf(page, '.lesson-sentence')));
-            assert.match(steps.join(' '), /A partition.*stands in.*acknowledges request 2.*returns 10.*older value 10\.$/);
+            assert.match(steps.join(' '), /A partition.*stands in.*acknowledges request 2 of Alice.*Bob reads 10.*older value 10\.$/);
             assert.ok(steps.length <= 8 && steps.every((says) => !says.includes('. ')), steps.join('\n'));
 
             await visit(page, '16.5&part=1');

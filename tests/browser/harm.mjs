@@ -116,7 +116,7 @@ export const harm = {
             '/hypothesis/always=["linearizable"]',
         );
         assert.match(await page.locator('.picture-finding').innerText(), /not linearizable/);
-        assert.notEqual(await page.locator('[data-count="wrong"]').first().textContent(), '0');
+        assert.ok(!(await page.locator('[data-count="wrong"]').allTextContents()).includes('0'));
         await page.close();
     },
 

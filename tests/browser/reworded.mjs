@@ -23,7 +23,7 @@ function reword(json) {
     const document = JSON.parse(json);
     for (const run of document.runs) {
         for (const check of run.checks) {
-            Object.assign(check, { observed: OTHER_WORDS, expected: OTHER_WORDS, explanation: OTHER_WORDS, cause: [OTHER_WORDS], mainCause: [OTHER_WORDS] });
+            Object.assign(check, { observed: OTHER_WORDS, result: OTHER_WORDS, expected: OTHER_WORDS, explanation: OTHER_WORDS, cause: [OTHER_WORDS], mainCause: [OTHER_WORDS] });
         }
         for (const figure of [...run.figures, ...run.asked]) figure.text = OTHER_WORDS;
         for (const moment of run.moments) moment.says = OTHER_WORDS;

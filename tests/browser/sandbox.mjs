@@ -49,10 +49,10 @@ export const sandbox = {
             const start = ['Start over', 'Raise the wall', 'Write as Alice'];
             for (const detour of [['Take the wall down', 'Write as Alice'], ['Write as Bob']]) {
                 assert.match(await press(page, ...start, ...detour, 'Read as Bob'), /^Bob reads.* 30/);
-                assert.equal(await page.getByText(/^Solved/).count(), 0);
+                assert.equal(await page.locator('[data-heading="Solved"]').count(), 0);
             }
             await press(page, ...start, 'R = 2, W = 2', 'Take the wall down', 'Read as Bob');
-            assert.equal(await page.getByText(/^Solved/).count(), 1);
+            assert.equal(await page.locator('[data-heading="Solved"]').count(), 1);
         },
     ),
 

@@ -117,7 +117,7 @@ export const system = {
             assert.deepEqual(those(await shownAt(page, 3), 'saturated'), []);
             assert.deepEqual(those(await shownAt(page, 11), 'saturated'), ['catalog-0']);
             const { shoppers } = await shownAt(page, 99);
-            assert.deepEqual([shoppers.answered, shoppers.wrong], [await figure(page, 'ok'), await figure(page, 'stale reads of frontend')]);
+            assert.deepEqual([shoppers.answered, shoppers.wrong ?? 0], [await figure(page, 'ok'), await figure(page, 'stale reads of frontend')]);
         }),
 
     'the picture is first and plays, but only up to the fault until the answer is shown': (context) =>

@@ -50,7 +50,7 @@ export const truth = {
     },
 
     'the outcome of a changed run begins with what was measured'() {
-        const of = (name, check, options) => outcome({ verdict: { name }, checks: [check], notes: [], asked: [] }, options);
+        const of = (name, check, options) => outcome({ verdict: { name }, checks: [{ ...check, result: check.observed }], notes: [], asked: [] }, options);
         assert.deepEqual(of('holds', served(99.44, 'holds')), { lead: '99.4% of the requests were answered during the faults.', rest: 'The expectation is met.' });
         const stale = check('linearizable', 'always', 'refuted', { observed: 'k0 is not linearizable', statesExpected: true, cause: ['One.', 'Two.'] });
         assert.deepEqual(of('refuted', stale), { lead: 'k0 is not linearizable.', rest: 'One. Two.' });

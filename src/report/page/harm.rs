@@ -28,7 +28,7 @@ pub(crate) const fn harm_words(kind: HarmKind) -> (&'static str, &'static str) {
         HarmKind::Lost => ("lost", "lost writes"),
         HarmKind::LateWrite => ("late", "late writes"),
         HarmKind::Doubled => ("doubled", "doubled writes"),
-        HarmKind::Incomplete => ("incomplete", "incomplete operations"),
+        HarmKind::Incomplete => ("incomplete", "operations missing in a store"),
     }
 }
 

@@ -33,7 +33,7 @@ pub(super) fn outcome(review: &Review, report: &ExperimentReport) -> String {
 
     if let Some((runs, inconclusive)) = report.hunted {
         return format!(
-            "The hunt judged the checks of data in {}, and could not decide {inconclusive} of them.",
+            "The hunt made {}, with {inconclusive} undecided. It leaves out the checks of data that another experiment has refuted.",
             counted(runs, "run")
         );
     }

@@ -63,8 +63,9 @@ export class Stage {
         this.clear();
         const clock = (this.clock = new Clock(runs));
         this.pictures = runs.map((run) => new Picture(run, clock, undefined, { showsFinding }));
+        if (showsFinding && runs.length > 1) this.pictures[1].model = this.pictures[0];
         const sides = this.pictures.map((picture, side) => element('figure', { class: 'lesson-side' }, captions[side], element('div', { class: 'lesson-picture' }, picture.element)));
-        sides[0].classList.add('is-chosen');
+        sides[showsFinding ? sides.length - 1 : 0].classList.add('is-chosen');
         for (const side of sides.length > 1 ? sides : []) {
             const choose = () => sides.forEach((other) => other.classList.toggle('is-chosen', other === side));
             side.append(element('button', { class: 'tool lesson-side-choice', onclick: choose }, 'Show this side'));

@@ -94,7 +94,7 @@ export class Welcome {
 
     /** Opens the shop of the README, and starts its review. @private */
     async reviewShop() {
-        await this.desk.open({ name: 'shop', seed: null, text: document.getElementById('shop')?.textContent ?? '' });
+        await this.desk.open({ name: 'shop', seed: null, text: this.original.querySelector('#shop')?.textContent ?? '' });
         this.desk.tell('review');
         this.desk.tell('start-review');
     }

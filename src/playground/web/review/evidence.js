@@ -66,7 +66,7 @@ export class Evidence {
         const outcome = finding ? `This fault triggers \`${finding.id}\` too.` : cell.outcome;
         this.show(
             element('h3', {}, `If ${description}: ${cell.grade}`),
-            paragraph(hunt ? `${outcome} This is one such run.` : outcome),
+            paragraph(hunt ? `${outcome} The picture shows one run of this kind.` : outcome),
             this.stage.element,
         );
         if (cell.scenario) void this.play({ run: { sides: [this.sideOf(cell.scenario)] } }, false);
@@ -95,6 +95,11 @@ export class Evidence {
             element('h3', {}, ...withCode(change)),
             paragraph(`The weakness was: ${description}`),
             this.stage.element,
+            element(
+                'p',
+                { class: 'quiet' },
+                'Both sides are judged by that weakness. Requests that need the broken part may still fail.',
+            ),
         );
         const [experiment, before, changed] = [scenario, design, this.desk.held.text].map((text) =>
             this.sideOf(text),

@@ -146,7 +146,9 @@ class ReviewPanel {
         // A repair that is stopped has changed nothing, so the review before it still stands.
         const { review } = this.desk;
         this.forget('Stopped.');
-        if (review) this.draw(review, 'Stopped.');
+        if (!review) return;
+        this.draw(review, 'Stopped.');
+        this.evidence.showAnswers(review);
     }
 
     /** Makes a long request and shows its progress. Returns null if it was stopped or has failed. @param {'review' | 'repair'} task */

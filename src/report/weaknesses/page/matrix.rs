@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use crate::check::counted;
 use crate::explore::weaknesses::{Experiment, ExperimentReport, Grade, Level, Mode, Place, Review};
 use crate::report::page::in_html;
 use crate::report::weaknesses::cells::{outcome, row_of, sign_and_name};
@@ -47,7 +48,12 @@ pub(crate) fn tables(review: &Review) -> String {
         let count = review.experiments.iter().filter(|report| report.grade == grade).count();
         let (sign, name) = sign_and_name(grade);
         if count > 0 {
-            let _ = writeln!(html, "<li><span data-grade=\"{}\">{sign}</span> {name} ({count})</li>", grade.name());
+            let _ = writeln!(
+                html,
+                "<li><span data-grade=\"{}\">{sign}</span> {name} ({})</li>",
+                grade.name(),
+                counted(count, "cell")
+            );
         }
     }
 

@@ -11,9 +11,9 @@ use crate::explain::facts::names::{NodeName, Nodes, Owner};
 use crate::explain::facts::nodes::{Impairment, NodeCause};
 use crate::explain::facts::reads::{ReadCause, SourceRole};
 use crate::explain::facts::requests::{Attempt, Failure, FailureCause, FailureMode, ReplicaNeed};
-use crate::explain::facts::time::{Activity, Condition, GuardQueue, TimeCause, TimeUse};
+use crate::explain::facts::time::{Activity, Condition, FaultSite, GuardQueue, TimeCause, TimeUse};
 use crate::explain::facts::weaknesses::Weakness;
-use crate::explain::facts::writes::{CopySource, Obstacle, Progress, WriteCause, WriteFate, WriteLoss};
+use crate::explain::facts::writes::{CopySource, LostUpdate, Obstacle, Progress, WriteCause, WriteFate, WriteLoss};
 
 /// A place in the system that the main cause of a finding names.
 #[derive(Clone, Debug, Default)]
@@ -37,7 +37,17 @@ pub(crate) fn sites(Chain(causes): &Chain) -> Vec<CauseSite> {
     let mut of_weaknesses = Vec::new();
     for cause in causes {
         match cause {
-            Cause::Weaknesses(weaknesses) => of_weaknesses.extend(weaknesses.iter().filter_map(of_weakness)),
+            Cause::Weaknesses(weaknesses) => {
+                for weakness in weaknesses {
+                    // The timer that makes a crash last says more than the crash.
+                    let list = if matches!(weakness, Weakness::AwaitedSession { .. }) {
+                        &mut found
+                    } else {
+                        &mut of_weaknesses
+                    };
+                    list.extend(of_weakness(weakness));
+                }
+            }
             Cause::Failure(cause) => found.extend(of_requests(cause)),
             Cause::Time(cause) => found.extend(of_time(cause)),
             Cause::Load(cause) => found.extend(of_load(cause)),
@@ -80,7 +90,7 @@ fn of_weakness(weakness: &Weakness) -> Option<CauseSite> {
         Weakness::Repeats { sender, .. } => at(&sender.0, "repeats add load"),
         Weakness::SerialCalls { caller, calls } => at(&caller.0, format!("{calls} calls in a row")),
         Weakness::NoTimeout(call) | Weakness::StuckCalls { call, .. } => at(&call.hop.caller.0, "no timeout"),
-        Weakness::AwaitedSession { consumer, .. } => at(&consumer.0, "silent member"),
+        Weakness::AwaitedSession { consumer, .. } => at(&consumer.0, "waits for a silent member"),
         Weakness::AwaitedLease { service, .. } => at(&service.0, "lease of a dead holder"),
         _ => return None,
     })
@@ -91,7 +101,11 @@ fn of_requests(cause: &FailureCause) -> Vec<CauseSite> {
         FailureCause::Attempt(Attempt::RepeatedBy(node), failure) => {
             vec![at(&node.name, "resends writes"), of_failure(failure)]
         }
-        FailureCause::Largest { failure, .. } | FailureCause::Attempt(_, failure) => vec![of_failure(failure)],
+        FailureCause::Attempt(_, failure) => vec![of_failure(failure)],
+        // One attempt is only an example, so only a whole group says when the cause held.
+        FailureCause::Largest { failure, .. } => {
+            vec![CauseSite { instants: failure.sightings.0.clone(), ..of_failure(failure) }]
+        }
         FailureCause::ShortTimeout { caller, .. } => vec![at(&caller.0, "timeout too short")],
         FailureCause::Leaderless(group, _) => vec![at(&group.owner.0, "no leader")],
         FailureCause::Probes(probes) => vec![at(&probes.service.0, "failing probes")],
@@ -99,7 +113,7 @@ fn of_requests(cause: &FailureCause) -> Vec<CauseSite> {
     }
 }
 
-fn of_failure(Failure { nodes, mode, sightings, .. }: &Failure) -> CauseSite {
+fn of_failure(Failure { nodes, mode, .. }: &Failure) -> CauseSite {
     let service = &nodes.group().owner.0;
     let site = match mode {
         FailureMode::Lost(loss, _) => at_nodes(nodes, loss_label(*loss)),
@@ -115,10 +129,10 @@ fn of_failure(Failure { nodes, mode, sightings, .. }: &Failure) -> CauseSite {
         FailureMode::RejectedAtEntry { condition: Some(Condition::Overloaded(_)), .. } => at_nodes(nodes, "overload"),
         FailureMode::RejectedAtEntry { .. } => at_nodes(nodes, "rejects requests"),
         FailureMode::RefusedByGuard(guard) => at_nodes(nodes, format!("{} refuses", guard_name(guard))),
-        FailureMode::TimedOut { activity, .. } => of_activity(activity),
+        FailureMode::TimedOut { activity, condition, .. } => of_prolonged(activity, condition.as_ref()),
         FailureMode::Ended { .. } => at_nodes(nodes, "returns errors"),
     };
-    CauseSite { instants: sightings.0.clone(), ..site }
+    CauseSite { instants: Vec::new(), ..site }
 }
 
 const fn loss_label(loss: CallLoss) -> &'static str {
@@ -139,13 +153,25 @@ fn of_time(cause: &TimeCause) -> Option<CauseSite> {
         TimeCause::LateAnswers { shares, .. } | TimeCause::BatchItems(shares) => {
             let (percent, activity) = shares.0.first()?;
             let site = of_activity(activity);
-            Some(CauseSite { label: format!("{}, {percent}% of the time", site.label), ..site })
+            Some(CauseSite { label: format!("{}, {percent}% of the delay", site.label), ..site })
         }
-        TimeCause::LargestPart(activity, _)
-        | TimeCause::LargestShare { activity, .. }
-        | TimeCause::LongestWait(activity, _) => Some(of_activity(activity)),
+        TimeCause::LargestPart(activity, condition) => Some(of_prolonged(activity, Some(condition))),
+        TimeCause::LargestShare { activity, condition, .. } | TimeCause::LongestWait(activity, condition) => {
+            Some(of_prolonged(activity, condition.as_ref()))
+        }
         TimeCause::Halted(_) => None,
     }
+}
+
+/// A fault at the place of an activity says more than the activity.
+fn of_prolonged(activity: &Activity, condition: Option<&Condition>) -> CauseSite {
+    let mut site = of_activity(activity);
+    if let Some(Condition::FaultActive(faults, FaultSite::SameNodes | FaultSite::Peers)) = condition
+        && let [(_, family)] = faults.0[..]
+    {
+        site.label = format!("slowed by a fault ({})", family.replace('_', " "));
+    }
+    site
 }
 
 fn of_activity(Activity { used, nodes, guard, sightings, queue }: &Activity) -> CauseSite {
@@ -248,7 +274,7 @@ fn of_write(cause: &WriteCause) -> Option<CauseSite> {
         },
         WriteCause::MissingAtReplica { replica, .. } => at(replica, "misses writes"),
         WriteCause::OutOfOrder { store, .. } => at(&store.0, "writes out of order"),
-        WriteCause::Fate(_, WriteFate::Kept(_)) => return None,
+        WriteCause::Fate(store, WriteFate::Kept(_)) => at(&store.0, "keeps what others lack"),
         WriteCause::MissingAtStore(store, _) | WriteCause::Fate(store, _) => at(&store.0, "misses writes"),
         _ => return None,
     })
@@ -263,7 +289,9 @@ fn of_loss(loss: &WriteLoss) -> Option<CauseSite> {
         WriteLoss::Discarded(failover) => {
             CauseSite { instants: Vec::from_iter(failover.promoted), ..at(&failover.old.0, "failover drops writes") }
         }
-        WriteLoss::Overwritten(update) if update.lease.is_some() => at(&update.writer, "two holders of a lock"),
+        WriteLoss::Overwritten(LostUpdate { lease: Some(lease), .. }) => {
+            CauseSite { instants: vec![lease.successor.1], ..at(&lease.holder.0, "works on without its lock") }
+        }
         WriteLoss::Overwritten(update) => at(&update.writer, "overwrites updates"),
         WriteLoss::Overtaken { sender, .. } => at(sender, "sends an older value"),
         WriteLoss::Undelivered(_, obstacles) if !obstacles.is_empty() => {

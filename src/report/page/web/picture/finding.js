@@ -22,6 +22,16 @@ export function refutedChecks({ checks }) {
     return checks.filter(({ verdict }) => verdict.name === 'refuted').sort((a, b) => rank(a) - rank(b));
 }
 
+/** Returns the finding of a run, or else its own result of the check that a run beside it fails. @param {Run} run @param {Run[]} all */
+export function shownCheck(run, all) {
+    const [failed] = [run, ...all].flatMap(refutedChecks);
+    if (!failed || run.checks.includes(failed)) return failed;
+
+    const isSame = (/** @type {Check} */ check) =>
+        check.name === failed.name && check.phase === failed.phase && check.expected === failed.expected;
+    return run.checks.find((check) => isSame(check) && check.verdict.name === 'holds');
+}
+
 /**
  * Returns the instant from which a write counts as lost. That is no sooner than the next of the faults that may have lost it.
  * @param {import('../model.js').Fault[]} faults @param {number} acknowledged
@@ -81,11 +91,16 @@ export function periodOfCause(run, check) {
     };
 }
 
-/** Says what has failed, with the counts up to an instant. @param {Run} run @param {Check} check @param {number} time */
+/** States the result of a check, with its counts up to an instant. @param {Run} run @param {Check} check @param {number} time */
 export function findingCaption(run, check, time) {
     if (check.harm.length === 0) {
         const value = check.count === null ? measuredValue(check) : '';
-        return value ? `${checkLabel(check)}: ${value}` : `${check.kind.replaceAll('_', ' ')}: ${check.result}`;
+        const words = value
+            ? `${checkLabel(check)}: ${value}`
+            : check.noun === check.kind.replaceAll('_', ' ')
+              ? check.result
+              : `${check.kind.replaceAll('_', ' ')}: ${check.result}`;
+        return `${check.verdict.name === 'holds' ? '✓' : '✕'} ${words}`;
     }
 
     const counts = [...new Set(check.harm.map(({ noun }) => noun))].map((noun) => {
@@ -93,6 +108,8 @@ export function findingCaption(run, check, time) {
         const [now, all] = [time, run.end].map((until) => thousands(harmUntil(run, groups, until)));
         return `${noun}: ${now === all ? all : `${now} so far, ${all} in all`}`;
     });
-    const scope = `${check.subject ?? ''}${windowWords(check)}`.trim();
-    return counts.join('; ') + (scope ? ` (${scope})` : '');
+    const scope = [check.subject, windowWords(check) && `counted only${windowWords(check)}`]
+        .filter(Boolean)
+        .join(', ');
+    return `✕ ${counts.join('; ')}${scope ? ` (${scope})` : ''}`;
 }

@@ -10,7 +10,7 @@ import { CauseMarks } from './causes.js';
 import { faultsAt } from './conditions.js';
 import { Drawing } from './drawing.js';
 import { facingPlan } from './facing.js';
-import { findingCaption, refutedChecks } from './finding.js';
+import { findingCaption, shownCheck } from './finding.js';
 import { put, putText } from './marks.js';
 import { messageArrows } from './messages.js';
 import { partAt, structureOfRun } from './parts.js';
@@ -66,8 +66,10 @@ export class Picture {
      *   traffic and counts. One that shows the finding says what has failed, and marks the cause.
      */
     constructor(run, clock, editing, { isNarrated = false, showsFinding = false } = {}) {
-        this.finding = run && showsFinding ? refutedChecks(run).at(0) : undefined;
-        this.findingWords = element('p', { class: 'picture-finding' });
+        this.finding = run && showsFinding ? shownCheck(run, clock?.runs ?? []) : undefined;
+        /** The picture beside it, whose direction it takes. @type {Picture | null} */
+        this.model = null;
+        this.findingWords = element('p', { class: 'picture-finding', 'data-result': this.finding?.verdict.name });
         /** @type {CauseMarks | null} */
         this.causes = null;
         /** The factor by which labels are enlarged in a small picture. */
@@ -132,7 +134,7 @@ export class Picture {
         return hasBreaker || this.finding?.sites.some(({ queue }) => queue) || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
     }
 
-    /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. */
+    /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. @returns {{ plan: import('./plan.js').Plan, scale: number }} */
     largestPlan() {
         const { clientWidth: width, clientHeight: height } = this.svg;
         const straight = [this.plan(false, this.leastGap()), this.plan(true, Math.min(this.leastGap(), LAYER_GAP.laden * 0.75))];
@@ -144,7 +146,7 @@ export class Picture {
         if (facing.plan.isFacing && facing.scale >= SCALE.tiny) return facing;
 
         // The captions of a narration differ in height, and that must not turn its picture between two steps.
-        const kept = this.isNarrated && width === this.fittedWidth ? this.drawing?.plan.isDown : undefined;
+        const kept = this.isNarrated && width === this.fittedWidth ? this.drawing?.plan.isDown : this.model?.largestPlan().plan.isDown;
         const usual = (kept ?? down.scale > right.scale * 1.1) ? down : right;
         if (usual.scale >= SCALE.wrapped) return usual;
         const folded = straight.flatMap(({ isDown, gap, folds }) => folds.map((fold) => scaled(this.plan(isDown, gap, fold))));
@@ -275,9 +277,9 @@ export class Picture {
         if (!run) return;
 
         const isTold = clock?.bound === clock?.last;
-        this.element.classList.toggle('rests-on-finding', Boolean(this.finding) && isTold && !clock?.isPlaying && !clock?.followed);
+        this.element.classList.toggle('rests-on-finding', this.finding?.verdict.name === 'refuted' && isTold && !clock?.isPlaying && !clock?.followed);
         this.causes?.update(time, isTold, this.labelZoom);
-        putText(this.findingWords, this.finding && isTold ? `✕ ${findingCaption(run, this.finding, time)}` : '');
+        putText(this.findingWords, this.finding && isTold ? findingCaption(run, this.finding, time) : '');
 
         const faults = [...new Set(faultsAt(run, time).filter(({ kind }) => !this.isNarrated || kind !== 'message').map((fault) => faultCaption(run, fault)))];
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;

@@ -1,7 +1,7 @@
 // @ts-check
 // The choice of the instant that stands for a run when the picture does not move.
 
-import { faultsAt, openBreakers, troubleAt } from './conditions.js';
+import { faultsAt, groupLagOf, openBreakers, troubleAt } from './conditions.js';
 import { harmUntil, instantsOfCause, periodOfCause, refutedChecks } from './finding.js';
 import { tallyOf } from './tally.js';
 
@@ -59,6 +59,12 @@ export function instantsOfFinding(run) {
     const [check] = refutedChecks(run);
     if (!check) return [];
 
+    if (check.kind === 'lag') {
+        const members = [...run.nodes.keys()].filter((node) => !check.subject || run.nodes[node].service === check.subject);
+        const lags = run.levels.at.map((at) => groupLagOf(run, members, at));
+        if (lags.some(Boolean)) return [run.levels.at[lags.indexOf(Math.max(...lags))]];
+    }
+
     const sighted = instantsOfCause(run, check);
     const { from, to } = periodOfCause(run, check);
     const sampled = run.levels.at.filter((at) => at > run.warmUp && from <= at && at <= to);
@@ -66,7 +72,7 @@ export function instantsOfFinding(run) {
     const showsHarm = (/** @type {number} */ at) => harmUntil(run, check.harm, at) > 0;
 
     // A single slow request is counted only at its end, when the last sighting of its cause has passed.
-    const ofCounts = [sighted.filter(showsHarm), [...sampled, to].filter((at) => showsHarm(at) && (check.faults.length === 0 || isFaulty(at))), sighted];
+    const ofCounts = [sighted.filter((at) => showsHarm(at) && isFaulty(at)), sighted.filter(showsHarm), [...sampled, to].filter((at) => showsHarm(at) && (check.faults.length === 0 || isFaulty(at))), sighted];
     const ofOthers = [sighted.length > 1 ? sighted : [], sampled.filter(isFaulty), from > 0 ? sampled : []];
     return (check.harm.length > 0 ? ofCounts : ofOthers).find(({ length }) => length > 0) ?? [];
 }

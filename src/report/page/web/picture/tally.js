@@ -20,8 +20,8 @@ export function wrongAnswers(run) {
     const { completed, outcome, lostTotal } = run.operations;
     const named = [...wrongOf(run)].filter(([operation]) => outcome[operation] <= 1);
     const wrong = new Map(named.map(([operation, word]) => [operation, word === 'lost' ? instantOfLoss(run.faults, completed[operation]) : completed[operation]]));
-    const unnamed = wrong.size === 0 ? run.checks.filter(({ verdict }) => verdict.name === 'refuted' && verdict.class === 'safety') : [];
-    for (const { operations } of unnamed.filter(({ harm }) => harm.length === 0)) {
+    const unnamed = wrong.size === 0 ? run.checks.filter(({ verdict, harm }) => verdict.name === 'refuted' && verdict.class === 'safety' && harm.length === 0) : [];
+    for (const { operations } of unnamed) {
         const [last] = operations.filter((operation) => outcome[operation] <= 1).sort((a, b) => completed[b] - completed[a]);
         if (last !== undefined) wrong.set(last, completed[last]);
     }
@@ -57,7 +57,7 @@ class ClientTally {
         this.poorGroups = harm.filter(({ row }) => row === 'poor').slice(0, 1);
         this.wrongGroups = harm.filter(({ row }) => row === 'wrong');
         const checked = this.wrongGroups.map(({ word }) => word);
-        const unchecked = own.filter((i) => wrong.has(i) && !checked.includes(wrongOf(run).get(i) ?? ''));
+        const unchecked = checked.length > 0 ? [] : own.filter((i) => wrong.has(i));
         this.wrong = Float64Array.from(unchecked, (i) => wrong.get(i) ?? 0).sort();
 
         const words = new Set([...checked, ...unchecked.map((i) => wrongOf(run).get(i))]);
