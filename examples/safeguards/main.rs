@@ -17,7 +17,7 @@ use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use catalogue::Safeguard;
-use measure::{Broken, Edition, NEWEST, Outcome, inconclusive_runs, path};
+use measure::{Broken, Edition, NEWEST, Outcome, RECIPES, inconclusive_runs, path};
 use summary::{CHECK, FIRST_SEED, SIZE, STEPS};
 
 /// The allocator of the program: with the system's, runs spend a third of their time on memory.
@@ -38,7 +38,7 @@ enum Row {
 impl Row {
     fn all() -> Vec<Self> {
         let intact = catalogue::INTACT.into_iter().map(|(file, seeds)| Self::Intact(file, seeds));
-        let hunted = catalogue::hunted().into_iter().map(|safeguard| Self::Removed(safeguard, NEWEST));
+        let hunted = catalogue::hunted().into_iter().map(|safeguard| Self::Removed(safeguard, RECIPES));
         let scripted = catalogue::scripted().into_iter().map(|safeguard| Self::Removed(safeguard, None));
         intact.chain(hunted).chain(scripted).collect()
     }
@@ -68,14 +68,14 @@ impl Row {
     fn measured(&self) -> Outcome<Vec<String>> {
         let mut cells = self.key();
         match self {
-            Self::Intact(file, seeds) => cells.push(inconclusive_runs(file, NEWEST, *seeds)?.to_string()),
+            Self::Intact(file, seeds) => cells.push(inconclusive_runs(file, RECIPES, *seeds)?.to_string()),
             Self::Removed(safeguard, edition) => {
                 let broken = Broken::new(safeguard, *edition)?;
                 let (seed, check) = broken.first_failure()?;
                 cells.extend([seed.to_string(), check]);
                 cells.extend(broken.shrunk(seed)?);
 
-                for edition in [NEWEST, Some(1)].into_iter().filter(|_| edition.is_some()) {
+                for edition in [RECIPES, Some(1)].into_iter().filter(|_| edition.is_some()) {
                     cells.extend(Broken::new(safeguard, edition)?.cost()?);
                 }
             }
@@ -95,6 +95,11 @@ impl Row {
         let check = broken.failed_check(seed)?;
         if check.as_ref() != Some(&cells[CHECK]) {
             return Err(format!("the page says that seed {seed} fails {}, but found {check:?}", cells[CHECK]));
+        }
+        if let Self::Removed(safeguard, Some(_)) = self
+            && Broken::new(safeguard, NEWEST)?.failed_check(seed)?.is_none()
+        {
+            return Err(format!("seed {seed} does not fail in the newest edition"));
         }
 
         match shrinks.then(|| broken.shrunk(seed)).transpose()? {
@@ -144,7 +149,7 @@ fn compare_dimensions() -> Outcome<()> {
 
     let mut hard = catalogue::hunted();
     hard.retain(|safeguard| catalogue::HARD.contains(&safeguard.name));
-    let columns = in_parallel(&hard, |safeguard| Broken::new(safeguard, NEWEST)?.failures_by_dimension(SEEDS));
+    let columns = in_parallel(&hard, |safeguard| Broken::new(safeguard, RECIPES)?.failures_by_dimension(SEEDS));
     let columns = columns.into_iter().collect::<Outcome<Vec<_>>>()?;
 
     let names: Vec<_> = hard.iter().map(|safeguard| format!("{} {}", safeguard.kind, safeguard.name)).collect();

@@ -22,6 +22,9 @@ const OF_OTHERS: (u64, u64) = (10, 8_000_000);
 
 /// The edition of the deep search under which a file is run; `None` runs it as it is written.
 pub(crate) type Edition = Option<u32>;
+
+/// The page measures the recipes. The newest edition runs the same recipe under each seed, unless a walk fails first.
+pub(crate) const RECIPES: Edition = Some(Scenario::EDITION_OF_RECIPES);
 pub(crate) const NEWEST: Edition = Some(Scenario::NEWEST_EDITION);
 
 pub(crate) fn path(name: &str) -> String {

@@ -8,8 +8,8 @@ pub(crate) const FIRST_SEED: usize = 3;
 pub(crate) const CHECK: usize = 4;
 pub(crate) const SIZE: usize = 5;
 pub(crate) const STEPS: usize = 6;
-const NEWEST_EVENTS: usize = 8;
-const NEWEST_TIME: usize = 9;
+const SECOND_EVENTS: usize = 8;
+const SECOND_TIME: usize = 9;
 const FIRST_EVENTS: usize = 11;
 const FIRST_TIME: usize = 12;
 
@@ -17,7 +17,7 @@ pub(crate) fn summary(rows: &[&Vec<String>]) -> String {
     let number = |row: &Vec<String>, column: usize| row[column].parse::<f64>().unwrap_or_default();
     let ratio = |row: &Vec<String>, newest, first| number(row, newest) / number(row, first);
     let Some(worst) =
-        rows.iter().max_by(|a, b| ratio(a, NEWEST_TIME, FIRST_TIME).total_cmp(&ratio(b, NEWEST_TIME, FIRST_TIME)))
+        rows.iter().max_by(|a, b| ratio(a, SECOND_TIME, FIRST_TIME).total_cmp(&ratio(b, SECOND_TIME, FIRST_TIME)))
     else {
         return String::new();
     };
@@ -33,9 +33,9 @@ pub(crate) fn summary(rows: &[&Vec<String>]) -> String {
          - The median story has {} steps, and nine in ten have at most {}.",
         rows.len(),
         hard().count(),
-        geometric_mean(&hard().map(|row| ratio(row, NEWEST_TIME, FIRST_TIME)).collect::<Vec<_>>()),
-        geometric_mean(&hard().map(|row| ratio(row, NEWEST_EVENTS, FIRST_EVENTS)).collect::<Vec<_>>()),
-        ratio(worst, NEWEST_TIME, FIRST_TIME),
+        geometric_mean(&hard().map(|row| ratio(row, SECOND_TIME, FIRST_TIME)).collect::<Vec<_>>()),
+        geometric_mean(&hard().map(|row| ratio(row, SECOND_EVENTS, FIRST_EVENTS)).collect::<Vec<_>>()),
+        ratio(worst, SECOND_TIME, FIRST_TIME),
         worst[NAME],
         steps[steps.len() / 2],
         steps[(steps.len() * 9).div_ceil(10) - 1],

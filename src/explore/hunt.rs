@@ -133,7 +133,7 @@ impl Hunt {
 
         Self {
             runs: 1,
-            events: run.events + details.epilogue_events,
+            events: run.events + details.epilogue_events + details.exposure.walk_events,
             inconclusive: is_inconclusive.into(),
             inconclusive_seed: is_inconclusive.then_some(run.seed),
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),

@@ -46,6 +46,7 @@ mod core;
 mod disk;
 mod event;
 mod foreign;
+mod interceptor;
 mod internals;
 mod network;
 mod node;
@@ -103,6 +104,8 @@ pub use disk::{
 };
 pub use event::class;
 pub use foreign::{DebugMessage, NoClone};
+#[doc(hidden)]
+pub use interceptor::{Interceptor, OutgoingMessage};
 pub use network::links::{
     BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
 };

@@ -60,6 +60,15 @@ impl HuntReport<'_> {
         }
 
         lines.push(("tested with", exposure_in_words(exposure)));
+        if exposure.walks > 0 {
+            lines.push((
+                "walks",
+                format!(
+                    "{} more, judged only by their histories and invariants",
+                    counted(exposure.walks, "short run")
+                ),
+            ));
+        }
         lines.extend(self.scenario.spared_faults().into_iter().map(|sentence| ("spared", sentence)));
         lines.extend(self.unreached_in_words().map(|words| ("never reached", words)));
 

@@ -183,21 +183,17 @@ impl Scenario {
     }
 
     fn profile<'s>(&self, search: &'s DeepSearch) -> Result<&'s SystemProfile, RunError> {
-        deep::profile(self, search, &|probe, options| {
-            // The draws of each seed follow from the trace of the probe.
-            let records = OptionalRecords {
-                are_required: true,
-                calls_with_trace: probe.is_about_calls(),
-                ..Default::default()
-            };
-            let deep_run = probe.deep_run.map(|deep| DeepRun { is_probe: true, ..deep });
-            let run = Self { cancelled: self.cancelled, deep_run, ..probe }.measured_run(
-                options,
-                Detail::Figures,
-                records,
-            )?;
-            Ok(ProbeResult { exposure: run.details().exposure, run })
-        })
+        deep::profile(self, search, &|probe, options| self.run_probe(probe, options))
+    }
+
+    fn run_probe(&self, probe: Self, options: RunOptions) -> Result<ProbeResult, RunError> {
+        // The draws of each seed follow from the trace of the probe.
+        let records =
+            OptionalRecords { are_required: true, calls_with_trace: probe.is_about_calls(), ..Default::default() };
+        let deep_run = probe.deep_run.map(|deep| DeepRun { is_probe: true, ..deep });
+        let run =
+            Self { cancelled: self.cancelled, deep_run, ..probe }.measured_run(options, Detail::Figures, records)?;
+        Ok(ProbeResult { exposure: run.details().exposure, run })
     }
 
     /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
@@ -215,7 +211,10 @@ impl Scenario {
         if let Some(search) = &self.deep {
             let profile = self.profile(search)?;
             let (varied, values) = drawn.unzip();
-            let (mut scenario, recipe) = deep::draw(varied.as_ref().unwrap_or(self), search, profile, seed)?;
+            let (mut scenario, recipe) =
+                deep::draw(varied.as_ref().unwrap_or(self), search, profile, seed, &|probe, options| {
+                    self.run_probe(probe, options)
+                })?;
             scenario.warnings = self.warnings.clone();
             drawn = Some((scenario, values.into_iter().fold(recipe, |recipe, values| format!("{recipe} {values}"))));
         }

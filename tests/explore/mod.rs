@@ -8,4 +8,5 @@ mod needed_faults;
 mod priorities;
 mod roles;
 mod shrink;
+mod walks;
 mod weaknesses;

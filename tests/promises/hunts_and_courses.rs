@@ -85,3 +85,29 @@ fn a_course_is_taught_and_its_scenario_replays() {
     // 9940b998 printed this digest.
     assert_eq!(folder.digest("run course.json#cart"), expected_digest("4fd6656b7c211492"));
 }
+
+/// Only a walk that fails becomes the run of its seed, so these designs lack a safeguard. The digests are never regenerated.
+#[test]
+fn edition_3_keeps_its_walks() {
+    let cases = [
+        ("raft", "raft", "election_restriction", ["25bd96a9eec1c616", "bef7bf0d0b2130f1", "cbd5aeb4b6ebfefb"]),
+        (
+            "majority-register",
+            "majority_register",
+            "quorum_query",
+            ["b9c1f109742a265f", "17db3964f8813091", "78a60eca92e91440"],
+        ),
+    ];
+    for (name, kind, safeguard, digests) in cases {
+        let mut file: Value =
+            serde_json::from_str(&text_of(format!("examples/safeguards/plain/{name}.json"))).unwrap();
+        file["services"]["store"][kind]["without"] = json!([safeguard]);
+        file["swarm"] = json!({ "level": "deep", "edition": 3 });
+
+        let scenario = support::read(&file);
+        for (seed, stored) in (0..).zip(digests) {
+            let digest = format!("{:016x}", scenario.measure(seed).unwrap().digest().value());
+            assert_eq!(digest, expected_digest(stored), "{name}, seed {seed}");
+        }
+    }
+}

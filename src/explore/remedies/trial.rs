@@ -184,7 +184,7 @@ impl Outcome {
         }
 
         let Run { seed, verdict, .. } = *run;
-        let events = run.events + run.details().epilogue_events;
+        let events = run.events + run.details().epilogue_events + run.details().exposure.walk_events;
         let lacks_memory = run.ended_early == Some(End::MemorySpent);
         Self {
             seed,

@@ -21,7 +21,7 @@ use super::setup::Setup;
 use super::{data, objectives};
 
 /// A later edition of the hunt must not change the result of a review.
-const EDITION: u32 = 2;
+const EDITION: u32 = Scenario::EDITION_OF_RECIPES;
 
 const SEEDS: u64 = 16;
 /// The number of seeds for a check that the settings of a store rule out.

@@ -5,11 +5,13 @@
 //! affect.
 
 use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use partita_kernel::{Arrange, Draw, FateKey, Purpose, Span, Table, Time};
 
 use crate::NodeSet;
 use crate::event::Packet;
+use crate::interceptor::{Interceptor, OutgoingMessage};
 use crate::network::backoff::StalledLinks;
 use crate::network::links::{
     BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
@@ -48,6 +50,7 @@ pub(crate) struct LinkFaults {
     log: Option<MessageLog>,
     /// How long links hold messages back, if they are scheduled by priorities.
     priorities: Option<Priorities>,
+    interceptor: Option<Arc<Mutex<dyn Interceptor>>>,
 }
 
 /// A fault on some links.
@@ -131,6 +134,9 @@ pub(crate) struct Toll {
 const WHOLE_PPB: u64 = 1_000_000_000;
 const LINK_FAULTS: Purpose = Purpose::new("link fault");
 
+/// The fault that is blamed for all choices of an interceptor.
+const INTERCEPTION: FaultId = FaultId(u64::MAX);
+
 /// The key that separates the draws for open calls from those for messages.
 const OPEN_CALLS: u64 = 1;
 
@@ -152,6 +158,7 @@ impl LinkFaults {
             met: BTreeMap::new(),
             log: None,
             priorities: None,
+            interceptor: None,
         }
     }
 
@@ -177,6 +184,11 @@ impl LinkFaults {
     /// Holds messages back by priorities from now on.
     pub(crate) fn prioritize(&mut self, priorities: Priorities) {
         self.priorities = Some(priorities);
+        self.look();
+    }
+
+    pub(crate) fn intercept(&mut self, interceptor: Arc<Mutex<dyn Interceptor>>) {
+        self.interceptor = Some(interceptor);
         self.look();
     }
 
@@ -306,7 +318,7 @@ impl LinkFaults {
 
     fn look(&mut self) {
         self.meets_arrivals = !self.cuts.is_empty() || !self.rules.is_empty();
-        self.meets_all = self.log.is_some() || self.priorities.is_some();
+        self.meets_all = self.log.is_some() || self.priorities.is_some() || self.interceptor.is_some();
         self.watches_sending = self.meets_all
             || self.meets_arrivals
             || !self.waiting.is_empty()
@@ -393,6 +405,21 @@ impl LinkFaults {
             toll.stretch.add = priorities.hold(&letter.journey, letter.kind);
         }
         self.take_awaited(letter, &mut toll);
+        if let Some(interceptor) = &self.interceptor {
+            let Letter { journey: Journey { from, to, ordinal, now, .. }, kind, is_call, .. } = *letter;
+            let message = OutgoingMessage {
+                from,
+                to,
+                kind,
+                ordinal,
+                at: now,
+                is_cut: self.severed(from, to).is_some(),
+                is_call,
+            };
+            if let Some(deed) = interceptor.lock().unwrap_or_else(PoisonError::into_inner).intercept(&message) {
+                toll.apply(INTERCEPTION, deed, letter);
+            }
+        }
         toll.is_singled_out = toll.dropped.is_some();
         self.add_link_effects(letter, &mut toll);
         toll
@@ -431,11 +458,7 @@ impl LinkFaults {
                 self.waiting.swap_remove(place);
             }
             self.met.insert(fault, letter.journey.now);
-            match what.deed {
-                MessageDeed::Drop => toll.dropped = toll.dropped.or(Some(DropCause::Loss(Some(fault)))),
-                MessageDeed::Delay(span) => toll.delay(fault, span),
-                MessageDeed::Duplicate(after) => toll.copy(fault, after, letter),
-            }
+            toll.apply(fault, what.deed, letter);
         }
         self.look();
     }
@@ -528,6 +551,14 @@ impl BurstLoss {
 }
 
 impl Toll {
+    fn apply(&mut self, fault: FaultId, deed: MessageDeed, letter: &Letter) {
+        match deed {
+            MessageDeed::Drop => self.dropped = self.dropped.or(Some(DropCause::Loss(Some(fault)))),
+            MessageDeed::Delay(span) => self.delay(fault, span),
+            MessageDeed::Duplicate(after) => self.copy(fault, after, letter),
+        }
+    }
+
     fn delay(&mut self, fault: FaultId, span: Span) {
         self.stretch.add = self.stretch.add + span;
         if !span.is_zero() {

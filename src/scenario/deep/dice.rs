@@ -1,12 +1,16 @@
 //! The random choices of a recipe.
 
-use partita_kernel::{Draw, Purpose, Span, Stream, Streams};
+use partita_kernel::{Draw, Purpose, Span, SplitMix64, Stream, Streams};
 
 use crate::model::deep::{DeepSearch, Dimension};
 
 const DEEP: Purpose = Purpose::new("deep");
 
-pub(super) struct Dice(Stream);
+#[derive(Debug)]
+pub(super) struct Dice<D = Stream>(D);
+
+/// The dice of a walk, which are thrown for each message.
+pub(super) type FastDice = Dice<SplitMix64>;
 
 impl Dice {
     pub(super) fn new(seed: u64, stream: &str) -> Self {
@@ -16,6 +20,17 @@ impl Dice {
     /// Returns the dice of a dimension, if the search has it.
     pub(super) fn of(dimension: Dimension, search: &DeepSearch, seed: u64) -> Option<Self> {
         search.has(dimension).then(|| Self::new(seed, dimension.name()))
+    }
+}
+
+impl<D: Draw> Dice<D> {
+    pub(super) fn fork(&mut self) -> FastDice {
+        Dice(SplitMix64::new(self.0.next_u64()))
+    }
+
+    /// Returns true with a probability of `percent`, multiplied by a `weight` in percent.
+    pub(super) fn weighted_percent(&mut self, percent: u64, weight: u64) -> bool {
+        percent > 0 && self.0.below(10_000) < percent * weight
     }
 
     pub(super) fn one_in(&mut self, count: u64) -> bool {

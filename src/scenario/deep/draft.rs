@@ -13,7 +13,7 @@ use crate::deep::{hypothesis, load, scales};
 use crate::format::chaos::CHAOS;
 use crate::format::intensity::ChaosTarget;
 use crate::format::variants;
-use crate::model::deep::{DeepRun, DeepSearch, ObservedCue, SystemProfile};
+use crate::model::deep::{DeepRun, DeepSearch, ObservedCue, SystemProfile, Walked};
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::reader::document::Document;
 use crate::run::error::RunError;
@@ -60,6 +60,7 @@ pub(super) struct Draft<'a> {
     pub(super) profile: &'a SystemProfile,
     pub(super) file: Value,
     pub(super) only_reorders_tasks: bool,
+    pub(super) walked: Walked,
     /// For each drawn nemesis, the event that its faults wait for. A file cannot say that.
     reactions: Vec<Option<Reaction>>,
     longest_delay: Span,
@@ -102,6 +103,7 @@ impl<'a> Draft<'a> {
             profile,
             file,
             only_reorders_tasks: false,
+            walked: Walked::default(),
             reactions: Vec::new(),
             longest_delay: Span::ZERO,
             phrases: Vec::new(),
@@ -245,6 +247,7 @@ impl<'a> Draft<'a> {
             has_tolerated_fault,
             is_probe: false,
             only_reorders_tasks: self.only_reorders_tasks,
+            walked: self.walked,
         });
         Ok(scenario)
     }

@@ -69,13 +69,9 @@ fn thin_out_writes(base: &Scenario, clients: &mut Clients) -> bool {
 /// Under a light load all operations share the first session, and so one coordinator. Returns whether any client was spread.
 fn spread(base: &Scenario, clients: &mut Clients) -> bool {
     let before = clients.len();
-    for client in divisible(base).filter(|client| client.prefer.is_none() && client.written.guarded.is_none()) {
+    for client in mobile(base) {
         let service = &base.services[client.service];
         let count = service.regular_replicas().min(MOST_COPIES);
-        if service.what.shards().is_some() || client.targets.len() != service.what.replicas() as usize {
-            continue;
-        }
-
         for name in parts_of(base, client, clients).into_iter().filter(|_| count > 1) {
             let has_reads = load::operation_names(&clients[&name]).any(|operation| operation == "read");
             scale_rate(&mut clients[&name], 1, u64::from(count) + u64::from(has_reads));
@@ -123,6 +119,17 @@ fn add_patient_twins(base: &Scenario, clients: &mut Clients, load: LoadRecipe, d
         clients.insert(format!("{}_patient", client.name), twin);
     }
     clients.len() > before
+}
+
+/// Returns the clients of a file whose operations may go to any replica of their service.
+pub(super) fn mobile(base: &Scenario) -> impl Iterator<Item = &ClientSpec> {
+    divisible(base).filter(|client| {
+        let service = &base.services[client.service].what;
+        client.prefer.is_none()
+            && client.written.guarded.is_none()
+            && service.shards().is_none()
+            && client.targets.len() == service.replicas() as usize
+    })
 }
 
 /// Returns the clients of a file whose operations may come from several clients instead.

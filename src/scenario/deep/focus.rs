@@ -7,9 +7,11 @@ use partita_kernel::Span;
 
 use crate::deep::dice::Dice;
 use crate::deep::draft::{Draft, Stage};
+use crate::deep::probe::{Runner, is_dispensable};
 use crate::deep::theme::Theme;
 use crate::deep::{episodes, late_calls, links, message_kinds, minority, rules, scales};
 use crate::model::deep::{Dimension, Minorities, ObservedCue};
+use crate::run::error::RunError;
 
 pub(super) struct Focus {
     pub(super) seed: u64,
@@ -19,7 +21,7 @@ pub(super) struct Focus {
 }
 
 impl Focus {
-    pub(super) fn draw(draft: &Draft<'_>, seed: u64) -> Self {
+    pub(super) fn draw(draft: &Draft<'_>, seed: u64, run: Runner<'_>) -> Result<Self, RunError> {
         let mut dice = Dice::new(seed, "focus");
         let has_protocol = draft.profile.cues.iter().any(ObservedCue::is_message);
         let is_application = !has_protocol || draft.base.has_calls_between_services();
@@ -33,18 +35,24 @@ impl Focus {
             (Dimension::MessageKinds, 10 * of_protocol),
             (Dimension::LateCalls, if is_application { 30 } else { 1 }),
             (Dimension::Family, if is_application { 6 } else { 2 }),
-            (Dimension::Minority, 3 * u64::from(draft.profile.minorities == Minorities::Dispensable)),
+            (
+                Dimension::Minority,
+                3 * u64::from(matches!(draft.profile.minorities, Minorities::Dispensable | Minorities::Sampled)),
+            ),
         ];
 
         let count = dice.weighted(&[(0, if is_application { 10 } else { 3 }), (1, 3), (2, 5)]);
         let mut dimensions: Vec<_> = (0..count).map(|_| dice.weighted(&weights)).collect();
         dimensions.dedup();
         dimensions.retain(|&dimension| draft.search.has(dimension));
+        if dimensions.contains(&Dimension::Minority) && !is_dispensable(draft, seed, run)? {
+            dimensions.retain(|&dimension| dimension != Dimension::Minority);
+        }
 
         // The faults of a protocol have to meet its operations, which are far apart at a long time scale.
         let main = scales::stretched(dice.pick(&draft.profile.main_scales), draft.search);
         let scale = (!dimensions.is_empty() && !is_application && dice.percent(75)).then_some(main);
-        Self { seed, dimensions, scale }
+        Ok(Self { seed, dimensions, scale })
     }
 
     pub(super) const fn is_empty(&self) -> bool {

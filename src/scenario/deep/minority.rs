@@ -9,7 +9,7 @@ use crate::deep::dice::{Dice, share};
 use crate::deep::draft::{Draft, Stage, replica_names};
 use crate::format::chaos::CHAOS;
 use crate::model::deep::Dimension;
-use crate::model::scenario::ServiceSpec;
+use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::run::recovery::random_minorities;
 
 /// The time without other faults before or after the crash, in failovers.
@@ -35,8 +35,7 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, seed: u64) -> Range<
         return stage.window.clone();
     };
 
-    let of_service = |service: &ServiceSpec| random_minorities(seed, &service.name, groups(service), |_| false);
-    let minority: Vec<_> = draft.base.services.iter().flat_map(of_service).collect();
+    let minority = of_seed(draft.base, seed);
     if minority.is_empty() {
         return stage.window.clone();
     }
@@ -50,6 +49,14 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, seed: u64) -> Range<
     draft.file["heal"] = json!("core");
     draft.describe(format!("{} down from {at} until the end", minority.join(" and ")));
     window
+}
+
+/// Returns the replicas that `"heal": "core"` leaves down under a seed.
+pub(super) fn of_seed(base: &Scenario, seed: u64) -> Vec<String> {
+    base.services
+        .iter()
+        .flat_map(|service| random_minorities(seed, &service.name, groups(service), |_| false))
+        .collect()
 }
 
 pub(super) fn crash(nodes: &[String], at: Span) -> Value {

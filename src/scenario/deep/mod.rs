@@ -5,6 +5,7 @@
 //! and what a probe has observed. A recipe is written as a scenario file and read again, so its run is a run like any other.
 //!
 //! Stored seeds must keep their runs. So edition 2 changes no draw of edition 1: its [dimensions](Dimension) have their own dice.
+//! Edition 3 makes some [walks] first, and runs the recipe only if none of them fails.
 
 mod conditions;
 mod dice;
@@ -26,6 +27,7 @@ mod shortened;
 mod spared;
 mod theme;
 mod trace_facts;
+mod walks;
 
 use partita_kernel::Span;
 use serde_json::Value;
@@ -58,6 +60,9 @@ const STRATEGIES: [(Strategy, u64); 3] = [(Strategy::Recipe, 6), (Strategy::OwnL
 impl Scenario {
     /// The edition of the deep search that a hunt takes unless it is told another.
     pub const NEWEST_EDITION: u32 = NEWEST_EDITION;
+
+    /// The last edition without walks. Reviews and repairs use it, because they mostly judge the final state, which walks do not.
+    pub const EDITION_OF_RECIPES: u32 = 2;
 
     /// Returns this scenario under the deep search. It keeps `of` and `vary`, and replaces any other level. By default, the edition
     /// is that of the file's own deep swarm, or else the newest.
@@ -141,15 +146,22 @@ pub(crate) fn draw(
     search: &DeepSearch,
     profile: &SystemProfile,
     seed: u64,
+    run: probe::Runner<'_>,
 ) -> Result<(Scenario, String), RunError> {
+    let (walked, failure) = walks::search(base, search, profile, seed, run)?;
+    if let Some(failure) = failure {
+        return Ok(failure);
+    }
+
     let mut dice = Dice::new(seed, "recipe");
     let mut draft = Draft::new(base, search, profile);
+    draft.walked = walked;
     draft.file["hypothesis"]["always"] = hypothesis::judged(base, profile).into();
     let scale = scales::draw(base, search, profile, &mut dice);
     let theme = Theme::draw(profile, scale, base.has_calls_between_services(), &mut dice);
     let has_own_faults = !base.plan.faults.is_empty() || !base.nemeses.is_empty();
 
-    let focus = Focus::draw(&draft, seed);
+    let focus = Focus::draw(&draft, seed, run)?;
     let theme = &focus.adapted(theme);
     let scale = focus.scale.unwrap_or(scale);
     let strategy = match dice.weighted(&STRATEGIES) {

@@ -10,8 +10,9 @@ use crate::deep::scales;
 use crate::model::deep::{DeepSearch, Dimension, SystemProfile};
 use crate::model::scenario::Scenario;
 use crate::run::error::RunError;
-use runs::{Probe, Runner};
-pub(crate) use runs::{ProbeResult, SEED};
+pub(super) use liveness::is_dispensable;
+use runs::Probe;
+pub(crate) use runs::{ProbeResult, Runner, SEED};
 
 /// Returns the profile of a scenario's system, which is probed on first use.
 pub(crate) fn profile<'s>(

@@ -69,7 +69,7 @@ fn untolerated(service: &ServiceSpec) -> Vec<String> {
 
 fn spared_minority(minorities: &Minorities) -> Option<String> {
     let reason = match minorities {
-        Minorities::Irrelevant | Minorities::Dispensable => return None,
+        Minorities::Irrelevant | Minorities::Dispensable | Minorities::Sampled => return None,
         Minorities::Needed(down) => {
             format!("a trial run did not hold without {}", Text::list(down.iter().map(String::as_str), 4))
         }
@@ -77,7 +77,9 @@ fn spared_minority(minorities: &Minorities) -> Option<String> {
             format!("{service} gets no crashes, or an autoscaler or a script may change its members")
         }
         Minorities::Untested => "a trial run did not hold even with all replicas".to_owned(),
-        Minorities::TooManyToProbe => "that needs at most five replicas, and no `vary`".to_owned(),
+        Minorities::TooManyToProbe => {
+            "that needs a file without `vary`, and before edition 3 at most five replicas".to_owned()
+        }
     };
     Some(format!("a minority that stays down, because {reason}"))
 }

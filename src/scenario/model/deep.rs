@@ -11,7 +11,7 @@ use crate::model::faults::Chaos;
 use crate::model::registry::Registry;
 
 /// A seed keeps its run for good within an edition, so any change of the draws or of the probe needs a new one.
-pub(crate) const NEWEST_EDITION: u32 = 2;
+pub(crate) const NEWEST_EDITION: u32 = 3;
 
 /// A part of the search that edition 2 has added. Each has its own random stream, so that it can be measured by leaving it out.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -93,6 +93,11 @@ impl DeepSearch {
         self.scope.edition == Some(1)
     }
 
+    /// Whether it has walks, and minorities of large groups.
+    pub(crate) fn is_since_third_edition(&self) -> bool {
+        self.scope.edition >= Some(3)
+    }
+
     pub(crate) fn has(&self, dimension: Dimension) -> bool {
         !self.is_first_edition() && self.left_out != Some(dimension)
     }
@@ -109,6 +114,14 @@ pub(crate) struct DeepRun {
     pub(crate) is_probe: bool,
     /// Whether the run has the file's own load, faults and hypothesis.
     pub(crate) only_reorders_tasks: bool,
+    pub(crate) walked: Walked,
+}
+
+/// The walks that a seed has made before its run.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct Walked {
+    pub(crate) walks: u64,
+    pub(crate) events: u64,
 }
 
 #[derive(Default)]
@@ -152,6 +165,8 @@ pub(crate) enum Minorities {
     #[default]
     Irrelevant,
     Dispensable,
+    /// The probe has tried only some of them, so a seed has to try its own first.
+    Sampled,
     /// The probe has failed without these replicas.
     Needed(Vec<String>),
     /// This service gets no crashes, or its replicas change from seed to seed or during a run.

@@ -26,17 +26,28 @@ pub struct Exposure {
     pub restarts: u64,
     /// The runs that answered next to nothing while generated faults were active.
     pub starved_runs: u64,
+    /// The short runs before the run of each seed. The counts above leave them out.
+    pub walks: u64,
+    /// The events of those walks.
+    pub walk_events: u64,
 }
 
 impl Exposure {
-    pub(crate) const NONE: Self =
-        Self { faults: 0, answered_under_faults: 0, leader_changes: 0, restarts: 0, starved_runs: 0 };
+    pub(crate) const NONE: Self = Self {
+        faults: 0,
+        answered_under_faults: 0,
+        leader_changes: 0,
+        restarts: 0,
+        starved_runs: 0,
+        walks: 0,
+        walk_events: 0,
+    };
 
     pub(crate) fn of(run: &FinishedRun<'_>) -> Self {
         let is_starved = is_starved(run);
-        if run.scenario.deep_run.is_none() {
+        let Some(deep) = run.scenario.deep_run else {
             return Self { starved_runs: is_starved.into(), ..Self::NONE };
-        }
+        };
 
         let answered = run.history().operations.iter().filter(|operation| operation.outcome.is_answered());
         Self {
@@ -46,6 +57,8 @@ impl Exposure {
                 .count() as u64,
             leader_changes: leader_changes(run),
             restarts: run.simulation.restarted_processes(),
+            walks: deep.walked.walks,
+            walk_events: deep.walked.events,
             starved_runs: is_starved.into(),
         }
     }
@@ -58,6 +71,8 @@ impl AddAssign for Exposure {
         self.leader_changes += other.leader_changes;
         self.restarts += other.restarts;
         self.starved_runs += other.starved_runs;
+        self.walks += other.walks;
+        self.walk_events += other.walk_events;
     }
 }
 

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::explain::notes::is_beyond;
 use crate::format::chaos::CHAOS;
-use crate::model::deep::DeepRun;
+use crate::model::deep::{DeepRun, Walked};
 use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
 use crate::reader::document::Document;
@@ -39,7 +39,11 @@ impl WholeFailure {
         let drawn = design.drawn(seed)?;
         let mut file = resolved.clone();
         file["settle"] = drawn.settle.to_string().into();
-        Ok(Self { design: design.clone(), file, deep_run: drawn.deep_run })
+        Ok(Self {
+            design: design.clone(),
+            file,
+            deep_run: drawn.deep_run.map(|it| DeepRun { walked: Walked::default(), ..it }),
+        })
     }
 
     /// Replaces the failure's expectations by those of another scenario.

@@ -62,7 +62,12 @@ pub(crate) fn guaranteed_changes(
         return None;
     }
     let lead = Arc::new(Lead::of(scenario, run));
-    let mut design = Design::new(&Document::without_text(file), registry, scenario, None);
+    let mut design = Design::new(
+        &Document::without_text(file),
+        registry,
+        scenario,
+        scenario.edition().or(Some(Scenario::EDITION_OF_RECIPES)),
+    );
     design.demanded = scenario.demanded_guarantees();
     design.demanded.retain(|guarantee| matches!(guarantee, Guarantee::Promise(_)));
 

@@ -10,6 +10,8 @@ use partita_store::Crashes;
 use serde_json::json;
 
 use crate::deep::dice::share;
+use crate::deep::draft::Draft;
+use crate::deep::probe::runs::Runner;
 use crate::deep::probe::runs::{Probe, is_unsafe, light_load};
 use crate::deep::{hypothesis, load, minority, scales};
 use crate::model::deep::{Minorities, SystemProfile};
@@ -24,6 +26,9 @@ const LARGEST_GROUP: u32 = 5;
 
 /// The minorities are drawn from this many seeds, which miss one of ten with a probability of less than one in a billion.
 const SEEDS: u64 = 256;
+
+/// The number of minorities that are tried of a larger group.
+const SAMPLED_SEEDS: u64 = 10;
 
 /// Returns the time limit of `liveness` as a default expectation, if the system meets it after a failover and a restart.
 pub(super) fn default_limit(probes: &[Probe<'_>], profile: &SystemProfile) -> Result<Option<Span>, RunError> {
@@ -69,12 +74,13 @@ pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Resu
     if let Some(service) = services.iter().find(|service| !is_suitable(probe, service)) {
         return Ok(Minorities::Unsuitable(service.name.clone()));
     }
-    if base.varied.is_some() || services.iter().any(|service| service.regular_group_size() > LARGEST_GROUP) {
+    let is_large = services.iter().any(|service| service.regular_group_size() > LARGEST_GROUP);
+    if base.varied.is_some() || is_large && !probe.search.is_since_third_edition() {
         return Ok(Minorities::TooManyToProbe);
     }
 
     let mut tried = BTreeSet::new();
-    for seed in 0..SEEDS {
+    for seed in 0..if is_large { SAMPLED_SEEDS } else { SEEDS } {
         let mut down = Vec::new();
         let mut is_new = false;
         for service in &services {
@@ -94,7 +100,16 @@ pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Resu
             });
         }
     }
-    Ok(Minorities::Dispensable)
+    Ok(if is_large { Minorities::Sampled } else { Minorities::Dispensable })
+}
+
+/// Whether the minority of a seed may stay down.
+pub(in crate::deep) fn is_dispensable(draft: &Draft<'_>, seed: u64, run: Runner<'_>) -> Result<bool, RunError> {
+    if draft.profile.minorities != Minorities::Sampled {
+        return Ok(true);
+    }
+    let probe = Probe { base: draft.base, search: draft.search, run };
+    serves_without(&probe, draft.profile, &minority::of_seed(draft.base, seed), seed)
 }
 
 fn is_suitable(probe: &Probe<'_>, service: &ServiceSpec) -> bool {

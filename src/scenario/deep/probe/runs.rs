@@ -38,7 +38,7 @@ pub(crate) struct ProbeResult {
     pub(crate) exposure: Exposure,
 }
 
-pub(super) type Runner<'a> = &'a dyn Fn(Scenario, RunOptions) -> Result<ProbeResult, RunError>;
+pub(crate) type Runner<'a> = &'a dyn Fn(Scenario, RunOptions) -> Result<ProbeResult, RunError>;
 
 pub(super) struct Probe<'a> {
     pub(super) base: &'a Scenario,

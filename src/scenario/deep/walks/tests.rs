@@ -1,0 +1,52 @@
+use partita_load::{Operation, Outcome};
+
+use super::*;
+use crate::model::registry::Registry;
+use crate::reader::document::Document;
+
+/// The injector and the scripted client share no code with a walk, so equal answers at equal nanoseconds show that it is written truly.
+#[test]
+fn the_scenario_of_a_walk_repeats_its_answers() {
+    let varying = json!({ "uniform": { "low": "1ms", "high": "9ms" } });
+    let cases = [
+        (json!({ "raft": {} }), json!({ "latency": "1ms" }), "compare_and_set"),
+        (json!({ "raft": { "replicas": 5 } }), json!({ "latency": varying, "fifo": true }), "append"),
+        (json!({ "majority_register": {} }), json!({ "latency": varying }), "write"),
+    ];
+
+    for (store, network, change) in cases {
+        let file = json!({
+            "version": 1, "title": "t", "duration": "2s", "network": network, "services": { "store": store },
+            "clients": { "app": { "calls": "store", "arrivals": { "poisson": "20/s" }, "operations": { "read": 1, change: 1 } } },
+            "swarm": { "level": "deep", "edition": 3 }, "hypothesis": { "always": ["linearizable"] },
+        });
+        let base = Scenario::read(&Document::without_text(&file), &Registry::standard()).unwrap();
+        assert!(!base.has_nothing_to_hunt());
+        let search = base.deep.as_ref().unwrap();
+        let profile = search.profile.get().unwrap();
+
+        let options = RunOptions { seed: 7, keep_trace: false };
+        let (subject, mut simulation) = Subject::of(&base, search, profile, options).unwrap();
+        let mut dice = Dice::new(options.seed, "walks");
+        let mut compared = 0;
+        for number in 0..25 {
+            simulation.reset(options.seed);
+            let mut walk = Walk::new(&subject, &mut simulation, dice.fork());
+            assert_eq!(walk.run(), None);
+            assert!(!oracle::is_refuted(&subject, walk.simulation, &walk.clients.history));
+
+            let run =
+                written(&walk, Draft::new(&base, search, profile)).into_scenario().unwrap().run(options).unwrap();
+            let answers = |all: &[Operation]| -> Vec<(u64, _, Outcome)> {
+                let answered =
+                    all.iter().filter(|it| it.outcome.is_answered() && it.completed < walk.simulation.now());
+                answered.map(|it| (it.number, it.completed, it.outcome.clone())).collect()
+            };
+            let expected = answers(&walk.clients.history.operations);
+            assert_eq!(answers(&run.history().operations), expected, "walk {number} of {store}");
+            assert!(network["fifo"] != true || run.faults.iter().all(|fault| fault.kind != "message"));
+            compared += expected.len();
+        }
+        assert!(compared > 100, "{store} gave only {compared} answers");
+    }
+}
