@@ -57,7 +57,6 @@ pub(crate) fn fails(scenario: &Scenario, seed: u64) -> Result<bool, Box<dyn Erro
     Ok(Hunt::failure_of(&scenario.measure(seed)?).is_some())
 }
 
-#[expect(clippy::disallowed_methods, reason = "no run depends on this mean")]
 fn geometric_mean(ratios: &[f64]) -> f64 {
     ratios.iter().product::<f64>().powf(1.0 / ratios.len() as f64)
 }

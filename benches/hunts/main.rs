@@ -2,6 +2,11 @@
 //! `witnesses/` has a scripted failure of each.
 //!
 //! `cargo bench -p partita-benches --bench hunts` compares editions 2 and 3 on them. A further word selects the bugs by name.
+#![expect(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "a benchmark reads its arguments and a clock"
+)]
 
 mod atlas;
 mod comparison;
