@@ -99,7 +99,7 @@ pub(super) fn sites(run: &Run, explained: &ExplainedFinding) -> Vec<Value> {
                 .map(|it| json!({ "callee": it.callee, "step": it.step.as_nanos(), "lengths": it.lengths }));
             all.push(json!({
                 "nodes": nodes, "label": format!("cause: {}", site.label), "at": nanoseconds(&site.instants),
-                "isSlow": site.is_slow, "queue": queue,
+                "isSlow": site.is_slow, "waiting": queue,
             }));
         }
     }
@@ -109,7 +109,7 @@ pub(super) fn sites(run: &Run, explained: &ExplainedFinding) -> Vec<Value> {
     {
         let nodes = nodes_named(run, judged);
         all.push(
-            json!({ "nodes": nodes, "label": "the check fails here", "at": [], "isSlow": false, "queue": null }),
+            json!({ "nodes": nodes, "label": "the check fails here", "at": [], "isSlow": false, "waiting": null }),
         );
     }
     all

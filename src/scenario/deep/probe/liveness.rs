@@ -104,7 +104,7 @@ pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Resu
 }
 
 /// Whether the minority of a seed may stay down.
-pub(in crate::deep) fn is_dispensable(draft: &Draft<'_>, seed: u64, run: Runner<'_>) -> Result<bool, RunError> {
+pub(crate) fn is_dispensable(draft: &Draft<'_>, seed: u64, run: Runner<'_>) -> Result<bool, RunError> {
     if draft.profile.minorities != Minorities::Sampled {
         return Ok(true);
     }

@@ -25,7 +25,7 @@ function arrowsBeyond(arrows, nodes, near) {
 }
 
 class GuardQueueShape {
-    /** @param {ArrowShape} arrow @param {NonNullable<Site['queue']>} queue */
+    /** @param {ArrowShape} arrow @param {NonNullable<Site['waiting']>} queue */
     constructor(arrow, queue) {
         this.queue = queue;
         const spot = arrow.line.at(arrow.along(0.75));
@@ -77,7 +77,7 @@ export class CauseMarks {
         const slow = check.sites.flatMap(({ isSlow, nodes }) => (isSlow ? nodes : []));
         this.path = arrowsBeyond(used, slow, 'to');
 
-        this.queues = check.sites.flatMap(({ nodes, queue }) => {
+        this.queues = check.sites.flatMap(({ nodes, waiting: queue }) => {
             const arrow = drawing.arrows.find(
                 ({ from, to }) => from.includes(nodes[0]) && run.nodes[to[0]]?.service === queue?.callee,
             );

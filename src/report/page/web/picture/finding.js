@@ -13,7 +13,7 @@ import { thousands } from './marks.js';
  *   at: number[], operations: number[] }} HarmGroup
  *   The counted items of one kind and client. Each time in `at` stands for `step` items. A poor answer is late or degraded.
  * @typedef {{ nodes: number[], label: string, at: number[], isSlow: boolean,
- *   queue: { callee: string, step: number, lengths: number[] } | null }} Site
+ *   waiting: { callee: string, step: number, lengths: number[] } | null }} Site
  */
 
 /** Returns the refuted checks, those of damaged data first. The first one leads the page. @param {Run} run */
@@ -100,7 +100,7 @@ export function findingCaption(run, check, time) {
             : check.noun === check.kind.replaceAll('_', ' ')
               ? check.result
               : `${check.kind.replaceAll('_', ' ')}: ${check.result}`;
-        return `${check.verdict.name === 'holds' ? '✓' : '✕'} ${words}`;
+        return `${check.verdict.name === 'holds' ? '✓' : '✕'} ${words}${['lag', 'waiting'].includes(check.kind) ? ' at the peak' : ''}`;
     }
 
     const counts = [...new Set(check.harm.map(({ noun }) => noun))].map((noun) => {
@@ -108,7 +108,12 @@ export function findingCaption(run, check, time) {
         const [now, all] = [time, run.end].map((until) => thousands(harmUntil(run, groups, until)));
         return `${noun}: ${now === all ? all : `${now} so far, ${all} in all`}`;
     });
-    const scope = [check.subject, windowWords(check) && `counted only${windowWords(check)}`]
+    const isOfOldest = ['age', 't_visibility'].includes(check.kind);
+    const scope = [
+        check.subject,
+        isOfOldest && 'only those beyond the limit',
+        windowWords(check) && `counted only${windowWords(check)}`,
+    ]
         .filter(Boolean)
         .join(', ');
     return `✕ ${counts.join('; ')}${scope ? ` (${scope})` : ''}`;

@@ -131,7 +131,7 @@ export class Picture {
 
     leastGap() {
         const hasBreaker = this.structure.calls.some(({ guards }) => guards.some(({ kind }) => kind === 'circuit_breaker'));
-        return hasBreaker || this.finding?.sites.some(({ queue }) => queue) || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
+        return hasBreaker || this.finding?.sites.some(({ waiting }) => waiting) || this.run?.faults.some(({ holds }) => holds.length > 0) ? LAYER_GAP.laden : LAYER_GAP.least;
     }
 
     /** Returns the tight layout in which the system is largest, with its scale. It turns or wraps only for a clear gain. @returns {{ plan: import('./plan.js').Plan, scale: number }} */

@@ -110,7 +110,8 @@ export class ClientShape {
             // A few failures must be visible beside many answers.
             const unit = (26 * Math.max(0.3, Math.sqrt((answered + failed) / this.most))) / Math.max(1, answered + failed);
             let top = 0;
-            const stacked = { answered: answered - poor - wrong, failed, poor, wrong: Math.min(wrong, answered + failed) };
+            const both = Math.min(failed, Math.round(wrong * tally.failedShare));
+            const stacked = { answered: answered - poor - wrong + both, failed: failed - both, poor, wrong: Math.min(wrong, answered + failed) };
             this.rows.map(({ kind }) => stacked[kind]).forEach((count, kind) => {
                 if (count <= 0) return;
                 const tall = Math.max(1.5, count * unit);

@@ -5,7 +5,7 @@ import { lowerBound } from '../model.js';
 import { wrongOf } from '../wrong.js';
 import { harmUntil, instantOfLoss, refutedChecks } from './finding.js';
 
-/** @typedef {{ answered: number, failed: number, poor: number, wrong: number }} Counts The poor and the wrong ones are among the answered. */
+/** @typedef {{ answered: number, failed: number, poor: number, wrong: number }} Counts The poor and the wrong ones are among the others. */
 
 /** @type {WeakMap<import('../model.js').Run, Map<number, ClientTally>>} */
 const TALLIES = new WeakMap();
@@ -56,6 +56,9 @@ class ClientTally {
         this.run = run;
         this.poorGroups = harm.filter(({ row }) => row === 'poor').slice(0, 1);
         this.wrongGroups = harm.filter(({ row }) => row === 'wrong');
+        const damaged = this.wrongGroups.flatMap(({ operations }) => operations);
+        /** The share of the wrong operations that failed, as a doubled or incomplete one may. */
+        this.failedShare = damaged.filter((i) => outcome[i] > 1).length / Math.max(1, damaged.length);
         const checked = this.wrongGroups.map(({ word }) => word);
         const unchecked = checked.length > 0 ? [] : own.filter((i) => wrong.has(i));
         this.wrong = Float64Array.from(unchecked, (i) => wrong.get(i) ?? 0).sort();
