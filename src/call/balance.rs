@@ -2,13 +2,18 @@
 
 mod balancer;
 mod outliers;
+mod peak_ewma;
+mod rule;
 mod shards;
 #[cfg(test)]
 mod tests;
 
+use std::sync::Arc;
+
 use partita_kernel::Span;
 
 pub use balancer::{Balancer, ReplicaQuery};
+pub use rule::{BalanceRule, EligibleReplica, FinishedAttempt, ReplicaChoice};
 pub(crate) use shards::ShardBalancers;
 
 /// How a caller spreads its requests over the replicas of a service. If a replica names a leader, requests that need the leader go
@@ -31,6 +36,8 @@ pub struct Balance {
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct BalanceSpec {
     pub common: Balance,
+    /// The rule that chooses instead of `common.by`.
+    pub rule: Option<rule::InitialRule>,
     /// Whether the rule applies to the candidates in the caller's zone, as long as there is one.
     pub prefers_zone: bool,
     /// Whether a refused connection and a retry stay with the replica of the first attempt.
@@ -54,6 +61,17 @@ pub enum PassedErrors {
 }
 
 impl BalanceSpec {
+    /// Returns the default settings with a rule. Like `two_choices`, the rule may draw random numbers and compare loads.
+    pub fn with_rule(rule: impl BalanceRule + Clone) -> Self {
+        let common = Balance { by: BalanceBy::TwoChoices, ..Balance::default() };
+        Self { rule: Some(rule::InitialRule(Arc::new(rule))), ..common.into() }
+    }
+
+    /// Returns the default settings with the rule `peak_ewma`.
+    pub fn peak_ewma(decay: Span, initial: Span) -> Self {
+        Self::with_rule(peak_ewma::PeakEwma::new(decay, initial))
+    }
+
     /// Whether the choice of a replica may draw random numbers.
     pub const fn is_random(&self) -> bool {
         self.common.slow_start.is_some() || matches!(self.common.by, BalanceBy::Random | BalanceBy::TwoChoices)

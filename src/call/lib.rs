@@ -15,7 +15,9 @@ mod refusals;
 mod site;
 
 pub use backoff::{Backoff, Jitter};
-pub use balance::{Balance, BalanceBy, OutlierDetection, SuccessRate};
+pub use balance::{
+    Balance, BalanceBy, BalanceRule, EligibleReplica, FinishedAttempt, OutlierDetection, ReplicaChoice, SuccessRate,
+};
 #[doc(hidden)]
 pub use balance::{BalanceSpec, Balancer, PassedErrors, ReplicaQuery};
 pub use driver::{Attempt, Done, Driver, Next, Policy};

@@ -14,12 +14,14 @@ pub fn refusal_counts<'g>(guards: &'g [Guard], balance: &Balance) -> impl Iterat
         | Guard::AdaptiveLimit(_)
         | Guard::RateLimit(_)
         | Guard::Throttle(_)
-        | Guard::Gate(_) => true,
+        | Guard::Gate(_)
+        | Guard::NamedGate(..) => true,
         Guard::Timeout(_)
         | Guard::Retry(_)
         | Guard::Hedge(_)
         | Guard::Fallback(_)
         | Guard::Repeater(_)
+        | Guard::NamedRepeater(..)
         | Guard::Pool(_) => false,
     };
     let ejected = balance.outlier_detection.is_some().then_some(ALL_EJECTED);

@@ -3,11 +3,12 @@
 use serde_json::json;
 
 use crate::check::Verdict;
-use crate::explore::Difference;
+use crate::explore::{Difference, recheck};
 use crate::report::{CAUSES_OF_NONDETERMINISM, TraceFile, difference, document, shell_word};
-use crate::scenario::Run;
+use crate::scenario::{Run, Scenario};
 
-use super::output::{Output, OutputFormat};
+use super::output::{CommandError, Output, OutputFormat};
+use super::timed::quietly;
 
 /// Two runs of one scenario and seed that differ.
 #[derive(Clone, Copy)]
@@ -51,6 +52,24 @@ pub(super) fn report(
         }
     }
     Verdict::Nondeterministic.exit_code()
+}
+
+/// Runs a scenario with real programs twice, because only a second run reveals state in a static. If the runs differ, it reports that
+/// and returns the exit code.
+pub(super) fn check_programs(
+    (scenario, seed): (&Scenario, u64),
+    (name, changes): (&str, &[String]),
+    format: OutputFormat,
+    output: &mut Output<'_>,
+) -> Result<Option<u8>, CommandError> {
+    if scenario.programs().is_empty() {
+        return Ok(None);
+    }
+
+    let (run, other) = quietly(|| recheck(scenario, seed, false))?.0;
+    Ok(other.map(|(second, found)| {
+        report(DivergentRuns { name, changes, runs: [&run, &second], found: &found }, None, format, output)
+    }))
 }
 
 /// Returns the command that repeats both runs and compares them.

@@ -120,6 +120,13 @@ pub(super) fn run(
         if run.details().window.is_none() {
             return Ok(finish(registry, files, &run, None, output));
         }
+    } else if let Some(code) = nondeterminism::check_programs(
+        (&scenario, seed),
+        (&arguments.chosen.scenario, &arguments.chosen.changes),
+        arguments.format,
+        output,
+    )? {
+        return Ok(code);
     }
 
     let wanted = arguments.wanted_records();

@@ -79,6 +79,15 @@ pub(super) fn weaknesses(
     let repaired = arguments.repair.iter().map(|path| source.destination(path));
     destinations::check_all(report.chain(repaired), folder.as_ref(), &|_| false)?;
 
+    if let Some(code) = super::nondeterminism::check_programs(
+        (&scenario, arguments.chosen.seed.unwrap_or(scenario.seed)),
+        (name, changes),
+        arguments.format,
+        output,
+    )? {
+        return Ok(code);
+    }
+
     let (outcome, elapsed) = quietly(|| Ok(search(registry, &document, &scenario, arguments, output)))?;
     let is_interrupted = interrupted().load(Ordering::Relaxed);
     let (review, repaired) = match &outcome {

@@ -79,6 +79,16 @@ impl Ambient {
         result.expect("an isolation calls its run once")
     }
 
+    /// Returns a function that gives the present clocks of this thread to the thread that calls it.
+    pub fn clocks_for_other_thread() -> impl FnOnce() + Send {
+        let clocks = [MONOTONIC.get(), WALL.get()];
+        move || {
+            IS_ISOLATED.set(true);
+            MONOTONIC.set(clocks[0]);
+            WALL.set(clocks[1]);
+        }
+    }
+
     /// Reads the monotonic clock of the node whose code runs; `None` outside an isolated run.
     #[must_use]
     pub fn monotonic_nanos() -> Option<u64> {

@@ -119,6 +119,7 @@ impl Simulation {
             | Event::Computed { node, .. }
             | Event::Start { node, .. }
             | Event::GoOn { node }
+            | Event::StackTimer { node }
             | Event::ClockPoll { node }
             | Event::SlewEnd { node }
             | Event::Die { node }

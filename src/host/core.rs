@@ -356,6 +356,7 @@ impl Core {
                 let (what, cause) = match &task {
                     Task::Packet(packet) => (Tag::Deliver, packet.cause),
                     Task::Answer { cause, .. } => (Tag::Answer, *cause),
+                    Task::Sockets { cause } => (Tag::Deliver, *cause),
                     Task::Computed { cause, .. } => (Tag::WorkDone, *cause),
                     Task::Disk { cause, .. } => (Tag::Disk, *cause),
                     Task::Timer { .. } | Task::Probe { .. } => (Tag::Timer, NO_RECORD),
@@ -410,13 +411,13 @@ pub(crate) fn scale(span: Span, ppb: u64) -> Span {
 pub(crate) fn kind(body: Body, bodies: &dyn Bodies, posts: &Pool<CallPacket>) -> &'static str {
     match body {
         Body::Message(slot) => bodies.kind(slot),
-        Body::Call(slot) => posts.get(slot).kind(),
+        Body::Call(slot) | Body::Segment(slot) => posts.get(slot).kind(),
     }
 }
 
 pub(crate) fn size(body: Body, bodies: &dyn Bodies, posts: &Pool<CallPacket>) -> u32 {
     match body {
         Body::Message(slot) => bodies.size_bytes(slot),
-        Body::Call(slot) => posts.get(slot).size_bytes(),
+        Body::Call(slot) | Body::Segment(slot) => posts.get(slot).size_bytes(),
     }
 }

@@ -75,6 +75,10 @@ pub(crate) enum Event {
         caller: NodeId,
         callee: NodeId,
     },
+    /// A timer of the TCP stack of a machine.
+    StackTimer {
+        node: NodeId,
+    },
     /// A host polls its time server.
     ClockPoll {
         node: NodeId,
@@ -129,6 +133,8 @@ pub(crate) enum Body {
     Message(u32),
     /// Part of a call between services, in this slot of the host's pool.
     Call(u32),
+    /// A segment of a stream, in this slot of the host's pool.
+    Segment(u32),
 }
 
 /// An event that a node handles, or that waits while the node is busy or paused.
@@ -158,6 +164,10 @@ pub(crate) enum Task {
     Probe {
         id: CallId,
     },
+    /// A socket has become ready.
+    Sockets {
+        cause: u64,
+    },
     /// A client's call times out.
     GiveUp {
         call: CallId,
@@ -176,7 +186,7 @@ impl Task {
             Self::Start => class::START,
             Self::Disk { .. } => class::DISK,
             Self::Computed { .. } => class::WORK,
-            Self::Packet(_) | Self::Answer { .. } | Self::Probe { .. } => class::DELIVERY,
+            Self::Packet(_) | Self::Answer { .. } | Self::Probe { .. } | Self::Sockets { .. } => class::DELIVERY,
             Self::Timer { .. } | Self::GiveUp { .. } => class::TIMER,
             Self::Leave { .. } => class::CLIENT,
         }

@@ -17,6 +17,12 @@ impl Internals<'_> {
     pub fn incarnation(&mut self) -> u64 {
         self.core.part(self.me).incarnation
     }
+
+    /// Returns the name of this node's service.
+    pub fn service_name(&self) -> &str {
+        let own = self.core.services.iter().find(|&(_, &(first, count))| (first..first + count).contains(&self.me.0));
+        own.map_or("", |(name, _)| name)
+    }
 }
 
 impl<N: Node> Context<'_, N> {

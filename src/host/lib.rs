@@ -112,7 +112,9 @@ pub use network::links::{
 pub use network::message_log::{Passage, SentMessage};
 pub use network::priorities::PrioritySettings;
 #[doc(hidden)]
-pub use network::tcp::{Keepalive, RETRANSMISSIONS, TcpSettings};
+pub use network::tcp::{
+    Keepalive, Payload, RETRANSMISSIONS, Receipt, ResendTimer, Segment, SegmentContent, TcpSettings, TcpStack,
+};
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;

@@ -105,6 +105,10 @@ pub trait Node: Clone + 'static {
         let _ = (timer, cx);
     }
 
+    /// Called when the machine's TCP stack has made a socket ready.
+    #[doc(hidden)]
+    fn handle_ready_sockets(&mut self, _cx: &mut Context<'_, Self>) {}
+
     /// Lets a node that has to poll skip a timer, by returning the next deadline on its monotonic clock: because it has no work for
     /// it, or because it `is_busy` and the timer would otherwise wait in its queue. The skipped timer counts towards the limit on events,
     /// but has no record, takes no processor time and triggers no fault.

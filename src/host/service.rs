@@ -64,6 +64,7 @@ pub(crate) trait ErasedService {
     );
     fn disk(&mut self, core: &mut Core, node: NodeId, operation: DiskId, result: &DiskResult);
     fn computed(&mut self, core: &mut Core, node: NodeId, id: ComputationId);
+    fn sockets(&mut self, core: &mut Core, node: NodeId);
     /// Runs a timer that has fired, unless it was set again or cancelled while it waited.
     fn timer(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle);
     /// Notes that a fired timer waits for its node, and returns `true`, unless the node postpones it.
@@ -256,6 +257,12 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
 
     fn computed(&mut self, core: &mut Core, node: NodeId, id: ComputationId) {
         self.run(core, node, |state, cx| state.computed(id, cx));
+    }
+
+    fn sockets(&mut self, core: &mut Core, node: NodeId) {
+        if N::HAS_TASKS {
+            self.run(core, node, Node::handle_ready_sockets);
+        }
     }
 
     fn timer(&mut self, core: &mut Core, node: NodeId, handle: TimerHandle) {

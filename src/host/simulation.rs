@@ -331,6 +331,7 @@ impl Simulation {
             Event::Resend(stall) => self.core.resend(stall),
             Event::Reconnect { caller, callee } => self.core.reconnect(caller, callee),
             Event::Ping { caller, callee } => self.ping(caller, callee),
+            Event::StackTimer { node } => self.fire_stack_timer(node),
             Event::ClockPoll { node } => self.by_itself().poll_clock(node),
             Event::SlewEnd { node } => self.by_itself().end_slew(node),
             Event::Die { node } => self.by_itself().die(node),
@@ -413,6 +414,7 @@ impl Simulation {
         let slot = match packet.body {
             Body::Message(slot) => slot,
             Body::Call(slot) => return self.arrive_call(*packet, slot),
+            Body::Segment(slot) => return self.arrive_segment(*packet, slot),
         };
         let NodeState { is_up, is_held, service, .. } = *self.core.state(to);
         if is_up && !is_held {
@@ -429,6 +431,7 @@ impl Simulation {
     pub(crate) fn arrive_call(&mut self, packet: Packet, slot: u32) {
         let is_held_client = self.is_held_client(packet.to);
         match *self.core.posts.get(slot) {
+            CallPacket::Segment(_) => unreachable!("a segment has a body of its own"),
             CallPacket::Request { call, ref request, .. } => {
                 let is_overflow = self.core.lacks_room_for(packet.to, &request.0);
                 self.arrive_request(packet, call, is_overflow);

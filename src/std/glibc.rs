@@ -1,4 +1,4 @@
-//! Four functions of glibc, which answer from the run or else forward. This file has all unsafe code of the package.
+//! Four functions of glibc, which answer from the run or else forward. The only other unsafe code is in `net/glibc/`.
 //!
 //! The linker prefers a program's own definition to that of a shared library. Allocators and locks call these functions, so they neither
 //! allocate nor lock.
@@ -24,7 +24,7 @@ type ClockGettime = unsafe extern "C" fn(clockid_t, *mut timespec) -> c_int;
 type Syscall = unsafe extern "C" fn(c_long, ...) -> c_long;
 
 /// Returns the address of glibc's own function, which is never null. Threads that race store the same value.
-fn original(cache: &AtomicPtr<c_void>, name: &CStr) -> *mut c_void {
+pub(crate) fn original(cache: &AtomicPtr<c_void>, name: &CStr) -> *mut c_void {
     let mut address = cache.load(Ordering::Relaxed);
     if address.is_null() {
         // SAFETY: The name ends with a zero, and `RTLD_NEXT` is a valid handle.
@@ -49,7 +49,7 @@ fn original_getentropy() -> Getentropy {
     unsafe { std::mem::transmute::<*mut c_void, Getentropy>(original(&CACHE, c"getentropy")) }
 }
 
-fn original_syscall() -> Syscall {
+pub(crate) fn original_syscall() -> Syscall {
     static CACHE: AtomicPtr<c_void> = AtomicPtr::new(std::ptr::null_mut());
     // SAFETY: The address is that of glibc's function, which has this signature.
     unsafe { std::mem::transmute::<*mut c_void, Syscall>(original(&CACHE, c"syscall")) }
@@ -127,6 +127,11 @@ unsafe extern "C" fn syscall(
     if number == libc::SYS_getrandom {
         // SAFETY: The function takes the same arguments as the system call.
         return unsafe { getrandom(a, b, c as c_uint) } as c_long;
+    }
+
+    #[cfg(feature = "net")]
+    if number == libc::SYS_futex && crate::net::watch_futex(a, b as c_int, c, d != 0) {
+        return 0;
     }
 
     // The kernel would compare a simulated deadline with the machine's uptime, and wait for the difference.

@@ -9,9 +9,15 @@
     not(target_feature = "crt-static")
 ))]
 mod glibc;
+#[cfg(feature = "net")]
+#[doc(hidden)]
+pub mod net;
 mod run_thread;
 #[cfg(test)]
 mod tests;
+
+#[cfg(all(feature = "net", not(all(target_os = "linux", target_env = "gnu"))))]
+compile_error!("the feature `net` needs Linux with glibc: run these tests in such a container");
 
 use std::env::consts::{ARCH, OS};
 use std::hash::{BuildHasher, RandomState};

@@ -52,3 +52,11 @@ pub(crate) fn entropy(length: usize) -> Option<impl Iterator<Item = u8>> {
     let words = (0_u64..).map(move |word| stable_hash(&(seed, length as u64, request, word)));
     Some(words.flat_map(u64::to_le_bytes).take(length))
 }
+
+/// Returns a function that puts the thread that calls it under a seed that follows from this thread's run.
+#[cfg(feature = "net")]
+pub(crate) fn seed_for_other_thread() -> impl FnOnce() + Send {
+    // Libraries hardly ask for this length, so their requests shift no seed.
+    let seed = entropy(7).into_iter().flatten().fold(0, |seed, byte| seed << 8 | u64::from(byte));
+    move || SEED.set(Some(seed))
+}

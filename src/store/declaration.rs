@@ -60,6 +60,8 @@ pub struct Declaration {
     slow_after: Option<Span>,
     has_quorums: bool,
     election_timeout: Option<Span>,
+    first_leader: Option<u32>,
+    is_program: bool,
     endpoints: Vec<String>,
     side_calls: SideCalls,
     has_fences: bool,
@@ -444,6 +446,26 @@ impl Declaration {
     #[must_use]
     pub fn with_election_timeout(self, timeout: Span) -> Self {
         Self { election_timeout: Some(timeout), ..self }
+    }
+
+    /// Declares that it is a real program with sockets. Its calls belong to no request, and its code may have statics.
+    #[must_use]
+    pub fn program(self) -> Self {
+        Self { is_program: true, ..self }
+    }
+
+    pub const fn is_program(&self) -> bool {
+        self.is_program
+    }
+
+    /// Declares the replica of each shard that is meant to win the first election.
+    #[must_use]
+    pub fn with_first_leader(self, first_leader: Option<u32>) -> Self {
+        Self { first_leader, ..self }
+    }
+
+    pub const fn first_leader(&self) -> Option<u32> {
+        self.first_leader
     }
 
     pub const fn election_timeout(&self) -> Option<Span> {

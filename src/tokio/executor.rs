@@ -2,6 +2,8 @@
 //!
 //! The clock is paused, and is advanced to the node's at each event. A paused runtime jumps to its next timer when it parks, so the
 //! future of `block_on` wakes itself on every poll: tokio then fires the due timers without parking.
+//!
+//! The runtime of a `Program` is not paused, and its epoll never sleeps. It parks once when it is idle, which tells its next timer.
 
 use std::future::poll_fn;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -12,10 +14,12 @@ use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
 use partita::host::SeenPanic;
+use partita::kernel::Span;
 use tokio::runtime::{Builder, Handle, Runtime};
 
 use crate::hooks::Hooks;
 use crate::schedule::Preemptions;
+use crate::system::System;
 use crate::{journal, tasks};
 
 /// The polls within one event after which the tasks count as spinning. Each living task adds [`POLLS_PER_TASK`].
@@ -25,8 +29,13 @@ const POLLS_PER_TASK: u64 = 20;
 /// The most tasks that tokio polls between two polls of the future of `block_on`. This is its default.
 const EVENT_INTERVAL: u32 = 61;
 
+/// A program looks for due timers at least this often, so that a pause has something to delay.
+const LONGEST_SLEEP: Span = Span::from_secs(1);
+
 const USES_IO: &str = "used a socket, a signal or a child process through tokio, and a simulated process has none. Send and call through \
-                       `Host`, and leave out the handling of signals.";
+                       `Host` and leave out the handling of signals, or run the code as a `Program`.";
+const SHARES_STATE: &str = "was woken by another process, as through a client or a channel in a static. All nodes share a static, so \
+                            create that value in the main function.";
 const BLOCKS_IN_PLACE: &str = "called `block_in_place`, which needs a second thread. Call the closure directly, and use \
                                `Host::compute` for the time that it takes.";
 
@@ -51,6 +60,11 @@ pub(crate) struct Executor {
     runtime: Option<Runtime>,
     pub(crate) handle: Handle,
     pub(crate) hooks: Arc<Hooks>,
+    pub(crate) system: Option<Box<dyn System>>,
+    /// The time from its last event in which no timer is due, as far as that is known.
+    sleep: Span,
+    /// The wake-ups from outside the runtime up to the end of the last event.
+    outer_wakes: u64,
     /// The node's monotonic time at the start of the runtime, and at its last event.
     origin: u64,
     now: u64,
@@ -61,7 +75,12 @@ pub(crate) struct Executor {
 }
 
 impl Executor {
-    pub(crate) fn new(seed: [u8; 8], now: u64, keeps_remarks: bool) -> Result<Self, Stop> {
+    pub(crate) fn new(
+        seed: [u8; 8],
+        now: u64,
+        keeps_remarks: bool,
+        system: Option<Box<dyn System>>,
+    ) -> Result<Self, Stop> {
         if Handle::try_current().is_ok() {
             let says = "cannot start its runtime inside another one. Use #[test] and a plain `fn main`, not #[tokio::test] or \
                         #[tokio::main].";
@@ -81,15 +100,29 @@ impl Executor {
             std::panic::resume_unwind(Box::new("a simulated process has no threads"))
         });
 
-        let runtime = builder.build().expect("a runtime without I/O needs no resources");
+        system.iter().for_each(|system| system.configure(&mut builder));
+        let runtime = within(system.as_deref(), || builder.build())?
+            .map_err(|error| Stop::Unsupported(format!("could not build its runtime: {error}.")))?;
         let handle = runtime.handle().clone();
-        Ok(Self { runtime: Some(runtime), handle, hooks, origin: now, now, collected: 0, has_exited: false })
+        Ok(Self {
+            runtime: Some(runtime),
+            handle,
+            hooks,
+            system,
+            sleep: Span::ZERO,
+            outer_wakes: 0,
+            origin: now,
+            now,
+            collected: 0,
+            has_exited: false,
+        })
     }
 
     /// Returns the first instant after `now` that is a whole number of ticks after the start. tokio counts its milliseconds from the
-    /// start too, so ticks of 1 ms delay no timer.
-    pub(crate) const fn next_tick(&self, now: u64, tick: u64) -> u64 {
-        now.saturating_add(tick - (now - self.origin) % tick)
+    /// start too, so ticks of 1 ms delay no timer. The ticks before a known timer are skipped.
+    pub(crate) fn next_tick(&self, now: u64, tick: u64) -> u64 {
+        let quiet_until = now.max(self.now + self.sleep.as_nanos().saturating_sub(tick));
+        quiet_until.saturating_add(tick - (quiet_until - self.origin) % tick)
     }
 
     /// Sets the preemptions for this event, and for the ticks up to the next one.
@@ -128,18 +161,24 @@ impl Executor {
             journal::add(format!("takes in {collected} inputs before it runs its tasks"));
         }
 
-        let until_idle = until_idle(runtime, hooks, || {
-            advance(elapsed);
+        let system = self.system.as_deref();
+        let until_idle = until_idle(runtime, hooks, system, || {
+            if system.is_none() {
+                advance(elapsed);
+            }
             deliver();
         });
-        match catch_unwind(AssertUnwindSafe(|| runtime.block_on(until_idle))) {
+        match within(system, || catch_unwind(AssertUnwindSafe(|| runtime.block_on(until_idle))))? {
             _ if hooks.wants_thread.load(Relaxed) => Err(Stop::Unsupported(
                 "called `spawn_blocking`, directly or through `tokio::fs` or a name lookup, and the timing of a thread cannot be \
                  repeated. Call the closure directly, and use `Host::compute` for the time that it takes."
                     .to_owned(),
             )),
-            Ok(true) => Ok(hooks.polls.load(Relaxed) > 0 || collected > 1),
-            Ok(false) => Err(Stop::Unsupported(format!(
+            Ok(Some(sleep)) => {
+self.sleep = sleep.min(LONGEST_SLEEP);
+Ok(hooks.polls.load(Relaxed) > 0 || collected > 1)
+}
+            Ok(None) => Err(Stop::Unsupported(format!(
                 "polled its tasks more than {MOST_POLLS} times without waiting for anything, as a loop around `yield_now` does. \
                  Simulated time passes only while all tasks wait, so make that loop sleep or wait for a notification."
             ))),
@@ -147,14 +186,48 @@ impl Executor {
         }
     }
 
+    /// Fails if a task of a program was woken since the end of its last event. Only another process can do that.
+    #[inline]
+    pub(crate) fn begin_event(&self) -> Result<(), Stop> {
+        if self.system.is_some() && unstable::outer_wakes(&self.handle) != self.outer_wakes {
+            return Err(Stop::Unsupported(SHARES_STATE.to_owned()));
+        }
+        Ok(())
+    }
+
+    #[inline]
+    pub(crate) fn end_event(&mut self) {
+        if self.system.is_some() {
+            self.outer_wakes = unstable::outer_wakes(&self.handle);
+        }
+    }
+
     /// Drops all tasks.
     pub(crate) fn shut_down(&mut self) {
-        self.runtime.take().into_iter().for_each(Runtime::shutdown_background);
+        let system = self.system.as_deref();
+        _ = within(system, || {
+            self.runtime.take().into_iter().for_each(Runtime::shutdown_background);
+            system.is_some_and(System::run_blocking)
+        });
     }
 }
 
-/// Calls `begin`, and completes with `true` when all tasks wait or are stalled, or with `false` if they spin.
-fn until_idle(runtime: &Runtime, hooks: &Hooks, begin: impl FnOnce()) -> impl Future<Output = bool> {
+/// Runs code of the process within its operating system, if it has one.
+fn within<T>(system: Option<&dyn System>, act: impl FnOnce() -> T) -> Result<T, Stop> {
+    let Some(system) = system else { return Ok(act()) };
+    system.enter();
+    let result = act();
+    system.leave().map_or(Ok(result), |explanation| Err(Stop::Unsupported(explanation)))
+}
+
+/// Calls `begin`, and completes when all tasks wait or are stalled. The result is the time in which no timer is known to be due, or
+/// `None` if the tasks spin.
+fn until_idle(
+    runtime: &Runtime,
+    hooks: &Hooks,
+    system: Option<&dyn System>,
+    begin: impl FnOnce(),
+) -> impl Future<Output = Option<Span>> {
     let metrics = runtime.metrics();
     let mut begin = Some(begin);
     let mut polls_before = 0;
@@ -176,10 +249,20 @@ fn until_idle(runtime: &Runtime, hooks: &Hooks, begin: impl FnOnce()) -> impl Fu
 
         if let Some(begin) = begin.take() {
             begin();
-        } else if stalled_rounds > 1 || !was_full && unstable::runnable_tasks(&metrics) == 0 {
-            return Poll::Ready(true);
         } else if polls > MOST_POLLS + POLLS_PER_TASK * metrics.num_alive_tasks() as u64 {
-            return Poll::Ready(false);
+            return Poll::Ready(None);
+        } else if stalled_rounds > 1 || !was_full && unstable::runnable_tasks(&metrics) == 0 {
+            match system {
+                Some(system) if system.run_blocking() => stalled_rounds = 0,
+                Some(system) if stalled_rounds <= 1 => match system.take_wanted_sleep() {
+                    Some(sleep) if polls_of_round == 0 => return Poll::Ready(Some(sleep)),
+                    _ => {
+                        system.wake_after_sleep(cx.waker());
+                        return Poll::Pending;
+                    }
+                },
+                _ => return Poll::Ready(Some(Span::ZERO)),
+            }
         }
 
         cx.waker().wake_by_ref();
@@ -205,7 +288,7 @@ fn advance(by: Duration) {
 mod unstable {
     use tokio::runtime::{RngSeed, RuntimeMetrics, UnhandledPanic};
 
-    use super::{Arc, Builder, Hooks, Stop};
+    use super::{Arc, Builder, Handle, Hooks, Stop};
 
     pub(super) fn configure(builder: &mut Builder, seed: [u8; 8], hooks: &Arc<Hooks>) -> Result<(), Stop> {
         builder.rng_seed(RngSeed::from_bytes(&seed)).unhandled_panic(UnhandledPanic::ShutdownRuntime);
@@ -218,6 +301,10 @@ mod unstable {
         Ok(())
     }
 
+    pub(super) fn outer_wakes(handle: &Handle) -> u64 {
+        handle.metrics().remote_schedule_count()
+    }
+
     pub(super) fn runnable_tasks(metrics: &RuntimeMetrics) -> usize {
         metrics.worker_local_queue_depth(0) + metrics.global_queue_depth()
     }
@@ -227,12 +314,16 @@ mod unstable {
 mod unstable {
     use tokio::runtime::RuntimeMetrics;
 
-    use super::{Arc, Builder, Hooks, Stop};
+    use super::{Arc, Builder, Handle, Hooks, Stop};
 
     pub(super) fn configure(_: &mut Builder, _: [u8; 8], _: &Arc<Hooks>) -> Result<(), Stop> {
         let says = "runs on tokio, whose `select!` can be seeded only with an unstable feature. Put the two lines `[build]` and \
                     `rustflags = [\"--cfg\", \"tokio_unstable\"]` into .cargo/config.toml, and unset RUSTFLAGS, which overrides them.";
         Err(Stop::Unsupported(says.to_owned()))
+    }
+
+    pub(super) const fn outer_wakes(_: &Handle) -> u64 {
+        0
     }
 
     pub(super) const fn runnable_tasks(_: &RuntimeMetrics) -> usize {

@@ -1,6 +1,7 @@
 //! What a process receives, and the handles with which it answers.
 
-use partita::host::{Message, NodeId, Reply, Request, RequestId, Terms};
+use partita::host::{EndpointId, Message, NodeId, Reply, Request, RequestId, Terms};
+use partita::kernel::Span;
 
 use crate::envelope::{Envelope, Purpose, RpcId};
 use crate::host::Host;
@@ -23,10 +24,13 @@ pub enum Input<M: Message + Send> {
 }
 
 /// The sender of a request. If it is dropped without a reply, the sender waits until its timeout.
+#[cfg_attr(not(feature = "net"), expect(dead_code, reason = "only a program reads the endpoint and the time"))]
 pub struct Caller<M: Message + Send> {
     pub(crate) host: Host<M>,
     pub(crate) id: RequestId,
     pub(crate) terms: Terms,
+    pub(crate) endpoint: Option<EndpointId>,
+    pub(crate) time_left: Option<Span>,
     pub(crate) unanswered: Unfinished,
 }
 

@@ -13,7 +13,10 @@ mod narration;
 mod node;
 mod output;
 mod process;
+#[cfg(feature = "net")]
+mod program;
 mod schedule;
+mod system;
 mod tasks;
 #[cfg(test)]
 mod tests;
@@ -21,3 +24,5 @@ mod tests;
 pub use host::Host;
 pub use input::{Caller, Inbox, Input, Responder};
 pub use node::AsyncNode;
+#[cfg(feature = "net")]
+pub use program::{Program, Question};

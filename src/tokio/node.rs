@@ -19,6 +19,7 @@ use crate::narration::{Narrator, Unfinished};
 use crate::output::{Output, span};
 use crate::process::Process;
 use crate::schedule::Preemptions;
+use crate::system::{SPLIT, System};
 use crate::tasks::spawn_main;
 
 /// A replica that runs an async program. Return it from [`Protocol::node`](partita::store::Protocol::node).
@@ -36,8 +37,10 @@ pub struct AsyncNode<M: Message + Send> {
 /// Spawns the main future.
 type Main<M> = Box<dyn FnOnce(Host<M>, Inbox<M>)>;
 
+type StartSystem<M> = Box<dyn FnOnce(&mut Context<'_, AsyncNode<M>>) -> Box<dyn System>>;
+
 enum ProcessState<M: Message + Send> {
-    New(Main<M>),
+    New(Main<M>, Option<StartSystem<M>>),
     Running(Box<Process<M>>),
     /// Its runtime could not be built.
     Stopped,
@@ -67,7 +70,15 @@ impl<M: Message + Send> AsyncNode<M> {
         F: Future<Output = ()> + Send + 'static,
     {
         let main: Main<M> = Box::new(move |host, inbox| spawn_main(main(host, inbox)));
-        Self { tick: Span::from_millis(1), state: NoClone::new(ProcessState::New(main)) }
+        Self { tick: Span::from_millis(1), state: NoClone::new(ProcessState::New(main, None)) }
+    }
+
+    #[cfg(feature = "net")]
+    pub(crate) fn with_system(mut self, start: StartSystem<M>) -> Self {
+        if let ProcessState::New(_, system) = &mut *self.state {
+            *system = Some(start);
+        }
+        self
     }
 
     /// Sets the interval at which the node looks for due timers of tokio. The default of 1 ms is tokio's own resolution. A longer
@@ -109,9 +120,17 @@ impl<M: Message + Send> AsyncNode<M> {
         let yields = cx.maybe(TaskPoint::Yield.name());
         let stalls = cx.maybe(TaskPoint::Stall.name());
         process.executor.allow(Preemptions { yields, stalls });
+        if let Some(system) = &process.executor.system {
+            system.set_splitting(cx.maybe(SPLIT));
+        }
 
-        if let Err(stop) = event(process, cx) {
+        let result = process.executor.begin_event().and_then(|()| event(process, cx));
+        process.executor.end_event();
+        if let Err(stop) = result {
             self.stop(stop, cx);
+        } else if process.executor.system.is_some() {
+            cx.internals().transmit_segments();
+            self.set_tick(cx);
         }
     }
 
@@ -149,8 +168,10 @@ impl<M: Message + Send> Node for AsyncNode<M> {
     const HAS_TASKS: bool = true;
 
     fn start(&mut self, cx: &mut Context<'_, Self>) {
-        let ProcessState::New(main) = std::mem::replace(&mut *self.state, ProcessState::Stopped) else { return };
-        let (process, inbox) = match Process::new(cx) {
+        let ProcessState::New(main, system) = std::mem::replace(&mut *self.state, ProcessState::Stopped) else {
+            return;
+        };
+        let (process, inbox) = match Process::new(system.map(|start| start(cx)), cx) {
             Ok(started) => started,
             Err(stop) => return self.stop(stop, cx),
         };
@@ -180,6 +201,8 @@ impl<M: Message + Send> Node for AsyncNode<M> {
 
     fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
         let terms = cx.terms().clone();
+        let endpoint = cx.headers().endpoint();
+        let time_left = cx.time_left();
         self.handle(cx, |process, cx| {
             if process.inbox.is_closed() {
                 cx.internals().note_closed_inbox();
@@ -200,7 +223,14 @@ impl<M: Message + Send> Node for AsyncNode<M> {
 
             process.run(cx, |(host, inbox)| {
                 let unanswered = Unfinished::request(host.shared.keeps_remarks, request);
-                let caller = Caller { host: Host { request: Some(id), ..host.clone() }, id, terms, unanswered };
+                let caller = Caller {
+                    host: Host { request: Some(id), ..host.clone() },
+                    id,
+                    terms,
+                    endpoint,
+                    time_left,
+                    unanswered,
+                };
                 _ = inbox.send(Input::Request(request.clone(), caller));
             })
         });
@@ -237,10 +267,19 @@ impl<M: Message + Send> Node for AsyncNode<M> {
         });
     }
 
+    fn handle_ready_sockets(&mut self, cx: &mut Context<'_, Self>) {
+        self.handle(cx, |process, cx| process.run(cx, |_| ()));
+    }
+
     fn postpones(&mut self, timer: Timer, is_busy: bool, monotonic_now: impl FnOnce() -> u64) -> Option<u64> {
         let (Timer::TokioTimer, ProcessState::Running(process)) = (timer, &mut *self.state) else { return None };
         let now = monotonic_now();
-        match if is_busy { Ok(false) } else { process.executor.run(now, || ()) } {
+        let executor = &mut process.executor;
+        let has_run =
+            executor.begin_event().and_then(|()| if is_busy { Ok(false) } else { executor.run(now, || ()) });
+        executor.end_event();
+
+        match has_run {
             Ok(false) => return Some(process.executor.next_tick(now, self.tick.as_nanos())),
             Ok(true) => {}
             Err(stop) => process.failed_tick = Some(stop),

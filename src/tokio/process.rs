@@ -19,6 +19,7 @@ use crate::journal;
 use crate::narration::Narrator;
 use crate::node::{AsyncNode, Timer};
 use crate::output::{Observer, Output, Queues, Shared};
+use crate::system::System;
 
 /// The most times that tasks may resume within one event, after results that take no simulated time.
 const MOST_ROUNDS: u32 = 100_000;
@@ -44,9 +45,12 @@ pub(crate) struct Process<M: Message + Send> {
 }
 
 impl<M: Message + Send> Process<M> {
-    pub(crate) fn new(cx: &mut Context<'_, AsyncNode<M>>) -> Result<(Self, Inbox<M>), Stop> {
+    pub(crate) fn new(
+        system: Option<Box<dyn System>>,
+        cx: &mut Context<'_, AsyncNode<M>>,
+    ) -> Result<(Self, Inbox<M>), Stop> {
         let keeps_remarks = cx.internals().keeps_remarks();
-        let executor = Executor::new(cx.random_seed(), cx.monotonic_now(), keeps_remarks)?;
+        let executor = Executor::new(cx.random_seed(), cx.monotonic_now(), keeps_remarks, system)?;
         let shared = Shared {
             me: cx.me(),
             replicas: cx.replicas().collect(),

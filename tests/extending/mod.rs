@@ -4,6 +4,7 @@ mod expectation;
 mod kind;
 mod library;
 mod model;
+mod policies;
 mod properties;
 mod rechecks;
 mod roll_call;

@@ -166,6 +166,9 @@ impl Generator {
         let mut settings = if kind == "single" { json!({}) } else { json!({ "replicas": 3 }) };
         if kind == "raft" {
             self.maybe(&mut settings, 50, "reads", |it| it.pick(&["local", "read_index"]));
+            if self.callable.is_empty() && settings["reads"] == "read_index" {
+                settings["first_leader"] = json!(1);
+            }
         }
         let name = self.add(kind, settings);
         self.callable.push(name);
@@ -310,8 +313,7 @@ impl Generator {
     }
 
     fn balance(&mut self) -> Json {
-        let mut balance =
-            json!({ "by": self.pick(&["round_robin", "random", "least_request", "two_choices", "by_key"]) });
+        let mut balance = json!({ "by": self.pick(&["round_robin", "random", "least_request", "two_choices", "by_key", "peak_ewma"]) });
         self.maybe(&mut balance, 30, "slow_start", |it| it.time(200, 5_000));
         self.maybe(&mut balance, 50, "outlier_detection", |it| {
             json!({

@@ -155,3 +155,51 @@ fn hedges_that_leave_a_preferred_replica_are_spread() {
     let run = traced(&api(5, "5ms"), &json!({ "duration": "4s", "clients": clients, "faults": faults }));
     assert_eq!(asked(&run, "api", 0..9), [100, 400, 100, 100, 100]);
 }
+
+/// Returns the mean latency in milliseconds of a model that has one request and one step for each millisecond.
+fn peak_ewma_model(latencies: [usize; 5], decay: f64) -> f64 {
+    use partita::kernel::{Draw, SplitMix64};
+    const STEPS: usize = 100_000;
+
+    let mut draws = SplitMix64::new(5);
+    let mut servers = [(30.0, 0, 0.0); 5];
+    let mut endings = vec![Vec::new(); STEPS + 1_000];
+    let mut total = 0;
+    for now in 0..STEPS {
+        let blend = |(estimate, updated, open): &mut (f64, usize, f64), sample: f64| {
+            let old = libm::exp(-((now - std::mem::replace(updated, now)) as f64) / decay);
+            *estimate = if sample > *estimate { sample } else { *estimate * old + sample * (1.0 - old) };
+            *estimate * (*open + 1.0)
+        };
+        for server in std::mem::take::<Vec<usize>>(&mut endings[now]) {
+            servers[server].2 -= 1.0;
+            blend(&mut servers[server], latencies[server] as f64);
+        }
+
+        let mut pairs = std::iter::repeat_with(|| [(); 2].map(|()| draws.below(5) as usize));
+        let [a, b] = pairs.find(|[a, b]| a != b).unwrap();
+        let chosen = if blend(&mut servers[a], 0.0) <= blend(&mut servers[b], 0.0) { a } else { b };
+        servers[chosen].2 += 1.0;
+        endings[now + latencies[chosen]].push(chosen);
+        total += latencies[chosen];
+    }
+    total as f64 / STEPS as f64
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn peak_ewma_agrees_with_an_independent_model() {
+    for (slow, decay) in [(40, 10_000), (200, 1_000), (200, 100)] {
+        let clients = client(1_000, json!({ "by": { "peak_ewma": { "decay": format!("{decay}ms") } } }));
+        let fault =
+            json!({ "latency": { "links": { "from": ["api-0"] }, "add": format!("{}ms", slow - 20), "at": "0s" } });
+        let run = super::run(&api(5, "18ms"), &json!({ "duration": "100s", "clients": clients, "faults": [fault] }));
+        let operations = &run.history().operations;
+        let nanos: u64 = operations.iter().map(|it| it.completed.since(it.invoked).as_nanos()).sum();
+
+        // Only the part above the 20 ms of a healthy server depends on the rule.
+        let excess = nanos as f64 / 1e6 / operations.len() as f64 - 20.0;
+        let expected = peak_ewma_model([slow, 20, 20, 20, 20], decay.into()) - 20.0;
+        assert!((excess / expected - 1.0).abs() < 0.1, "{slow} ms, decay {decay} ms: {excess} instead of {expected}");
+    }
+}

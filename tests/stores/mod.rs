@@ -1,5 +1,6 @@
 //! The built-in stores, run from scenario files: what each promises, and what each of its parts is for.
 
+mod first_leader;
 mod lost_disks;
 mod orders;
 mod points;

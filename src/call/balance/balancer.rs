@@ -6,7 +6,9 @@ use partita_host::{Directory, Key, NodeId, NodeSet, ReadPreference, Request};
 use partita_kernel::{Draw, Span, Time};
 
 use super::outliers::Outliers;
+use super::rule::{ClonableRule, EligibleReplica, FinishedAttempt, ReplicaChoice, two_indices};
 use super::{Balance, BalanceBy, BalanceSpec};
+use crate::Feedback;
 
 /// The weight of a replica after its slow start, and at its beginning.
 const FULL_WEIGHT: u64 = 1_000_000_000;
@@ -17,6 +19,8 @@ const LEAST_WEIGHT: u64 = FULL_WEIGHT / 10;
 #[doc(hidden)]
 pub struct Balancer {
     by: BalanceBy,
+    /// The rule that chooses instead of `by`.
+    rule: Option<Box<dyn ClonableRule>>,
     slow_start: Option<Span>,
     outliers: Option<Outliers>,
     /// Only the balancers of call sites know their caller.
@@ -81,6 +85,7 @@ impl Balancer {
         let count = replicas.len();
         Self {
             by: balance.by,
+            rule: None,
             slow_start: balance.slow_start.filter(|_| balance.by != BalanceBy::ByKey),
             outliers: balance.outlier_detection.map(|settings| Outliers::new(settings, count)),
             caller: None,
@@ -104,6 +109,7 @@ impl Balancer {
         let balance = Balance { by: self.by, slow_start: self.slow_start, outlier_detection: None };
         Self {
             outliers,
+            rule: self.rule.clone(),
             caller: self.caller,
             prefers_zone: self.prefers_zone,
             ..Self::new(replicas, balance, self.first)
@@ -113,6 +119,7 @@ impl Balancer {
     /// Takes over the settings of a caller for which [`Balance`] has no field.
     pub(crate) fn configure(&mut self, caller: NodeId, spec: &BalanceSpec) {
         self.caller = Some(caller);
+        self.rule = spec.rule.as_ref().map(|initial| initial.0.boxed_clone());
         self.prefers_zone = spec.prefers_zone;
         self.outliers.iter_mut().for_each(|outliers| outliers.counted_failures = spec.counted_failures);
     }
@@ -251,7 +258,7 @@ impl Balancer {
             return Some(leader);
         }
         let after = after_refusal.or_else(|| Some(self.index(query.pinned?)? + 1));
-        let chosen = self.apply_rule(candidates, query.key, after, draws)?;
+        let chosen = self.apply_rule(candidates, query.key, after, now, draws)?;
         let chosen = warming.filter(|&it| self.known[it].in_flight <= self.known[chosen].in_flight).unwrap_or(chosen);
         Some(self.replicas[chosen])
     }
@@ -295,17 +302,28 @@ impl Balancer {
         candidates: &[usize],
         key: Option<Key>,
         after: Option<usize>,
+        now: Time,
         draws: &mut dyn Draw,
     ) -> Option<usize> {
+        if let Some(rule) = &mut self.rule {
+            let eligible: Vec<_> = candidates
+                .iter()
+                .map(|&number| EligibleReplica { number, in_flight: self.known[number].in_flight })
+                .collect();
+            let chosen = rule.choose(ReplicaChoice { eligible: &eligible, key, now }, draws);
+            assert!(
+                candidates.contains(&chosen),
+                "`BalanceRule::choose` returned {chosen}, but the numbers of the eligible replicas are {candidates:?}"
+            );
+            return Some(chosen);
+        }
+
         let in_flight = |&index: &usize| self.known[index].in_flight;
-        let mut below = |count: usize| draws.below(count as u64) as usize;
         let all = candidates.iter().copied();
         match self.by {
-            BalanceBy::Random => Some(candidates[below(candidates.len())]),
+            BalanceBy::Random => Some(candidates[draws.below(candidates.len() as u64) as usize]),
             BalanceBy::TwoChoices if candidates.len() > 1 => {
-                let first = below(candidates.len());
-                let second = (first + 1 + below(candidates.len() - 1)) % candidates.len();
-                [candidates[first], candidates[second]].into_iter().min_by_key(in_flight)
+                two_indices(candidates.len(), draws).map(|index| candidates[index]).into_iter().min_by_key(in_flight)
             }
             BalanceBy::ByKey => all.max_by_key(|&index| self.directory.affinity(key, self.replicas[index])),
             BalanceBy::RoundRobin | BalanceBy::TwoChoices | BalanceBy::LeastRequest => {
@@ -400,6 +418,17 @@ impl Balancer {
         if let Some(outliers) = &mut self.outliers {
             has_failed.into_iter().for_each(|has_failed| outliers.count(index, has_failed, sent, &self.listed, now));
             outliers.compare(&self.listed, now);
+        }
+    }
+
+    /// Tells a [`BalanceRule`](super::BalanceRule) how an attempt has ended.
+    #[inline]
+    pub(crate) fn observe(&mut self, replica: NodeId, feedback: impl FnOnce() -> Feedback, sent: Time, now: Time) {
+        if self.rule.is_none() {
+            return;
+        }
+        if let (Some(replica), Some(rule)) = (self.index(replica), &mut self.rule) {
+            rule.observe(FinishedAttempt { replica, feedback: feedback(), latency: now.since(sent), now });
         }
     }
 

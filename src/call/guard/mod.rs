@@ -61,6 +61,12 @@ pub enum Guard {
     /// A pool of this many connections, as the innermost guard: an attempt waits until one is free.
     #[doc(hidden)]
     Pool(u32),
+    /// A user's gate, with its name in scenario files.
+    #[doc(hidden)]
+    NamedGate(&'static str, Arc<dyn Gate>),
+    /// A user's repeater, with its name in scenario files.
+    #[doc(hidden)]
+    NamedRepeater(&'static str, Arc<dyn Repeater>),
 }
 
 /// An answer that takes the place of a failure. It is degraded: it counts as an answer, and says nothing about the object.
@@ -97,7 +103,13 @@ impl Guard {
     #[must_use]
     pub const fn is_random(&self) -> bool {
         match self {
-            Self::Retry(_) | Self::Hedge(_) | Self::Throttle(_) | Self::Gate(_) | Self::Repeater(_) => true,
+            Self::Retry(_)
+            | Self::Hedge(_)
+            | Self::Throttle(_)
+            | Self::Gate(_)
+            | Self::Repeater(_)
+            | Self::NamedGate(..)
+            | Self::NamedRepeater(..) => true,
             Self::Timeout(_)
             | Self::CircuitBreaker(_)
             | Self::Bulkhead(_)
@@ -124,6 +136,7 @@ impl Guard {
             Self::Gate(_) => "gate",
             Self::Repeater(_) => "repeater",
             Self::Pool(_) => "connection_pool",
+            Self::NamedGate(name, _) | Self::NamedRepeater(name, _) => name,
         }
     }
 
@@ -154,7 +167,7 @@ impl Guard {
     pub(super) const fn deeds(&self) -> &'static str {
         match self {
             Self::Timeout(_) => "timed_out",
-            Self::Retry(_) | Self::Hedge(_) | Self::Repeater(_) => "repeated",
+            Self::Retry(_) | Self::Hedge(_) | Self::Repeater(_) | Self::NamedRepeater(..) => "repeated",
             Self::Fallback(_) => "degraded",
             _ => "refused",
         }
@@ -189,8 +202,10 @@ impl Guard {
             Self::AdaptiveLimit(limit) => GuardMemory::Gate(limit.gate()),
             Self::RateLimit(limit) => GuardMemory::Gate(limit.gate()),
             Self::Throttle(throttle) => GuardMemory::Gate(throttle.gate()),
-            Self::Gate(gate) => GuardMemory::Gate(gate.boxed_clone()),
-            Self::Repeater(repeater) => GuardMemory::Repeater(repeater.boxed_clone()),
+            Self::Gate(gate) | Self::NamedGate(_, gate) => GuardMemory::Gate(gate.boxed_clone()),
+            Self::Repeater(repeater) | Self::NamedRepeater(_, repeater) => {
+                GuardMemory::Repeater(repeater.boxed_clone())
+            }
         }
     }
 
@@ -221,6 +236,8 @@ impl Guard {
                 let waits = (2..=*attempts).map(|number| backoff.longest(number));
                 waits.fold(within.times(u64::from(*attempts).max(1)), |sum, wait| sum + wait)
             }),
+            // Only its code knows its waits.
+            Self::NamedRepeater(..) => None,
             _ => within,
         })
     }

@@ -3,7 +3,7 @@
 use partita_host::{Activity, CallError, NodeId, NodeSet, NotDone, Reply, Value};
 use partita_kernel::{Draw, Time};
 
-use super::super::guard::FailureKind;
+use super::super::guard::{FailureKind, Feedback};
 use super::super::{PassedErrors, Reason, ReplicaQuery};
 use super::parts::{Conclusion, Layer, LayerState, Transition};
 use super::{CallSite, Directive, Present, Ticket};
@@ -91,6 +91,8 @@ impl CallSite {
             _ => Some(false),
         };
         self.balancer.of(call.shard).end(replica, has_failed, since, now);
+        self.balancer.of(call.shard).observe(replica, || feedback_for_rule(result), since, now);
+
         if may_fail_over && now < until && (redirect.is_some() || !self.keeps_replica) {
             let mut asked = refused.clone();
             asked.insert(replica);
@@ -133,6 +135,14 @@ impl CallSite {
         call.kept = self.keeps_replica.then_some(to);
         self.balancer.of(call.shard).begin(to, now);
         self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
+    }
+}
+
+fn feedback_for_rule(result: Result<&Reply, CallError>) -> Feedback {
+    match (result, conclusion(result).0) {
+        (Ok(Reply::NotDone(NotDone::Redirect(Some(_)))), _) | (_, Conclusion::Declined(_)) => Feedback::Nothing,
+        (_, Conclusion::Failed(kind, _)) => Feedback::Failure(kind),
+        _ => Feedback::Success,
     }
 }
 

@@ -477,6 +477,7 @@ impl CallSite {
                 (LayerState::Asks { replica, .. }, _) => {
                     call.may_have_changed |= call.may_change;
                     self.balancer.of(call.shard).end(replica, None, since, now);
+                    self.balancer.of(call.shard).observe(replica, || feedback, since, now);
                     self.directives.push_back(Directive::Forget { ticket });
                 }
                 _ => {}

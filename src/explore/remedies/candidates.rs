@@ -247,6 +247,14 @@ impl Walk<'_> {
         for &tuning in &slot.outline.tunings {
             match (tuning, value) {
                 (Tuning::Keeps(kept), Some(value)) if value == kept => return Break(()),
+                (Tuning::Among(words), Some(value)) => {
+                    if words.iter().any(|word| value == word) {
+                        for word in words.iter().filter(|&word| value != word) {
+                            self.step(slot, Some(value), Step::choice(json!(word)), place);
+                        }
+                    }
+                    return Break(());
+                }
                 (Tuning::NeverAdded | Tuning::OnlyRemoved, None) => return Break(()),
                 (Tuning::AmongReplicas, None | Some(Value::String(_))) if self.calls_one_node(place) => {
                     return Break(());
@@ -496,13 +504,15 @@ impl Walk<'_> {
         let list = written.and_then(Value::as_array).cloned().unwrap_or_default();
         let kinds: Vec<_> = resolved.and_then(Value::as_array).into_iter().flatten().map(kind_of).collect();
         let rank = |kind: &str| order.iter().position(|&it| it == kind);
-        for (index, kind) in kinds.iter().enumerate() {
+        for (index, kind) in kinds.iter().enumerate().filter(|(_, kind)| rank(kind).is_some()) {
             let mut changed = list.clone();
             changed.remove(index);
             let is_timeout = guard_has(slot, kind, Role::Timeout);
             self.add(place, Action::Remove((*kind).to_owned()), changed.into(), Tier::Structure).keeps_trying =
                 is_timeout;
-            if let Some(inner) = kinds.get(index + 1) {
+            if let Some(inner) = kinds.get(index + 1)
+                && rank(inner).is_some()
+            {
                 let mut changed = list.clone();
                 changed.swap(index, index + 1);
                 let action = Action::Swap { outer: (*kind).to_owned(), inner: (*inner).to_owned() };

@@ -62,7 +62,10 @@ impl Inquiry<'_> {
     #[must_use]
     pub fn advice<'a>(&self, file: &FailingFile<'_>, design: Option<&'a FollowedDesign>) -> Advice<'a> {
         let of_design = design.and_then(|design| self.of_design(file, design));
-        of_design.unwrap_or_else(|| Advice { found: self.of_file(file), is_of_design: false, rerun: None })
+        let mut advice =
+            of_design.unwrap_or_else(|| Advice { found: self.of_file(file), is_of_design: false, rerun: None });
+        advice.found.programs = file.scenario.programs();
+        advice
     }
 
     /// Returns `None` if the design does not have the failure.

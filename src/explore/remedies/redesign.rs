@@ -52,7 +52,8 @@ impl Redesign {
                 Some(Self::Redrive)
             }
             Mechanism::Zone => majority_in_two_zones(&id.part, scenario, run).map(Self::ThirdZone),
-            Mechanism::Doubled => Some(Self::IdempotentWrites),
+            // In a program, the missing part may be the key and not the receiver.
+            Mechanism::Doubled if scenario.programs().is_empty() => Some(Self::IdempotentWrites),
             Mechanism::Endpoint if !has_calls_by_endpoint(&id.part, scenario) => {
                 Some(Self::CallsByEndpoint(id.part.clone()))
             }

@@ -34,6 +34,8 @@ pub struct Remedies {
     pub fixed: Vec<(String, String)>,
     /// Whether all seeds have the same operations, as in a shrunk failure.
     pub has_only_scripts: bool,
+    /// The services that are real programs, whose code no search changes.
+    pub programs: Vec<String>,
     /// The number of candidates that were run.
     pub tried: u64,
     pub spent: SearchBudget,

@@ -60,6 +60,13 @@ pub(super) fn remarks(control: &Control, written: &DesignFacts, experiments: &[E
         remarks.push(Remark::RareFlows(rare));
     }
 
+    let programs =
+        facts.services.iter().filter(|it| it.declaration.is_program() && !it.declaration.calls().is_empty());
+    let programs: Vec<_> = programs.map(|it| it.name.clone()).collect();
+    if !programs.is_empty() {
+        remarks.push(Remark::UntracedCalls(programs));
+    }
+
     remarks.extend(unawaited_timers(facts));
     if facts.clients.iter().all(|client| client.pacing != Pacing::Open) {
         remarks.push(Remark::NoSurge);

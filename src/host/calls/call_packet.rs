@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use partita_kernel::Span;
 
-use crate::{CallError, CallId, CausalContext, Headers, IdempotencyKey, NodeId, Reply, Request, Terms, Value};
+use crate::{
+    CallError, CallId, CausalContext, Headers, IdempotencyKey, NodeId, Reply, Request, Segment, Terms, Value,
+};
 
-/// A part of a call between services.
+/// A part of a call or of a stream between services.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum CallPacket {
     Request {
@@ -26,6 +28,7 @@ pub(crate) enum CallPacket {
     Notice {
         key: IdempotencyKey,
     },
+    Segment(Box<Segment>),
 }
 
 /// The time at which the caller of a request stops waiting. It travels as the time left at sending, since clocks differ. It is not
@@ -67,6 +70,16 @@ impl CallPacket {
             Self::Answer { result: Ok(_), .. } => "reply",
             Self::Answer { result: Err(error), .. } => error.name(),
             Self::Notice { .. } => "notice",
+            Self::Segment(segment) => segment.kind(),
+        }
+    }
+
+    /// Whether it uses an existing connection, and so needs no name lookup.
+    pub(crate) fn is_answer(&self) -> bool {
+        match self {
+            Self::Request { .. } => false,
+            Self::Answer { .. } | Self::Notice { .. } => true,
+            Self::Segment(segment) => !matches!(segment.content, crate::SegmentContent::Connect { .. }),
         }
     }
 
@@ -74,7 +87,7 @@ impl CallPacket {
     pub(crate) const fn call(&self) -> Option<CallId> {
         match self {
             Self::Request { call, .. } | Self::Answer { call, .. } => Some(*call),
-            Self::Notice { .. } => None,
+            Self::Notice { .. } | Self::Segment(_) => None,
         }
     }
 
@@ -84,6 +97,7 @@ impl CallPacket {
             Self::Request { call, request, .. } => (call, request.0.to_string()),
             Self::Answer { call, result, .. } => (call, said(result)),
             Self::Notice { .. } => return "notice\tan earlier request is done".to_owned(),
+            Self::Segment(segment) => return segment.label(),
         };
         format!("{}\tcall {}: {said}", self.kind(), call.0)
     }
@@ -98,6 +112,7 @@ impl CallPacket {
                 sizes.fold(0, |sum: u32, size| sum.saturating_add(size).saturating_add(BATCHED_BYTES))
             }
             Self::Answer { .. } | Self::Notice { .. } => 0,
+            Self::Segment(segment) => return segment.size_bytes(),
         };
         HEADER_BYTES.saturating_add(content).max(LEAST_BYTES)
     }
@@ -119,7 +134,7 @@ impl CallPacket {
                 _ => return false,
             },
             Self::Answer { result: Ok(Reply::Ok(value)), .. } => return forge_value(value, number),
-            Self::Answer { .. } | Self::Notice { .. } => return false,
+            Self::Answer { .. } | Self::Notice { .. } | Self::Segment(_) => return false,
         }
         true
     }

@@ -21,7 +21,7 @@ impl Simulation {
                     requests
                         .extend(self.core.calls.caller(*call).into_iter().flat_map(|worker| messages(worker, reply)));
                 }
-                CallPacket::Answer { .. } | CallPacket::Notice { .. } => {}
+                CallPacket::Answer { .. } | CallPacket::Notice { .. } | CallPacket::Segment(_) => {}
             }
         }
 

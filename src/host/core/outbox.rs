@@ -93,7 +93,7 @@ impl Core {
     fn free(&mut self, body: Body, bodies: &mut dyn Bodies) {
         match body {
             Body::Message(slot) => bodies.discard(slot),
-            Body::Call(slot) => drop(self.posts.take(slot)),
+            Body::Call(slot) | Body::Segment(slot) => drop(self.posts.take(slot)),
         }
     }
 
@@ -149,7 +149,7 @@ impl Core {
         self.span_drop(packet, cause, fault);
         let (payload, label) = match packet.body {
             Body::Message(slot) => (bodies.hash(slot), self.trace.is_keeping().then(|| bodies.label(slot))),
-            Body::Call(slot) => {
+            Body::Call(slot) | Body::Segment(slot) => {
                 let call = self.posts.get(slot);
                 let label = self.trace.is_keeping().then(|| call.label());
                 (stable_hash(call), label)

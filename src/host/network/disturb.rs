@@ -200,7 +200,7 @@ impl Core {
         broken.map(|(fault, _)| fault)
     }
 
-    fn broken(
+    pub(super) fn broken(
         &self,
         link: (NodeId, NodeId),
         packet: &Packet,
@@ -240,10 +240,10 @@ impl Core {
         let Packet { from, to, body, .. } = packet;
         let kind = kind(body, bodies, &self.posts);
         let size_bytes = size(body, bodies, &self.posts);
-        let is_answer = matches!(body, Body::Call(slot) if matches!(self.posts.get(slot), CallPacket::Answer { .. } | CallPacket::Notice { .. }));
+        let is_answer = matches!(body, Body::Call(slot) | Body::Segment(slot) if self.posts.get(slot).is_answer());
         let endpoint = self.answered_endpoint(body);
         let letter =
-            Letter { journey, kind, size_bytes, is_call: matches!(body, Body::Call(_)), is_answer, endpoint };
+            Letter { journey, kind, size_bytes, is_call: !matches!(body, Body::Message(_)), is_answer, endpoint };
         let Toll { dropped, is_singled_out, stretch, endpoint_delay, damages, forgeries, astray, copies, touched } =
             self.network.faults.toll(&letter);
         let rejected = if dropped.is_none() { self.forge(&packet, &forgeries, bodies) } else { None };
@@ -309,7 +309,7 @@ impl Core {
             let is_changed = match packet.body {
                 Body::Message(slot) if !bodies.corrupt(slot, draw) => return Some(DropCause::Corrupted(Some(fault))),
                 Body::Message(_) => true,
-                Body::Call(slot) => self.posts.get_mut(slot).forge(draw),
+                Body::Call(slot) | Body::Segment(slot) => self.posts.get_mut(slot).forge(draw),
             };
             self.touch(fault, Touch::of(packet.body), u64::from(is_changed));
         }
@@ -319,7 +319,11 @@ impl Core {
     /// Whether a node can handle a packet that was meant for another one.
     fn takes(&self, taker: NodeId, packet: &Packet) -> bool {
         let service = |node: NodeId| self.nodes[node.0 as usize].service;
-        let understands = matches!(packet.body, Body::Call(_)) || service(taker) == service(packet.to);
+        let understands = match packet.body {
+            Body::Call(_) => true,
+            Body::Message(_) => service(taker) == service(packet.to),
+            Body::Segment(_) => false,
+        };
         taker != packet.from && understands
     }
 
@@ -352,7 +356,7 @@ impl Core {
         for (fault, draw) in damages {
             let survives = match packet.body {
                 Body::Message(slot) => bodies.corrupt(slot, draw),
-                Body::Call(_) => false,
+                Body::Call(_) | Body::Segment(_) => false,
             };
             if !survives {
                 return self.lose_packet(packet, DropCause::Corrupted(fault), bodies);

@@ -138,6 +138,7 @@ impl Simulation {
         let loses = self.crash_disk(node, settings.keeps, (CRASH_AGAIN_STREAM, number));
         self.core.touch(fault, Touch::DiskOperations, u64::from(loses));
         self.core.state(node).is_silent |= settings.silent;
+        self.core.close_streams(node);
     }
 
     /// Crashes a node's disk with draws from a numbered stream, and returns whether it lost anything.
@@ -264,6 +265,7 @@ impl Simulation {
             | Task::Timer { .. }
             | Task::Disk { .. }
             | Task::Computed { .. }
+            | Task::Sockets { .. }
             | Task::Start
             | Task::Probe { .. } => {}
         }

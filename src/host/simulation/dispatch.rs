@@ -25,6 +25,10 @@ impl Simulation {
                 core.record(Tag::Disk, (node, node, operation.0, stable_hash(&result)), cause, String::new);
                 service.disk(core, node, operation, &result);
             }
+            Task::Sockets { cause } => {
+                core.record(Tag::Timer, (node, node, 0, 1), cause, || "ReadySockets".to_owned());
+                service.sockets(core, node);
+            }
             Task::Start => service.start(core, node),
             Task::Probe { id } => self.dispatch_probe(node, id),
             Task::GiveUp { .. } | Task::Leave { .. } => unreachable!("clients are no services"),
@@ -38,6 +42,7 @@ impl Simulation {
         let slot = match packet.body {
             Body::Message(slot) => return service.receive(core, packet, slot),
             Body::Call(slot) => slot,
+            Body::Segment(_) => unreachable!("a segment ends in the stack"),
         };
         let CallPacket::Request { call, request: asked, expires, headers, .. } = core.posts.take(slot) else {
             return;

@@ -102,6 +102,10 @@ fn waiting_node(event: &Event, calls: &OpenCalls) -> Option<NodeId> {
         | Event::GoOn { node }
         | Event::Die { node }
         | Event::Revive { node, .. } => Some(node),
-        Event::Ping { .. } | Event::ClockPoll { .. } | Event::SlewEnd { .. } | Event::Token(_) => None,
+        Event::Ping { .. }
+        | Event::StackTimer { .. }
+        | Event::ClockPoll { .. }
+        | Event::SlewEnd { .. }
+        | Event::Token(_) => None,
     }
 }

@@ -68,7 +68,7 @@ impl Touch {
 
     pub(crate) const fn of(body: Body) -> Self {
         match body {
-            Body::Message(_) => Self::Messages,
+            Body::Message(_) | Body::Segment(_) => Self::Messages,
             Body::Call(_) => Self::Requests,
         }
     }
@@ -78,6 +78,7 @@ impl Touch {
             Task::Packet(packet) => Self::of(packet.body),
             Task::Answer { .. } | Task::Leave { .. } | Task::Probe { .. } => Self::Requests,
             Task::Timer { .. } | Task::GiveUp { .. } => Self::Timers,
+            Task::Sockets { .. } => Self::Messages,
             Task::Disk { .. } => Self::DiskOperations,
             Task::Computed { .. } => Self::Work,
             Task::Start => Self::Processes,

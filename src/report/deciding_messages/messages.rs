@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{CallId, NodeId, Tag};
+use crate::host::{CallId, NodeId, Segment, Tag};
 use crate::kernel::{Span, Time};
 use crate::report::fault_words::named_messages;
 use crate::report::protocol_steps::climax;
@@ -26,6 +26,11 @@ pub(super) struct PeerMessage<'a> {
 }
 
 impl<'a> PeerMessage<'a> {
+    /// Whether it is a part of a handshake or an acknowledgement of TCP, and nothing has happened to it.
+    fn is_routine_segment(&self) -> bool {
+        Segment::ROUTINE_KINDS.contains(&self.kind) && !self.is_lost && !self.is_named_by_fault
+    }
+
     /// Returns a key that the copies of one broadcast share.
     pub(super) const fn sending(&self) -> (usize, &'a str) {
         (self.cause, self.content)
@@ -50,7 +55,9 @@ impl<'a> Messages<'a> {
         let mut by_record = BTreeMap::new();
         for mut message in (0..run.trace.records().len()).filter_map(|record| peer_message(run, record)) {
             message.is_named_by_fault = named.contains(&(Some(message.cause as u64), message.to, message.kind));
-            by_record.insert(message.record, message);
+            if !message.is_routine_segment() {
+                by_record.insert(message.record, message);
+            }
         }
 
         let violation = climax(run);

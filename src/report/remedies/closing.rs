@@ -59,6 +59,10 @@ pub(crate) fn closing_words(found: &Remedies) -> Vec<String> {
     sentences.push(format!("{verdict}{}", effort_words(found)));
     sentences.extend(found.has_only_scripts.then(|| ONLY_SCRIPTS.to_owned()));
     sentences.extend(found.redesign.as_ref().map(redesign_words));
+    if !found.programs.is_empty() {
+        let programs = Text::list(found.programs.iter().map(|name| format!("\"{name}\"")), usize::MAX);
+        sentences.push(format!("Partita cannot edit the code or the `env` of {programs}. After you have changed either, run this file again."));
+    }
 
     if found.end == Some(SearchEnd::OutOfEvents)
         && found.failing < ENOUGH_SEEDS

@@ -405,6 +405,11 @@ pub(super) fn remark(review: &Review, remark: &Remark) -> String {
         Remark::NoEffect(count) => format!("{} tested nothing, because no call or work met the fault.", counted(*count, "experiment")),
         Remark::Schedule { stays_at_peak: true } => "Each schedule of arrivals was held at its peak.".to_owned(),
         Remark::Schedule { stays_at_peak: false } => "The design cannot carry the peak of its schedule for long, so faults were partly judged at the load after it.".to_owned(),
+        Remark::UntracedCalls(programs) => format!(
+            "Partita does not see which request causes a call of {}, so it did not test whether one bad replica behind it harms more \
+             than its share.",
+            quoted(programs)
+        ),
         Remark::NoSurge => "More load was not tested, because no client has a rate of arrivals.".to_owned(),
     }
 }

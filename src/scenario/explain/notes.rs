@@ -11,9 +11,11 @@ use crate::run::life_cycles::{LifeCycle, LifeCycles};
 use crate::run::prober::SkippedWait;
 use crate::run::replica_set::changes_in_words;
 use partita_check::finding::Text;
-use partita_check::{Figure, Quantity, Subject, counted, text};
+use partita_check::{Figure, LEADER, Quantity, Subject, counted, text};
 use partita_fault::{Demand, Effect, FaultReport, Targets};
 use partita_host::{NodeId, NodeSet, Simulation};
+use partita_kernel::Time;
+use partita_load::{Outcome, Workload};
 use partita_store::{Crashes, Tolerance};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,6 +24,8 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     let FinishedRun { scenario, simulation, .. } = run;
     let mut notes = tolerance_notes(scenario, &run.frozen, simulation);
     notes.extend(restart_note(run));
+    notes.extend(first_leader_notes(scenario, simulation));
+    notes.extend(warm_up_note(run));
     notes.extend(disk_notes(simulation));
     notes.extend(simulation.last_loss_in_backoff().map(|at| {
         format!(
@@ -86,6 +90,42 @@ fn restart_note(run: &FinishedRun<'_>) -> Option<String> {
     let at = rounded_instant(healed.filter(|_| !restarted.is_empty())?);
     let names = Text::list(restarted.into_iter().map(|node| Text::node(run.simulation.name(node))), 3);
     Some(format!("`heal` brought {names} back at {at}; `\"permanent\": true` keeps a crashed machine down."))
+}
+
+/// Returns a note for each service in which another replica than its `first_leader` has won the first election.
+fn first_leader_notes(scenario: &Scenario, simulation: &Simulation) -> Vec<String> {
+    let mut notes = Vec::new();
+    for service in &scenario.services {
+        let Some(number) = service.what.declaration().first_leader() else { continue };
+        let replicas: Vec<_> = simulation.replicas(&service.name).collect();
+        notes.extend(service.groups(&replicas).find_map(|shard| {
+            let winner = simulation.roles().iter().find(|it| it.role == LEADER && shard.contains(&it.node))?.node;
+            let [winner, meant] = [winner, shard[number as usize]].map(|node| simulation.name(node));
+            (winner != meant)
+                .then(|| format!("The first leader was {winner}, although `first_leader` names {meant}."))
+        }));
+    }
+    notes
+}
+
+/// Returns the note on scripted operations that got no answer during the warm-up, where no figure counts them.
+fn warm_up_note(run: &FinishedRun<'_>) -> Option<String> {
+    let history = run.history();
+    let mut failed = history.operations.iter().filter_map(|operation| {
+        let (Outcome::Fail(reason) | Outcome::Info(reason)) = &operation.outcome else { return None };
+        let client = run.scenario.clients.get(operation.client as usize)?;
+        let is_scripted = matches!(client.written.workload, Workload::Scripted(_));
+        (is_scripted && operation.intended < Time::ZERO + run.scenario.warm_up).then_some((client, operation, reason))
+    });
+
+    let (client, first, reason) = failed.next()?;
+    Some(format!(
+        "During the warm-up, {} failed, which no figure counts. The first was {}-{} at {}: {reason}.",
+        counted(1 + failed.count(), "scripted operation"),
+        client.name,
+        first.number,
+        rounded_instant(first.intended),
+    ))
 }
 
 /// Whether a fault's demand exceeds the tolerance of a service kind.

@@ -6,30 +6,61 @@ use partita_kernel::Span;
 use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::of_balance;
+use crate::model::policies::Policies;
 use crate::reader::input::{
-    Fields, Role, Shape, Tuning, boolean, count, either, named, number, object, one_of, positive_duration, ratio,
-    remarking,
+    Fields, Kind, Role, Shape, Tuning, bare, boolean, count, either, kind, number, object, one_of, positive_duration,
+    ratio, remarking, untagged, untagged_for_field,
 };
 use crate::reader::problem::Problem;
 
+/// The names of the rules without settings, in the order of [`BalanceBy`].
+const PLAIN_RULES: [&str; 5] = ["round_robin", "random", "least_request", "two_choices", "by_key"];
+
+pub(super) fn rules(policies: &Policies) -> Vec<Kind<BalanceSpec>> {
+    use BalanceBy::{ByKey, LeastRequest, Random, RoundRobin, TwoChoices};
+
+    let plain = PLAIN_RULES.into_iter().zip([RoundRobin, Random, LeastRequest, TwoChoices, ByKey]);
+    let plain = plain.map(|(name, by)| bare(name, "", Balance { by, ..Balance::default() }.into()));
+    plain.chain(rules_with_settings(policies)).collect()
+}
+
+fn rules_with_settings(policies: &Policies) -> Vec<Kind<BalanceSpec>> {
+    let peak_ewma = kind(
+        "peak_ewma",
+        "The better of two random replicas, by their estimated latency times their requests in flight plus one.",
+        object(peak_ewma),
+    );
+    [peak_ewma].into_iter().chain(policies.0.balancers.iter().cloned()).collect()
+}
+
+fn peak_ewma(fields: &mut Fields<'_>) -> Option<BalanceSpec> {
+    let decay = fields.optional(
+        "decay",
+        "The time in which an estimate loses 63% of its weight. A higher latency replaces it at once.",
+        positive_duration().role(Role::Reaction),
+        "10s",
+    );
+    let initial = fields.optional(
+        "initial",
+        "The first estimate for each replica.",
+        positive_duration().role(Role::Timer),
+        "30ms",
+    );
+    Some(BalanceSpec::peak_ewma(decay?, initial?))
+}
+
 /// Reads the load balancing settings, which decide how a caller chooses a replica.
-pub(crate) fn balance() -> Shape<BalanceSpec> {
-    named("balance", || {
-        let rules = || {
-            one_of([
-                ("round_robin", BalanceBy::RoundRobin),
-                ("random", BalanceBy::Random),
-                ("least_request", BalanceBy::LeastRequest),
-                ("two_choices", BalanceBy::TwoChoices),
-                ("by_key", BalanceBy::ByKey),
-            ])
-        };
-        let in_full = object(move |fields| {
+pub(crate) fn balance(policies: &Policies) -> Shape<BalanceSpec> {
+    policies.named("balance", |policies| {
+        let in_full = policies.object(|fields, policies| {
+            let with_settings = policies.object(|fields, policies| fields.kind("rule", rules_with_settings(policies)));
             let by = fields.optional(
                 "by",
                 "The rule: round robin, random, the replica with the fewest requests from this caller, the better \
-                 of two random replicas, or a fixed replica for each object.",
-                rules().tuned(Tuning::Keeps("by_key")),
+                 of two random replicas, a fixed replica for each object, or a rule with settings.",
+                either(untagged("rule", rules(policies)), with_settings)
+                    .tuned(Tuning::Among(&PLAIN_RULES))
+                    .tuned(Tuning::Keeps("by_key")),
                 "round_robin",
             );
             let outlier_detection = fields.maybe(
@@ -64,15 +95,17 @@ pub(crate) fn balance() -> Shape<BalanceSpec> {
             );
 
             let ejections = outlier_detection?.unwrap_or_default();
+            let by = by?;
             Some(BalanceSpec {
-                common: Balance { by: by?, slow_start: slow_start?, ..ejections.common },
+                rule: by.rule,
+                common: Balance { by: by.common.by, slow_start: slow_start?, ..ejections.common },
                 prefers_zone: prefers_zone?.unwrap_or(false),
                 keeps_replica: redispatch? == Some(false),
                 passes_errors: passes_errors?.flatten(),
                 ..ejections
             })
         });
-        let rule_alone = rules().map(|by| Balance { by, ..Balance::default() }.into());
+        let rule_alone = untagged_for_field("by", "rule", rules(policies));
         remarking(either(rule_alone, in_full), |balance: &BalanceSpec| of_balance(&balance.common))
     }).tuned(Tuning::AmongReplicas)
 }

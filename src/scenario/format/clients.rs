@@ -18,6 +18,7 @@ use crate::format::network::empty;
 use crate::format::read_preference::read_preference;
 use crate::model::client::{BatchJob, ClientEndpoints};
 use crate::model::client::{Guarded, WrittenClient};
+use crate::model::policies::Policies;
 use crate::reader::input::{
     Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, count, integer, kind, list, name, number, object, one_of,
     positive_duration, rate, tagged, text,
@@ -35,8 +36,8 @@ pub(crate) use endpoints::MOST_ENDPOINTS;
 use transactions::{element, value};
 use weights::{Listed, Operations, weights};
 
-pub(crate) fn client() -> Shape<WrittenClient> {
-    object(|fields| {
+pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
+    policies.object(|fields, policies| {
         let calls = fields.required("calls", "The service that it calls.", name().spanned());
         let zone = fields.maybe("zone", "Its zone; by default the first.", name().spanned());
         let prefer = fields.maybe(
@@ -126,10 +127,10 @@ pub(crate) fn client() -> Shape<WrittenClient> {
             "guards",
             "The guards of its calls, the outermost first, instead of `attempts`, `attempt_timeout`, `backoff` and `resend_writes`. All \
              sessions share them.",
-            client_guards(),
+            client_guards(policies),
         );
         let balance =
-            fields.maybe("balance", "The choice of a replica behind `guards`; by default in turn.", balance());
+            fields.maybe("balance", "The choice of a replica behind `guards`; by default in turn.", balance(policies));
         let (operations, endpoints) = ClientEndpoints::read(fields, operations?, by_endpoint?)?;
         let (arrivals, sessions) = (arrivals?, sessions?);
         let batch = if let Some(ArrivalProcess::Batch(job)) = arrivals { Some(job) } else { None };

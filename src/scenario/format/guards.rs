@@ -13,9 +13,10 @@ use partita_kernel::Span;
 use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
 use crate::lint::guard_remarks::{of_call, of_gates};
+use crate::model::policies::Policies;
 use crate::reader::input::{
-    Fields, Kind, Part, Role, Shape, Tuning, boolean, count, duration, either, integer, kind, named, non_empty_list,
-    number, object, one_of, positive_duration, rate, ratio, remarking,
+    Fields, Kind, Part, Role, Shape, Tuning, boolean, count, duration, either, integer, kind, non_empty_list, number,
+    object, one_of, positive_duration, rate, ratio, remarking,
 };
 
 /// The usual order of guards, outermost first. A remedy adds a guard at its place in this order.
@@ -55,39 +56,48 @@ const FITTED_BULKHEAD: &str = r#"[{"bulkhead": {"max_concurrent": "fitted limit"
 
 /// The guards of a client. A remedy adds no fallback, with which a client would make any system available, and no timeout by
 /// itself, which would shorten the client's own.
-pub(crate) fn client_guards() -> Shape<Arc<[Guard]>> {
-    guards().tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[3..] }).tuned(Tuning::Replaces("attempts"))
+pub(crate) fn client_guards(policies: &Policies) -> Shape<Arc<[Guard]>> {
+    guards(policies)
+        .tuned(Tuning::Stack { order: ORDER, additions: &ADDITIONS[3..] })
+        .tuned(Tuning::Replaces("attempts"))
 }
 
 /// The guards of a call, outermost first.
-pub(crate) fn guards() -> Shape<Arc<[Guard]>> {
-    remarking(list_of("guard", || [timing_guards(), gates(), vec![fallback()]].concat()), |guards| of_call(guards))
+pub(crate) fn guards(policies: &Policies) -> Shape<Arc<[Guard]>> {
+    remarking(list_of("guard", policies, call_guards), |guards| of_call(guards))
         .tuned(Tuning::Stack { order: ORDER, additions: ADDITIONS })
 }
 
 /// The guards of the calls to a cache beside a store, outermost first. That store is their fallback.
-pub(crate) fn cache_guards() -> Shape<Arc<[Guard]>> {
-    remarking(list_of("cache_guard", || [timing_guards(), gates()].concat()), |guards| of_call(guards))
-        .tuned(Tuning::Stack { order: ORDER, additions: &[] })
+pub(crate) fn cache_guards(policies: &Policies) -> Shape<Arc<[Guard]>> {
+    remarking(
+        list_of("cache_guard", policies, |policies| [timing_guards(policies), gates(policies)].concat()),
+        |guards| of_call(guards),
+    )
+    .tuned(Tuning::Stack { order: ORDER, additions: &[] })
 }
 
 /// The guards at the entry of a service, outermost first: those that let requests through or refuse them.
-pub(crate) fn entry_guards() -> Shape<Arc<[Guard]>> {
-    remarking(list_of("entry_guard", gates), |guards| of_gates(guards))
+pub(crate) fn entry_guards(policies: &Policies) -> Shape<Arc<[Guard]>> {
+    remarking(list_of("entry_guard", policies, gates), |guards| of_gates(guards))
         .tuned(Tuning::Stack { order: ORDER, additions: &[r#"["adaptive_limit"]"#, FITTED_BULKHEAD] })
 }
 
-fn list_of(name: &'static str, kinds: fn() -> Vec<Kind<Guard>>) -> Shape<Arc<[Guard]>> {
-    let guard = named(name, move || crate::reader::input::tagged("guard", kinds()));
+fn list_of(name: &'static str, policies: &Policies, kinds: fn(&Policies) -> Vec<Kind<Guard>>) -> Shape<Arc<[Guard]>> {
+    let guard = policies.named(name, move |policies| crate::reader::input::tagged("guard", kinds(policies)));
     crate::reader::input::list(guard).map(Into::into)
 }
 
-fn guard(name: &'static str, doc: &str, settings: Shape<Guard>) -> Kind<Guard> {
+pub(super) fn call_guards(policies: &Policies) -> Vec<Kind<Guard>> {
+    [timing_guards(policies), gates(policies), vec![fallback()]].concat()
+}
+
+pub(super) fn guard(name: &'static str, doc: &str, settings: Shape<Guard>) -> Kind<Guard> {
     kind(name, doc, settings.part(Part::Guard(name)))
 }
 
-fn timing_guards() -> Vec<Kind<Guard>> {
-    vec![
+fn timing_guards(policies: &Policies) -> Vec<Kind<Guard>> {
+    let built_in = [
         guard(
             "timeout",
             "The longest time for everything within this guard: outside a `retry` for all attempts together, inside for each.",
@@ -99,11 +109,12 @@ fn timing_guards() -> Vec<Kind<Guard>> {
             "Starts another attempt while the first is in flight, and takes the first answer.",
             object(hedge).map(Guard::Hedge),
         ),
-    ]
+    ];
+    built_in.into_iter().chain(policies.0.repeaters.iter().cloned()).collect()
 }
 
-fn gates() -> Vec<Kind<Guard>> {
-    vec![
+fn gates(policies: &Policies) -> Vec<Kind<Guard>> {
+    let built_in = [
         guard(
             "circuit_breaker",
             "Refuses all requests for a while after too many have failed.",
@@ -122,7 +133,8 @@ fn gates() -> Vec<Kind<Guard>> {
             "Refuses a growing share of the requests while more of them fail than succeed.",
             object(throttle).map(Guard::Throttle),
         ),
-    ]
+    ];
+    built_in.into_iter().chain(policies.0.gates.iter().cloned()).collect()
 }
 
 /// The failures that a guard reacts to.

@@ -26,6 +26,7 @@ pub(crate) mod nemesis;
 pub(crate) mod network;
 pub(crate) mod parameters;
 pub(crate) mod points;
+mod policies;
 pub(crate) mod read_preference;
 pub(crate) mod reference;
 pub(crate) mod scale;

@@ -211,7 +211,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let clients = fields.optional(
         "clients",
         "The clients of the services, by name.",
-        map(client().part(Part::Client).lenient()),
+        map(client(&registry.policies).part(Part::Client).lenient()),
         empty(),
     );
     let breaks = breaks(fields, kinds, &points::all(registry.rare_points().map(|(_, points)| points)));

@@ -25,6 +25,7 @@ pub(crate) mod object_scopes;
 pub(crate) mod observations;
 pub(crate) mod paths;
 pub(crate) mod points;
+pub(crate) mod policies;
 pub(crate) mod probes;
 pub(crate) mod read_preferences;
 pub(crate) mod registry;

@@ -16,6 +16,7 @@ use partita_store::{Protocol, RarePoint};
 use crate::model::deployable::{Deployable, Extended, deploy};
 use crate::model::descriptor::Descriptor;
 use crate::model::observations::Judge;
+use crate::model::policies::Policies;
 use crate::reader::input::{Fields, Kind, Role, count, kind, name_flaw, object};
 
 /// The expectations that were added to a registry.
@@ -30,8 +31,8 @@ pub(crate) enum EitherProtocol<P: Protocol, Q> {
     Other(Q),
 }
 
-/// The kinds of service and the expectations that scenario files can use. [`Registry::standard`] has the built-in ones; add your
-/// own.
+/// The kinds of service, expectations, balancers and guards that scenario files can use. [`Registry::standard`] has the built-in
+/// ones; add your own.
 ///
 /// ```
 /// # mod partita {
@@ -79,6 +80,7 @@ pub struct Registry {
     built_in: BTreeSet<String>,
     points: BTreeMap<String, &'static [RarePoint]>,
     expectations: BTreeMap<String, Kind<Descriptor>>,
+    pub(crate) policies: Policies,
 }
 
 impl Registry {
@@ -91,6 +93,11 @@ impl Registry {
     /// Marks all kinds so far as Partita's own.
     pub(crate) fn marked_as_built_in(self) -> Self {
         Self { built_in: self.kinds.keys().cloned().collect(), ..self }
+    }
+
+    /// Replaces each kind that is still the built-in one by that of another registry.
+    pub(crate) fn renew_built_in(&mut self, newer: Self) {
+        self.kinds.extend(newer.kinds.into_iter().filter(|(name, _)| self.built_in.contains(name)));
     }
 
     pub(crate) fn is_built_in(&self, kind: &str) -> bool {

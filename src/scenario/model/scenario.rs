@@ -281,6 +281,13 @@ impl Scenario {
         self.has_parameters
     }
 
+    /// Returns the names of the services that are real programs with sockets.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn programs(&self) -> Vec<String> {
+        self.services.iter().filter(|it| it.what.declaration().is_program()).map(|it| it.name.clone()).collect()
+    }
+
     /// Whether it has clients and all of them follow a script, as in a shrunk failure. Every seed then has the same operations.
     #[doc(hidden)]
     #[must_use]

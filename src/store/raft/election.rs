@@ -95,6 +95,12 @@ impl RaftNode {
         }
     }
 
+    /// Starts the election of term 1. Voters may ignore their promises to a leader, because no earlier term can have had one.
+    pub(super) fn start_first_election(&mut self, cx: &mut Cx<'_>) {
+        debug_assert_eq!(self.term, 0);
+        self.campaign(Election::Wanted, cx);
+    }
+
     /// Starts an election in a new term, or a pre-vote, and sets the timer for another attempt.
     pub(super) fn campaign(&mut self, election: Election, cx: &mut Cx<'_>) {
         self.leave_election(cx);

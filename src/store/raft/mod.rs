@@ -59,11 +59,18 @@ use snapshot::{Arriving, Snapshot};
 use storage::{Postponed, RaftRecord, Storage, StorageEvent};
 
 impl Raft {
-    /// Returns a replica that may lack the safeguards for which [`RaftSafeguard`] has no variant.
+    /// Returns a replica that has the settings for which [`Raft`] has no field.
     #[doc(hidden)]
     #[must_use]
-    pub fn node_with(&self, birth: Birth, keeps_tombstones: bool, fence_rules: FenceRules) -> RaftNode {
-        let mut node = RaftNode { fence_rules, ..self.node(birth) };
+    pub fn node_with(
+        &self,
+        birth: Birth,
+        keeps_tombstones: bool,
+        fence_rules: FenceRules,
+        first_leader: Option<u32>,
+    ) -> RaftNode {
+        let leads_first = first_leader == Some(birth.replica) && birth.incarnation == 0;
+        let mut node = RaftNode { fence_rules, leads_first, ..self.node(birth) };
         if !keeps_tombstones {
             node.machine.tombstones = crate::tombstones::Tombstones::switched_off();
         }
@@ -93,6 +100,7 @@ impl Protocol for Raft {
             snapshot: None,
             arriving: None,
             has_rejected: false,
+            leads_first: false,
             asked: BTreeMap::new(),
             takers: Takers::default(),
             fence_rules: FenceRules::default(),
@@ -245,6 +253,8 @@ pub struct RaftNode {
     arriving: Option<Arriving>,
     /// Whether the rare point `raft.reject_append` rejected the previous append.
     has_rejected: bool,
+    /// Whether this process starts the first election, without waiting for a timeout.
+    leads_first: bool,
     /// The requests that wait for their entry to be applied, by the entry's index and term.
     asked: BTreeMap<(u64, u64), RequestId>,
     /// The workers that wait for a message, if this is a queue.
@@ -459,6 +469,8 @@ impl RaftNode {
         if self.birth.replicas == 1 && self.machine.topic.is_some() {
             // There is no other leader to wait for.
             self.campaign(Election::Usual, cx);
+        } else if self.leads_first {
+            self.start_first_election(cx);
         }
         cx.ready();
     }

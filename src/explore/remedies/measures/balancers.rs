@@ -24,8 +24,9 @@ pub(super) fn avoid_bad_replicas(draft: &mut Draft, sites: &[CallSite], prefers_
         draft.write_out_retries(site);
         let holder = &draft.dependency_of(site).unwrap_or_else(|| site.own.clone());
         let balance = draft.get(holder, "balance");
-        let rule = balance.get("by").unwrap_or(balance).as_str();
-        if prefers_idle && matches!(rule, None | Some("round_robin" | "random")) {
+        let rule = balance.get("by").unwrap_or(balance);
+        let has_settings = balance["by"].is_object();
+        if prefers_idle && !has_settings && matches!(rule.as_str(), None | Some("round_robin" | "random")) {
             draft.set(holder, "balance/by", "least_request");
         }
         if !draft.has(holder, "balance/outlier_detection") {

@@ -2,11 +2,15 @@
 //!
 //! The mechanism is the stall, a line of packets behind a lost one. There are no handshakes, acknowledgements or congestion windows.
 //! So a healthy link has no state except for its pings, and a run in which nothing is lost or refused is the same with and without TCP.
+//!
+//! The byte streams of real programs share the timers, and are in `stacks`.
 
 mod holding;
 mod keepalive;
 mod reconnection;
 mod resending;
+mod segment;
+mod stacks;
 mod stall;
 
 use std::collections::BTreeMap;
@@ -18,6 +22,9 @@ use crate::core::Core;
 pub use keepalive::Keepalive;
 use keepalive::PingedConnection;
 use reconnection::Reconnection;
+pub use segment::{Payload, Receipt, Segment, SegmentContent};
+pub use stacks::TcpStack;
+pub use stall::ResendTimer;
 use stall::Stall;
 pub(crate) use stall::{StallId, WireLoss};
 
@@ -39,6 +46,9 @@ pub struct TcpSettings {
 }
 
 impl TcpSettings {
+    /// The seconds into an attempt at which Linux resends its SYN, since version 6.5.
+    pub const SYN_RETRANSMISSIONS: [u64; 10] = [1, 2, 3, 4, 5, 7, 11, 19, 35, 67];
+
     /// Returns the time after which callers avoid a replica that is paused, or else silent or cut off; `None` if they never do.
     #[must_use]
     pub fn time_to_avoid(&self, is_paused: bool) -> Option<Span> {
@@ -66,6 +76,7 @@ pub(crate) struct TcpState {
     pinged: BTreeMap<(NodeId, NodeId), PingedConnection>,
     /// Whether the run has healed its faults. From then on, callers reconnect at once.
     is_healed: bool,
+    stacks: stacks::Stacks,
 }
 
 impl TcpState {

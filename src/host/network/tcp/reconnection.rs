@@ -5,6 +5,7 @@
 
 use partita_kernel::{Draw, EventId, FateKey, Purpose, Span, Time};
 
+use super::TcpSettings;
 use crate::core::{Core, scale};
 use crate::event::{Event, class};
 use crate::network::names;
@@ -14,9 +15,6 @@ use crate::{CallLoss, DropCause, FaultId, NodeId, NodeSet, Simulation};
 const JITTER: Purpose = Purpose::new("reconnect jitter");
 const FACTOR_PPB: u64 = 1_600_000_000;
 const JITTER_PPB: std::ops::RangeInclusive<u64> = 800_000_000..=1_200_000_000;
-
-/// The seconds into an attempt at which Linux resends its SYN, since version 6.5.
-const SYN_RETRANSMISSIONS: [u64; 10] = [1, 2, 3, 4, 5, 7, 11, 19, 35, 67];
 
 /// gRPC gives each attempt at least this time.
 const SHORTEST_ATTEMPT: Span = Span::from_secs(20);
@@ -117,7 +115,8 @@ impl Core {
 
         if reconnection.unanswered_since.is_some() {
             let timeout = start + self.length_of_attempt(callee, reconnection.wait);
-            let mut resends = SYN_RETRANSMISSIONS.into_iter().map(|seconds| start + Span::from_secs(seconds));
+            let mut resends =
+                TcpSettings::SYN_RETRANSMISSIONS.into_iter().map(|seconds| start + Span::from_secs(seconds));
             at = resends.find(|&resend| now < resend && resend < timeout).unwrap_or(at.max(timeout));
         }
 
@@ -158,7 +157,7 @@ impl Core {
         });
     }
 
-    fn is_listening(&self, replica: NodeId) -> bool {
+    pub(super) fn is_listening(&self, replica: NodeId) -> bool {
         let state = &self.nodes[replica.0 as usize];
         state.is_up && state.is_ready && self.closed_by(replica).is_none()
     }

@@ -164,6 +164,7 @@ impl Core {
     pub(crate) fn close_tcp(&mut self, node: NodeId) {
         self.end_reconnections(|caller, _| caller == node);
         self.end_pings_of(node);
+        self.close_streams(node);
 
         let mut closed = Vec::new();
         for (&id, stall) in &mut self.tcp.stalls {
@@ -184,6 +185,7 @@ impl Core {
     pub(crate) fn heal_tcp(&mut self) {
         self.tcp.is_healed = true;
         self.end_reconnections(|_, _| true);
+        self.heal_streams();
 
         for id in Vec::from_iter(self.tcp.stalls.keys().copied()) {
             let mut stall = self.take_stall(id);

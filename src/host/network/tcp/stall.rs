@@ -75,8 +75,9 @@ impl Stall {
     }
 }
 
+/// The retransmission timer of one direction of a connection.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct ResendTimer {
+pub struct ResendTimer {
     round_trip: Span,
     reconnect_after: Span,
     /// The time at which the connection last made progress.
@@ -89,7 +90,8 @@ pub(super) struct ResendTimer {
 }
 
 impl ResendTimer {
-    pub(super) fn new(round_trip: Span, reconnect_after: Span, now: Time) -> Self {
+    /// Starts the timer.
+    pub fn new(round_trip: Span, reconnect_after: Span, now: Time) -> Self {
         let interval = FIRST_INTERVAL + round_trip;
         Self {
             round_trip,
@@ -106,7 +108,8 @@ impl ResendTimer {
         *self = Self::new(self.round_trip, self.reconnect_after, now);
     }
 
-    pub(super) fn next_event(&self) -> Time {
+    /// Returns the time of the next retransmission, or of the reset.
+    pub fn next_event(&self) -> Time {
         self.timeout.min(self.fast_resend).min(self.reset_time())
     }
 
@@ -121,7 +124,8 @@ impl ResendTimer {
         }
     }
 
-    pub(super) fn note_failed_resend(&mut self, now: Time) {
+    /// Doubles the wait, if it has run out.
+    pub fn note_failed_resend(&mut self, now: Time) {
         self.fast_resend = Time::MAX;
         if now >= self.timeout {
             self.has_timed_out = true;

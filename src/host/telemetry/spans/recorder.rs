@@ -451,7 +451,7 @@ impl Core {
                     let [_, serve] = spans.of_call(call);
                     spans.get(serve).map(|span| (serve, std::mem::replace(&mut span.end, now)))
                 }
-                CallPacket::Notice { .. } => None,
+                CallPacket::Notice { .. } | CallPacket::Segment(_) => None,
             };
             if let Some((parent, since)) = worked {
                 spans.add_time(SpanKind::Work, parent, node, (since, now));

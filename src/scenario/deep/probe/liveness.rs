@@ -11,8 +11,7 @@ use serde_json::json;
 
 use crate::deep::dice::share;
 use crate::deep::draft::Draft;
-use crate::deep::probe::runs::Runner;
-use crate::deep::probe::runs::{Probe, is_unsafe, light_load};
+use crate::deep::probe::runs::{Probe, Runner, is_unsafe, light_load};
 use crate::deep::{hypothesis, load, minority, scales};
 use crate::model::deep::{Minorities, SystemProfile};
 use crate::model::faults::Heal;

@@ -1,4 +1,7 @@
+use partita_host::{Birth, Context, DebugMessage, Node, NodeId, Reply, Request, RequestId, Value};
+use partita_kernel::Span;
 use partita_load::{Operation, Outcome};
+use partita_store::{Crashes, Protocol, Tolerance};
 
 use super::*;
 use crate::model::registry::Registry;
@@ -49,4 +52,58 @@ fn the_scenario_of_a_walk_repeats_its_answers() {
         }
         assert!(compared > 100, "{store} gave only {compared} answers");
     }
+}
+
+/// Greets its peers all the time, and panics if one of them has restarted twice.
+#[derive(Clone)]
+struct Fragile(u64);
+
+impl Node for Fragile {
+    type Message = DebugMessage<u64>;
+    type Timer = ();
+
+    fn start(&mut self, cx: &mut Context<'_, Self>) {
+        cx.ready();
+        self.timer((), cx);
+    }
+
+    fn timer(&mut self, (): (), cx: &mut Context<'_, Self>) {
+        cx.replicas().for_each(|peer| cx.send(peer, DebugMessage::new("greeting", self.0)));
+        cx.set_timer((), Span::from_millis(50));
+    }
+
+    fn receive(&mut self, _: NodeId, greeting: &Self::Message, _: &mut Context<'_, Self>) {
+        assert!(**greeting < 2 || self.0 > 0, "planted");
+    }
+
+    fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
+        cx.reply(id, if request.is_read() { Reply::Ok(Value::Nil) } else { Reply::Unknown(String::new()) });
+    }
+}
+
+impl Protocol for Fragile {
+    type Node = Self;
+
+    fn node(&self, birth: Birth) -> Self {
+        Self(birth.incarnation)
+    }
+
+    fn tolerates(&self) -> Tolerance {
+        Tolerance::asynchronous(Crashes::All)
+    }
+}
+
+#[test]
+fn a_walk_reports_a_panic() {
+    let file = json!({
+        "version": 1, "title": "t", "duration": "2s", "services": { "store": { "fragile": {} } },
+        "clients": { "app": { "calls": "store", "arrivals": { "poisson": "20/s" }, "operations": { "read": 1, "write": 1 } } },
+        "swarm": { "level": "deep", "edition": 3 }, "hypothesis": { "always": ["linearizable"] },
+    });
+    let registry = Registry::standard().with("fragile", "Panics.", 3..=3, |_| Some(Fragile(0)));
+    let base = Scenario::read(&Document::without_text(&file), &registry).unwrap();
+
+    let mut runs = (0..4).map(|seed| base.run(RunOptions { seed, keep_trace: false }).unwrap());
+    let run = runs.find(|run| run.faults.iter().any(|fault| fault.id.starts_with("walk-"))).expect("a walk fails");
+    assert!(matches!(&run.ended_early, Some(End::Panic { message, .. }) if message == "planted"));
 }

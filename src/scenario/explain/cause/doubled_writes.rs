@@ -50,7 +50,26 @@ impl ServiceEvidence<'_> {
             .find(|&store| live_entries(scenario, store, self.simulation).iter().flatten().any(is_doubled))?;
 
         let append = self.history().operations.iter().position(|operation| operation.request == *write)?;
-        Some(Duplication { source: self.copy_source(self.write_id(append), store)?, store: self.name_of(store) })
+        let source =
+            self.copies_of_program(write, store).or_else(|| self.copy_source(self.write_id(append), store))?;
+        Some(Duplication { source, store: self.name_of(store) })
+    }
+
+    /// A program makes its own keys and may get its requests as bytes, so only their content identifies its copies.
+    fn copies_of_program(&self, write: &Request, store: usize) -> Option<CopySource> {
+        let copies: Vec<_> =
+            self.deliveries().to(store).filter(|it| it.call.asked.0 == *write && it.may_count()).collect();
+        let [first, _, ..] = copies[..] else { return None };
+        let sender = first.from?;
+        if !self.scenario.services[sender].what.declaration().is_program()
+            || copies.iter().any(|it| it.from != first.from)
+        {
+            return None;
+        }
+
+        let key = first.call.asked.1.idempotency;
+        let has_common_key = key.is_some() && copies.iter().all(|it| it.call.asked.1.idempotency == key);
+        (!has_common_key).then(|| CopySource::Program { sender: self.name_of(sender), times: copies.len() })
     }
 
     fn copy_source(&self, write: WriteId, store: usize) -> Option<CopySource> {

@@ -127,6 +127,14 @@ impl<'a> Diagnosis<'_, 'a> {
             CauseKind::Slow(used) => self.timeout(used, group, population),
             CauseKind::Ended(outcome) => self.ending(outcome, group),
         };
+
+        let is_within_node = matches!(group[0].kind, CauseKind::Slow(TimeUse::Within(_)) | CauseKind::Ended(_));
+        let typical = group[group.len() / 2];
+        let behind = if is_within_node {
+            behind.then(self.hindered_behind_program(typical.node, (typical.from, typical.to)))
+        } else {
+            behind
+        };
         (
             Failure {
                 count: group.len(),

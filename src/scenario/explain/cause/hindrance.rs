@@ -1,8 +1,10 @@
 //! The fault that kept a node from working, or from hearing another node. It explains what the span trees do not show, such as the
 //! replication inside a store.
 
+use std::collections::VecDeque;
+
 use partita_fault::{Effect, FaultReport, NodeEffect};
-use partita_host::{NodeId, Touch};
+use partita_host::{NodeId, NodeSet, Touch};
 use partita_kernel::{Span, Time};
 
 use super::diagnosis::Diagnosis;
@@ -137,6 +139,29 @@ impl Diagnosis<'_, '_> {
     /// Finds the fault that impaired a node, or its link to a partner, for most of an interval.
     pub(crate) fn hindered(&self, node: NodeId, partner: Option<NodeId>, interval: (Time, Time)) -> Option<Chain> {
         self.explainer.hindrance(node, partner, interval).map(|it| it.at(Moment::Same).into())
+    }
+
+    /// Finds the nearest impaired replica that a real program calls, also through other programs. No span tree shows those calls.
+    pub(crate) fn hindered_behind_program(&self, node: NodeId, interval: (Time, Time)) -> Option<Chain> {
+        let mut seen = NodeSet::from_iter([node]);
+        let mut callers = VecDeque::from([node]);
+        while let Some(caller) = callers.pop_front() {
+            let Some(declaration) = self.explainer.declaration_of(caller).filter(|it| it.is_program()) else {
+                continue;
+            };
+            for callee in
+                declaration.calls().iter().flat_map(|call| self.explainer.run.simulation.replicas(&call.service))
+            {
+                if let Some(hindrance) = self.explainer.hindrance(callee, Some(caller), interval) {
+                    return Some(hindrance.at(Moment::BehindProgram).into());
+                }
+                if !seen.contains(callee) {
+                    seen.insert(callee);
+                    callers.push_back(callee);
+                }
+            }
+        }
+        None
     }
 
     /// Finds the faults that killed a node in the interval that begins with its acknowledgement of a write.

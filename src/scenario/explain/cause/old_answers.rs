@@ -10,6 +10,7 @@ use super::explainer::Explainer;
 use super::failure::RequestCause;
 use crate::explain::facts::chain::Chain;
 use crate::explain::facts::names::Owner;
+use crate::explain::facts::nodes::Moment;
 use crate::explain::facts::reads::{ReadCause, SourceRole};
 use crate::explain::facts::requests::Attempt;
 
@@ -180,7 +181,10 @@ impl Diagnosis<'_, '_> {
             ),
             (Some((epoch, since)), Some((earlier, _))) if epoch > earlier && !is_writer => (
                 SourceRole::NewLeader { since, former: writer },
-                self.hindered(stored.node, Some(read.node), (stored.end, since)).into(),
+                explainer
+                    .hindrance(stored.node, Some(read.node), (stored.end, since))
+                    .map(|it| it.at(Moment::BeforeTakeover))
+                    .into(),
             ),
             (None, Some(_)) if !is_writer => (SourceRole::Follower(writer), delay.into()),
             _ if !is_writer => (SourceRole::PeerOf(writer), quorums.then(delay.or(split))),

@@ -53,6 +53,8 @@ pub(crate) enum Moment {
     SinceWrite,
     UnderLock,
     BeforeRedelivery,
+    BeforeTakeover,
+    BehindProgram,
 }
 
 #[derive(Clone, Debug)]

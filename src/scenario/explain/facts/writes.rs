@@ -158,6 +158,8 @@ pub(crate) enum CopySource {
     Queue { queue: String, receivers: Vec<String>, times: usize },
     /// A service on the way sent more copies than it received.
     Sender { sender: String, receivers: Vec<String>, times: usize },
+    /// A real program sent copies that no idempotency key connects.
+    Program { sender: String, times: usize },
 }
 
 /// A write that the callers of a service sent several times, and whose store applies every copy.

@@ -60,6 +60,8 @@ const fn when(moment: Moment) -> &'static str {
         Moment::SinceWrite => "For most of the time since that write",
         Moment::UnderLock => "Under the lock",
         Moment::BeforeRedelivery => "Before the next delivery",
+        Moment::BeforeTakeover => "Between that write and the takeover",
+        Moment::BehindProgram => "Meanwhile, behind that program",
     }
 }
 

@@ -35,6 +35,7 @@ pub struct CauseSite {
 pub(crate) fn sites(Chain(causes): &Chain) -> Vec<CauseSite> {
     let mut found = Vec::new();
     let mut of_weaknesses = Vec::new();
+
     for cause in causes {
         match cause {
             Cause::Weaknesses(weaknesses) => {
@@ -65,6 +66,7 @@ pub(crate) fn sites(Chain(causes): &Chain) -> Vec<CauseSite> {
             Cause::Lesser(_) => {}
         }
     }
+
     found.extend(of_weaknesses);
     found
 }
@@ -270,7 +272,7 @@ fn of_write(cause: &WriteCause) -> Option<CauseSite> {
                 at(queue, "delivers again")
             }
             CopySource::Callers { service, .. } => at(service, "gets writes again"),
-            CopySource::Sender { sender, .. } => at(sender, "resends writes"),
+            CopySource::Sender { sender, .. } | CopySource::Program { sender, .. } => at(sender, "resends writes"),
         },
         WriteCause::MissingAtReplica { replica, .. } => at(replica, "misses writes"),
         WriteCause::OutOfOrder { store, .. } => at(&store.0, "writes out of order"),

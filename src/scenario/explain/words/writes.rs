@@ -185,6 +185,9 @@ fn duplication(Duplication { store, source, .. }: &Duplication) -> Text {
             let receivers = services(receivers, " and ");
             text!("It began in {}, which delivered this write {} times to {}", name(queue), times, receivers)
         }
+        CopySource::Program { sender, times } => {
+            text!("{} sent this write {} times, without a common idempotency key", name(sender), times)
+        }
         CopySource::Sender { sender, receivers, times } => match &receivers[..] {
             [only] => text!("It began in {}, which sent this write {} times to {}", name(sender), times, name(only)),
             _ => {

@@ -9,12 +9,13 @@ use partita_store::Protocol;
 use crate::format::balance::balance;
 use crate::format::guards::guards;
 use crate::model::deployable::Extended;
+use crate::model::policies::Policies;
 use crate::model::registry::EitherProtocol;
 use crate::reader::input::{
     Fields, Role, bare, boolean, count, duration, kind, positive_duration, ratio, service_name, tagged,
 };
 
-pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, CacheBeside>> {
+pub(super) fn cache(fields: &mut Fields<'_>, policies: &Policies) -> Option<EitherProtocol<Cache, CacheBeside>> {
     let of = fields.maybe(
         "of",
         "The service that holds the objects. Without it, the cache stands beside the service, and a `call` of a \
@@ -91,10 +92,10 @@ pub(super) fn cache(fields: &mut Fields<'_>) -> Option<EitherProtocol<Cache, Cac
     let guards = fields.optional(
         "guards",
         "The guards of the calls to the service, the outermost first.",
-        guards(),
+        guards(policies),
         serde_json::json!([]),
     );
-    let balance = fields.optional("balance", "The choice of a replica.", balance(), "round_robin");
+    let balance = fields.optional("balance", "The choice of a replica.", balance(policies), "round_robin");
     let Some(of) = of? else {
         let (ttl, ttl_jitter, capacity, coalesces, leases) = (ttl?, ttl_jitter?, capacity?, coalesces?, leases?);
         let only_in_front = [

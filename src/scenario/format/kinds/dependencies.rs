@@ -10,7 +10,8 @@ use super::steps::pool;
 use crate::format::balance::balance;
 use crate::format::guards::guards;
 use crate::lint::guard_remarks::{of_shared_guards, of_step_with_shared};
-use crate::reader::input::{Fields, Part, Spanned, map, object};
+use crate::model::policies::Policies;
+use crate::reader::input::{Fields, Part, Spanned, map};
 use crate::reader::problem::{Place, Problem, Problems, quoted};
 
 pub(super) type Dependencies = Vec<(Spanned<String>, DeclaredDependency)>;
@@ -21,25 +22,25 @@ pub(super) struct DeclaredDependency {
     balance: BalanceSpec,
 }
 
-pub(super) fn dependencies(fields: &mut Fields<'_>) -> Option<Dependencies> {
+pub(super) fn dependencies(fields: &mut Fields<'_>, policies: &Policies) -> Option<Dependencies> {
     let declared = fields.maybe(
         "dependencies",
         "The settings that all `call` steps to a service share, by its name. Each replica has one state for them, so its steps \
          compete for one pool, and open one circuit breaker.",
-        map(object(dependency).part(Part::Dependency)),
+        map(policies.object(dependency).part(Part::Dependency)),
     );
     declared.map(Option::unwrap_or_default)
 }
 
-fn dependency(fields: &mut Fields<'_>) -> Option<DeclaredDependency> {
+fn dependency(fields: &mut Fields<'_>, policies: &Policies) -> Option<DeclaredDependency> {
     let guards = fields.maybe(
         "guards",
         "The shared guards, the outermost first. A call passes them after those of its step.",
-        guards(),
+        guards(policies),
     );
     let pool =
         fields.maybe("pool", "The size of the shared pool of connections, which lies within all guards.", pool());
-    let balance = fields.maybe("balance", "The choice of a replica; by default in turn.", balance());
+    let balance = fields.maybe("balance", "The choice of a replica; by default in turn.", balance(policies));
 
     let guards = guards?.unwrap_or_default().iter().cloned().chain(pool?).collect();
     Some(DeclaredDependency { guards, balance: balance?.unwrap_or_default() })

@@ -9,10 +9,11 @@ use super::source::{MessageSource, source};
 use super::steps::steps;
 use crate::format::guards::{entry_guards, line};
 use crate::lint::guard_remarks::of_line;
-use crate::reader::input::{Fields, Role, Tuning, count, object, one_of};
+use crate::model::policies::Policies;
+use crate::reader::input::{Fields, Role, Tuning, count, one_of};
 use crate::reader::problem::Problem;
 
-pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
+pub(super) fn handler(fields: &mut Fields<'_>, policies: &Policies) -> Option<HandlerSpec> {
     let max_concurrent = fields.maybe(
         "max_concurrent",
         "The largest number of requests that a replica serves at once; by default unlimited. Others wait.",
@@ -27,7 +28,7 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
     let guards = fields.optional(
         "guards",
         "Further guards at the entry of each replica, the outermost first; the limits above are within them.",
-        entry_guards(),
+        entry_guards(policies),
         serde_json::json!([]),
     );
     let deadlines = fields.optional(
@@ -37,14 +38,14 @@ pub(super) fn handler(fields: &mut Fields<'_>) -> Option<HandlerSpec> {
         one_of([("propagate", Deadlines::Propagate), ("ignore", Deadlines::Ignore)]),
         "propagate",
     );
-    let mut steps = fields.required("steps", "The work for each request, in order.", steps());
+    let mut steps = fields.required("steps", "The work for each request, in order.", steps(policies));
     steps.iter().for_each(|steps| super::locked::check_fencing(fields, steps));
-    let dependencies = dependencies(fields);
+    let dependencies = dependencies(fields, policies);
     let source = fields.maybe("from", "The source of the messages that it processes, with the same steps.", source());
     let mut health = fields.maybe(
         "health",
         "The readiness and liveness probes of each replica; by default none.",
-        object(health).tuned(Tuning::Values(r#"[{"readiness": {"period": "1s"}}]"#)),
+        policies.object(health).tuned(Tuning::Values(r#"[{"readiness": {"period": "1s"}}]"#)),
     );
     if let (Some(declared), Some(steps), Some(health)) = (&dependencies, &mut steps, &mut health) {
         fields.check(|_, problems| link(declared, steps, health.as_mut(), problems));

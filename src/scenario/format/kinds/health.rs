@@ -5,7 +5,8 @@ use partita_service::{HealthSpec, StepSpec};
 use partita_store::{HealthChecks, ProbeTiming};
 
 use super::steps::steps;
-use crate::reader::input::{Fields, Part, Role, Tuning, boolean, count, duration, object, one_of, positive_duration};
+use crate::model::policies::Policies;
+use crate::reader::input::{Fields, Part, Role, Tuning, boolean, count, duration, one_of, positive_duration};
 
 /// The maximum value of a probe's success or failure threshold.
 const MOST_IN_A_ROW: u32 = 1_000;
@@ -13,12 +14,12 @@ const MOST_IN_A_ROW: u32 = 1_000;
 /// The shortest period of a probe.
 const SHORTEST_PERIOD: Span = Span::from_millis(1);
 
-pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
+pub(super) fn health(fields: &mut Fields<'_>, policies: &Policies) -> Option<HealthSpec> {
     let readiness = fields.maybe(
         "readiness",
         "A probe whose failure takes a replica off its callers' list until it passes again.",
-        object(|fields| {
-            let probe = probe(fields);
+        policies.object(|fields, policies| {
+            let probe = probe(fields, policies);
             let success_threshold = fields.optional(
                 "success_threshold",
                 "The number of successes in a row that make a replica ready.",
@@ -40,8 +41,8 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
     let liveness = fields.maybe(
         "liveness",
         "A probe whose failure kills the process. It starts again after the host's `restart_after`.",
-        object(|fields| {
-            let probe = probe(fields);
+        policies.object(|fields, policies| {
+            let probe = probe(fields, policies);
             let backoff = fields.optional(
                 "backoff",
                 "An additional wait before the second restart. It doubles with each further one, up to 5 minutes, until a \
@@ -83,7 +84,7 @@ pub(super) fn health(fields: &mut Fields<'_>) -> Option<HealthSpec> {
 }
 
 /// The settings that both probes have.
-fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
+fn probe(fields: &mut Fields<'_>, policies: &Policies) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     // A long delay or a fallback would switch the probe off, which is no remedy.
     let initial_delay = fields.optional(
         "initial_delay",
@@ -128,7 +129,7 @@ fn probe(fields: &mut Fields<'_>) -> Option<(ProbeTiming, Vec<StepSpec>)> {
     let steps = fields.optional(
         "steps",
         "The work of a probe; a `call` sends a read that is in no history. Without steps it only waits for a core.",
-        steps().tuned(Tuning::NeverAdds("fallback")).tuned(Tuning::MayDrop("call")),
+        steps(policies).tuned(Tuning::NeverAdds("fallback")).tuned(Tuning::MayDrop("call")),
         serde_json::json!([]),
     )?;
     if let Some(setting) = StepSpec::flattened(&steps).into_iter().find_map(unfit_for_probe) {

@@ -8,12 +8,13 @@ use partita_kernel::Span;
 use partita_service::{CallStep, LockSpec, StepSpec};
 
 use crate::format::guards::guards;
+use crate::model::policies::Policies;
 use crate::reader::input::{
     Fields, Role, Shape, Tuning, boolean, count, duration, one_of, positive_duration, service_name,
 };
 use crate::reader::problem::{Place, Problem};
 
-pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Option<StepSpec> {
+pub(super) fn locked(fields: &mut Fields<'_>, policies: &Policies, steps: Shape<Vec<StepSpec>>) -> Option<StepSpec> {
     const SHORTEST_RENEWAL: Span = Span::from_millis(1);
     let service = fields.required("by", "The service that grants the lock.", service_name());
     let steps = fields.required("steps", "The steps that run under the lock.", steps);
@@ -43,7 +44,7 @@ pub(super) fn locked(fields: &mut Fields<'_>, steps: Shape<Vec<StepSpec>>) -> Op
     let guards = fields.maybe(
         "guards",
         "The guards of each call that acquires, renews or releases the lock, the outermost first.",
-        guards(),
+        guards(policies),
     );
     let lock = LockSpec { key: key?, retry_every: retry_every?, max_wait: max_wait?, renew_every: renew_every? };
     if lock.renew_every.is_some_and(|every| every < SHORTEST_RENEWAL) {

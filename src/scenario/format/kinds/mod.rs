@@ -22,25 +22,32 @@ mod without;
 
 use partita_store::{PrimaryReplica, Protocol, Queue, Raft, Single};
 
+use crate::model::policies::Policies;
 use crate::model::registry::Registry;
 
 impl Registry {
+    /// Returns the built-in kinds whose settings can name a balancer or a guard.
+    pub(crate) fn of_callers(policies: &Policies) -> Self {
+        let [of_handler, of_cache] = [policies; 2].map(Policies::clone);
+        Self::new()
+            .with(
+                "handler",
+                "A service in front of others: it works, waits, and passes requests on.",
+                1..=1_001,
+                move |fields| handler::handler(fields, &of_handler),
+            )
+            .with_either(
+                "cache",
+                "A cache in front of another service, or beside it: it answers reads from memory for a while.",
+                1..=1_001,
+                move |fields| cache::cache(fields, &of_cache),
+            )
+    }
+
     /// Every built-in kind.
     #[must_use]
     pub fn standard() -> Self {
-        Self::new()
-        .with(
-            "handler",
-            "A service in front of others: it works, waits, and passes requests on.",
-            1..=1_001,
-            handler::handler,
-        )
-        .with_either(
-            "cache",
-            "A cache in front of another service, or beside it: it answers reads from memory for a while.",
-            1..=1_001,
-            cache::cache,
-        )
+        Self::of_callers(&Policies::default())
         .add(
             "queue",
             "A queue that captures requests for the workers of a `handler`. With several replicas, its messages are in their Raft log.",

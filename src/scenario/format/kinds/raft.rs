@@ -11,8 +11,12 @@ use crate::reader::input::{
     Fields, Kind, Role, Tuning, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
 };
 
-/// The settings, whether the store keeps tombstones, and how it fences.
-type WrittenRaft = (Raft, bool, FenceRules);
+pub(super) struct WrittenRaft {
+    raft: Raft,
+    keeps_tombstones: bool,
+    fences: FenceRules,
+    first_leader: Option<u32>,
+}
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum RaftOrFenceSafeguard {
@@ -23,12 +27,19 @@ enum RaftOrFenceSafeguard {
 
 /// The service with this number of replicas, or the reason why the number is invalid.
 pub(super) fn deployed(
-    (raft, keeps_tombstones, fences): WrittenRaft,
+    WrittenRaft { raft, keeps_tombstones, fences, first_leader }: WrittenRaft,
     replicas: u32,
 ) -> Result<Arc<dyn Deployable>, String> {
     raft.refuses(replicas).map_or(Ok(()), Err)?;
-    let build = Arc::new(move |raft: &Raft, birth| raft.node_with(birth, keeps_tombstones, fences));
-    Ok(Extended { build, ..Extended::from(raft) }.deployed(replicas, None))
+    if let Some(number) = first_leader
+        && number >= replicas
+    {
+        return Err(format!("`first_leader` is {number}, and the numbers of the replicas begin at 0"));
+    }
+
+    let declaration = raft.declaration().with_first_leader(first_leader);
+    let build = Arc::new(move |raft: &Raft, birth| raft.node_with(birth, keeps_tombstones, fences, first_leader));
+    Ok(Extended { protocol: raft, declaration, build }.deployed(replicas, None))
 }
 
 pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
@@ -91,6 +102,12 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
          be added.",
         count(1..=1_001).role(Role::Other).tuned(Tuning::Fixed),
     );
+    let first_leader = fields.maybe(
+        "first_leader",
+        "The number of the replica, from 0, that starts the first election at once, and so wins it. Later elections are open \
+         to all, as is the first one by default.",
+        count(0..=1_000).role(Role::Other).tuned(Tuning::Fixed),
+    );
     let pre_vote = fields.optional(
         "pre_vote",
         "Whether a replica asks if it could win before it begins a new term for an election.",
@@ -122,6 +139,13 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
         fields.refuse("heartbeat", says);
         return None;
     }
+
+    let first_leader = first_leader?;
+    if first_leader.zip(members?).is_some_and(|(number, members)| number >= members) {
+        fields.refuse("first_leader", "this replica is not among the initial `members`: choose a lower number");
+        return None;
+    }
+
     let (without, keeps_tombstones) = without?;
     let fences =
         FenceRules { covers_reads: !without.contains(&FencedReads), is_durable: !without.contains(&DurableFences) };
@@ -141,7 +165,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
         check_quorum: check_quorum?,
         without,
     };
-    Some((raft, keeps_tombstones, fences))
+    Some(WrittenRaft { raft, keeps_tombstones, fences, first_leader })
 }
 
 fn raft_reads() -> Vec<Kind<RaftReads>> {
@@ -189,6 +213,8 @@ mod tests {
         check(&patience(r#"{ "min": "50ms" }"#), "start an election after 50ms, before they hear a heartbeat");
         check(r#"{ "members": 4 }"#, "there cannot be 3 replicas: 4 of them are set to be initial members");
         check(r#"{ "reads": { "lease": {} } }"#, "clock_drift_bound");
+        check(r#"{ "first_leader": 3 }"#, "`first_leader` is 3");
+        check(r#"{ "first_leader": 2, "members": 2 }"#, "not among the initial `members`");
         check(r#"{ "snapshot_after": 0 }"#, "snapshot_after");
     }
 }

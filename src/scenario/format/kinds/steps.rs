@@ -15,9 +15,10 @@ use crate::format::clients::MOST_ENDPOINTS;
 use crate::format::distribution::distribution;
 use crate::format::guards::{cache_guards, guards};
 use crate::format::read_preference::read_preference;
+use crate::model::policies::Policies;
 use crate::reader::input::{
-    Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name, named,
-    non_empty_list, object, positive_duration, ratio, service_name, untagged,
+    Fields, Kind, Part, Role, Shape, Spanned, Tuning, bare, boolean, count, either, kind, list, map, name,
+    non_empty_list, positive_duration, ratio, service_name, untagged,
 };
 
 /// The default timeout for a look-aside cache, which is the same as mcrouter's.
@@ -47,12 +48,12 @@ fn default_cache_timeout(guards: &[Guard]) -> Span {
     longest.unwrap_or(ASIDE).clamp(ASIDE, Span::from_secs(24 * 60 * 60))
 }
 
-fn aside(fields: &mut Fields<'_>) -> Option<(Aside, Arc<[Guard]>)> {
+fn aside(fields: &mut Fields<'_>, policies: &Policies) -> Option<(Aside, Arc<[Guard]>)> {
     let service = fields.required("service", "The cache.", service_name());
     let guards = fields.maybe(
         "guards",
         "The guards of the lookups, fills and invalidations, the outermost first. Every attempt goes to the replica of its object.",
-        cache_guards(),
+        cache_guards(policies),
     );
     let timeout = fields.optional(
         "timeout",
@@ -68,17 +69,25 @@ pub(super) fn pool() -> Shape<Guard> {
     count(1..=100_000).role(Role::Limit).map(Guard::Pool)
 }
 
-pub(super) fn steps() -> Shape<Vec<StepSpec>> {
-    let in_full =
-        || object(step).part(Part::Call("call")).tuned(Tuning::Only(TUNED)).tuned(Tuning::ExtendedIf("call"));
-    list(named("step", move || either(untagged("step", kinds()), in_full()))).try_map(with_pivot_last)
+pub(super) fn steps(policies: &Policies) -> Shape<Vec<StepSpec>> {
+    let step = policies.named("step", |policies| {
+        let in_full = policies.object(step).part(Part::Call("call"));
+        either(
+            untagged("step", kinds(policies)),
+            in_full.tuned(Tuning::Only(TUNED)).tuned(Tuning::ExtendedIf("call")),
+        )
+    });
+    list(step).try_map(with_pivot_last)
 }
 
-fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
-    let step = fields.kind("step", kinds());
-    let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards());
-    let balance =
-        fields.maybe("balance", "The choice of a replica for a `call`; by default in turn.", balance().spanned());
+fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
+    let step = fields.kind("step", kinds(policies));
+    let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards(policies));
+    let balance = fields.maybe(
+        "balance",
+        "The choice of a replica for a `call`; by default in turn.",
+        balance(policies).spanned(),
+    );
     let each = fields.maybe(
         "per_request",
         "An additional `wait` for each request that the replica serves at that time, such as for a shared lock.",
@@ -102,7 +111,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
          writes invalidate the object.",
         either(
             service_name().map(|service| (Aside { service, timeout: ASIDE }, Arc::default())),
-            object(aside).part(Part::Call("service")),
+            policies.object(aside).part(Part::Call("service")),
         )
         .tuned(Tuning::NeverAdded)
         .tuned(Tuning::ShortFor("service")),
@@ -121,7 +130,7 @@ fn step(fields: &mut Fields<'_>) -> Option<StepSpec> {
     );
     let reads = read_preference(fields, "the reads of a `call`", "as the incoming request says");
     let side = side_call(fields);
-    let undo = undo(fields);
+    let undo = undo(fields, policies);
     let critical = critical_section(fields);
     let (step, guards, balance, version, cache) = (step?, guards?, balance?, version?, cache?);
     let (endpoint, pool, side, undo) = (endpoint?, pool?, side?, undo?);
@@ -202,7 +211,7 @@ fn by_endpoint(Spanned { value, place }: Spanned<Vec<(Spanned<String>, Vec<StepS
     Ok(StepSpec::ByEndpoint(branches.collect(), Some(Arc::new(place))))
 }
 
-fn kinds() -> Vec<Kind<StepSpec>> {
+fn kinds(policies: &Policies) -> Vec<Kind<StepSpec>> {
     vec![
         kind(
             "work",
@@ -229,16 +238,18 @@ fn kinds() -> Vec<Kind<StepSpec>> {
             "all",
             "Lists of steps that run in parallel. The next step follows when all have ended; the first list \
              provides the answer. See also `required`.",
-            non_empty_list(steps()).map(|branches| StepSpec::All { branches, is_required: false }),
+            non_empty_list(steps(policies)).map(|branches| StepSpec::All { branches, is_required: false }),
         ),
         kind(
             "if",
             "Steps that an operator can switch off (see the fault `switch`).",
-            object(|fields| {
+            policies.object(|fields, policies| {
                 let switch = fields.required("switch", "The name of the switch.", name());
                 let usual = fields.optional("on", "Its usual position.", boolean().tuned(Tuning::Fixed), true);
-                let then = fields.optional("then", "The steps while it is on.", steps(), serde_json::json!([]));
-                let otherwise = fields.optional("else", "The steps while it is off.", steps(), serde_json::json!([]));
+                let then =
+                    fields.optional("then", "The steps while it is on.", steps(policies), serde_json::json!([]));
+                let otherwise =
+                    fields.optional("else", "The steps while it is off.", steps(policies), serde_json::json!([]));
                 let switch = SwitchId::new(&switch?);
                 Some(StepSpec::If { switch, usual: usual?, then: then?, otherwise: otherwise? })
             }),
@@ -246,32 +257,38 @@ fn kinds() -> Vec<Kind<StepSpec>> {
         kind(
             "by_request",
             "Different steps for reads and for requests that change state.",
-            object(|fields| {
-                let reads = fields.optional("reads", "The steps for reads.", steps(), serde_json::json!([]));
-                let writes = fields.optional("writes", "The steps for all others.", steps(), serde_json::json!([]));
+            policies.object(|fields, policies| {
+                let reads = fields.optional("reads", "The steps for reads.", steps(policies), serde_json::json!([]));
+                let writes =
+                    fields.optional("writes", "The steps for all others.", steps(policies), serde_json::json!([]));
                 Some(StepSpec::ByKind { reads: reads?, writes: writes? })
             }),
         ),
         kind(
             "by_endpoint",
             "An object with a list of steps for each endpoint, by its name. Every endpoint that gets here needs a branch.",
-            map(steps().part(Part::Endpoint)).spanned().try_map(by_endpoint),
+            map(steps(policies).part(Part::Endpoint)).spanned().try_map(by_endpoint),
         ),
         kind(
             "chance",
             "Steps for a share of the requests, drawn anew for each attempt.",
-            object(|fields| {
+            policies.object(|fields, policies| {
                 let share = fields.required("share", "The probability of `then`.", ratio().tuned(Tuning::Fixed));
-                let then =
-                    fields.optional("then", "The steps with that probability.", steps(), serde_json::json!([]));
-                let otherwise = fields.optional("else", "The steps otherwise.", steps(), serde_json::json!([]));
+                let then = fields.optional(
+                    "then",
+                    "The steps with that probability.",
+                    steps(policies),
+                    serde_json::json!([]),
+                );
+                let otherwise =
+                    fields.optional("else", "The steps otherwise.", steps(policies), serde_json::json!([]));
                 Some(StepSpec::Chance { share: share?, then: then?, otherwise: otherwise? })
             }),
         ),
         kind(
             "locked",
             "Steps that run under a lock, which is released when they have ended or failed.",
-            object(|fields| locked(fields, steps())).part(Part::Call("by")),
+            policies.object(|fields, policies| locked(fields, policies, steps(policies))).part(Part::Call("by")),
         ),
         bare("fail", "The request fails here.", StepSpec::Fail),
     ]

@@ -4,24 +4,25 @@ use partita_call::Guard;
 use partita_service::{StepSpec, UndoSpec};
 
 use crate::format::guards::guards;
-use crate::reader::input::{Fields, Part, Role, Tuning, boolean, object, positive_duration};
+use crate::model::policies::Policies;
+use crate::reader::input::{Fields, Part, Role, Tuning, boolean, positive_duration};
 
-pub(super) fn undo(fields: &mut Fields<'_>) -> Option<Option<UndoSpec>> {
+pub(super) fn undo(fields: &mut Fields<'_>, policies: &Policies) -> Option<Option<UndoSpec>> {
     fields.maybe(
         "undo",
         "The compensation of a `call` that appends, inserts or adds. If the request fails, its calls are compensated in reverse order.",
-        object(settings).part(Part::Compensation).tuned(Tuning::Protection("undo")),
+        policies.object(settings).part(Part::Compensation).tuned(Tuning::Protection("undo")),
     )
 }
 
-fn settings(fields: &mut Fields<'_>) -> Option<UndoSpec> {
+fn settings(fields: &mut Fields<'_>, policies: &Policies) -> Option<UndoSpec> {
     let timeout = fields.optional(
         "timeout",
         "The time for the compensation with all its attempts; the deadline of the request does not apply.",
         positive_duration().role(Role::Timeout),
         "10s",
     );
-    let guards = fields.maybe("guards", "The guards of the compensation, the outermost first.", guards());
+    let guards = fields.maybe("guards", "The guards of the compensation, the outermost first.", guards(policies));
     let is_pivot = fields.optional(
         "pivot",
         "Whether this call commits the saga. It is cancelled first; if its write was applied, that stays and nothing is compensated.",

@@ -33,15 +33,31 @@ pub fn tagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape
 /// Reads the name of a kind whose settings all have defaults. This is the string form of [`tagged`], for objects that
 /// have other fields beside the kind.
 pub(crate) fn untagged<T: 'static>(noun: impl Into<String>, kinds: Vec<Kind<T>>) -> Shape<T> {
-    Shape::new(Untagged(TaggedForm { noun: noun.into(), kinds: kinds.into() }))
+    Shape::new(Untagged { tagged: TaggedForm { noun: noun.into(), kinds: kinds.into() }, field: None })
 }
 
-struct Untagged<T>(TaggedForm<T>);
+/// As [`untagged`], for the short form of an object that has the kind in a field. A kind with defaults resolves to that object.
+pub(crate) fn untagged_for_field<T: 'static>(field: &'static str, noun: &str, kinds: Vec<Kind<T>>) -> Shape<T> {
+    Shape::new(Untagged { tagged: TaggedForm { noun: noun.into(), kinds: kinds.into() }, field: Some(field) })
+}
+
+struct Untagged<T> {
+    tagged: TaggedForm<T>,
+    field: Option<&'static str>,
+}
 
 impl<T: 'static> Form<T> for Untagged<T> {
     fn read(&self, input: Input<'_>) -> Option<Reading<T>> {
         match &input.tree.node {
-            TreeValue::Text(name) => self.0.read_bare(name, input),
+            TreeValue::Text(name) => {
+                let mut reading = self.tagged.read_bare(name, input)?;
+                if let Some(field) = self.field
+                    && reading.resolved.is_object()
+                {
+                    reading.resolved = json!({ field: reading.resolved });
+                }
+                Some(reading)
+            }
             _ => {
                 input.unexpected(&self.expects(), None);
                 None
@@ -50,11 +66,11 @@ impl<T: 'static> Form<T> for Untagged<T> {
     }
 
     fn describe(&self, definitions: &mut Definitions) -> Value {
-        json!({ "type": "string", "enum": self.0.bare_names(definitions) })
+        json!({ "type": "string", "enum": self.tagged.bare_names(definitions) })
     }
 
     fn outline(&self) -> Outline {
-        self.0.bare_outline()
+        self.tagged.bare_outline()
     }
 
     fn types(&self) -> Types {
@@ -62,7 +78,7 @@ impl<T: 'static> Form<T> for Untagged<T> {
     }
 
     fn expects(&self) -> String {
-        self.0.expects()
+        self.tagged.expects()
     }
 }
 

@@ -77,8 +77,8 @@ pub use compound::titled;
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};
 pub(crate) use compound::{point_names, remarking, with_hint_for_name};
 pub use fields::{Fields, object};
-pub(crate) use kinds::untagged;
 pub use kinds::{bare, kind, tagged};
+pub(crate) use kinds::{untagged, untagged_for_field};
 pub(crate) use role::{Part, Role};
 pub use scalars::{
     anything, bandwidth, boolean, count, drift, duration, integer, name, number, one_of, positive_duration, rate,

@@ -39,6 +39,8 @@ pub enum Tuning {
     Safeguards,
     /// The setting stays if it has this value.
     Keeps(&'static str),
+    /// The setting changes only from one of these words to another.
+    Among(&'static [&'static str]),
     /// The values to try if the file leaves the setting out, as a JSON list.
     Values(&'static str),
     /// The values to try in place of one of another kind, as a JSON list.
@@ -46,7 +48,8 @@ pub enum Tuning {
     /// The only values to try, as a JSON list.
     OnlyValues(&'static str),
     /// A list of kinds that wrap each other, in which elements are added, removed and swapped. `order` has the kinds from the
-    /// outermost to the innermost, and each of `additions` is a JSON list of elements to add. In them, `"timeout/4"` stands for a
+    /// outermost to the innermost, and no other kind is touched. Each of `additions` is
+    /// a JSON list of elements to add. In them, `"timeout/4"` stands for a
     /// quarter of the shortest `timeout` of a client. `"fitted time"`, `"fitted limit"` and `"fitted attempts"` follow from the
     /// refuted run, and an addition is left out if that run does not show its value. `"pool/2"` is half of the pool that a step shares.
     Stack { order: &'static [&'static str], additions: &'static [&'static str] },

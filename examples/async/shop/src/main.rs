@@ -1,0 +1,6 @@
+//! The shop as an ordinary program.
+
+#[tokio::main]
+async fn main() -> std::io::Result<()> {
+    shop::run().await
+}

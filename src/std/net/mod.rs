@@ -1,0 +1,164 @@
+//! The operating system of a real program: sockets, names, an environment, and one thread for blocking closures.
+//!
+//! While the code of a program runs, its thread has *entered* its [`Machine`], and the functions in `glibc/` answer from there. On any
+//! other thread, and at any other time, they are glibc's own. Only `glibc/` has unsafe code.
+
+#![allow(missing_docs, reason = "hidden from users")]
+
+mod blocking;
+mod connection;
+mod glibc;
+mod names;
+mod options;
+mod refusal;
+mod sockets;
+mod stack;
+
+use std::cell::Cell;
+use std::ffi::{CString, c_int};
+use std::mem::ManuallyDrop;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use partita::host::{Directory, NodeId, Segment, TcpStack};
+use partita::kernel::{Span, Time};
+
+pub use blocking::BlockingThread;
+pub(crate) use glibc::watch_futex;
+pub use names::KnownService;
+use refusal::Refusal;
+use sockets::Descriptors;
+use stack::Stack;
+
+type Errno = c_int;
+
+thread_local! {
+    /// Allocators call `getenv`, so this has no destructor.
+    static ENTERED: Cell<Option<ManuallyDrop<Arc<Machine>>>> = const { Cell::new(None) };
+}
+
+/// Calls `act` with the kernel that this thread has entered. Meanwhile it has entered none, so nothing can lock that twice.
+fn with_kernel<T>(act: impl FnOnce(&mut Kernel) -> T) -> Option<T> {
+    let machine = ENTERED.take()?;
+    let result = act(&mut machine.kernel());
+    ENTERED.set(Some(machine));
+    Some(result)
+}
+
+#[derive(Debug)]
+struct Kernel {
+    stack: Stack,
+    process: Process,
+}
+
+#[derive(Debug, Default)]
+struct Process {
+    is_alive: bool,
+    has_runtime: bool,
+    may_start_thread: bool,
+    descriptors: Descriptors,
+    /// Each assignment so far. None is freed, because `getenv` returns pointers to them.
+    environment: Vec<(Vec<u8>, Option<CString>)>,
+    /// The timeout of the last `epoll_wait`, if it would have slept.
+    wanted_sleep: Option<Span>,
+    refusal: Option<Refusal>,
+}
+
+impl Process {
+    fn variable(&self, name: &[u8]) -> Option<&CString> {
+        self.environment.iter().rfind(|(known, _)| known == name)?.1.as_ref()
+    }
+}
+
+impl Kernel {
+    /// Ends the run as inconclusive, whatever the program does with the error.
+    fn refuse<T>(&mut self, refusal: Refusal) -> Result<T, Errno> {
+        self.process.refusal.get_or_insert(refusal);
+        Err(libc::EACCES)
+    }
+}
+
+/// The machine of one replica. It outlives its processes.
+#[derive(Debug)]
+pub struct Machine(Mutex<Kernel>);
+
+impl Machine {
+    pub fn new(me: NodeId, seed: u64) -> Self {
+        Self(Mutex::new(Kernel { stack: Stack::new(me, seed), process: Process::default() }))
+    }
+
+    fn kernel(&self) -> MutexGuard<'_, Kernel> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Begins a process. The first of `services` is its own.
+    pub fn start_process(&self, services: Vec<KnownService>, environment: Vec<(String, String)>) {
+        let environment =
+            environment.into_iter().map(|(name, value)| (name.into_bytes(), CString::new(value).ok())).collect();
+        let refusal = glibc::filter_this_thread().err().map(Refusal::NoFilter);
+
+        let mut kernel = self.kernel();
+        kernel.stack.names.services = services;
+        kernel.process = Process { is_alive: true, environment, refusal, ..Process::default() };
+    }
+
+    /// Lets this thread run the code of the process. The first stay is for building its runtime.
+    pub fn enter(self: &Arc<Self>) {
+        ENTERED.set(Some(ManuallyDrop::new(Arc::clone(self))));
+    }
+
+    /// Returns the explanation of the first thing that the process did and that cannot be simulated.
+    pub fn leave(&self) -> Option<String> {
+        drop(ENTERED.take().map(ManuallyDrop::into_inner));
+        let process = &mut self.kernel().process;
+        process.has_runtime = true;
+        process.refusal = process.refusal.take().or(glibc::take_trapped_call());
+        process.refusal.as_ref().map(Refusal::to_string)
+    }
+
+    pub fn set_splitting(&self, is_on: bool) {
+        self.kernel().stack.splitter.is_on = is_on;
+    }
+
+    /// Returns the time for which the runtime has just tried to sleep.
+    pub fn take_wanted_sleep(&self) -> Option<Span> {
+        self.kernel().process.wanted_sleep.take()
+    }
+
+    /// Lets the stack act, and returns whether that has given the process its first pending event.
+    fn advance(&self, now: Time, act: impl FnOnce(&mut Stack)) -> bool {
+        let stack = &mut self.kernel().stack;
+        let was_quiet = stack.edges.is_empty();
+        stack.now = now;
+        act(stack);
+        was_quiet && !stack.edges.is_empty()
+    }
+}
+
+impl TcpStack for Machine {
+    fn receive(&self, from: NodeId, segment: Segment, now: Time) -> bool {
+        self.advance(now, |stack| stack.receive(from, segment))
+    }
+
+    fn expire(&self, now: Time) -> bool {
+        self.advance(now, Stack::expire)
+    }
+
+    fn transmit(&self, now: Time, directory: &Directory, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
+        let stack = &mut self.kernel().stack;
+        stack.now = now;
+        stack.transmit(directory, send)
+    }
+
+    fn end_process(&self, is_silent: bool) {
+        let mut kernel = self.kernel();
+        kernel.process.is_alive = false;
+        kernel.close_all();
+        if is_silent {
+            kernel.stack.lose_power();
+        }
+    }
+
+    fn end_backoffs(&self, now: Time) {
+        self.advance(now, Stack::end_backoffs);
+    }
+}

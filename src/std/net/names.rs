@@ -1,0 +1,77 @@
+//! The names and addresses of a scenario. All addresses are in 127.0.0.0/8, so none of them can be a real machine.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use partita::host::NodeId;
+use partita::kernel::Span;
+
+/// A service that a program can reach.
+#[derive(Debug)]
+pub struct KnownService {
+    pub name: String,
+    /// Its replicas in ascending order, with their names.
+    pub replicas: Vec<(NodeId, String)>,
+    pub reconnect_after: Span,
+}
+
+impl KnownService {
+    pub(super) fn address(&self) -> IpAddr {
+        numbered(Ipv4Addr::new(127, 128, 0, 1), self.replicas[0].0)
+    }
+}
+
+pub(super) fn address_of(node: NodeId) -> IpAddr {
+    numbered(Ipv4Addr::new(127, 1, 0, 1), node)
+}
+
+fn numbered(first: Ipv4Addr, node: NodeId) -> IpAddr {
+    Ipv4Addr::from_bits(first.to_bits() + node.0).into()
+}
+
+#[derive(Debug)]
+pub(super) struct Names {
+    pub(super) me: NodeId,
+    /// The first is the service of this machine.
+    pub(super) services: Vec<KnownService>,
+}
+
+impl Names {
+    pub(super) fn resolve(&self, name: &str) -> Option<IpAddr> {
+        let name = name.strip_suffix('.').unwrap_or(name).to_ascii_lowercase();
+        if name == "localhost" {
+            return Some(Ipv4Addr::LOCALHOST.into());
+        }
+
+        let mut replicas = self.services.iter().flat_map(|service| &service.replicas);
+        let service = self.services.iter().find(|service| service.name == name).map(KnownService::address);
+        service
+            .or_else(|| replicas.find(|(_, replica)| *replica == name).map(|&(node, _)| address_of(node)))
+            .or(name.parse().ok())
+    }
+
+    pub(super) fn is_own(&self, address: IpAddr) -> bool {
+        let is_localhost = match address {
+            IpAddr::V4(address) => matches!(address.octets(), [127, 0, ..]),
+            IpAddr::V6(address) => address.is_loopback(),
+        };
+        is_localhost || address == address_of(self.me)
+    }
+
+    /// Whether a listener gets the connections to an address. A wildcard does not cover the addresses of stand-ins.
+    pub(super) fn covers(&self, listener: SocketAddr, takes_ipv4: bool, target: SocketAddr) -> bool {
+        let has_family = if target.is_ipv4() { takes_ipv4 } else { listener.is_ipv6() };
+        let is_own = self.is_own(target.ip()) || target.ip().is_unspecified();
+        listener == target
+            || listener.port() == target.port() && listener.ip().is_unspecified() && has_family && is_own
+    }
+
+    /// Returns the service behind an address, and the replicas that the address may lead to.
+    pub(super) fn destination(&self, address: IpAddr) -> Option<(&KnownService, Vec<NodeId>)> {
+        self.services.iter().find_map(|service| {
+            let all = service.replicas.iter().map(|&(node, _)| node);
+            let reached: Vec<_> =
+                all.filter(|&node| address == service.address() || address == address_of(node)).collect();
+            (!reached.is_empty()).then_some((service, reached))
+        })
+    }
+}

@@ -1,0 +1,49 @@
+//! What a program may not do, because Partita cannot simulate it.
+
+use std::fmt;
+use std::net::SocketAddr;
+
+#[derive(Debug)]
+pub(super) enum Refusal {
+    UnknownName(String),
+    UnknownAddress(SocketAddr),
+    OtherSocket,
+    BlockingSocket,
+    Unimplemented(String),
+    RealDescriptor,
+    SharedState,
+    Thread,
+    SecondRuntime,
+    ChildProcess,
+    BlockingWait,
+    Sleep,
+    FileChange,
+    RawSocketCall,
+    NoFilter(std::io::Error),
+}
+
+/// The sentences follow the name of the node.
+impl fmt::Display for Refusal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::UnknownName(name) => return write!(f, "looked up {name:?}, which is neither its own service nor one that `Program::needs` names. Point the program at \
+                 such a service with `env`."),
+            Self::UnknownAddress(address) => return write!(f, "used {address}, an address outside the scenario. Use the name of a service or a replica."),
+            Self::Unimplemented(what) => return write!(f, "used {what}, which simulated sockets do not have."),
+            Self::NoFilter(error) => return write!(f, "needs a seccomp filter that keeps it from the real network, and Linux refused one: {error}."),
+            Self::OtherSocket => "opened a socket other than TCP, such as UDP or a Unix socket. Only TCP is simulated.",
+            Self::BlockingSocket => "used a blocking socket, which would stop the simulation. Use `tokio::net`.",
+            Self::RealDescriptor => "waited for a real descriptor, such as a pipe, whose timing cannot be repeated.",
+            Self::SharedState => "used a socket or woke a task of another process, as through a client or a channel in a static. All nodes \
+                 share a static, so create that value in the main function.",
+            Self::Thread => "started a thread, whose timing cannot be repeated. Use a task or `spawn_blocking`.",
+            Self::SecondRuntime => "built a second runtime. Keep `#[tokio::main]` outside the function that Partita starts.",
+            Self::ChildProcess => "started a child process, which cannot be simulated.",
+            Self::BlockingWait => "waited inside `spawn_blocking`, for a task or for time to pass. Such a closure runs while both stand still, \
+                 so make it a task.",
+            Self::Sleep => "put its thread to sleep, which lets no simulated time pass. Use `tokio::time::sleep`.",
+            Self::FileChange => "tried to change the file system, which all nodes would share. Keep its data in a modelled store.",
+            Self::RawSocketCall => "made a system call on a socket that Partita does not replace, or that bypasses glibc.",
+        })
+    }
+}

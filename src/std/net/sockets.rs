@@ -1,0 +1,389 @@
+//! The descriptors of a process, and the system calls on them.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ffi::c_int;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::ops::Range;
+use std::sync::atomic::{AtomicU32, Ordering};
+
+use libc::{
+    EADDRINUSE, EAGAIN, EALREADY, EINPROGRESS, EINVAL, EISCONN, ENOTCONN, EPIPE, EPOLLERR, EPOLLHUP, EPOLLIN,
+};
+
+use super::connection::State;
+use super::names::address_of;
+use super::options::{ONLY_IPV6, OptionName, Options};
+use super::refusal::Refusal;
+use super::stack::{EndId, Endpoint, Listener};
+use super::{Errno, Kernel};
+
+/// Simulated descriptors lie far above real ones, so Linux cannot mistake one for a file.
+pub(super) const FIRST_DESCRIPTOR: c_int = 1 << 30;
+
+const EPHEMERAL_PORTS: Range<u16> = 32_768..61_000;
+const LONGEST_BACKLOG: usize = 4_096;
+
+/// No two processes share a number, not even in different runs. That reveals a socket or a waker in a static.
+fn new_descriptor() -> c_int {
+    static OPENED: AtomicU32 = AtomicU32::new(0);
+    FIRST_DESCRIPTOR + (OPENED.fetch_add(1, Ordering::Relaxed) % FIRST_DESCRIPTOR as u32) as c_int
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Socket {
+    pub(super) is_nonblocking: bool,
+    is_ipv6: bool,
+    bound: Option<SocketAddr>,
+    endpoint: Option<Endpoint>,
+    options: Options,
+}
+
+impl Socket {
+    fn wildcard(&self) -> IpAddr {
+        if self.is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() }
+    }
+
+    fn takes_ipv4(&self) -> bool {
+        !self.is_ipv6 || self.options.number(ONLY_IPV6) == 0
+    }
+
+    fn in_own_family(&self, address: SocketAddr) -> SocketAddr {
+        match address.ip() {
+            IpAddr::V4(ip) if self.is_ipv6 => (ip.to_ipv6_mapped(), address.port()).into(),
+            _ => address,
+        }
+    }
+}
+
+/// The numbers of descriptors differ from run to run, so nothing may depend on their order.
+#[derive(Debug, Default)]
+pub(super) struct Descriptors {
+    sockets: BTreeMap<c_int, Socket>,
+    /// The epoll instance of the runtime, its copy, and its waker.
+    of_runtime: Vec<c_int>,
+    /// The interests and the token of each registered socket.
+    watched: BTreeMap<Endpoint, (u32, u64)>,
+    ports_used: u16,
+}
+
+impl Kernel {
+    pub(super) fn socket(&mut self, fd: c_int) -> Result<&mut Socket, Errno> {
+        if !self.process.descriptors.sockets.contains_key(&fd) {
+            return self.refuse(Refusal::SharedState);
+        }
+        self.process.descriptors.sockets.get_mut(&fd).ok_or(libc::EBADF)
+    }
+
+    fn stream(&mut self, fd: c_int, otherwise: Errno) -> Result<EndId, Errno> {
+        if let Some(Endpoint::Stream(id)) = self.socket(fd)?.endpoint { Ok(id) } else { Err(otherwise) }
+    }
+
+    fn add(&mut self, socket: Socket) -> c_int {
+        let fd = new_descriptor();
+        self.process.descriptors.sockets.insert(fd, socket);
+        fd
+    }
+
+    fn refuse_blocking<T>(&mut self, fd: c_int, result: Result<T, Errno>) -> Result<T, Errno> {
+        if matches!(result, Err(EAGAIN | EINPROGRESS)) && !self.socket(fd)?.is_nonblocking {
+            return self.refuse(Refusal::BlockingSocket);
+        }
+        result
+    }
+
+    pub(super) fn open(&mut self, domain: c_int, kind: c_int, protocol: c_int) -> Result<c_int, Errno> {
+        let is_stream = kind & !(libc::SOCK_NONBLOCK | libc::SOCK_CLOEXEC) == libc::SOCK_STREAM;
+        if !(is_stream && matches!((domain, protocol), (libc::AF_INET | libc::AF_INET6, 0 | libc::IPPROTO_TCP))) {
+            return self.refuse(Refusal::OtherSocket);
+        }
+
+        // Destructors still run after a crash.
+        if !self.process.is_alive {
+            return Err(libc::EACCES);
+        }
+        let is_nonblocking = kind & libc::SOCK_NONBLOCK != 0;
+        Ok(self.add(Socket { is_nonblocking, is_ipv6: domain == libc::AF_INET6, ..Socket::default() }))
+    }
+
+    pub(super) fn bind(&mut self, fd: c_int, mut address: SocketAddr) -> Result<SocketAddr, Errno> {
+        if self.socket(fd)?.bound.is_some() {
+            return Err(EINVAL);
+        }
+
+        // The address of another service is for its stand-in.
+        let names = &self.stack.names;
+        match names.services.iter().position(|service| service.address() == address.ip()) {
+            Some(0) => address.set_ip(address_of(names.me)),
+            None if !address.ip().is_unspecified() && !names.is_own(address.ip()) => {
+                return self.refuse(Refusal::UnknownAddress(address));
+            }
+            _ => {}
+        }
+
+        if address.port() == 0 {
+            address.set_port(self.free_port()?);
+        }
+        self.check_free(fd, address)?;
+        self.socket(fd)?.bound = Some(address);
+        Ok(address)
+    }
+
+    fn free_port(&mut self) -> Result<u16, Errno> {
+        let used = &mut self.process.descriptors.ports_used;
+        for _ in EPHEMERAL_PORTS {
+            *used = (*used + 1) % EPHEMERAL_PORTS.len() as u16;
+            let port = EPHEMERAL_PORTS.start + *used;
+            if self.stack.listeners.keys().all(|address| address.port() != port) {
+                return Ok(port);
+            }
+        }
+        Err(EADDRINUSE)
+    }
+
+    /// Only listeners occupy an address, as with `SO_REUSEADDR`, which tokio sets.
+    fn check_free(&mut self, fd: c_int, address: SocketAddr) -> Result<(), Errno> {
+        let takes_ipv4 = self.socket(fd)?.takes_ipv4();
+        let names = &self.stack.names;
+        let is_taken = self.stack.listeners.iter().any(|(&other, listener)| {
+            names.covers(other, listener.takes_ipv4, address) || names.covers(address, takes_ipv4, other)
+        });
+        if is_taken { Err(EADDRINUSE) } else { Ok(()) }
+    }
+
+    fn bound_address(&mut self, fd: c_int) -> Result<SocketAddr, Errno> {
+        let socket = self.socket(fd)?;
+        let wildcard = SocketAddr::new(socket.wildcard(), 0);
+        socket.bound.map_or_else(|| self.bind(fd, wildcard), Ok)
+    }
+
+    pub(super) fn listen(&mut self, fd: c_int, backlog: c_int) -> Result<(), Errno> {
+        let address = self.bound_address(fd)?;
+        match self.socket(fd)?.endpoint {
+            Some(Endpoint::Stream(_)) => return Err(EINVAL),
+            Some(Endpoint::Listener(_)) => {}
+            None => self.check_free(fd, address)?,
+        }
+
+        let socket = self.socket(fd)?;
+        socket.endpoint = Some(Endpoint::Listener(address));
+        let backlog = (backlog.cast_unsigned() as usize).min(LONGEST_BACKLOG);
+        let listener = Listener {
+            waiting: VecDeque::new(),
+            backlog,
+            takes_ipv4: socket.takes_ipv4(),
+            timeouts: socket.options.timeouts(),
+        };
+        self.stack.listeners.entry(address).or_insert(listener).backlog = backlog;
+        Ok(())
+    }
+
+    pub(super) fn accept(&mut self, fd: c_int, is_nonblocking: bool) -> Result<(c_int, SocketAddr), Errno> {
+        let listener = self.socket(fd)?.clone();
+        let Some(Endpoint::Listener(address)) = listener.endpoint else { return Err(EINVAL) };
+        let next = self.stack.listeners.get_mut(&address).and_then(|it| it.waiting.pop_front());
+        let id = self.refuse_blocking(fd, next.ok_or(EAGAIN))?;
+
+        let end = &self.stack.ends[&id];
+        let peer = listener.in_own_family(end.peer);
+        let socket =
+            Socket { is_nonblocking, bound: Some(end.local), endpoint: Some(Endpoint::Stream(id)), ..listener };
+        Ok((self.add(socket), peer))
+    }
+
+    pub(super) fn connect(&mut self, fd: c_int, mut peer: SocketAddr) -> Result<(), Errno> {
+        let endpoint = self.socket(fd)?.endpoint;
+        match endpoint {
+            Some(Endpoint::Stream(id)) if self.stack.ends[&id].connection.state == State::Connecting => {
+                return Err(EALREADY);
+            }
+            Some(Endpoint::Stream(id)) => return Err(self.stack.change(id, |it| it.error.take()).unwrap_or(EISCONN)),
+            Some(Endpoint::Listener(_)) => return Err(EISCONN),
+            None => {}
+        }
+
+        let localhost = if peer.is_ipv6() { Ipv6Addr::LOCALHOST.into() } else { Ipv4Addr::LOCALHOST.into() };
+        if peer.ip().is_unspecified() {
+            peer.set_ip(localhost);
+        }
+        let mut local = self.bound_address(fd)?;
+        if local.ip().is_unspecified() {
+            local.set_ip(if peer.ip() == localhost { localhost } else { address_of(self.stack.names.me) });
+        }
+
+        let timeouts = self.socket(fd)?.options.timeouts();
+        let Some(id) = self.stack.connect(local, peer, timeouts) else {
+            return self.refuse(Refusal::UnknownAddress(peer));
+        };
+        let socket = self.socket(fd)?;
+        socket.bound = Some(local);
+        socket.endpoint = Some(Endpoint::Stream(id));
+        self.refuse_blocking(fd, Err(EINPROGRESS))
+    }
+
+    pub(super) fn local_address(&mut self, fd: c_int) -> Result<SocketAddr, Errno> {
+        let socket = self.socket(fd)?;
+        Ok(socket.in_own_family(socket.bound.unwrap_or(SocketAddr::new(socket.wildcard(), 0))))
+    }
+
+    pub(super) fn peer_address(&mut self, fd: c_int) -> Result<SocketAddr, Errno> {
+        let id = self.stream(fd, ENOTCONN)?;
+        let end = &self.stack.ends[&id];
+        if end.connection.state != State::Open || end.connection.is_closed() {
+            return Err(ENOTCONN);
+        }
+        let peer = end.peer;
+        Ok(self.socket(fd)?.in_own_family(peer))
+    }
+
+    pub(super) fn unread(&mut self, fd: c_int) -> Result<usize, Errno> {
+        let id = self.stream(fd, EINVAL)?;
+        Ok(self.stack.ends[&id].connection.unread())
+    }
+
+    /// Returns the part of a read or a write that is done now. tokio waits for another edge after a short one.
+    fn split(&mut self, id: EndId, length: usize) -> usize {
+        let part = self.stack.splitter.split(length);
+        if part < length {
+            self.stack.edges.push_back(Endpoint::Stream(id));
+        }
+        part
+    }
+
+    pub(super) fn read(&mut self, fd: c_int, most: usize, flags: c_int) -> Result<Vec<u8>, Errno> {
+        self.check_flags(flags & !libc::MSG_PEEK)?;
+        let id = self.stream(fd, ENOTCONN)?;
+        let most = self.split(id, most.min(self.stack.ends[&id].connection.unread()));
+        let result = self.stack.change(id, |connection| connection.read(most, flags & libc::MSG_PEEK != 0));
+        self.refuse_blocking(fd, result)
+    }
+
+    pub(super) fn write(&mut self, fd: c_int, bytes: &[u8], flags: c_int) -> Result<usize, Errno> {
+        self.check_flags(flags)?;
+
+        // The runtime never sleeps, so its waker has nothing to do. mio panics if the waker fails.
+        if !self.process.descriptors.sockets.contains_key(&fd) {
+            _ = self.check_runtime(fd);
+            return Ok(bytes.len());
+        }
+
+        let id = self.stream(fd, EPIPE)?;
+        let length = self.split(id, bytes.len());
+        let result = self.stack.change(id, |connection| connection.write(&bytes[..length]));
+        self.refuse_blocking(fd, result)
+    }
+
+    fn check_flags(&mut self, flags: c_int) -> Result<(), Errno> {
+        match flags & !(libc::MSG_NOSIGNAL | libc::MSG_DONTWAIT | libc::MSG_MORE) {
+            0 => Ok(()),
+            other => self.refuse(Refusal::Unimplemented(format!("the flag {other:#x} of `send` or `recv`"))),
+        }
+    }
+
+    pub(super) fn shut_down(&mut self, fd: c_int, how: c_int) -> Result<(), Errno> {
+        let id = self.stream(fd, ENOTCONN)?;
+        if !(libc::SHUT_RD..=libc::SHUT_RDWR).contains(&how) {
+            return Err(EINVAL);
+        }
+        self.stack.change(id, |connection| connection.shut_down(how != libc::SHUT_WR, how != libc::SHUT_RD))
+    }
+
+    pub(super) fn close(&mut self, fd: c_int) {
+        if let Some(Socket { endpoint: Some(endpoint), options, .. }) = self.process.descriptors.sockets.remove(&fd) {
+            self.process.descriptors.watched.remove(&endpoint);
+            self.stack.close(endpoint, options.resets_on_close());
+        }
+    }
+
+    pub(super) fn close_all(&mut self) {
+        let open: BTreeMap<_, _> =
+            self.process.descriptors.sockets.iter().map(|(&fd, socket)| (socket.endpoint, fd)).collect();
+        open.into_values().for_each(|fd| self.close(fd));
+        self.process.descriptors = Descriptors::default();
+        self.stack.edges.clear();
+    }
+
+    pub(super) fn option(&mut self, fd: c_int, name: OptionName) -> Result<Vec<c_int>, Errno> {
+        if name == (libc::SOL_SOCKET, libc::SO_ERROR) {
+            let error = self.stream(fd, ENOTCONN).ok().and_then(|id| self.stack.change(id, |it| it.error.take()));
+            return Ok(vec![error.unwrap_or(0)]);
+        }
+
+        match self.socket(fd)?.options.get(name) {
+            Some(value) => Ok(value.to_vec()),
+            None => self.refuse(Refusal::Unimplemented(format!("the socket option {} of level {}", name.1, name.0))),
+        }
+    }
+
+    pub(super) fn set_option(&mut self, fd: c_int, name: OptionName, value: Vec<c_int>) -> Result<(), Errno> {
+        self.option(fd, name)?;
+        let socket = self.socket(fd)?;
+        if !socket.options.set(name, value) {
+            return Err(EINVAL);
+        }
+
+        let timeouts = socket.options.timeouts();
+        match socket.endpoint {
+            Some(Endpoint::Stream(id)) => self.stack.change(id, |connection| connection.timeouts = timeouts),
+            Some(Endpoint::Listener(address)) => {
+                _ = self.stack.listeners.entry(address).and_modify(|it| it.timeouts = timeouts)
+            }
+            None => {}
+        }
+        Ok(())
+    }
+}
+
+/// The epoll instance of the runtime. It is always edge-triggered, as mio uses it.
+impl Kernel {
+    /// Opens a descriptor for the runtime that is being built. At any other time, the call is refused.
+    pub(super) fn open_for_runtime(&mut self, otherwise: Refusal) -> Result<c_int, Errno> {
+        if self.process.has_runtime {
+            return self.refuse(otherwise);
+        }
+        let fd = new_descriptor();
+        self.process.descriptors.of_runtime.push(fd);
+        Ok(fd)
+    }
+
+    fn check_runtime(&mut self, fd: c_int) -> Result<(), Errno> {
+        if self.process.descriptors.of_runtime.contains(&fd) { Ok(()) } else { self.refuse(Refusal::SharedState) }
+    }
+
+    /// Registers a socket with its interests and its token, or removes it.
+    pub(super) fn watch(&mut self, epoll: c_int, fd: c_int, event: Option<(u32, u64)>) -> Result<(), Errno> {
+        // The runtime registers its waker, and a real pipe for signals. Both stay silent.
+        if !self.process.has_runtime {
+            return Ok(());
+        }
+        self.check_runtime(epoll)?;
+        if fd < FIRST_DESCRIPTOR {
+            return self.refuse(Refusal::RealDescriptor);
+        }
+
+        let Some(endpoint) = self.socket(fd)?.endpoint else {
+            return self.refuse(Refusal::Unimplemented("epoll before `connect` or `listen`".to_owned()));
+        };
+        self.process.descriptors.watched.remove(&endpoint);
+        self.process.descriptors.watched.extend(event.map(|event| (endpoint, event)));
+        self.stack.edges.push_back(endpoint);
+        Ok(())
+    }
+
+    /// Returns the flags and the token of the next event. A token is an address, so the order must not depend on it.
+    pub(super) fn next_event(&mut self) -> Option<(u32, u64)> {
+        loop {
+            let endpoint = self.stack.edges.pop_front()?;
+            let Some(&(interests, token)) = self.process.descriptors.watched.get(&endpoint) else { continue };
+            let readiness = match endpoint {
+                Endpoint::Listener(address) if self.stack.listeners[&address].waiting.is_empty() => 0,
+                Endpoint::Listener(_) => EPOLLIN,
+                Endpoint::Stream(id) => self.stack.ends[&id].connection.readiness(),
+            };
+
+            let flags = readiness as u32 & (interests | (EPOLLERR | EPOLLHUP) as u32);
+            if flags != 0 {
+                return Some((flags, token));
+            }
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! What a process sees of its machine, and of modelled services.
+
+use std::io::ErrorKind;
+
+use tokio::io::AsyncReadExt;
+use tokio::net::{TcpListener, TcpStream};
+
+use super::*;
+
+#[test]
+fn a_process_has_only_its_own_variables() {
+    let parts = json!({ "services": { "app": { "app": { "env": { "MODE": "fast" } } } } });
+    let read = async || ["MODE", "HOSTNAME", "PATH"].map(|name| std::env::var(name).unwrap_or_default());
+    assert_eq!(result_of(read, alone, parts), ["fast", "app-0", ""]);
+    assert!(std::env::var("PATH").is_ok());
+}
+
+#[test]
+fn timers_are_exact_and_blocking_closures_share_the_clock() {
+    const TIMES: [u64; 7] = [1, 2, 63, 64, 700, 4_097, 9_001];
+    let main = async || {
+        let mut seen = Vec::new();
+        for time in TIMES {
+            until(time).await;
+            seen.push(tokio::task::spawn_blocking(now).await.unwrap());
+        }
+        seen
+    };
+    assert_eq!(result_of(main, alone, json!({})), TIMES);
+}
+
+#[test]
+fn a_listener_takes_only_the_addresses_that_it_covers() {
+    let main = async || {
+        let mut reached = Vec::new();
+        for address in ["127.0.0.1:80", "[::1]:80", "0.0.0.0:80", "[::]:80"] {
+            let _listener = TcpListener::bind(address).await.unwrap();
+            let mut row = Vec::new();
+            for target in ["localhost:80", "[::1]:80", "app-0:80", "app:80"] {
+                row.push(u8::from(TcpStream::connect(target).await.is_ok()));
+            }
+            reached.push(row);
+        }
+        reached
+    };
+    assert_eq!(result_of(main, alone, json!({})), [[1, 0, 0, 0], [0, 1, 0, 0], [1, 0, 1, 1], [1, 1, 1, 1]]);
+}
+
+#[test]
+fn a_process_whose_main_function_returns_is_restarted() {
+    let starts = Arc::new(Mutex::new(Vec::new()));
+    let shared = Arc::clone(&starts);
+    let app = Program::new(move || {
+        shared.lock().unwrap().push(now());
+        tokio::time::sleep(Duration::from_secs(3))
+    });
+    run(&alone(app.stores()), json!({ "services": { "app": { "app": {}, "host": { "restart_after": "1s" } } } }), 1);
+    assert_eq!(starts.lock().unwrap()[..2], [0, 4_000]);
+}
+
+#[test]
+fn a_stand_in_is_as_reachable_as_its_service() {
+    let hold = async |listener: TcpListener, _| {
+        let mut open = Vec::new();
+        while let Ok(accepted) = listener.accept().await {
+            open.push(accepted);
+        }
+    };
+    let main = async || {
+        until(500).await;
+        let mut old = TcpStream::connect("db:80").await.unwrap();
+        let is_closed = tokio::select! { _ = old.read_u8() => true, () = until(1_500) => false };
+        until(1_500).await;
+        (is_closed, TcpStream::connect("db:80").await.err().map(|error| error.kind()), now())
+    };
+    let under = |family: &str, mut fault: Json| {
+        fault["at"] = json!("1s");
+        fault["for"] = json!("3s");
+        let parts =
+            json!({ "services": { "app": { "app": {} }, "db": { "single": {} } }, "faults": [{ family: fault }] });
+        result_of(main, |app| alone(app.stand_in("db", 80, hold).needs("db", |_| false)), parts)
+    };
+
+    // A SYN is resent each second, so the one at 4.5 s is the first after the fault.
+    assert_eq!(under("pause", json!({ "where": ["db-0"] })), (false, None, 1_502));
+    assert_eq!(
+        under("crash", json!({ "where": ["db-0"], "silent": false })),
+        (true, Some(ErrorKind::ConnectionRefused), 1_502)
+    );
+    assert_eq!(under("crash", json!({ "where": ["db-0"], "silent": true })), (false, None, 4_502));
+    assert_eq!(under("partition", json!({ "links": { "between": [["app-0"], ["db-0"]] } })), (false, None, 4_502));
+}

@@ -1,0 +1,111 @@
+//! Whatever cannot be simulated ends the run as inconclusive, although these programs ignore their errors.
+
+use std::process::{Command, Output};
+use std::sync::atomic::{AtomicI64, Ordering};
+
+use partita::check::Verdict;
+use partita::host::End;
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+
+use super::*;
+
+/// Repeats the calling test in a network namespace of its own, where a failed refusal reaches nothing. Returns `None` in there.
+fn in_namespace() -> Option<Output> {
+    const MARK: &str = "PARTITA_TEST_IN_NAMESPACE";
+    if std::env::var_os(MARK).is_some() {
+        return None;
+    }
+
+    let mut command = Command::new("unshare");
+    command.args(["--map-root-user", "--net"]).arg(std::env::current_exe().unwrap()).env(MARK, "1");
+    Some(command.args(["--exact", std::thread::current().name().unwrap()]).output().expect("`unshare` is installed"))
+}
+
+fn check<F: Future<Output = ()> + Send + 'static>(expected: &str, main: impl Fn() -> F + Send + Sync + 'static) {
+    let registry = alone(program(main).needs("db", |_| false));
+    let run =
+        run(&registry, json!({ "services": { "app": { "app": { "replicas": 2 } }, "db": { "single": {} } } }), 1);
+
+    let Some(End::Unsupported { explanation, .. }) = &run.ended_early else {
+        panic!("{expected}: {:?}", run.ended_early)
+    };
+    assert!(explanation.contains(expected), "{expected}: {explanation}");
+    assert_eq!(run.verdict, Verdict::Inconclusive, "{expected}");
+}
+
+#[test]
+fn each_refusal_names_its_cause() {
+    if let Some(output) = in_namespace() {
+        let printed = String::from_utf8_lossy(&output.stdout) + String::from_utf8_lossy(&output.stderr);
+        return assert!(printed.contains("ok. 1 passed"), "{printed}");
+    }
+
+    check("looked up \"nobody.test\"", async || _ = TcpStream::connect("nobody.test:80").await);
+    check("127.99.0.1:80, an address outside", async || _ = TcpStream::connect("127.99.0.1:80").await);
+    check("127.99.0.1:80, an address outside", async || _ = TcpListener::bind("127.99.0.1:80").await.unwrap());
+    check("port 80 of db-0, which is a model", async || _ = TcpStream::connect("db:80").await);
+    check("other than TCP", async || _ = tokio::net::UdpSocket::bind("127.0.0.1:0").await);
+    check("other than TCP", async || _ = tokio::net::UnixSocket::new_stream());
+    check("other than TCP", async || _ = tokio::net::UnixStream::pair());
+    check("real descriptor", async || _ = tokio::net::unix::pipe::pipe());
+
+    let listener = || std::net::TcpListener::bind("127.0.0.1:80").unwrap();
+    check("blocking socket", async || _ = std::net::TcpStream::connect("127.0.0.1:80"));
+    check("blocking socket", move || async move { _ = listener().accept() });
+    check("`try_clone`", move || async move { _ = listener().try_clone() });
+    check("socket option", move || async move { _ = socket2::SockRef::from(&listener()).set_broadcast(true) });
+    check("does not replace", move || async move { _ = socket2::SockRef::from(&listener()).peek_sender() });
+
+    check("started a thread", async || _ = std::thread::Builder::new().spawn(|| ()));
+    check("second runtime", async || _ = tokio::runtime::Runtime::new());
+    check("child process", async || _ = Command::new("true").status());
+    check("to sleep", async || std::thread::sleep(Duration::from_millis(1)));
+    check("inside `spawn_blocking`", async || {
+        let (_sender, receiver) = std::sync::mpsc::channel::<()>();
+        _ = spawn_blocking(move || receiver.recv()).await;
+    });
+    check("inside `spawn_blocking`", async || {
+        let (_sender, receiver) = std::sync::mpsc::channel::<()>();
+        _ = spawn_blocking(move || receiver.recv_timeout(Duration::from_secs(1))).await;
+    });
+
+    const KEPT: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/kept-by-programs");
+    const NEW: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/made-by-a-program");
+    std::fs::write(KEPT, "old").unwrap();
+    check("file system", async || _ = std::fs::create_dir(NEW));
+    check("file system", async || _ = std::fs::rename(KEPT, NEW));
+    check("file system", async || _ = std::fs::remove_file(KEPT));
+    check("file system", async || _ = tokio::fs::write(KEPT, "new").await);
+    assert_eq!(result_of(async || tokio::fs::read_to_string(KEPT).await.unwrap(), alone, json!({})), "old");
+    assert!(!std::fs::exists(NEW).unwrap());
+
+    check("in a static", async || {
+        static SHARED: Notify = Notify::const_new();
+        SHARED.notify_waiters();
+        SHARED.notified().await;
+    });
+}
+
+#[test]
+fn an_exit_of_the_real_process_is_no_pass() {
+    match in_namespace() {
+        Some(output) => assert_eq!(output.status.code(), Some(3), "{output:?}"),
+        None => check("", async || std::process::exit(0)),
+    }
+}
+
+#[test]
+fn a_counter_in_a_static_does_not_hold() {
+    static COUNTER: AtomicI64 = AtomicI64::new(0);
+    let count = async |(), _| Ok(Reply::Ok(Value::Int(COUNTER.fetch_add(1, Ordering::Relaxed))));
+    let registry = alone(program(async || ()).asked_by(|| (), count));
+
+    let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/static-counter.json");
+    std::fs::write(path, file(json!({})).to_string()).unwrap();
+    for command in ["run", "weaknesses"] {
+        let words = ["partita", command, path].map(Into::into);
+        assert_eq!(partita::cli::run_with(&registry, words, &mut Vec::new(), &mut Vec::new(), false), 4, "{command}");
+    }
+}

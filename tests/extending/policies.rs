@@ -1,0 +1,206 @@
+//! Balancers and guards that a user registers by name.
+
+use partita::call::{
+    Admission, Attempts, BalanceRule, Candidate, Feedback, FinishedAttempt, Gate, Permit, Repeater, ReplicaChoice,
+};
+use partita::kernel::Time;
+use partita::prelude::*;
+use partita::scenario::input::count;
+use partita::scenario::{Run, Scenario};
+use serde_json::{Value as Json, json};
+
+use crate::support::{self, read_with, try_read_with};
+
+/// Stays with a replica until an attempt there fails or takes 50 ms.
+#[derive(Clone, Debug)]
+struct Loyal(usize);
+
+impl BalanceRule for Loyal {
+    fn choose(&mut self, choice: ReplicaChoice<'_>, _: &mut dyn Draw) -> usize {
+        choice.eligible.iter().find(|it| it.number >= self.0).unwrap_or(&choice.eligible[0]).number
+    }
+
+    fn observe(&mut self, attempt: FinishedAttempt) {
+        if attempt.feedback != Feedback::Success || attempt.latency >= Span::from_millis(50) {
+            self.0 = attempt.replica + 1;
+        }
+    }
+}
+
+/// Admits this many requests, and no more.
+#[derive(Clone, Debug)]
+struct Quota(u32);
+
+impl Gate for Quota {
+    fn admit(&mut self, next: Candidate, _: &mut dyn Draw) -> Admission {
+        let Some(left) = self.0.checked_sub(1) else { return Admission::Refused };
+        self.0 = left;
+        Admission::Passes(next.permit())
+    }
+
+    fn settle(&mut self, _: Permit, _: Feedback, _: Time) {}
+
+    fn boxed_clone(&self) -> Box<dyn Gate> {
+        Box::new(self.clone())
+    }
+}
+
+#[derive(Clone, Debug)]
+struct OnceMore;
+
+impl Repeater for OnceMore {
+    fn next(&mut self, attempts: Attempts, _: &mut dyn Draw) -> Option<Span> {
+        attempts.failed.map(|_| Span::ZERO)
+    }
+
+    fn most_attempts(&self) -> u32 {
+        2
+    }
+
+    fn boxed_clone(&self) -> Box<dyn Repeater> {
+        Box::new(Self)
+    }
+}
+
+fn registry() -> Registry {
+    Registry::standard()
+        .with_balancer("loyal", "Stays.", |fields| {
+            Some(Loyal(fields.optional("first", "The first.", count(0..=9_u32), 0)? as usize))
+        })
+        .with_gate("quota", "Counts.", |fields| Some(Quota(fields.required("admits", "How many.", count(0..=99))?)))
+        .with_repeater("once_more", "Repeats.", |_| Some(OnceMore))
+}
+
+/// Returns the files of 20 reads in which a client, a step, a dependency and a cache call `api` with these settings.
+fn callers(settings: &Json, faults: &Json) -> [Json; 4] {
+    let with = |mut object: Json| {
+        object.as_object_mut().unwrap().extend(settings.as_object().unwrap().clone());
+        object
+    };
+    let direct = json!({
+        "version": 1, "title": "Policies", "duration": "4s", "network": { "latency": "1ms" }, "faults": faults,
+        "services": { "api": { "handler": { "replicas": 3, "steps": [{ "wait": "1ms" }] } } },
+        "clients": { "c": { "calls": "api", "arrivals": { "constant": "5/s" }, "operations": { "read": 1 }, "guards": [] } },
+        "hypothesis": { "always": [{ "availability": { "at_least": "100%" } }] },
+    });
+
+    let [step, dependency, cache] = [
+        json!({ "handler": { "steps": [{ "all": [[with(json!({ "call": "api" }))]] }] } }),
+        json!({ "handler": { "steps": [{ "call": "api" }], "dependencies": { "api": settings } } }),
+        json!({ "cache": with(json!({ "of": "api", "ttl": "1ms" })) }),
+    ]
+    .map(|front| {
+        let mut file = direct.clone();
+        file["services"]["front"] = front;
+        file["clients"]["c"]["calls"] = json!("front");
+        file
+    });
+    let mut client = direct;
+    client["clients"]["c"] = with(client["clients"]["c"].take());
+    [client, step, dependency, cache]
+}
+
+fn run(file: &Json) -> Run {
+    let scenario = read_with(file, &registry());
+    let run = support::run(&scenario, 1);
+    assert_eq!(support::run(&read_with(&scenario.resolved, &registry()), 1).digest(), run.digest());
+    run
+}
+
+fn pause(replica: &str) -> Json {
+    json!({ "pause": { "where": [replica], "at": "900ms" } })
+}
+
+#[test]
+fn a_balancer_sees_outcomes_and_latencies_at_every_kind_of_caller() {
+    let slow = json!({ "latency": { "links": { "from": ["api-0"] }, "add": "60ms", "at": "900ms" } });
+    let from_second = json!({ "by": { "loyal": { "first": 1 } } });
+    let cases = [
+        (json!("loyal"), json!([pause("api-0")]), 19),
+        (json!("loyal"), json!([pause("api-1")]), 20),
+        (json!("loyal"), json!([slow, pause("api-1")]), 19),
+        (from_second, json!([pause("api-1")]), 19),
+    ];
+
+    for (balance, faults, answered) in cases {
+        for file in callers(&json!({ "balance": balance, "guards": [{ "timeout": "100ms" }] }), &faults) {
+            assert_eq!(run(&file).metrics.ok, answered, "{file}");
+        }
+    }
+}
+
+#[test]
+fn a_gate_refuses_under_its_own_name() {
+    let guards = json!([{ "quota": { "admits": 7 } }]);
+    let [mut at_entry, ..] = callers(&json!({}), &json!([]));
+    at_entry["services"]["api"]["handler"] = json!({ "guards": guards, "steps": [] });
+
+    for file in callers(&json!({ "guards": guards }), &json!([])).into_iter().chain([at_entry]) {
+        let run = run(&file);
+        assert_eq!(run.metrics.ok, 7);
+        assert!(support::check(&run, "availability").explanation.contains("quota"), "{:?}", run.checks);
+    }
+}
+
+#[test]
+fn a_repeater_resends_writes_only_if_its_file_says_so() {
+    for (repeater, operation, answered) in [
+        (json!("once_more"), "read", 20),
+        (json!("once_more"), "write", 19),
+        (json!({ "once_more": { "resend_writes": true } }), "write", 20),
+    ] {
+        let settings = json!({ "balance": "loyal", "guards": [repeater, { "timeout": "100ms" }] });
+        for mut file in callers(&settings, &json!([pause("api-0")])) {
+            file["clients"]["c"]["operations"] = json!({ operation: 1 });
+            assert_eq!(run(&file).metrics.ok, answered, "{file}");
+        }
+    }
+}
+
+#[test]
+fn errors_and_the_schema_know_the_policies() {
+    let schema = Scenario::schema(&registry()).to_string();
+    assert!(["loyal", "admits", "once_more"].iter().all(|name| schema.contains(&format!("\"{name}\""))));
+
+    for (settings, expected) in [
+        (json!({ "balance": "loyl" }), "did you mean \"loyal\""),
+        (json!({ "balance": { "by": { "loyal": { "frist": 1 } } } }), "did you mean \"first\""),
+        (json!({ "guards": ["quota"] }), "\"admits\" is missing"),
+    ] {
+        for file in callers(&settings, &json!([])) {
+            let error = try_read_with(&file, &registry()).err().unwrap();
+            assert!(error.contains(expected), "{error}");
+        }
+    }
+}
+
+#[test]
+#[should_panic = "the name \"retry\" is taken"]
+fn a_policy_cannot_replace_a_built_in_one() {
+    _ = registry().with_repeater("retry", "Repeats.", |_| Some(OnceMore));
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn why_leaves_policies_as_they_are() {
+    let remedies = |file: &Json| {
+        let path = support::scratch("policies").join("file.json");
+        std::fs::write(&path, file.to_string()).unwrap();
+        let (_, printed, _) =
+            support::run_in_process(&registry(), &["why", path.to_str().unwrap(), "--format", "json"]);
+        printed.parse::<Json>().unwrap()["remedies"].as_array().unwrap().len()
+    };
+
+    // Only a change of the quota would help, and with a built-in limit that is found.
+    let [own, ..] = callers(&json!({ "guards": [{ "quota": { "admits": 19 } }] }), &json!([]));
+    let [built_in, ..] = callers(&json!({ "guards": [{ "rate_limit": { "rate": "2/s" } }] }), &json!([]));
+    assert_eq!(remedies(&own), 0);
+    assert!(remedies(&built_in) > 0);
+}
+
+#[test]
+fn the_guide_shows_the_example() {
+    let [guide, program, file] =
+        ["docs/your-own-policy.md", "examples/balancer.rs", "examples/balancer.json"].map(support::text_of);
+    assert!(guide.contains(program.split_once("\n\n").unwrap().1) && guide.contains(&file));
+}
