@@ -32,8 +32,8 @@ jobs:
     container:
       # The compiler is pinned, because a new lint would fail an unrelated change. weekly.yml tries the newest.
       image: rust:1.95-trixie
-      # tests/slurm/run needs a host name that resolves to loopback, and the container lacks the privilege to change its name.
-      options: --hostname localhost
+      # tests/slurm/run needs a host name that resolves to loopback, and the tests of sockets make network namespaces.
+      options: --hostname localhost --privileged
     timeout-minutes: 300
     steps:
       - uses: actions/checkout@v7

@@ -28,6 +28,8 @@ jobs:
       - uses: actions/checkout@v7
       - run: rustup toolchain install stable --profile default --no-self-update && rustup default stable
       - run: cargo update --manifest-path examples/async/Cargo.toml tokio
+      # The tests of sockets make network namespaces.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: PARTITA_CASES=500 examples/async/check
 
   # The real programs beside their templates. The table is for reading: the timings of a shared runner decide nothing.

@@ -1,4 +1,4 @@
-//! The table of `docs/validation.md`: what events, messages, requests and runs cost on one core of this machine, beside what can be compared
+//! The table of `docs/internals/validation.md`: what events, messages, requests and runs cost on one core of this machine, beside what can be compared
 //! with them.
 //!
 //! In `benches/`, `cargo bench --bench costs` prints it. All take turns, so that a machine that is shared and changes its speed

@@ -1,4 +1,4 @@
-//! Generates and checks `docs/safeguards.md`: what it costs to find the removal of each safeguard.
+//! Generates and checks `docs/reference/safeguards.md`: what it costs to find the removal of each safeguard.
 //!
 //!     cargo run --profile ci --example safeguards -- renew           # the whole page, as `.ci/renew` does
 //!     cargo run --profile ci --example safeguards -- renew raft      # the rows of a kind, a safeguard, a file or a table
@@ -24,7 +24,7 @@ use summary::{CHECK, FIRST_SEED, SIZE, STEPS};
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-const PAGE: &str = "docs/safeguards.md";
+const PAGE: &str = "docs/reference/safeguards.md";
 
 /// The number of seeds of each intact file that a check of the page runs.
 const SAMPLE: u64 = 20;

@@ -119,7 +119,7 @@ pub(super) fn topics() -> Vec<CatalogueTopic> {
     topics
 }
 
-/// Returns the page `docs/catalogue.md`.
+/// Returns the page `docs/reference/catalogue.md`.
 pub(super) fn catalogue_page(registry: &Registry) -> String {
     let topics = topics();
     let mut page = format!(
@@ -140,7 +140,7 @@ pub(super) fn catalogue_page(registry: &Registry) -> String {
             let (name, title) = (entry.name, entry.title().replace('|', "\\|"));
             let uses =
                 [entry.kinds(registry), entry.guards(), entry.faults()].map(|names| names.join(", ")).join(" | ");
-            let _ = writeln!(page, "| [`{name}`](../scenarios/{name}.json) | {title} | {uses} |");
+            let _ = writeln!(page, "| [`{name}`](../../scenarios/{name}.json) | {title} | {uses} |");
         }
     }
     page

@@ -1,4 +1,7 @@
 //! `partita history`: judges histories that were recorded elsewhere.
+//!
+//! The shared pool waits for each job that it has started, because jobs borrow from their caller. `partita history`
+//! has to keep its time limit even if reading a file blocks, so it abandons late threads.
 
 mod contract;
 mod delay;

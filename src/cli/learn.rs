@@ -251,7 +251,7 @@ fn markdown(taught: &Taught<'_>) -> String {
         let _ = writeln!(text, "| {} | {} |", literal(word), literal(meaning));
     }
     if taught.file.is_none() {
-        text.push_str("\nThe words of Partita itself are in the [glossary](glossary.md).\n");
+        text.push_str("\nThe words of Partita itself are in the [glossary](reference/glossary.md).\n");
     }
     text
 }

@@ -25,16 +25,16 @@ pub(super) struct ListArguments {
     /// Lists all scenarios.
     #[arg(long, group = "instead")]
     all: bool,
-    /// Prints the catalogue of all scenarios, as in docs/catalogue.md
+    /// Prints the catalogue of all scenarios, as in docs/reference/catalogue.md
     #[arg(long, group = "instead")]
     markdown: bool,
-    /// Lists the families of faults, as in docs/fault-families.md
+    /// Lists the families of faults, as in docs/reference/fault-families.md
     #[arg(long, group = "instead")]
     faults: bool,
-    /// Lists the points that `maybe` can enable, as in docs/points.md
+    /// Lists the points that `maybe` can enable, as in docs/reference/points.md
     #[arg(long, group = "instead")]
     points: bool,
-    /// Lists the faults of `chaos` and `swarm`, as in docs/chaos-families.md
+    /// Lists the faults of `chaos` and `swarm`, as in docs/reference/chaos-families.md
     #[arg(long, group = "instead")]
     chaos: bool,
 }

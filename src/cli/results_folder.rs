@@ -2,6 +2,9 @@
 //!
 //! New results are first written to a hidden staging folder. Then the old document is removed, the files are moved into place, and
 //! the new document comes last. So a full disk leaves the old results, and a folder with a document never mixes two results.
+//!
+//! The files of a folder follow from its document. A list would be simpler, but the folders of earlier releases have
+//! none.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};

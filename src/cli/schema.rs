@@ -9,7 +9,7 @@ use super::output::{CommandError, Output};
 /// Prints the JSON Schema of scenario files, for editors.
 #[derive(Args)]
 pub(super) struct SchemaArguments {
-    /// Prints tables of all fields instead, as in docs/scenario-reference.md
+    /// Prints tables of all fields instead, as in docs/reference/scenario-reference.md
     #[arg(long)]
     markdown: bool,
     /// Prints the schema of course files instead.

@@ -2,6 +2,10 @@
 //!
 //! A learner's actions become an ordinary scenario with two scripts and some partitions. The playground runs it again
 //! after each action, and `partita validate` runs the solution of a task in the same way.
+//!
+//! Undoing an action, switching the store and saving the scenario then need no second way to simulate. The price is a
+//! limit on the number of actions. The sandbox has a drawing of its own, because the general picture is too small on
+//! a phone.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};

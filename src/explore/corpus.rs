@@ -4,6 +4,10 @@
 //! later cannot lose the failure. It also records the version of Partita, because another version may produce a
 //! different run. A corpus has one entry per scenario and failure. Merging corpora is commutative, associative and
 //! idempotent.
+//!
+//! Generated faults are not filled in, so one scenario serves all seeds. If another version generates other faults,
+//! only the kind of failure is compared. Property tests keep scenario files instead, because these are read and
+//! edited with the code.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

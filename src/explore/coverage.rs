@@ -1,4 +1,7 @@
 //! The combined coverage of many runs, and its gaps.
+//!
+//! Almost any load executes most lines. The hard cases are rare paths, roles, and the state in which a fault hits a
+//! node. The price: each kind has to declare what it can reach.
 
 use std::collections::{BTreeMap, BTreeSet};
 

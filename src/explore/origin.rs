@@ -1,6 +1,8 @@
 //! The origin of a kept failure: the design and the search that found it, as the field `found_in` stores them.
 //!
 //! The design is embedded, because a path would go stale. The failing run is not, because its seed draws it again.
+//!
+//! `FILE#design` names the design in every command, also in `compare`, which has two scenarios and so no `--design`.
 #![allow(
     clippy::exhaustive_enums,
     clippy::exhaustive_structs,

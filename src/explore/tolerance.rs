@@ -3,6 +3,10 @@
 //! The system tolerates a value if its hypothesis holds in the wanted share of runs. It is broken at that value if
 //! the share is lower by more than a margin. Between the two, either answer is acceptable. Each point is tested seed
 //! by seed until the test decides.
+//!
+//! That takes five runs where everything fails, and some forty where everything holds. Five points across the range
+//! come first, because bisection would miss a failure only in the middle. The rates are biased; a sweep gives an
+//! unbiased one.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! All families of faults, for `docs/fault-families.md` and the schema of scenario files.
+//! All families of faults, for `docs/reference/fault-families.md` and the schema of scenario files.
 
 use super::family::Family;
 use super::{links, nodes, partition, staged};
@@ -51,14 +51,14 @@ const INTRO: &str = "\
 # Fault families
 
 What can fail, printed by `partita list --faults`. [The reference](scenario-reference.md#faults) has the parameters with their values, [the
-guide](faults.md#rules) the rules for all faults. Every fault counts what it touches; by default, a listed fault without any
+guide](../faults.md#rules) the rules for all faults. Every fault counts what it touches; by default, a listed fault without any
 effect makes the run inconclusive.
 
 | family | effect | parameters | touches | elsewhere |
 |---|---|---|---|---|
 ";
 
-/// The page `docs/fault-families.md`.
+/// The page `docs/reference/fault-families.md`.
 #[must_use]
 pub fn families_page() -> String {
     use std::fmt::Write as _;

@@ -4,6 +4,8 @@
 //! others have had their turn. Until then the service has the same replicas of each version as in Kubernetes, and afterwards each
 //! node has its name back. Kubernetes has finished when the last old process stops. So the last replica starts again without its usual
 //! delay, and the spare then leaves without any harm.
+//!
+//! The spare cannot stay, because faults, links and clients name replicas such as `api-0`.
 
 use partita_host::{Departure, FaultId, NodeId, Simulation};
 use partita_kernel::{Span, Time};

@@ -175,9 +175,9 @@ impl Executor {
                     .to_owned(),
             )),
             Ok(Some(sleep)) => {
-self.sleep = sleep.min(LONGEST_SLEEP);
-Ok(hooks.polls.load(Relaxed) > 0 || collected > 1)
-}
+                self.sleep = sleep.min(LONGEST_SLEEP);
+                Ok(hooks.polls.load(Relaxed) > 0 || collected > 1)
+            }
             Ok(None) => Err(Stop::Unsupported(format!(
                 "polled its tasks more than {MOST_POLLS} times without waiting for anything, as a loop around `yield_now` does. \
                  Simulated time passes only while all tasks wait, so make that loop sleep or wait for a notification."

@@ -1,4 +1,4 @@
-//! Dependencies are as `docs/architecture.md` says: a module uses lower layers only, and no run depends on the outside
+//! Dependencies are as `docs/internals/architecture.md` says: a module uses lower layers only, and no run depends on the outside
 //! world.
 
 mod circles;
@@ -35,7 +35,7 @@ const NEIGHBOURS: [(&str, &str); 3] = [("property", "report"), ("property", "cou
 /// Modules that may not use a module of a lower layer: clients and checkers know no store, stores know no fault.
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
-/// The modules that may use a crate; `docs/dependencies.md` has the reasons.
+/// The modules that may use a crate; `docs/internals/dependencies.md` has the reasons.
 const CRATES: [(&str, &[&str]); 18] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),

@@ -5,24 +5,24 @@ use crate::support::program::Folder;
 
 #[track_caller]
 fn assert_printed(page: &str, command: &str) {
-    let printed = Folder::new(&format!("generated-{page}")).run(command, 0);
+    let printed = Folder::new(&format!("generated-{}", page.replace('/', "-"))).run(command, 0);
     assert_current(&format!("docs/{page}"), &printed.stdout);
 }
 
 #[test]
 fn the_catalogue_is_current() {
-    assert_printed("catalogue.md", "list --markdown");
+    assert_printed("reference/catalogue.md", "list --markdown");
 }
 
 #[test]
 fn the_pages_of_faults_are_what_is_printed() {
-    assert_printed("fault-families.md", "list --faults");
-    assert_printed("chaos-families.md", "list --chaos");
+    assert_printed("reference/fault-families.md", "list --faults");
+    assert_printed("reference/chaos-families.md", "list --chaos");
 }
 
 #[test]
 fn the_page_of_points_is_what_is_printed() {
-    assert_printed("points.md", "list --points");
+    assert_printed("reference/points.md", "list --points");
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn the_committed_schema_is_what_is_printed() {
 
 #[test]
 fn the_committed_reference_is_what_is_printed() {
-    assert_printed("scenario-reference.md", "schema --markdown");
+    assert_printed("reference/scenario-reference.md", "schema --markdown");
 }
 
 #[test]

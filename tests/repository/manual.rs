@@ -13,14 +13,12 @@ use partita::store::{Crashes, Promise, Tolerance};
 use serde_json::{Value, json};
 
 use crate::support::program::Folder;
-use crate::support::{root, scratch, text_of};
+use crate::support::{files_with_extension, relative_name, root, scratch, text_of};
 
 /// Returns the paths of the README and of all pages of the manual.
 fn pages() -> Vec<String> {
-    let entries = std::fs::read_dir(root().join("docs")).expect("the manual");
-    let paths = entries.map(|entry| Path::new("docs").join(entry.expect("an entry").file_name()));
-    let pages = paths.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
-    pages.map(|path| path.display().to_string()).chain(["README.md".to_owned()]).collect()
+    let pages = files_with_extension("docs", "md");
+    pages.iter().map(|path| relative_name(path, "")).chain(["README.md".to_owned()]).collect()
 }
 
 /// A quotation: the command, and the lines of its output.
@@ -185,11 +183,11 @@ fn the_first_command_of_the_readme_succeeds() {
 fn every_field_of_the_json_of_a_run_is_described() {
     let printed = Folder::new("manual-json").run("run first/ten-requests --format json", 0).stdout;
     let run: Value = serde_json::from_str(&printed).expect("JSON");
-    let page = text_of("docs/run-json.md");
+    let page = text_of("docs/reference/run-json.md");
 
     for part in [&run, &run["messages"], &run["operations"], &run["checks"][0], &run["faults"][0]] {
         for field in part.as_object().expect("an object").keys() {
-            assert!(page.contains(&format!("`{field}`")), "docs/run-json.md lacks {field}");
+            assert!(page.contains(&format!("`{field}`")), "docs/reference/run-json.md lacks {field}");
         }
     }
 }
@@ -228,7 +226,7 @@ fn promise_words(promise: Promise) -> &'static str {
     }
 }
 
-/// Returns the row of `docs/promises.md` for a kind with some fields of JSON.
+/// Returns the row of `docs/reference/promises.md` for a kind with some fields of JSON.
 fn promises_row(kind: &str, settings: &str) -> String {
     let fields = match kind {
         "cache" => json!({ "of": "db", "ttl": "1s" }),
@@ -264,7 +262,7 @@ fn promises_row(kind: &str, settings: &str) -> String {
 /// The table ends its page. `UPDATE_EXPECT=1` writes it anew.
 #[test]
 fn the_table_of_promises_is_what_the_kinds_declare() {
-    let mut page = text_of("docs/promises.md");
+    let mut page = text_of("docs/reference/promises.md");
     let rule = "|---|\n";
     page.truncate(page.rfind(rule).expect("a table") + rule.len());
 
@@ -274,5 +272,5 @@ fn the_table_of_promises_is_what_the_kinds_declare() {
             page += &promises_row(kind, settings);
         }
     }
-    expect_file![root().join("docs/promises.md")].assert_eq(&page);
+    expect_file![root().join("docs/reference/promises.md")].assert_eq(&page);
 }

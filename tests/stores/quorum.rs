@@ -133,7 +133,7 @@ fn what_it_promises_holds_over_a_thousand_seeds() {
 }
 
 /// A write takes an exponentially distributed time from the replica that acknowledges it to the one that is read, 1 ms on average:
-/// after ln(1000) = 6.9 ms one read in a thousand misses it (`docs/validation.md`).
+/// after ln(1000) = 6.9 ms one read in a thousand misses it (`docs/internals/validation.md`).
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn how_soon_a_write_is_seen_does_not_depend_on_the_load() {

@@ -1,4 +1,7 @@
 //! The choice of the search for a refuted file. A change is judged by the search that has found the failure.
+//!
+//! A shrunk file without `found_in` has only a few operations. The right repair often refuses them, which makes the
+//! run inconclusive, while a wrong change may pass by luck. So such a file gets the search that prefers guarantees.
 
 use partita_scenario::{Document, Registry, Run, Scenario};
 

@@ -7,6 +7,9 @@
 //! the failing seeds whatever is changed, and moves to others. If the bug showed in k of the seeds, a change that does not affect it
 //! passes all of them with a probability of about e^-k. For the same reason, the first change of a pair has to fail by itself
 //! under enough seeds: otherwise any second change might seem to complete it.
+//!
+//! Rows that no cause names are limited, although each remedy is hunted. The hunts come after the choice of the rows,
+//! so guesses would crowd out a setting of the cause.
 
 mod stages;
 

@@ -1,6 +1,9 @@
 //! Starts each autoscaled service at the size that its load needs.
 //!
 //! A long warm-up would do the same, but every run of the review would pay for it, and the overload at its start might never end.
+//!
+//! This sets `scale.initial`, and not `scale.min`. A service whose dependency is down looks idle, and may shrink just
+//! before the load returns. A higher minimum would hide that.
 
 use partita_check::BILLION;
 use partita_kernel::Span;

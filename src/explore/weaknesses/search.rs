@@ -1,4 +1,7 @@
 //! The course of a review: the control run, the experiments that the budget allows, and the confirmation of what they find.
+//!
+//! The budget is charged with forecasts. So a user can be told at the start which `--events` suffice, and the
+//! experiments that fit do not depend on the number of threads.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;

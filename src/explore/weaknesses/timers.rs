@@ -1,4 +1,7 @@
 //! The timers of a design that the fault of an experiment sets off.
+//!
+//! A brief fault stays beside a long one, because the time to recover grows with the fault. A breaker that stays open
+//! for a minute passes after a long outage, and fails after a brief one.
 
 use partita_check::Phase;
 use partita_kernel::Span;

@@ -1,5 +1,5 @@
 //! The classes of errors in traces. One table has their words in stored spans and in the OTLP export, so that the export knows each
-//! error that a span can store. `docs/trace-format.md` lists them.
+//! error that a span can store. `docs/reference/trace-format.md` lists them.
 
 use crate::call::Reason;
 
@@ -90,10 +90,10 @@ mod tests {
 
     #[test]
     fn each_type_is_read_as_it_was_stored_and_is_in_the_manual() {
-        let manual = include_str!("../../../docs/trace-format.md");
+        let manual = include_str!("../../../docs/reference/trace-format.md");
         for &(error, name, outcome) in TABLE {
             assert_eq!(ErrorType::of_outcome(outcome), error);
-            assert!(manual.contains(&format!("`{name}`")), "docs/trace-format.md lacks {name}");
+            assert!(manual.contains(&format!("`{name}`")), "docs/reference/trace-format.md lacks {name}");
         }
     }
 

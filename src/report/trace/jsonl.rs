@@ -1,4 +1,4 @@
-//! Partita's own JSONL format: a header, then one event a line. `docs/trace-format.md` describes it.
+//! Partita's own JSONL format: a header, then one event a line. `docs/reference/trace-format.md` describes it.
 
 use std::fmt::Write as _;
 

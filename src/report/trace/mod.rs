@@ -41,7 +41,7 @@ use crate::kernel::Time;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TraceForm {
-    /// Partita's own JSONL, described in `docs/trace-format.md`.
+    /// Partita's own JSONL, described in `docs/reference/trace-format.md`.
     Jsonl,
     /// The Trace Event Format of Chrome, which Perfetto opens.
     Chrome,

@@ -26,7 +26,7 @@ pub(in crate::report) enum LegKind {
     Failure,
 }
 
-/// A span below an operation. `docs/trace-format.md` describes the fields.
+/// A span below an operation. `docs/reference/trace-format.md` describes the fields.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub(super) struct StoredSpan {
     pub(super) kind: LegKind,

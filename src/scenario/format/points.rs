@@ -90,13 +90,13 @@ pub(crate) fn switches(
     written.iter().map(switch).collect()
 }
 
-/// Generates the Markdown of `docs/points.md`, which lists the points of each kind.
+/// Generates the Markdown of `docs/reference/points.md`, which lists the points of each kind.
 #[must_use]
 pub fn points_page(registry: &Registry) -> String {
     let mut page = String::from(
         "# Points\n\nA point is a place in the code of a kind's nodes where a rare behaviour may occur \
          (`cx.maybe(\"name\")`), as FoundationDB's BUGGIFY:\nlegal, but seldom met. Printed from the code by `partita list \
-         --points`. A scenario switches points on in\n[`maybe`](chaos.md#points); \
+         --points`. A scenario switches points on in\n[`maybe`](../chaos.md#points); \
          [`chaos` and a `swarm`](chaos-families.md#points) do it on their own. A kind keeps its promises\nwith any points at \
          any ratio, though a ratio near 1 may cost availability.\n",
     );

@@ -1,4 +1,4 @@
-//! The page `docs/scenario-reference.md`: every field of a scenario file, printed from its schema.
+//! The page `docs/reference/scenario-reference.md`: every field of a scenario file, printed from its schema.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -24,7 +24,7 @@ parts work together, and the [units](scenario-format.md#values).
 /// The maximum number of rows for a nested object. A larger object gets a table of its own.
 const MOST_ROWS: usize = 10;
 
-/// Generates the Markdown of `docs/scenario-reference.md` for the kinds of service in this registry.
+/// Generates the Markdown of `docs/reference/scenario-reference.md` for the kinds of service in this registry.
 #[must_use]
 pub fn reference_page(registry: &Registry) -> String {
     let schema = Scenario::plain_schema(registry);

@@ -2,6 +2,9 @@
 //!
 //! The file alone does not tell how many calls a request makes, because chance, caches and guards decide that. A pilot does not see
 //! later faults, or a backlog that builds up slowly.
+//!
+//! Reading a file must stay cheap, so commands ask for the forecast, and it is not among the warnings of a
+//! `Scenario`.
 
 use partita_check::finding::{Text, text};
 use partita_host::{Footprint, OptionalRecords};

@@ -1,5 +1,9 @@
 //! The index of a scenario's settings: each value with its pointer, its owner and its role. Searches ask it, and do not guess what a
 //! name means.
+//!
+//! The index comes from an outline of the shapes, and not from reading a file. The shrinker measures thousands of
+//! candidates that it never reads, `why` needs the settings that a file leaves out, and a test has to visit every
+//! setting.
 
 mod callers;
 pub mod design;

@@ -1,4 +1,4 @@
-"""The figures of a real run, by the definitions in docs/figures.md. A time that never ends is `None`."""
+"""The figures of a real run, by the definitions in docs/reference/figures.md. A time that never ends is `None`."""
 
 import bisect
 import math

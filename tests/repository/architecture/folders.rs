@@ -50,7 +50,7 @@ fn violations(files: &[File<'_>]) -> Vec<String> {
     for &(place, code) in files {
         let (Some(folder), file) = (folder(place), place.join("/")) else { continue };
         let Some(own_rank) = rank(folder) else {
-            found.insert(format!("{file}: add \"{folder}\" to FOLDERS and to docs/architecture.md"));
+            found.insert(format!("{file}: add \"{folder}\" to FOLDERS and to docs/internals/architecture.md"));
             continue;
         };
         for path in source::paths(code) {
@@ -97,5 +97,5 @@ fn uses_against_the_order_are_found() {
     check("scenario/run/a", "use crate::scenario::Run;", &["scenario/run/a has to import Run from its folder"]);
     check("scenario/run/a", "scenario.lost()", &["scenario/run/a calls lost of a later folder"]);
     check("scenario/explain/a", "scenario.lost()", &[]);
-    check("scenario/misc/a", "", &["scenario/misc/a: add \"misc\" to FOLDERS and to docs/architecture.md"]);
+    check("scenario/misc/a", "", &["scenario/misc/a: add \"misc\" to FOLDERS and to docs/internals/architecture.md"]);
 }

@@ -1,6 +1,10 @@
 //! The changes by which a refuted candidate is extended, and how doubtful each is.
 //!
 //! Causes order the changes, but exclude no structural one: the cause of a stale read need not name a sloppy quorum.
+//!
+//! Three reasoned changes come before one guess, because a guess may pass a hunt by luck, and guarantees and causes
+//! need no further run. Ties are broken by the lost guarantees and the size of quorums, because the availability in
+//! one replay is mostly chance.
 
 use serde_json::{Value, json};
 

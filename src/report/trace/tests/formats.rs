@@ -276,7 +276,7 @@ fn a_trace_without_names_has_numbers_and_is_sound() {
 
 #[test]
 fn the_page_on_traces_explains_every_event_and_every_death() {
-    let page = include_str!("../../../../docs/trace-format.md");
+    let page = include_str!("../../../../docs/reference/trace-format.md");
     let rows: Vec<_> = page.lines().filter_map(|line| line.strip_prefix("| ")?.split(" | ").next()).collect();
     for tag in crate::host::Tag::ALL {
         let name = format!("`{}`", tag.name());

@@ -1,4 +1,4 @@
-//! How often an election has no winner, against a model. `docs/validation.md` has the results.
+//! How often an election has no winner, against a model. `docs/internals/validation.md` has the results.
 //!
 //! `s` replicas start to wait at the same instant, each for an independent time, uniform from an interval of length `R`. A
 //! candidate's request reaches all others `l` after the end of its wait. `m` votes win. Let the waits in ascending order be
@@ -106,7 +106,7 @@ fn elections_are_split_as_often_as_the_model_says() {
 }
 
 #[test]
-#[ignore = "takes minutes, for the table in docs/validation.md: use .ci/run full"]
+#[ignore = "takes minutes, for the table in docs/internals/validation.md: use .ci/run full"]
 fn elections_are_split_as_often_as_the_model_says_everywhere() {
     for delta in [0.05, 0.1, 0.2, 0.4, 0.8] {
         for replicas in [3, 5, 7] {
