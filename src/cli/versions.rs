@@ -19,12 +19,13 @@ const MOST_REPLAYS: usize = 64;
 /// A row, and the header of the journal that holds it.
 type StoredRow<'a> = (&'a JournalHeader, &'a Row);
 
-/// Replays a sample of the rows that other builds have written, and fails at the first difference.
+/// Replays a sample of the rows that other builds may have written, and fails at the first difference.
 pub(super) fn check_alike<'a>(
     sweep: &Sweep,
     journals: impl IntoIterator<Item = (&'a JournalHeader, &'a Rows)>,
 ) -> Result<(), CommandError> {
-    let foreign = journals.into_iter().filter(|(header, _)| !header.is_current());
+    let has_own_code = sweep.points.iter().any(|point| point.scenario.may_run_own_code());
+    let foreign = journals.into_iter().filter(|(header, _)| has_own_code || !header.is_current());
     let sample = sample(foreign.flat_map(|(header, rows)| rows.values().map(move |row| (header, row))).collect());
     if sample.is_empty() {
         return Ok(());

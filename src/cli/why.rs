@@ -38,7 +38,8 @@ const STEPS: f64 = 1_000.0;
 pub(super) struct WhyArguments {
     #[command(flatten)]
     chosen: Chosen,
-    /// The budget of runs of the search for remedies; by default 1000, and 5000 for the design of a failure with generated faults.
+    /// The budget of runs of the search for remedies; by default 1000, 5000 for the design of a failure with generated faults, and 100
+    /// with real programs.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     runs: Option<u64>,
     /// The number of simulated events after which the search starts no further run or review.

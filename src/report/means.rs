@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Verdict, by_number};
+use crate::check::{Class, Verdict, by_number};
 use crate::explore::{Estimate, FigureMean, Summary, figure_name, pooled_quantile};
 
 use super::dimensions::VariedColumns;
@@ -58,13 +58,22 @@ pub(super) fn inconclusive_runs(summary: &Summary) -> u64 {
     summary.verdicts.get(Verdict::Inconclusive.name()).copied().unwrap_or(0)
 }
 
+/// Returns the number of runs at a point that a panic has ended. Their figures cover only the time before it.
+pub(super) fn crashed_runs(summary: &Summary) -> u64 {
+    summary.failures.iter().filter(|group| group.failure.class == Class::Crash.name()).map(|group| group.runs).sum()
+}
+
 /// Returns the note on a figure for a table, which has no verdicts beside it.
 pub(super) fn note(figure: &FigureMean, summary: &Summary) -> Option<String> {
     let inconclusive = inconclusive_runs(summary);
     let of_runs = (inconclusive > 0).then(|| {
         format!("{inconclusive} of the {} runs {} inconclusive", summary.runs, by_number(inconclusive, "is", "are"))
     });
-    let notes: Vec<_> = caveat(figure, &summary.figures).map(str::to_owned).into_iter().chain(of_runs).collect();
+    let crashed = crashed_runs(summary);
+    let of_crashes = (crashed > 0).then(|| format!("{crashed} of the {} runs crashed", summary.runs));
+
+    let notes: Vec<_> =
+        caveat(figure, &summary.figures).map(str::to_owned).into_iter().chain(of_runs).chain(of_crashes).collect();
     (!notes.is_empty()).then(|| notes.join("; "))
 }
 

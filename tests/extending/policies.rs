@@ -103,7 +103,7 @@ fn callers(settings: &Json, faults: &Json) -> [Json; 4] {
 fn run(file: &Json) -> Run {
     let scenario = read_with(file, &registry());
     let run = support::run(&scenario, 1);
-    assert_eq!(support::run(&read_with(&scenario.resolved, &registry()), 1).digest(), run.digest());
+    assert_eq!(support::run(&read_with(&scenario.resolved, &registry()), 1).digest().value(), run.digest().value());
     run
 }
 
@@ -184,11 +184,11 @@ fn a_policy_cannot_replace_a_built_in_one() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn why_leaves_policies_as_they_are() {
     let remedies = |file: &Json| {
-        let path = support::scratch("policies").join("file.json");
+        let path = support::scratch("policies.json");
         std::fs::write(&path, file.to_string()).unwrap();
         let (_, printed, _) =
-            support::run_in_process(&registry(), &["why", path.to_str().unwrap(), "--format", "json"]);
-        printed.parse::<Json>().unwrap()["remedies"].as_array().unwrap().len()
+            support::program::run_in_process(&registry(), &["why", path.to_str().unwrap(), "--format", "json"]);
+        printed.parse::<Json>().unwrap()["search"]["remedies"].as_array().unwrap().len()
     };
 
     // Only a change of the quota would help, and with a built-in limit that is found.
@@ -196,6 +196,61 @@ fn why_leaves_policies_as_they_are() {
     let [built_in, ..] = callers(&json!({ "guards": [{ "rate_limit": { "rate": "2/s" } }] }), &json!([]));
     assert_eq!(remedies(&own), 0);
     assert!(remedies(&built_in) > 0);
+}
+
+#[test]
+fn a_sweep_is_not_resumed_with_an_edited_rule() {
+    let folder = support::scratch("edited-rule");
+    _ = std::fs::remove_dir_all(&folder);
+    let path = support::scratch("edited-rule.json");
+    let [file, ..] = callers(&json!({ "balance": { "by": "mine" } }), &json!([]));
+    std::fs::write(&path, file.to_string()).unwrap();
+
+    let sweep = |first, options: &[&str]| {
+        let registry = Registry::standard().with_balancer("mine", "Stays.", move |_| Some(Loyal(first)));
+        let words = ["sweep", path.to_str().unwrap(), "--out", folder.to_str().unwrap(), "--seeds"];
+        support::program::run_in_process(&registry, &[&words, options].concat()).0
+    };
+    assert_eq!(sweep(0, &["0..2"]), 0);
+    assert_eq!(sweep(1, &["0..3", "--resume"]), 2);
+    assert_eq!(sweep(0, &["0..3", "--resume"]), 0);
+}
+
+/// Returns no replica from its tenth choice on.
+#[derive(Clone, Debug)]
+struct Faulty(u32);
+
+impl BalanceRule for Faulty {
+    fn choose(&mut self, _: ReplicaChoice<'_>, _: &mut dyn Draw) -> usize {
+        self.0 += 1;
+        if self.0 < 10 { 0 } else { usize::MAX }
+    }
+}
+
+#[test]
+fn the_figures_of_runs_that_a_rule_has_ended_are_marked() {
+    let folder = support::scratch("faulty-rule");
+    _ = std::fs::remove_dir_all(&folder);
+    let path = support::scratch("faulty-rule.json");
+    let [_, file, ..] = callers(&json!({ "balance": { "by": "mine" } }), &json!([]));
+    std::fs::write(&path, file.to_string()).unwrap();
+
+    let registry = Registry::standard().with_balancer("mine", "Fails.", |_| Some(Faulty(0)));
+    let words = [
+        "sweep",
+        path.to_str().unwrap(),
+        "--out",
+        folder.to_str().unwrap(),
+        "--seeds",
+        "0..2",
+        "--plot",
+        "--vary",
+        r#"/duration=["2s","3s"]"#,
+    ];
+    assert_eq!(support::program::run_in_process(&registry, &words).0, 1);
+    for name in ["figures.csv", "plots/availability.svg"] {
+        assert!(support::text_of(folder.join(name)).contains("crashed"), "{name}");
+    }
 }
 
 #[test]

@@ -30,7 +30,8 @@ const LAYERS: [&[&str]; 10] = [
 ];
 
 /// Modules that may use a module of their own layer.
-const NEIGHBOURS: [(&str, &str); 3] = [("property", "report"), ("property", "course"), ("course", "report")];
+const NEIGHBOURS: [(&str, &str); 4] =
+    [("tokio", "std"), ("property", "report"), ("property", "course"), ("course", "report")];
 
 /// Modules that may not use a module of a lower layer: clients and checkers know no store, stores know no fault.
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];

@@ -313,7 +313,7 @@ impl Balancer {
             let chosen = rule.choose(ReplicaChoice { eligible: &eligible, key, now }, draws);
             assert!(
                 candidates.contains(&chosen),
-                "`BalanceRule::choose` returned {chosen}, but the numbers of the eligible replicas are {candidates:?}"
+                "`BalanceRule::choose` returned {chosen}, which is not the number of an eligible replica"
             );
             return Some(chosen);
         }

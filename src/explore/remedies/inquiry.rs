@@ -18,6 +18,9 @@ use super::result::Remedies;
 use super::search::RemedySearch;
 use super::trial::FailingFile;
 
+/// The default budget for a file with real programs. Their runs are slow, and their bugs are usually in code, which no change reaches.
+const RUNS_WITH_PROGRAMS: u64 = 100;
+
 /// The design in which a kept failure was found.
 pub struct FollowedDesign {
     pub origin: Origin,
@@ -64,10 +67,14 @@ pub struct Advice<'a> {
 impl Inquiry<'_> {
     #[must_use]
     pub fn advice<'a>(&self, file: &FailingFile<'_>, design: Option<&'a FollowedDesign>) -> Advice<'a> {
-        let of_design = design.and_then(|design| self.of_design(file, design));
+        let programs = file.scenario.programs();
+        let default_runs = (!programs.is_empty()).then_some(RUNS_WITH_PROGRAMS);
+        let inquiry = Inquiry { runs: self.runs.or(default_runs), ..*self };
+
+        let of_design = design.and_then(|design| inquiry.of_design(file, design));
         let mut advice =
-            of_design.unwrap_or_else(|| Advice { found: self.of_file(file), is_of_design: false, rerun: None });
-        advice.found.programs = file.scenario.programs();
+            of_design.unwrap_or_else(|| Advice { found: inquiry.of_file(file), is_of_design: false, rerun: None });
+        advice.found.programs = programs;
         advice
     }
 

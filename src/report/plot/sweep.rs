@@ -5,7 +5,7 @@ use crate::explore::{Estimate, FigureMean, Summary, Unit};
 use crate::kernel::{Arrange, Span};
 
 use super::super::many::PointSummary;
-use super::super::means::{inconclusive_runs, runs_left_out};
+use super::super::means::{crashed_runs, inconclusive_runs, runs_left_out};
 use super::axis::{Axis, Domain, calls_for_logarithm};
 use super::chart::{Chart, LabelledPoints, Point};
 use super::grid::{Dimension, numbered};
@@ -178,6 +178,11 @@ impl Study<'_> {
                     format!("A point has up to {}.", counted(inconclusive, "inconclusive run"))
                 }
             });
+        }
+
+        let crashed = points.iter().map(|point| crashed_runs(&point.summary)).sum::<u64>();
+        if crashed > 0 {
+            chart.notes.push(format!("{} crashed, and ended early.", counted(crashed, "run")));
         }
         Some(Plot::of_chart(name, chart))
     }

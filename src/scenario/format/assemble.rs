@@ -188,6 +188,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         expected_verdict: written.expected_verdict,
         has_parameters: false,
         has_own_kinds: false,
+        has_extended_registry: false,
         plotted: Vec::new(),
         zones: layout.zone_names(),
         link,
@@ -216,6 +217,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
     if problems.is_empty() {
         let is_built_in = |name| scenario.kind_of(name).is_some_and(|kind| registry.is_built_in(kind));
         scenario.has_own_kinds = !scenario.services.iter().all(|service| is_built_in(&service.name));
+        scenario.has_extended_registry = registry.has_policies_or_judges();
         scenario.read_at_end = scenario.find_read_at_end();
         let places: Vec<_> = written_clients.iter().map(|(name, _)| &name.place).collect();
         check_requests(&scenario, &places, problems).into_iter().for_each(|warning| scenario.warnings.add(warning));

@@ -100,6 +100,11 @@ impl Registry {
         self.kinds.extend(newer.kinds.into_iter().filter(|(name, _)| self.built_in.contains(name)));
     }
 
+    pub(crate) fn has_policies_or_judges(&self) -> bool {
+        let policies = &self.policies.0;
+        policies.balancers.len() + policies.gates.len() + policies.repeaters.len() + self.expectations.len() > 0
+    }
+
     pub(crate) fn is_built_in(&self, kind: &str) -> bool {
         self.built_in.contains(kind)
     }

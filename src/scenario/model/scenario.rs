@@ -82,6 +82,8 @@ pub struct Scenario {
     pub(crate) has_parameters: bool,
     /// Whether a service is of a kind that a user has added to the registry.
     pub(crate) has_own_kinds: bool,
+    /// Whether its registry has balancers, guards or expectations of a user.
+    pub(crate) has_extended_registry: bool,
     /// The columns of the figures that the scenario's sweep plots.
     pub(crate) plotted: Vec<String>,
     /// The names of the zones. A single zone needs no name, so its name may be empty.
@@ -279,6 +281,13 @@ impl Scenario {
     #[must_use]
     pub const fn has_parameters(&self) -> bool {
         self.has_parameters
+    }
+
+    /// Whether its runs may depend on the code of a user, whose changes no version or revision shows.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn may_run_own_code(&self) -> bool {
+        self.has_own_kinds || self.has_extended_registry
     }
 
     /// Returns the names of the services that are real programs with sockets.

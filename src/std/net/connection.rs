@@ -132,9 +132,10 @@ pub(super) struct Connection {
     round_trip: Span,
     last_heard: Time,
     keepalives: u64,
+    last_keepalive: Time,
     is_deaf: bool,
     owes_resend: bool,
-    owes_reset: bool,
+    owed_reset: Option<SegmentContent>,
 }
 
 /// The calls of the process.
@@ -147,6 +148,11 @@ impl Connection {
 
     pub(super) fn unread(&self) -> usize {
         self.receiver.unread.len()
+    }
+
+    /// Returns the number of bytes that a write can take.
+    pub(super) fn room(&self) -> usize {
+        SEND_BUFFER - self.sender.buffer.len()
     }
 
     /// Whether it has failed, or both directions have ended.
@@ -177,8 +183,8 @@ impl Connection {
             return Err(self.error.take().unwrap_or(EPIPE));
         }
 
-        let length = bytes.len().min(SEND_BUFFER - self.sender.buffer.len());
-        self.sender.is_blocked |= length < bytes.len();
+        let length = bytes.len().min(self.room());
+        self.sender.is_blocked |= length == self.room();
         if self.state != State::Open || length == 0 && !bytes.is_empty() {
             return Err(EAGAIN);
         }
@@ -215,7 +221,7 @@ impl Connection {
         let flags = [
             (self.unread() > 0, EPOLLIN),
             (reads_ended, EPOLLIN | EPOLLRDHUP),
-            (writes_ended || self.state == State::Open && self.sender.buffer.len() < SEND_BUFFER, EPOLLOUT),
+            (writes_ended || self.state == State::Open && self.room() > 0, EPOLLOUT),
             (reads_ended && writes_ended, EPOLLHUP),
             (self.error.is_some(), EPOLLERR),
         ];
@@ -234,12 +240,19 @@ impl Connection {
 
         match (content, self.state) {
             (SegmentContent::Refuse, State::Connecting) => self.fail(ECONNREFUSED),
-            (SegmentContent::Reset, _) if !self.is_closed() => {
+            // A reset that has overtaken bytes is only acknowledged, as in RFC 5961. The peer's machine then sends another.
+            (SegmentContent::Abort(end), State::Open) if end > self.receiver.received => {
+                self.receiver.owes_receipt = true
+            }
+            (SegmentContent::Reset | SegmentContent::Abort(_), _) if !self.is_closed() => {
                 self.fail(if self.receiver.has_ended { EPIPE } else { ECONNRESET });
             }
-            (SegmentContent::Refuse | SegmentContent::Reset | SegmentContent::Hangup, _) => {}
+            (
+                SegmentContent::Refuse | SegmentContent::Reset | SegmentContent::Abort(_) | SegmentContent::Hangup(_),
+                _,
+            ) => {}
             (SegmentContent::Silence, _) => self.is_deaf = true,
-            (_, State::Failed) => self.owes_reset = true,
+            (_, State::Failed) => self.owed_reset = Some(SegmentContent::Reset),
             (SegmentContent::Connect { .. }, _) => self.repeat_handshake(),
             (SegmentContent::Accept, _) => {
                 self.open(now);
@@ -279,7 +292,7 @@ impl Connection {
 
     fn abort(&mut self) {
         self.fail(ECONNRESET);
-        self.owes_reset = true;
+        self.owed_reset = Some(SegmentContent::Abort(self.sender.sent));
     }
 
     fn take_receipt(&mut self, receipt: Receipt, now: Time) {
@@ -309,7 +322,7 @@ impl Connection {
 
             // A peer that answers the probes of its closed window may block its writer for ever.
             if sender.acknowledged == sender.limit && self.timeouts.unacknowledged.is_none() {
-                outstanding.since = now;
+                outstanding.since = outstanding.timer.next_event();
             }
         }
     }
@@ -352,7 +365,7 @@ impl Connection {
     /// Returns the next segment to send. `split` may shorten it.
     pub(super) fn next_segment(&mut self, now: Time, split: impl FnOnce(usize) -> usize) -> Option<SegmentContent> {
         if self.state != State::Open {
-            return std::mem::take(&mut self.owes_reset).then_some(SegmentContent::Reset);
+            return self.owed_reset.take();
         }
 
         let sender = &mut self.sender;
@@ -399,10 +412,11 @@ impl Connection {
             }
             (State::Open, None, _) if self.is_orphan => [Time::MAX, self.last_heard + ORPHAN_LIFE],
             (State::Open, None, Some(Keepalive { idle, interval, probes })) if !self.is_closed() => {
-                let silence = idle + interval.times(self.keepalives);
+                let due = if self.keepalives == 0 { self.last_heard + idle } else { self.last_keepalive + interval };
+                let silence = due.since(self.last_heard);
                 let is_spent =
                     unacknowledged.map_or(self.keepalives >= probes, |limit| self.keepalives > 0 && silence >= limit);
-                [self.last_heard + silence, if is_spent { self.last_heard + silence } else { Time::MAX }]
+                [due, if is_spent { due } else { Time::MAX }]
             }
             (State::Open, None, _) => [Time::MAX; 2],
         }
@@ -427,6 +441,7 @@ impl Connection {
             self.owes_resend = true;
         } else {
             self.keepalives += 1;
+            self.last_keepalive = now;
             self.owes_resend = true;
         }
     }

@@ -15,7 +15,8 @@ mod sockets;
 mod stack;
 
 use std::cell::Cell;
-use std::ffi::{CString, c_int};
+use std::collections::BTreeSet;
+use std::ffi::{CStr, CString, c_int};
 use std::mem::ManuallyDrop;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -44,6 +45,15 @@ fn with_kernel<T>(act: impl FnOnce(&mut Kernel) -> T) -> Option<T> {
     Some(result)
 }
 
+/// Returns a copy that is never freed, because a library may keep the result of `getenv` in a static.
+fn interned(text: &CStr) -> &'static CStr {
+    static TEXTS: Mutex<BTreeSet<&CStr>> = Mutex::new(BTreeSet::new());
+    let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
+    let copy = texts.get(text).copied().unwrap_or_else(|| Box::leak(text.into()));
+    texts.insert(copy);
+    copy
+}
+
 #[derive(Debug)]
 struct Kernel {
     stack: Stack,
@@ -56,16 +66,16 @@ struct Process {
     has_runtime: bool,
     may_start_thread: bool,
     descriptors: Descriptors,
-    /// Each assignment so far. None is freed, because `getenv` returns pointers to them.
-    environment: Vec<(Vec<u8>, Option<CString>)>,
+    /// Each assignment so far. The first is the name of the host.
+    environment: Vec<(Vec<u8>, Option<&'static CStr>)>,
     /// The timeout of the last `epoll_wait`, if it would have slept.
     wanted_sleep: Option<Span>,
     refusal: Option<Refusal>,
 }
 
 impl Process {
-    fn variable(&self, name: &[u8]) -> Option<&CString> {
-        self.environment.iter().rfind(|(known, _)| known == name)?.1.as_ref()
+    fn variable(&self, name: &[u8]) -> Option<&'static CStr> {
+        self.environment.iter().rfind(|(known, _)| known == name)?.1
     }
 }
 
@@ -92,8 +102,10 @@ impl Machine {
 
     /// Begins a process. The first of `services` is its own.
     pub fn start_process(&self, services: Vec<KnownService>, environment: Vec<(String, String)>) {
-        let environment =
-            environment.into_iter().map(|(name, value)| (name.into_bytes(), CString::new(value).ok())).collect();
+        let environment = environment
+            .into_iter()
+            .map(|(name, value)| (name.into_bytes(), CString::new(value).ok().as_deref().map(interned)))
+            .collect();
         let refusal = glibc::filter_this_thread().err().map(Refusal::NoFilter);
 
         let mut kernel = self.kernel();

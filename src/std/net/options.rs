@@ -12,6 +12,7 @@ use super::connection::{Keepalive, Timeouts};
 pub(super) type OptionName = (c_int, c_int);
 
 pub(super) const ONLY_IPV6: OptionName = (IPPROTO_IPV6, libc::IPV6_V6ONLY);
+pub(super) const SHARES_PORT: OptionName = (SOL_SOCKET, libc::SO_REUSEPORT);
 const LINGER: OptionName = (SOL_SOCKET, libc::SO_LINGER);
 const KEEPALIVE: OptionName = (SOL_SOCKET, libc::SO_KEEPALIVE);
 const KEEPALIVE_IDLE: OptionName = (IPPROTO_TCP, libc::TCP_KEEPIDLE);
@@ -30,7 +31,7 @@ const DEFAULTS: [(OptionName, &[c_int]); 16] = [
     (USER_TIMEOUT, &[0]),
     ((SOL_SOCKET, libc::SO_TYPE), &[libc::SOCK_STREAM]),
     ((SOL_SOCKET, libc::SO_REUSEADDR), &[0]),
-    ((SOL_SOCKET, libc::SO_REUSEPORT), &[0]),
+    (SHARES_PORT, &[0]),
     ((SOL_SOCKET, libc::SO_SNDBUF), &[16_384]),
     ((SOL_SOCKET, libc::SO_RCVBUF), &[131_072]),
     ((IPPROTO_TCP, libc::TCP_NODELAY), &[0]),

@@ -12,7 +12,7 @@ use libc::{
 
 use super::connection::State;
 use super::names::address_of;
-use super::options::{ONLY_IPV6, OptionName, Options};
+use super::options::{ONLY_IPV6, OptionName, Options, SHARES_PORT};
 use super::refusal::Refusal;
 use super::stack::{EndId, Endpoint, Listener};
 use super::{Errno, Kernel};
@@ -36,6 +36,8 @@ pub(super) struct Socket {
     bound: Option<SocketAddr>,
     endpoint: Option<Endpoint>,
     options: Options,
+    /// The unread bytes that the process knows of. A read of these is never split.
+    peeked: usize,
 }
 
 impl Socket {
@@ -63,7 +65,6 @@ pub(super) struct Descriptors {
     of_runtime: Vec<c_int>,
     /// The interests and the token of each registered socket.
     watched: BTreeMap<Endpoint, (u32, u64)>,
-    ports_used: u16,
 }
 
 impl Kernel {
@@ -129,7 +130,7 @@ impl Kernel {
     }
 
     fn free_port(&mut self) -> Result<u16, Errno> {
-        let used = &mut self.process.descriptors.ports_used;
+        let used = &mut self.stack.ports_used;
         for _ in EPHEMERAL_PORTS {
             *used = (*used + 1) % EPHEMERAL_PORTS.len() as u16;
             let port = EPHEMERAL_PORTS.start + *used;
@@ -147,6 +148,10 @@ impl Kernel {
         let is_taken = self.stack.listeners.iter().any(|(&other, listener)| {
             names.covers(other, listener.takes_ipv4, address) || names.covers(address, takes_ipv4, other)
         });
+
+        if is_taken && self.socket(fd)?.options.number(SHARES_PORT) > 0 {
+            return self.refuse(Refusal::Unimplemented("a second listener with `SO_REUSEPORT`".to_owned()));
+        }
         if is_taken { Err(EADDRINUSE) } else { Ok(()) }
     }
 
@@ -237,7 +242,14 @@ impl Kernel {
 
     pub(super) fn unread(&mut self, fd: c_int) -> Result<usize, Errno> {
         let id = self.stream(fd, EINVAL)?;
-        Ok(self.stack.ends[&id].connection.unread())
+        let unread = self.stack.ends[&id].connection.unread();
+        self.socket(fd)?.peeked = unread;
+        Ok(unread)
+    }
+
+    /// Returns the most bytes that a write can take now.
+    pub(super) fn room(&mut self, fd: c_int) -> usize {
+        self.stream(fd, EPIPE).map_or(0, |id| self.stack.ends[&id].connection.room())
     }
 
     /// Returns the part of a read or a write that is done now. tokio waits for another edge after a short one.
@@ -252,8 +264,14 @@ impl Kernel {
     pub(super) fn read(&mut self, fd: c_int, most: usize, flags: c_int) -> Result<Vec<u8>, Errno> {
         self.check_flags(flags & !libc::MSG_PEEK)?;
         let id = self.stream(fd, ENOTCONN)?;
-        let most = self.split(id, most.min(self.stack.ends[&id].connection.unread()));
-        let result = self.stack.change(id, |connection| connection.read(most, flags & libc::MSG_PEEK != 0));
+        let peeks = flags & libc::MSG_PEEK != 0;
+
+        let available = most.min(self.stack.ends[&id].connection.unread());
+        let peeked = self.socket(fd)?.peeked;
+        let length = self.split(id, available).max(peeked.min(available));
+        self.socket(fd)?.peeked = if peeks { peeked.max(length) } else { peeked.saturating_sub(length) };
+
+        let result = self.stack.change(id, |connection| connection.read(length, peeks));
         self.refuse_blocking(fd, result)
     }
 

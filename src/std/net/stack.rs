@@ -41,8 +41,8 @@ pub(super) struct End {
     route: Route,
     /// The replicas to try after a refusal.
     untried: Vec<NodeId>,
-    /// The modelled replica that has accepted a connection to its stand-in.
-    stands_in_for: Option<NodeId>,
+    /// The modelled replica that has accepted a connection to its stand-in, and the time of that.
+    stands_in_for: Option<(NodeId, Time)>,
     deadline: Time,
 }
 
@@ -89,6 +89,8 @@ pub(super) struct Stack {
     pub(super) splitter: Splitter,
     /// The time of the host's latest call.
     pub(super) now: Time,
+    /// A new process goes on with the next port, because a peer may still have a connection from an earlier one.
+    pub(super) ports_used: u16,
     seed: u64,
     dialled: u64,
     /// The connections that were ever accepted. Real sequence numbers keep a late SYN from opening one of them again.
@@ -111,6 +113,7 @@ impl Stack {
             splitter: Splitter { is_on: false, draws: SplitMix64::new(seed) },
             now: Time::ZERO,
             seed,
+            ports_used: 0,
             dialled: 0,
             accepted: BTreeSet::new(),
             unflushed: BTreeSet::new(),
@@ -228,16 +231,19 @@ impl Stack {
 /// The calls of the host.
 impl Stack {
     pub(super) fn receive(&mut self, from: NodeId, segment: Segment) {
-        if segment.content == SegmentContent::Hangup {
-            return self.hang_up(from);
+        if let SegmentContent::Hangup(died_at) = segment.content {
+            return self.hang_up(from, died_at);
         }
         self.deliver(Route::Remote(from), segment);
         self.deliver_loopback();
     }
 
     /// Closes the connections of a stand-in whose modelled replica has died.
-    fn hang_up(&mut self, replica: NodeId) {
-        let clients = self.ends.iter().filter(|(_, end)| end.stands_in_for == Some(replica));
+    fn hang_up(&mut self, replica: NodeId, died_at: Time) {
+        let clients = self
+            .ends
+            .iter()
+            .filter(|(_, end)| end.stands_in_for.is_some_and(|(node, since)| node == replica && since <= died_at));
         for server in Vec::from_iter(clients.map(|(&id, _)| EndId { is_server: true, ..id })) {
             if self.ends.contains_key(&server) {
                 _ = self.change(server, |connection| connection.shut_down(true, true));
@@ -247,6 +253,16 @@ impl Stack {
 
     fn deliver(&mut self, from: Route, segment: Segment) {
         let id = EndId { connection: segment.connection, is_server: !segment.is_from_server };
+
+        // The handshake for a stand-in may have moved on to another replica before this one answers.
+        if segment.content == SegmentContent::Accept
+            && let Some(end) = self.ends.get_mut(&id)
+            && end.route != Route::Local
+            && self.listeners.contains_key(&end.peer)
+        {
+            end.route = from;
+        }
+
         let Some(end) = self.ends.get_mut(&id).filter(|end| end.route == from) else {
             return self.answer_stranger(from, id, &segment);
         };
@@ -261,7 +277,7 @@ impl Stack {
                 if self.listeners.contains_key(&end.peer) =>
             {
                 end.route = Route::Local;
-                end.stands_in_for = Some(replica);
+                end.stands_in_for = Some((replica, self.now));
                 end.connection.repeat_handshake();
             }
             _ => end.connection.receive(segment.content, self.now),
@@ -286,7 +302,11 @@ impl Stack {
                 [client.peer, client.local]
             }
             (
-                SegmentContent::Reset | SegmentContent::Refuse | SegmentContent::Silence | SegmentContent::Hangup,
+                SegmentContent::Reset
+                | SegmentContent::Refuse
+                | SegmentContent::Abort(_)
+                | SegmentContent::Silence
+                | SegmentContent::Hangup(_),
                 _,
             ) => return,
             _ => return self.send(from, segment.reply(SegmentContent::Reset)),

@@ -16,8 +16,14 @@ async fn ask(channel: Channel, _: Question) -> Fallible<Reply> {
 /// Returns the number of answers to the 800 calls of 40 s.
 fn answers(configure: fn(Endpoint) -> Endpoint, faults: Json) -> u64 {
     let client = move || configure(Endpoint::from_static("http://back:50051")).connect_lazy();
-    let server =
-        || Server::builder().add_service(tonic_health::server::health_reporter().1).serve(([0; 4], 50_051).into());
+
+    // After a cut, all cancelled calls arrive at once. By default h2 takes that for an attack, and ends the connection.
+    let server = || {
+        Server::builder()
+            .http2_max_pending_accept_reset_streams(Some(1_000))
+            .add_service(tonic_health::server::health_reporter().1)
+            .serve(([0; 4], 50_051).into())
+    };
 
     let mut file = file();
     file["duration"] = json!("40s");

@@ -98,6 +98,7 @@ fn tungstenite_holds() {
 }
 
 #[test]
+#[allow(deprecated, reason = "ring builds much faster than the recommended provider")]
 fn rustls_holds() {
     async fn handle(acceptor: TlsAcceptor, stream: TcpStream, registers: Registers) -> Fallible<()> {
         let mut stream = acceptor.accept(stream).await?;

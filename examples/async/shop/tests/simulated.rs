@@ -71,7 +71,7 @@ fn digests_agree_across_processes_and_jobs() {
     let mut other = std::process::Command::new(std::env::current_exe().unwrap());
     assert!(other.arg("digests_agree").env(FOLDER, &folders[1]).output().unwrap().status.success());
 
-    let [here, there] = folders.map(|folder| std::fs::read_to_string(format!("{folder}/runs.csv")).unwrap());
+    let [here, there] = folders.map(|folder| std::fs::read_to_string(format!("{folder}/results.csv")).unwrap());
     assert!(here.contains("digest") && here.lines().count() == 101 && !here.contains("nondeterministic"), "{here}");
     assert_eq!(here, there);
 }

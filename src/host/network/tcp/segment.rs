@@ -35,8 +35,10 @@ pub enum SegmentContent {
     Accept,
     Refuse,
     Reset,
-    /// The process that has accepted connections for stand-ins has died. It concerns all of them.
-    Hangup,
+    /// The reset from a socket that was closed after it had sent the bytes up to this position.
+    Abort(u64),
+    /// The process that has accepted connections for stand-ins has died at this time. It concerns all of them.
+    Hangup(Time),
     /// A fault leaves the connection half open: nothing more from the server arrives.
     Silence,
     Bytes {
@@ -100,10 +102,10 @@ impl Segment {
             SegmentContent::Connect { .. } => "tcp_connect",
             SegmentContent::Accept => "tcp_accept",
             SegmentContent::Refuse => "tcp_refusal",
-            SegmentContent::Reset => "tcp_reset",
+            SegmentContent::Reset | SegmentContent::Abort(_) => "tcp_reset",
             SegmentContent::Silence => "tcp_silence",
             SegmentContent::Bytes { payload, .. } if !payload.0.is_empty() => "tcp_data",
-            SegmentContent::Bytes { .. } | SegmentContent::Hangup => "tcp_close",
+            SegmentContent::Bytes { .. } | SegmentContent::Hangup(_) => "tcp_close",
             SegmentContent::Acknowledge(_) => "tcp_ack",
             SegmentContent::Probe(_) => "tcp_probe",
         }
@@ -119,11 +121,11 @@ impl Segment {
 
     pub(crate) fn label(&self) -> String {
         let said = match &self.content {
-            SegmentContent::Hangup => return format!("{}\tFIN on all connections", self.kind()),
+            SegmentContent::Hangup(_) => return format!("{}\tFIN on all connections", self.kind()),
             SegmentContent::Connect { to_port, .. } => &format!("SYN to port {to_port}"),
             SegmentContent::Accept => "SYN-ACK",
             SegmentContent::Refuse => "a refusal",
-            SegmentContent::Reset => "RST",
+            SegmentContent::Reset | SegmentContent::Abort(_) => "RST",
             SegmentContent::Silence => "silence",
             SegmentContent::Bytes { payload, .. } if payload.0.is_empty() => "FIN",
             SegmentContent::Bytes { payload, is_last: true, .. } => &format!("{} and FIN", payload.summary()),

@@ -121,7 +121,7 @@ impl Core {
                 self.send_segment(
                     node,
                     client,
-                    Segment { connection: 0, is_from_server: true, content: SegmentContent::Hangup },
+                    Segment { connection: 0, is_from_server: true, content: SegmentContent::Hangup(self.now()) },
                 );
             }
         }

@@ -134,7 +134,8 @@ fn failover(fields: &mut Fields<'_>) -> Option<(FailoverRule, [Option<Sampler>; 
     let only_witnesses_vote = fields.maybe(
         "voters",
         "The nodes that count towards a majority: `all`, by default, or only the `witnesses`, as with Redis Sentinel. These promote \
-         the most recent replica in reach, which may lack acknowledged writes whatever `wait_for` says.",
+         the most recent replica in reach, or an older one if the first attempts fail. Either may lack acknowledged writes, \
+         whatever `wait_for` says.",
         one_of([("all", false), ("witnesses", true)]),
     );
     let promote_after = fields.maybe(

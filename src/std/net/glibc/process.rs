@@ -2,7 +2,7 @@
 
 use std::ffi::{CStr, c_char, c_int, c_void};
 use std::io::Write;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::ptr::{null, null_mut};
 
 use libc::addrinfo;
@@ -10,7 +10,7 @@ use libc::addrinfo;
 use super::memory::{In, Out, Text, encode_address};
 use super::{answer, is_in_program, refuse};
 use crate::net::refusal::Refusal;
-use crate::net::{Kernel, blocking, with_kernel};
+use crate::net::{Kernel, blocking, interned, with_kernel};
 
 /// A blocking closure that waits for this much real time waits for a task, and not for a lock that another run holds.
 static LONGEST_WAIT: libc::timespec = libc::timespec { tv_sec: 5, tv_nsec: 0 };
@@ -37,9 +37,12 @@ fn resolve(
     hints: Option<&addrinfo>,
 ) -> Result<Box<Resolved>, c_int> {
     let (flags, wanted_family) = hints.map_or((0, libc::AF_UNSPEC), |hints| (hints.ai_flags, hints.ai_family));
-    let name =
-        name.get().unwrap_or(if flags & libc::AI_PASSIVE == 0 { c"localhost" } else { c"0.0.0.0" }).to_string_lossy();
+    let text = name.get().unwrap_or(if flags & libc::AI_PASSIVE == 0 { c"127.0.0.1" } else { c"0.0.0.0" });
+    let name = text.to_string_lossy();
     let port = service.get().unwrap_or(c"0").to_string_lossy().parse().map_err(|_| libc::EAI_SERVICE)?;
+    if flags & libc::AI_NUMERICHOST != 0 && name.parse::<IpAddr>().is_err() {
+        return Err(libc::EAI_NONAME);
+    }
     let Some(ip) = kernel.stack.names.resolve(&name) else {
         return kernel.refuse(Refusal::UnknownName(name.into_owned())).map_err(|_| libc::EAI_NONAME);
     };
@@ -58,7 +61,7 @@ fn resolve(
         ai_protocol: libc::IPPROTO_TCP,
         ai_addrlen: bytes.len() as libc::socklen_t,
         ai_addr: address.as_mut_ptr().cast(),
-        ai_canonname: null_mut(),
+        ai_canonname: if flags & libc::AI_CANONNAME == 0 { null_mut() } else { interned(text).as_ptr().cast_mut() },
         ai_next: null_mut(),
     };
     Ok(Box::new(Resolved { info, address }))
@@ -71,7 +74,7 @@ fn assign(name: &Text, value: Option<&CStr>, overwrites: bool) -> c_int {
             return Err(libc::EINVAL);
         }
         if overwrites || kernel.process.variable(name).is_none() {
-            kernel.process.environment.push((name.to_vec(), value.map(CStr::to_owned)));
+            kernel.process.environment.push((name.to_vec(), value.map(interned)));
         }
         Ok(0)
     })
@@ -121,7 +124,7 @@ replace! {
 
     fn gethostname(out: Out<u8>, capacity: usize) -> c_int, if is_in_program() => {
         answer(|kernel| {
-            let name = kernel.process.variable(b"HOSTNAME").ok_or(libc::EINVAL)?.as_bytes_with_nul();
+            let name = kernel.process.environment[0].1.ok_or(libc::EINVAL)?.to_bytes_with_nul();
             if out.fill(capacity, name) == name.len() { Ok(0) } else { Err(libc::ENAMETOOLONG) }
         })
     }

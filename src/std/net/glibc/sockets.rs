@@ -33,8 +33,16 @@ fn send_bytes(fd: c_int, bytes: &[u8], flags: c_int) -> isize {
     answer(|kernel| Ok(kernel.write(fd, bytes, flags)? as isize))
 }
 
-fn gather(buffers: &[Buffer<In<u8>>]) -> Vec<u8> {
-    Vec::from_iter(buffers.iter().map(|buffer| buffer.start.slice(buffer.length))).concat()
+/// Copies only one byte more than the socket can take, because a caller offers the whole rest of a large body in each call.
+fn send_gathered(fd: c_int, buffers: &[Buffer<In<u8>>], flags: c_int) -> isize {
+    answer(|kernel| {
+        let most = kernel.room(fd) + 1;
+        let mut bytes = Vec::new();
+        for buffer in buffers {
+            bytes.extend_from_slice(buffer.start.slice(buffer.length.min(most - bytes.len())));
+        }
+        Ok(kernel.write(fd, &bytes, flags)? as isize)
+    })
 }
 
 fn set_nonblocking(fd: c_int, is_nonblocking: bool) -> c_int {
@@ -113,7 +121,8 @@ replace! {
     }
 
     fn readv(fd: c_int, buffers: In<Buffer<Out<u8>>>, count: c_int) -> isize, if is_simulated(fd) => {
-        receive_into(fd, buffers.slice(count.max(0) as usize), 0)
+        let Ok(count) = usize::try_from(count) else { return answer(|_| Err(libc::EINVAL)) };
+        receive_into(fd, buffers.slice(count), 0)
     }
 
     fn write(fd: c_int, start: In<u8>, length: usize) -> isize, if is_simulated(fd) => {
@@ -125,18 +134,23 @@ replace! {
     }
 
     fn writev(fd: c_int, buffers: In<Buffer<In<u8>>>, count: c_int) -> isize, if is_simulated(fd) => {
-        send_bytes(fd, &gather(buffers.slice(count.max(0) as usize)), 0)
+        let Ok(count) = usize::try_from(count) else { return answer(|_| Err(libc::EINVAL)) };
+        send_gathered(fd, buffers.slice(count), 0)
     }
 
     fn sendmsg(fd: c_int, header: In<MessageHeader>, flags: c_int) -> isize, if is_simulated(fd) => {
-        send_bytes(fd, &gather(header.get().map_or(&[], |header| header.buffers.slice(header.count))), flags)
+        send_gathered(fd, header.get().map_or(&[], |header| header.buffers.slice(header.count)), flags)
     }
 
     fn shutdown(fd: c_int, how: c_int) -> c_int, if is_simulated(fd) => {
         answer(|kernel| kernel.shut_down(fd, how).map(|()| 0))
     }
 
-    fn close(fd: c_int) -> c_int, if is_simulated(fd) => {
+    // The filter would take a negative descriptor for a simulated one.
+    fn close(fd: c_int) -> c_int, if is_simulated(fd) || fd < 0 => {
+        if fd < 0 {
+            return answer(|_| Err(libc::EBADF));
+        }
         with_kernel(|kernel| kernel.close(fd));
         0
     }
@@ -191,7 +205,7 @@ replace! {
 
     fn epoll_wait(epoll: c_int, out: Out<epoll_event>, most: c_int, millis: c_int) -> c_int, if is_simulated(epoll) => {
         answer(|kernel| {
-            let most = usize::try_from(most).map_err(|_| libc::EINVAL)?;
+            let most = usize::try_from(most).ok().filter(|&most| most > 0).ok_or(libc::EINVAL)?;
             let ready = std::iter::from_fn(|| kernel.next_event()).take(most);
             let events: Vec<_> = ready.map(|(events, u64)| epoll_event { events, u64 }).collect();
 

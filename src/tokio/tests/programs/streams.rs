@@ -129,6 +129,69 @@ fn the_point_splits_reads() {
     assert!(result_of(main, with_server, parts) > 15);
 }
 
+#[test]
+fn a_writer_outlasts_a_reader_that_is_paused_for_longer_than_any_timeout() {
+    const RECORDS: u64 = 2_000;
+    let main = async || {
+        let (mut from, mut to) = connect().await.unwrap().into_split();
+        until(1_500).await;
+        tokio::spawn(async move {
+            for _ in 0..RECORDS {
+                to.write_all(&[0; 1_024]).await.unwrap();
+            }
+        });
+        tokio::io::copy(&mut from, &mut tokio::io::sink()).await.unwrap()
+    };
+
+    let mut parts = under("pause", "100s");
+    parts["services"]["server"]["tcp"] = json!({ "reconnect_after": "10s" });
+    parts["maybe"] = json!({ "sockets.split": "100%" });
+    assert_eq!(result_of(main, with_server, parts), RECORDS * 1_024);
+}
+
+#[test]
+fn keepalive_that_begins_late_spares_a_healthy_connection() {
+    let main = async || {
+        let mut stream = connect().await.unwrap();
+        until(60_000).await;
+        let second = Duration::from_secs(1);
+        SockRef::from(&stream)
+            .set_tcp_keepalive(&TcpKeepalive::new().with_time(second).with_interval(second))
+            .unwrap();
+        until(90_000).await;
+        ended(ping(&mut stream)).await
+    };
+    assert_eq!(result_of(main, with_server, under("pause", "1s")), (None, 90_002));
+}
+
+#[test]
+fn jitter_and_splits_take_away_no_bytes_before_a_reset() {
+    let rude = async || {
+        let listener = TcpListener::bind("0.0.0.0:7").await.unwrap();
+        while let Ok((mut stream, _)) = listener.accept().await {
+            stream.peek(&mut [0]).await.unwrap();
+            stream.write_all(b"413 too large").await.unwrap();
+        }
+    };
+    let main = async || {
+        for _ in 0..30 {
+            let mut stream = connect().await.unwrap();
+            stream.write_u8(1).await.unwrap();
+
+            let mut answer = [0; 13];
+            let peeked = stream.peek(&mut answer).await.unwrap();
+            assert_eq!(stream.read(&mut answer[..peeked]).await.unwrap(), peeked);
+            stream.read_exact(&mut answer[peeked..]).await.unwrap();
+            assert_eq!(stream.read_u8().await.unwrap_err().kind(), ConnectionReset);
+        }
+    };
+
+    let mut parts = under("pause", "1s");
+    parts["network"] = json!({ "latency": { "uniform": { "low": "1ms", "high": "2ms" } } });
+    parts["maybe"] = json!({ "sockets.split": "100%" });
+    result_of(main, |app| program(rude).register("server", alone(app.needs("server", |_| false))), parts);
+}
+
 /// Sends a stream of random bytes through the echo, and returns whether all of it came back.
 async fn transfer(number: u64) -> bool {
     let mut draws = SplitMix64::new(number);
