@@ -75,7 +75,7 @@ fn isolation(control: &Control, experiment: &Experiment) -> Option<(Mechanism, V
         (Mode::ReplicaDown | Mode::ReplicaCut | Mode::FollowerDown | Mode::FollowerHang, _)
         | (Mode::ZoneDown | Mode::Growth, _) => return None,
         // These experiments test only data or recovery.
-        (Mode::Blip | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage, _)
+        (Mode::Blip | Mode::PowerLoss | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage, _)
         | (Mode::FollowerCut | Mode::ZoneCut, _) => return None,
         // These have their own modules and goals.
         (
@@ -107,7 +107,7 @@ fn redundancy(control: &Control, experiment: &Experiment) -> Option<(Mechanism, 
         (Mode::Hang | Mode::Stall | Mode::Cut | Mode::Down | Mode::Slow | Mode::Resets | Mode::ShardHang, _)
         | (Mode::Lag | Mode::Surge | Mode::Spike, _) => return None,
         // These experiments test only data or recovery.
-        (Mode::Blip | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage, _)
+        (Mode::Blip | Mode::PowerLoss | Mode::Empty | Mode::CrashLoop | Mode::Pauses | Mode::LongOutage, _)
         | (Mode::FollowerCut | Mode::ZoneCut, _) => return None,
         // These have their own modules and goals.
         (

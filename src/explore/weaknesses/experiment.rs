@@ -62,6 +62,7 @@ pub enum Mode {
     Hang,
     Down,
     Blip,
+    PowerLoss,
     Empty,
     ReplicaDown,
     Surge,
@@ -125,6 +126,7 @@ impl Mode {
             Self::Hang => "hang",
             Self::Down => "down",
             Self::Blip => "blip",
+            Self::PowerLoss => "power_loss",
             Self::Empty => "empty",
             Self::ReplicaDown => "replica_down",
             Self::Surge => "surge",
@@ -164,6 +166,7 @@ impl Mode {
             Self::Hang | Self::ShardHang | Self::ReplicaHang | Self::FollowerHang | Self::ShardJobs => "pause",
             Self::Down
             | Self::Blip
+            | Self::PowerLoss
             | Self::Empty
             | Self::LongOutage
             | Self::ReplicaDown
@@ -200,7 +203,10 @@ impl Mode {
     /// Whether calls get neither an answer nor a refusal, and so wait for their timeouts.
     pub(super) const fn is_silent(self) -> bool {
         self.pauses_nodes()
-            || matches!(self, Self::Stall | Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut)
+            || matches!(
+                self,
+                Self::Stall | Self::PowerLoss | Self::Cut | Self::ReplicaCut | Self::FollowerCut | Self::ZoneCut
+            )
     }
 
     pub(super) const fn adds_load(self) -> bool {
@@ -288,6 +294,7 @@ impl Experiment {
                 json!({ "links": self.links_to_callers(facts), "endpoint": self.endpoint(), "add": strength })
             }
             Mode::BadMessage => json!({ "where": nodes, "of": "one_message" }),
+            Mode::PowerLoss => json!({ "where": nodes, "silent": true }),
             // By default a crash keeps a random part of the unsynced writes, which may be all of them.
             mode if mode.family() == Some("crash") => json!({ "where": nodes, "disk_keeps": "nothing" }),
             _ => json!({ "where": nodes }),

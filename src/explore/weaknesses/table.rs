@@ -97,6 +97,16 @@ impl Table<'_> {
             self.add_for(index, Mode::Empty, Target::Whole, Strength::Full);
         }
 
+        // Nothing tells the peers of a real program that their connections are dead, so they may wait on them for ever.
+        if service.declaration.is_program() {
+            if self.control.facts().services.iter().filter(|it| it.is_used && it.declaration.is_program()).count() > 1
+            {
+                self.add_for(index, Mode::PowerLoss, Target::Whole, Strength::Full);
+            } else if service.running > 1 {
+                self.add_for(index, Mode::PowerLoss, Target::Replica(0), Strength::Full);
+            }
+        }
+
         // A breaker delays recovery most if the fault ends just after it has opened.
         let has_breaker = service.counted_calls > 0 || !service.counted_time.is_zero();
         if has_breaker && self.control.facts().time_to_recover.is_some() {

@@ -70,6 +70,7 @@ impl Timers<'_> {
         let used = self.control.facts().services.iter().filter(|service| service.is_used);
         let time = match self.experiment.mode {
             Mode::Blip
+            | Mode::PowerLoss
             | Mode::Empty
             | Mode::CrashLoop
             | Mode::Pauses

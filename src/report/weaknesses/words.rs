@@ -46,6 +46,7 @@ pub(super) const fn mode(mode: Mode) -> &'static str {
         Mode::Hang => "hangs",
         Mode::Down | Mode::ZoneDown => "down",
         Mode::Blip => "briefly down",
+        Mode::PowerLoss => "loses power",
         Mode::Empty => "restarts empty",
         Mode::ReplicaDown => "one replica down",
         Mode::Surge => "surge",
@@ -121,6 +122,7 @@ pub(super) fn fault(experiment: &Experiment) -> String {
         Mode::Down | Mode::Blip | Mode::ReplicaDown | Mode::ZoneDown | Mode::LongOutage => {
             format!("{subject} is down")
         }
+        Mode::PowerLoss => format!("{subject} is without power"),
         Mode::Empty => format!("{subject} restarts empty"),
         Mode::Slow | Mode::Lag | Mode::SlowEndpoint => format!("{subject} answers {strength} later than usual"),
         Mode::Stall => format!("{subject} passes its probes but stops answering"),

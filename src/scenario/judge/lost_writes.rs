@@ -286,12 +286,14 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         }
 
         let all: u64 = self.counts.values().map(|fate| fate.count).sum();
+        let is_program = store.is_some_and(|it| part.scenario.services[it.0].what.declaration().is_program());
+        let advice = if is_program { "Set" } else { "Implement `Node::observe`, or set" };
         text!(
-            "The replicas do not show their objects, and {} of {} {} not read later. Implement `Node::observe`, or set \
-             \"final_reads\".",
+            "The replicas do not show their objects, and {} of {} {} not read later. {} \"final_reads\".",
             count,
             Text::count(all, "acknowledged write"),
-            by_number(count, "was", "were")
+            by_number(count, "was", "were"),
+            advice
         )
     }
 

@@ -22,7 +22,15 @@ impl Explainer<'_> {
             Some(guard) if used == TimeUse::Within(SpanKind::GuardWait) => self.guard_queue(nodes, guard, behind),
             _ => None,
         };
-        Activity { used, nodes: self.node_names(nodes), guard: guard.map(str::to_owned), sightings, queue }
+        let is_of_program = nodes.iter().any(|&node| self.declaration_of(node).is_some_and(|it| it.is_program()));
+        Activity {
+            used,
+            nodes: self.node_names(nodes),
+            guard: guard.map(str::to_owned),
+            sightings,
+            queue,
+            is_of_program,
+        }
     }
 
     fn guard_queue(&self, nodes: &[NodeId], guard: &str, behind: NodeId) -> Option<Box<GuardQueue>> {

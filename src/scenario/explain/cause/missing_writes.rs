@@ -132,6 +132,11 @@ impl ServiceEvidence<'_> {
     }
 
     fn why_undelivered(&self, write: WriteId, way: &[WriteDelivery<'_>], store: Option<usize>) -> Option<WriteLoss> {
+        // A program may pass a write on in another form, such as an addition as a write of the sum.
+        if way.iter().any(|it| self.scenario.services[it.to].what.declaration().is_program()) {
+            return None;
+        }
+
         let of_groups = self.losses_of_groups(write, way, store);
         if way.is_empty() && of_groups.is_empty() {
             return None;

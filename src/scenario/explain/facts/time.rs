@@ -35,6 +35,8 @@ pub(crate) struct Activity {
     pub(crate) guard: Option<String>,
     pub(crate) sightings: Sightings,
     pub(crate) queue: Option<Box<GuardQueue>>,
+    /// Whether the nodes are real programs, whose time includes that of their calls.
+    pub(crate) is_of_program: bool,
 }
 
 /// A sample of the instants at which a cause held, in ascending order. It includes the first and the last.

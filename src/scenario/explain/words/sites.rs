@@ -176,7 +176,7 @@ fn of_prolonged(activity: &Activity, condition: Option<&Condition>) -> CauseSite
     site
 }
 
-fn of_activity(Activity { used, nodes, guard, sightings, queue }: &Activity) -> CauseSite {
+fn of_activity(Activity { used, nodes, guard, sightings, queue, .. }: &Activity) -> CauseSite {
     let label = match used {
         TimeUse::Network => "network delay",
         TimeUse::LostCall => "calls get lost",

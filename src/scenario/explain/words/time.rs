@@ -69,7 +69,10 @@ fn breakdown(Breakdown(shares): &Breakdown) -> Text {
 }
 
 /// Describes an activity and its condition, in words that follow "time was spent".
-pub(super) fn spent(Activity { used, nodes, guard, .. }: &Activity, condition: Option<&Condition>) -> Text {
+pub(super) fn spent(
+    Activity { used, nodes, guard, is_of_program, .. }: &Activity,
+    condition: Option<&Condition>,
+) -> Text {
     let place = match used {
         TimeUse::Network => text!("on the network to and from {}", nodes),
         TimeUse::LostCall => text!("waiting for lost calls to {}", nodes),
@@ -86,6 +89,7 @@ pub(super) fn spent(Activity { used, nodes, guard, .. }: &Activity, condition: O
         TimeUse::Within(SpanKind::Backoff) => text!("in the backoff of {}", nodes),
         TimeUse::Within(SpanKind::LockWait) => text!("waiting at {} for a lock that was held", nodes),
         TimeUse::Within(SpanKind::Queued) => text!("waiting in the queue {}", nodes),
+        TimeUse::Within(_) if *is_of_program => text!("in the code of {} or waiting on its sockets", nodes),
         TimeUse::Within(_) => text!("inside {}", nodes),
     };
     text!("{}{}", place, condition_clause(condition, nodes))

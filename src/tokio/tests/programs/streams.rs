@@ -192,6 +192,65 @@ fn jitter_and_splits_take_away_no_bytes_before_a_reset() {
     result_of(main, |app| program(rude).register("server", alone(app.needs("server", |_| false))), parts);
 }
 
+#[test]
+fn a_review_finds_a_subscriber_that_waits_on_a_dead_connection() {
+    let feed = async || {
+        let listener = TcpListener::bind("0.0.0.0:7").await.unwrap();
+        while let Ok((mut stream, _)) = listener.accept().await {
+            tokio::spawn(async move {
+                while stream.write_u8(1).await.is_ok() {
+                    sleep(Duration::from_millis(200)).await;
+                }
+            });
+        }
+    };
+    let path = format!("{}/subscriber.json", env!("CARGO_TARGET_TMPDIR"));
+    let mut design =
+        file(json!({ "services": { "app": { "app": {} }, "server": { "server": {} } }, "only_measures": false }));
+    design["clients"]["c"]["arrivals"] = json!({ "constant": "10/s" });
+    design["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "99%" } }] });
+    std::fs::write(&path, design.to_string()).unwrap();
+
+    for (seconds, recovers) in [(2, true), (1_000_000, false)] {
+        let app = Program::new(std::future::pending::<()>).asked_by(
+            move || subscribe(Duration::from_secs(seconds)),
+            async |heard, _| {
+                if now() - heard.load(Relaxed) < 1_000 { Ok(Reply::Ok(Value::Nil)) } else { Err("stale".into()) }
+            },
+        );
+        let registry = program(feed).register("server", alone(app.needs("server", |_| true).passes_on_to("server")));
+
+        let mut output = Vec::new();
+        partita::cli::run_with(
+            &registry,
+            ["partita", "weaknesses", &path].map(Into::into),
+            &mut output,
+            &mut std::io::stderr(),
+            false,
+        );
+        let report = String::from_utf8(output).unwrap();
+        assert_eq!(report.contains("recovery    yes"), recovers, "{report}");
+        assert_eq!(report.contains("recovery:server.outage"), !recovers, "{report}");
+    }
+}
+
+/// Follows a feed, and reconnects after an error or a silence. Returns the time of its latest byte.
+fn subscribe(patience: Duration) -> Arc<AtomicU64> {
+    let heard = Arc::new(AtomicU64::new(0));
+    let shared = Arc::clone(&heard);
+    tokio::spawn(async move {
+        loop {
+            if let Ok(mut stream) = connect().await {
+                while let Ok(Ok(_)) = timeout(patience, stream.read_u8()).await {
+                    shared.store(now(), Relaxed);
+                }
+            }
+            sleep(Duration::from_millis(200)).await;
+        }
+    });
+    heard
+}
+
 /// Sends a stream of random bytes through the echo, and returns whether all of it came back.
 async fn transfer(number: u64) -> bool {
     let mut draws = SplitMix64::new(number);
