@@ -88,7 +88,7 @@ impl Executor {
         }
         SeenPanic::supersede_if(tasks::is_in_polled_task);
 
-        let hooks = Arc::new(Hooks::new(u64::from_le_bytes(seed), keeps_remarks));
+        let hooks = Arc::new(Hooks::new(u64::from_le_bytes(seed), keeps_remarks, system.is_some()));
         let mut builder = Builder::new_current_thread();
         builder.enable_time().start_paused(true).event_interval(EVENT_INTERVAL);
         unstable::configure(&mut builder, seed, &hooks)?;
@@ -291,7 +291,10 @@ mod unstable {
     use super::{Arc, Builder, Handle, Hooks, Stop};
 
     pub(super) fn configure(builder: &mut Builder, seed: [u8; 8], hooks: &Arc<Hooks>) -> Result<(), Stop> {
-        builder.rng_seed(RngSeed::from_bytes(&seed)).unhandled_panic(UnhandledPanic::ShutdownRuntime);
+        builder.rng_seed(RngSeed::from_bytes(&seed));
+        if !hooks.stops_at_panic {
+            builder.unhandled_panic(UnhandledPanic::ShutdownRuntime);
+        }
 
         let [spawns, ends, before, after] = [(); 4].map(|()| Arc::clone(hooks));
         builder.on_task_spawn(move |task| spawns.spawned(task.id(), task.spawned_at()));

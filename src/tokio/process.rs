@@ -50,6 +50,7 @@ impl<M: Message + Send> Process<M> {
         cx: &mut Context<'_, AsyncNode<M>>,
     ) -> Result<(Self, Inbox<M>), Stop> {
         let keeps_remarks = cx.internals().keeps_remarks();
+        let calls = Calls::new(system.is_some());
         let executor = Executor::new(cx.random_seed(), cx.monotonic_now(), keeps_remarks, system)?;
         let shared = Shared {
             me: cx.me(),
@@ -65,7 +66,7 @@ impl<M: Message + Send> Process<M> {
             host: Host { shared: Arc::new(shared), request: None },
             inbox,
             spare_outputs: Vec::new(),
-            calls: Calls::default(),
+            calls,
             computations: BTreeMap::new(),
             log: None,
             recovery: None,

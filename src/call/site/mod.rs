@@ -127,6 +127,12 @@ impl CallSite {
         self.balancer.refresh(directory);
     }
 
+    /// Lets the next call look for the leader again, if this replica was taken for it.
+    #[doc(hidden)]
+    pub fn forget_leader(&mut self, replica: NodeId) {
+        self.balancer.iter_mut().for_each(|balancer| balancer.forget_leader(replica));
+    }
+
     /// Begins a call that may take `patience` in all, and returns its number. It asks the replica `first`, if that is listed and not
     /// ejected.
     pub fn begin(

@@ -25,6 +25,7 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
         speed_up_network(draft, stage);
     }
 
+    let programs = draft.base.programs();
     for target in stage.targets {
         let has_messages = among(target) && stage.has_messages(target);
         if has_messages && dice.percent(theme.jitter) {
@@ -44,6 +45,9 @@ pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
         }
         if dice.percent(if target.tolerance.drift_ppb == Tolerance::ANY_DRIFT { 15 } else { 75 }) {
             add_drift(draft, stage, target, dice);
+        }
+        if target.tolerance.messages && programs.iter().any(|name| name == target.name) {
+            add_stream_faults(draft, stage, target, dice);
         }
     }
 
@@ -107,6 +111,21 @@ fn add_copies(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>
         json!({ "links": { "among": target.all() }, "share": share, "after": exponential(delay) }),
     );
     draft.describe(format!("copied messages in {} ({share}, {when})", target.name));
+}
+
+/// A real program keeps state for each connection, so some of those break, and some frames arrive with a gap in the middle.
+fn add_stream_faults(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {
+    if dice.one_in(2) {
+        let (how, adjective) = dice.pick(&[("reset", "reset"), ("half_open", "half-open")]);
+        let settings = json!({ "links": { "to": target.all() }, "how": how, "share": "5%" });
+        draft.add_standing_fault(&stage.window, "connections", settings);
+        draft.describe(format!("{adjective} connections to {}", target.name));
+    }
+
+    if dice.one_in(4) {
+        draft.add_standing_fault(&stage.window, "loss", json!({ "links": { "of": target.all() }, "share": "3%" }));
+        draft.describe(format!("lost segments to and from {}", target.name));
+    }
 }
 
 /// Slows the disks by a fault, which heals before the probes for liveness. A constant time of syncs becomes a varying one with that mean.

@@ -35,6 +35,8 @@ impl Scenario {
         let is_built_in = self.kind_of(&service.name).is_some_and(|kind| search.registry.is_built_in(kind));
         let reason = if is_built_in {
             "which the kind does not claim to tolerate with these settings"
+        } else if service.what.declaration().is_program() {
+            "which `Program::tolerates` does not declare"
         } else {
             "which `Protocol::tolerates` does not declare"
         };

@@ -148,6 +148,16 @@ impl RequestCheck<'_> {
         if !is_of_clients || (what.understands(request) && !is_outside_model) {
             return;
         }
+
+        // A real program may turn the request into others, such as an addition into a read and a compare-and-set.
+        let mut declarations = self.scenario.services.iter().map(|service| service.what.declaration());
+        let callee = &self.scenario.services[visit.service].name;
+        if visit.generated_by.is_none()
+            && declarations.any(|it| it.is_program() && it.calls().iter().any(|call| call.service == *callee))
+        {
+            return;
+        }
+
         let help = if is_outside_model {
             format!("check the name and the body: its model does not support `{request}`")
         } else {

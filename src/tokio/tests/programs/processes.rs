@@ -90,3 +90,60 @@ fn a_stand_in_is_as_reachable_as_its_service() {
     assert_eq!(under("crash", json!({ "where": ["db-0"], "silent": true })), (false, None, 4_502));
     assert_eq!(under("partition", json!({ "links": { "between": [["app-0"], ["db-0"]] } })), (false, None, 4_502));
 }
+
+#[test]
+fn a_stand_in_finds_the_successor_of_a_leader_that_hangs() {
+    let serve = async |listener: TcpListener, host: partita_tokio::Host<_>| {
+        while let Ok((stream, _)) = listener.accept().await {
+            let write = Request::Write { key: Key(0), value: Value::Int(1) };
+            let reply = host.call("db", write, Terms::NONE, Duration::from_secs(900));
+            tokio::spawn(async move { stream.try_write(&[matches!(reply.await, Reply::Ok(_)).into()]) });
+        }
+    };
+    let main = async || {
+        let mut last_failure = 0;
+        while now() < 9_000 {
+            let write = async { TcpStream::connect("db:80").await?.read_u8().await };
+            if !matches!(tokio::time::timeout(Duration::from_millis(300), write).await, Ok(Ok(1))) {
+                last_failure = now();
+            }
+            until(now() + 50).await;
+        }
+        last_failure
+    };
+
+    let parts = json!({
+        "services": { "app": { "app": {} }, "db": { "raft": { "replicas": 3 } } },
+        "faults": [{ "pause": { "where": { "leader": { "of": "db" } }, "at": "3s" } }],
+    });
+    let last_failure = result_of(main, |app| alone(app.stand_in("db", 80, serve).needs("db", |_| false)), parts);
+    assert!((3_000..6_000).contains(&last_failure), "{last_failure}");
+}
+
+#[test]
+fn a_panic_refutes_the_run_although_destructors_wake_other_tasks() {
+    let app = program(async || {
+        // Whichever task is dropped first wakes all others.
+        let channels = [(); 5].map(|()| tokio::sync::mpsc::unbounded_channel::<()>());
+        let senders = channels.each_ref().map(|(sender, _)| sender.clone());
+        for (_, mut receiver) in channels {
+            let wakers = senders.clone().map(SendsWhenDropped);
+            tokio::spawn(async move { (receiver.recv().await, wakers) });
+        }
+        until(500).await;
+        panic!("the planted one");
+    });
+
+    let run = run(&alone(app), json!({}), 1);
+    assert!(
+        matches!(&run.ended_early, Some(partita::host::End::Panic { message, .. }) if message == "the planted one")
+    );
+}
+
+struct SendsWhenDropped(tokio::sync::mpsc::UnboundedSender<()>);
+
+impl Drop for SendsWhenDropped {
+    fn drop(&mut self) {
+        _ = self.0.send(());
+    }
+}

@@ -234,6 +234,31 @@ fn a_review_finds_a_subscriber_that_waits_on_a_dead_connection() {
     }
 }
 
+#[test]
+fn a_hunt_finds_a_broken_connection_that_is_never_replaced() {
+    for replaces in [true, false] {
+        let ask = move |kept: Arc<tokio::sync::Mutex<Option<TcpStream>>>, _| async move {
+            let mut kept = kept.try_lock()?;
+            if kept.is_none() {
+                *kept = Some(connect().await?);
+            }
+            let result = timeout(Duration::from_millis(300), ping(kept.as_mut().unwrap())).await;
+            if replaces && !matches!(result, Ok(Ok(_))) {
+                *kept = None;
+            }
+            result??;
+            Ok(Reply::Ok(Value::Nil))
+        };
+        let registry = with_server(program(async || ()).asked_by(Arc::default, ask));
+
+        let parts = json!({
+            "services": { "app": { "app": {} }, "server": { "server": {} } }, "swarm": { "level": "deep", "edition": 3 },
+            "only_measures": false, "hypothesis": { "always": [{ "liveness": { "within": "30s" } }] },
+        });
+        assert_eq!((0..12).any(|seed| run(&registry, parts.clone(), seed).verdict.class().is_some()), !replaces);
+    }
+}
+
 /// Follows a feed, and reconnects after an error or a silence. Returns the time of its latest byte.
 fn subscribe(patience: Duration) -> Arc<AtomicU64> {
     let heard = Arc::new(AtomicU64::new(0));
