@@ -51,7 +51,6 @@ fn the_review_finds_both_bugs_and_neither_in_the_repaired_shop() {
 }
 
 #[test]
-#[allow(clippy::disallowed_methods, reason = "the test starts itself with a variable")]
 fn digests_agree_across_processes_and_jobs() {
     const FOLDER: &str = "SHOP_SWEEP_FOLDER";
     let sweep = |jobs, folder| {
