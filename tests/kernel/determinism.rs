@@ -9,9 +9,13 @@ use serde_json::{Value, json};
 
 use crate::support::{bundled_file, bundled_names, by_tier, in_parallel, read, run, run_traced, try_read};
 
-/// All that a run says, but not the trace.
+/// Returns all that a run says, except for its trace and the note that only a script can get.
 fn said(run: &Run) -> (Value, &History) {
-    (document("x", run), run.history())
+    let mut document = document("x", run);
+    if let Some(notes) = document["notes"].as_array_mut() {
+        notes.retain(|note| !note.to_string().contains("scripted operation"));
+    }
+    (document, run.history())
 }
 
 /// A run, the run of what it resolved to, and the run of its script are one run.

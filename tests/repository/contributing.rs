@@ -52,7 +52,9 @@ fn the_first_release_publishes_every_package_after_its_dependencies() {
     for manifest in &manifests {
         let name = manifest.lines().find_map(|line| line.strip_prefix("name = ")).expect("a name").trim_matches('"');
         let position = order.iter().position(|it| *it == name).unwrap_or_else(|| panic!("{name} is not published"));
-        let keys = manifest.lines().filter_map(|line| line.split([' ', '.']).next());
+        // Cargo does not publish a development dependency that has only a path.
+        let published = manifest.lines().filter(|line| !line.contains("{ path =") || line.contains("version"));
+        let keys = published.filter_map(|line| line.split([' ', '.']).next());
         for dependency in keys.filter(|key| key.starts_with("partita-")) {
             assert!(order[..position].contains(&dependency), "{name} is published before {dependency}");
         }

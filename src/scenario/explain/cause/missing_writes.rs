@@ -75,7 +75,10 @@ impl ServiceEvidence<'_> {
             return Some(WriteLoss::BlankReplicas);
         }
         let overwritten = self.lost_update(&write.request, stored?).map(WriteLoss::Overwritten);
-        overwritten.or_else(|| self.overtaken(write, stored?, replicas?))
+
+        // If both writes are delivered again and again, the last copy of this one may have come after the replicas were surveyed.
+        let mut copies = [stored, way.iter().find(is_stored)].into_iter().flatten();
+        overwritten.or_else(|| copies.find_map(|copy| self.overtaken(write, copy, replicas?)))
     }
 
     /// Finds why writes are still pending upstream of a store.
