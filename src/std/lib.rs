@@ -13,8 +13,6 @@ mod glibc;
 #[doc(hidden)]
 pub mod net;
 mod run_thread;
-#[cfg(test)]
-mod tests;
 
 #[cfg(all(feature = "net", not(all(target_os = "linux", target_env = "gnu"))))]
 compile_error!("the feature `net` needs Linux with glibc: run these tests in such a container");

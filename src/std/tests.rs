@@ -1,5 +1,7 @@
 //! Plain and async nodes that use the standard library, and report what they see as notes.
 
+#![allow(clippy::disallowed_methods, clippy::disallowed_types, reason = "this package makes them deterministic")]
+
 use std::collections::HashSet;
 use std::convert::Infallible;
 use std::fmt;
@@ -70,7 +72,7 @@ impl<N: Node, F: Fn() -> N + Send + Sync + 'static> Protocol for Kind<F> {
 }
 
 fn scenario<N: Node>(node: impl Fn() -> N + Copy + Send + Sync + 'static, fields: Json) -> Scenario {
-    crate::enable();
+    partita_std::enable();
     let mut file = json!({
         "version": 1, "title": "Std", "duration": "1s", "settle": "0s", "only_measures": true, "services": { "app": { "kind": {} } },
     });
