@@ -145,7 +145,8 @@ fn read_sources() -> Vec<Source> {
         if place.last().is_some_and(|last| last == "mod" || last == "lib") {
             place.pop();
         }
-        if place.is_empty() || place == ["main"] {
+        // No module declares the integration tests of a package.
+        if place.is_empty() || place == ["main"] || place.get(1).is_some_and(|it| it == "tests") {
             continue;
         }
         let text = std::fs::read_to_string(&file).expect("a readable source");
