@@ -7,6 +7,7 @@ use partita_host::{NodeId, SpanKind, SpanOutcome};
 use partita_kernel::{Span, Time};
 
 use super::explainer::Explainer;
+use crate::model::observations::EXPIRED_MESSAGES;
 
 #[derive(Clone)]
 pub(crate) struct Message {
@@ -29,6 +30,8 @@ impl Message {
 /// The messages of one source, in the order of their arrival.
 pub(crate) struct Backlog<'w> {
     pub(crate) messages: Vec<Message>,
+    /// The arrival times of the messages that have expired unread, which `messages` lacks.
+    pub(crate) expired: Vec<Time>,
     pub(crate) workers: &'w [usize],
     /// The replica that received the messages, if they all went to the same one.
     pub(crate) member: Option<NodeId>,
@@ -102,12 +105,20 @@ impl Explainer<'_> {
             })
         };
         let mut messages: Vec<_> = (0..spans.len()).filter_map(message).collect();
-        self.drop_passed_over(&mut messages, workers);
-        Backlog { messages, workers, member: None }
+
+        let passed_over = self.take_passed_over(&mut messages, workers);
+        let expired = if self.has_expired_messages(workers) { passed_over } else { Vec::new() };
+        Backlog { messages, expired: expired.iter().map(|it| it.arrived).collect(), workers, member: None }
+    }
+
+    pub(crate) fn has_expired_messages(&self, workers: &[usize]) -> bool {
+        let mut nodes =
+            workers.iter().flat_map(|&it| self.run.simulation.replicas(&self.run.scenario.services[it].name));
+        nodes.any(|node| self.has_counted(node, EXPIRED_MESSAGES))
     }
 
     /// Removes the messages that later ones have overtaken. Such a message is a duplicate, has expired, or is for other workers.
-    fn drop_passed_over(&self, messages: &mut Vec<Message>, workers: &[usize]) {
+    fn take_passed_over(&self, messages: &mut Vec<Message>, workers: &[usize]) -> Vec<Message> {
         let mut last_of_key = BTreeMap::new();
         for message in messages.iter().filter(|it| !it.deliveries.is_empty()) {
             last_of_key.insert(self.trees.summary(message.serve).key, message.serve);
@@ -118,16 +129,17 @@ impl Explainer<'_> {
         let silences = workers.iter().flat_map(|&worker| self.silences(worker));
         let silent_since = silences.filter(|&(_, to)| to >= self.run.simulation.now()).map(|(from, _)| from).min();
 
-        messages.retain(|message| {
+        let passed_over = messages.extract_if(.., |message| {
             let last = if silent_since.is_some_and(|since| since <= message.arrived) {
                 last_of_key.get(&self.trees.summary(message.serve).key).copied()
             } else {
                 last
             };
-            !message.deliveries.is_empty()
-                || message.sent_in_vain.is_some()
-                || last.is_none_or(|last| message.serve >= last)
+            message.deliveries.is_empty()
+                && message.sent_in_vain.is_none()
+                && last.is_some_and(|last| message.serve < last)
         });
+        passed_over.collect()
     }
 
     /// Whether a message stays in its queue until a delivery succeeds.

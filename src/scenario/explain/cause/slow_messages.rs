@@ -15,7 +15,6 @@ use crate::explain::facts::nodes::Moment;
 use crate::explain::facts::requests::{Attempt, Failed};
 use crate::explain::facts::time::Timed;
 use crate::explain::facts::weaknesses::Weakness;
-use crate::model::observations::EXPIRED_MESSAGES;
 
 /// The smallest number of messages from which a rate is computed.
 const FEWEST: usize = 10;
@@ -33,8 +32,7 @@ impl Diagnosis<'_, '_> {
         let backlog = self.explainer.backlog(source, &members);
 
         // The backlog lacks the messages that have expired unread, so it then says nothing about the processed ones.
-        let mut nodes = self.explainer.run.simulation.replicas(&scenario.services[service].name);
-        if nodes.next().is_some_and(|node| self.explainer.has_counted(node, EXPIRED_MESSAGES)) {
+        if self.explainer.has_expired_messages(&members) {
             return self.oldest_message(&backlog);
         }
 
@@ -220,7 +218,8 @@ impl Diagnosis<'_, '_> {
 
         let deliveries = self.deliveries_during(backlog, interval);
         let done = deliveries.iter().filter(|&&it| self.explainer.trees.all()[it].outcome == SpanOutcome::Done);
-        let arriving = Rate::of(build_up.len(), length);
+        let expired = backlog.expired.iter().filter(|&arrived| (interval.0..=interval.1).contains(arrived));
+        let arriving = Rate::of(build_up.len() + expired.count(), length);
         let finished = Rate::of(done.count(), length);
         if build_up.len() < FEWEST || length.is_zero() || arriving <= finished {
             return None;
@@ -249,6 +248,11 @@ impl Diagnosis<'_, '_> {
             return Some(stop.then(MessageCause::LateFirstDelivery(delivery.start.since(message.arrived), limit)));
         }
 
+        // No delivery shows for which member an expired message was meant.
+        if !backlog.expired.is_empty() {
+            return None;
+        }
+
         let delivered = backlog.messages.iter().filter(|it| !it.deliveries.is_empty());
         let own: Vec<_> =
             delivered.clone().filter(|it| spans[it.deliveries[0]].node == delivery.node).cloned().collect();
@@ -262,7 +266,8 @@ impl Diagnosis<'_, '_> {
         let share =
             MessageCause::HotPartition(self.explainer.node_name(delivery.node), (own.len() * 100 / delivered) as u64);
         let place = own.iter().position(|it| it.serve == message.serve)?;
-        let own = Backlog { messages: own, workers: backlog.workers, member: Some(delivery.node) };
+        let own =
+            Backlog { messages: own, expired: Vec::new(), workers: backlog.workers, member: Some(delivery.node) };
         Some(Chain::from(share).then(self.slow_message(&own, place)))
     }
 
