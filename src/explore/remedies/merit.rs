@@ -10,7 +10,8 @@ use super::trial::Outcome;
 /// Rows are compared by these fields in turn, and the smallest comes first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Rank {
-    is_trade_off: bool,
+    /// It is a trade-off, and lacks more than a spare replica.
+    is_behind_remedies: bool,
     fails_fresh_seeds: bool,
     is_found_by_search: bool,
     is_remedy_by_timing: bool,
@@ -110,7 +111,7 @@ impl Passed {
         let worst_harm = self.row.harms().first().copied();
 
         Rank {
-            is_trade_off: !self.row.ranks_as_remedy(),
+            is_behind_remedies: !self.row.ranks_as_remedy(),
             fails_fresh_seeds: !self.is_reliable(),
             is_found_by_search: !self.candidate.is_leading,
             is_remedy_by_timing: *relies_on_timing && worst_harm.is_none(),

@@ -36,15 +36,8 @@ impl Scenario {
 
         let mut spared = Vec::new();
         for store in stores.filter(|store| search.scope.targets(&store.name)) {
-            let tolerance = store.what.tolerates();
-            let faults = [
-                ("crashes", tolerance.crashes == Crashes::None),
-                ("partitions", !tolerance.partitions),
-                ("pauses", !tolerance.pauses),
-                ("wrong wall clocks", !tolerance.clocks && store.what.reads_wall_clock()),
-            ];
-            let names = faults.into_iter().filter(|(_, is_spared)| *is_spared);
-            spared.extend(names.map(|(name, _)| format!("{name} of {}", store.name)));
+            let everyday = untolerated_faults(store).into_iter().filter(|fault| fault.is_everyday());
+            spared.extend(everyday.map(|fault| format!("{} of {}", fault.name(store), store.name)));
         }
         spared
     }
@@ -54,7 +47,7 @@ impl Scenario {
             return Some("all faults, because `of` names other services".to_owned());
         }
 
-        let faults = untolerated(service);
+        let faults = names_of_untolerated_faults(service);
         let is_built_in = self.kind_of(&service.name).is_some_and(|kind| search.registry.is_built_in(kind));
         let reason = if is_built_in {
             "which the kind does not claim to tolerate with these settings"
@@ -69,27 +62,61 @@ impl Scenario {
     }
 }
 
-fn untolerated(service: &ServiceSpec) -> Vec<String> {
-    let tolerance = service.what.tolerates();
-    if tolerance == Tolerance::NOTHING {
-        return vec!["all faults".to_owned()];
+#[derive(Clone, Copy)]
+enum SparedFault {
+    AllCrashes,
+    CrashesOfMajority,
+    Partitions,
+    Messages,
+    Pauses,
+    WallClocks,
+    Drift,
+    Damage,
+}
+
+impl SparedFault {
+    const fn is_everyday(self) -> bool {
+        matches!(self, Self::AllCrashes | Self::Partitions | Self::Pauses | Self::WallClocks)
     }
 
-    let has_minority = tolerance.crashes == Crashes::Minority && service.regular_group_size() > 2;
-    let drift = match tolerance.drift_ppb {
-        0 => "clock drift".to_owned(),
-        bound => format!("clock drift above {}%", bound as f64 / 1e7),
-    };
+    fn name(self, service: &ServiceSpec) -> String {
+        let name = match self {
+            Self::CrashesOfMajority if service.regular_group_size() > 2 => "crashes of a majority",
+            Self::CrashesOfMajority | Self::AllCrashes => "crashes",
+            Self::Partitions => "partitions",
+            Self::Messages => "late, lost or copied messages",
+            Self::Pauses => "pauses",
+            Self::WallClocks => "wrong wall clocks",
+            Self::Drift => match service.what.tolerates().drift_ppb {
+                0 => "clock drift",
+                bound => return format!("clock drift above {}%", bound as f64 / 1e7),
+            },
+            Self::Damage => "damaged disks",
+        };
+        name.to_owned()
+    }
+}
+
+fn untolerated_faults(service: &ServiceSpec) -> Vec<SparedFault> {
+    let tolerance = service.what.tolerates();
     let faults = [
-        (if has_minority { "crashes of a majority" } else { "crashes" }, tolerance.crashes == Crashes::All),
-        ("partitions", tolerance.partitions),
-        ("late, lost or copied messages", tolerance.messages),
-        ("pauses", tolerance.pauses),
-        ("wrong wall clocks", tolerance.clocks || !service.what.reads_wall_clock()),
-        (&drift, tolerance.drift_ppb == Tolerance::ANY_DRIFT),
-        ("damaged disks", tolerance.damage || !service.what.calls().is_empty()),
+        (SparedFault::AllCrashes, tolerance.crashes == Crashes::None),
+        (SparedFault::CrashesOfMajority, tolerance.crashes == Crashes::Minority),
+        (SparedFault::Partitions, !tolerance.partitions),
+        (SparedFault::Messages, !tolerance.messages),
+        (SparedFault::Pauses, !tolerance.pauses),
+        (SparedFault::WallClocks, !tolerance.clocks && service.what.reads_wall_clock()),
+        (SparedFault::Drift, tolerance.drift_ppb != Tolerance::ANY_DRIFT),
+        (SparedFault::Damage, !tolerance.damage && service.what.calls().is_empty()),
     ];
-    faults.into_iter().filter(|(_, is_drawn)| !is_drawn).map(|(name, _)| name.to_owned()).collect()
+    faults.into_iter().filter(|&(_, is_spared)| is_spared).map(|(fault, _)| fault).collect()
+}
+
+fn names_of_untolerated_faults(service: &ServiceSpec) -> Vec<String> {
+    if service.what.tolerates() == Tolerance::NOTHING {
+        return vec!["all faults".to_owned()];
+    }
+    untolerated_faults(service).into_iter().map(|fault| fault.name(service)).collect()
 }
 
 fn spared_minority(minorities: &Minorities) -> Option<String> {

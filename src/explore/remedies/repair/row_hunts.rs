@@ -63,7 +63,7 @@ impl RowHunts {
         let hypothesis = Edit { pointer: "/hypothesis".to_owned(), value: json!({ "always": violated }) };
         let has_remedy = found.remedies.iter().any(|remedy| !remedy.is_trade_off());
 
-        // Trade-offs stay behind the remedies whatever their hunts find.
+        // The rows that rank behind the remedies stay there whatever their hunts find.
         let rows = found.remedies.iter().enumerate().rev().filter(|(_, it)| it.ranks_as_remedy() || !has_remedy);
         let open = rows.filter_map(|(row, remedy)| {
             let mut edits = edits(&remedy.changes);
