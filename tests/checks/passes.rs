@@ -367,3 +367,70 @@ fn a_set_that_its_caller_writes_back_can_be_searched_beside_another_store() {
         assert!(folder.run(command, 1).stdout.contains("lost_writes"), "{command}");
     }
 }
+
+/// The first attempt fails at 2 s, and its compensation at 5 s. The second fails at 11 s, and its compensation would at 14 s.
+#[test]
+fn a_failed_compensation_does_not_hide_an_interrupted_one() {
+    for (at, verdict) in [("6s", UNAVAILABLE), ("12s", Verdict::Inconclusive)] {
+        let mut file = saga_with_outage("20s");
+        file["services"]["saga"]["handler"]["steps"][0] =
+            json!({ "call": "stock", "guards": [{ "timeout": "1s" }], "undo": { "timeout": "3s", "guards": [] } });
+        file["clients"]["c"]["timeout"] = json!("20s");
+        file["clients"]["c"]["guards"] = json!([
+            { "retry": { "attempts": 2, "resend_writes": true, "backoff": { "initial": "8s", "max": "8s", "jitter": "none" } } },
+        ]);
+        file["faults"] = json!([
+            { "pause": { "where": ["stock-0"], "at": "1s", "for": "20s" } },
+            { "crash": { "where": ["saga-0"], "at": at, "for": "1s" }, "may_miss": true },
+        ]);
+        file["hypothesis"]["always"][0]["figure"]["at_most"] = json!(1);
+        assert_eq!(run(&file).verdict, verdict, "{at}");
+
+        file["hypothesis"]["always"][0]["figure"]["at_most"] = json!(2);
+        assert_eq!(run(&file).verdict, Verdict::Holds, "{at}");
+    }
+}
+
+/// The message is delivered at 1 s, 3 s, 5 s and 7 s.
+#[test]
+fn a_poison_message_that_heals_with_the_end_of_the_load_keeps_its_bound_from_holding() {
+    let cases = [
+        ("4s", None, 0, Verdict::Inconclusive),
+        ("4s", None, 1, Verdict::Holds),
+        ("4s", Some("1s"), 0, Verdict::Holds),
+        ("10s", None, 0, UNAVAILABLE),
+        ("10s", None, 1, Verdict::Holds),
+    ];
+    for (duration, length, limit, verdict) in cases {
+        let mut file = json!({
+            "version": 1, "title": "A poison message", "duration": duration, "settle": "20s",
+            "services": {
+                "jobs": { "queue": { "visibility_timeout": "2s", "max_receives": 4 } },
+                "workers": { "handler": { "from": "jobs", "steps": [{ "wait": "1ms" }] } },
+            },
+            "clients": { "app": { "calls": "jobs", "arrivals": { "constant": "20/s" }, "operations": { "add": 1 } } },
+            "faults": [{ "errors": { "where": ["workers-0"], "of": "one_message", "at": "1s" } }],
+            "hypothesis": { "always": [{ "of": "jobs", "figure": { "name": "dead_letters", "at_most": limit } }] },
+        });
+        if let Some(length) = length {
+            file["faults"][0]["errors"]["for"] = json!(length);
+        }
+        assert_eq!(run(&file).verdict, verdict, "{file}");
+    }
+}
+
+#[test]
+fn the_rate_of_arrivals_includes_the_messages_that_expire() {
+    let file = json!({
+        "version": 1, "title": "A slow consumer", "duration": "20s", "settle": "100s",
+        "services": {
+            "events": { "topic": { "partitions": 3, "keep_for": "60s" } },
+            "worker": { "handler": { "from": { "topic": "events", "group": "g", "batch": 10 }, "steps": [{ "wait": "1s" }] } },
+        },
+        "clients": { "app": { "calls": "events", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 } } },
+        "hypothesis": { "always": [{ "of": "worker", "figure": { "name": "expired_messages", "at_most": 0 } }] },
+    });
+
+    let folder = Folder::new("passes-expired-rate");
+    folder.write("a.json", file.to_string()).check("run a.json", 1, "10 messages arrived", "");
+}

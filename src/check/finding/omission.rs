@@ -162,7 +162,8 @@ impl Reason {
             }
             Self::NoAnswer => "A longer `settle` gives late answers time to arrive.",
             Self::LaterDeadLetter => {
-                "A `settle` that outlasts their deliveries and the `visibility_timeout` decides it."
+                "A `settle` that outlasts their deliveries and the `visibility_timeout` decides it. A poison message heals when \
+                 the load ends, so it needs such a `duration`."
             }
             Self::LaterAbandoned => {
                 "A `settle` that outlasts this work decides it. If a crash has interrupted it, judge the stores instead."

@@ -6,32 +6,32 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use partita_fault::{Effect, NodeEffect};
 use partita_host::{NodeId, Reply, Request};
 use partita_kernel::Time;
 use partita_store::Declaration;
 
+use crate::judge::later_evidence::outlasts_load;
 use crate::model::indices::ServiceIndex;
-use crate::model::observations::{DEAD_LETTERS, EXPIRED_MESSAGES, FAILED_COMPENSATIONS, SKIPPED_MESSAGES};
+use crate::model::observations::{
+    COMPENSATIONS, DEAD_LETTERS, EXPIRED_MESSAGES, FAILED_COMPENSATIONS, SKIPPED_MESSAGES,
+};
 use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
 use crate::run::epilogue::Moment;
 use crate::run::system_state::ReplicaState;
 
-/// Returns the growth of a figure of these replicas since the final reads began, plus the open work that may still add to it. That is
-/// zero for a figure that counts no abandoned work.
-pub(super) fn later_abandoned(run: &FinishedRun<'_>, figure: &str, nodes: &[NodeId]) -> u64 {
+/// Returns the growth of a figure of a service's replicas since the final reads began, plus the open work that may still add to it.
+/// That is zero for a figure that counts no abandoned work.
+pub(super) fn later_abandoned(run: &FinishedRun<'_>, figure: &str, service: ServiceIndex, nodes: &[NodeId]) -> u64 {
     let state = run.ending.state(Moment::Last);
-    let mut services = run.scenario.service_indices();
-    let Some(service) = services.find(|&it| state.replicas(it).iter().any(|replica| nodes.contains(&replica.node)))
-    else {
-        return 0;
-    };
     let declaration = run.scenario.service(service).what.declaration();
     let is_own = |replica: &ReplicaState| nodes.contains(&replica.node);
 
     let open = match figure {
         DEAD_LETTERS if declaration.max_deliveries().is_some() => {
-            sum_over_shards(run, service, |replica| if is_own(replica) { replica.held.len() } else { 0 })
+            let held = sum_over_shards(run, service, |replica| if is_own(replica) { replica.held.len() } else { 0 });
+            held + healed_poison_messages(run, service)
         }
         SKIPPED_MESSAGES if declaration.skips_failures() => messages_for(run, declaration),
         EXPIRED_MESSAGES => messages_for(run, declaration),
@@ -56,30 +56,55 @@ fn growth(run: &FinishedRun<'_>, figure: &str, nodes: &[NodeId]) -> u64 {
     last_count(run, figure, nodes).saturating_sub(earlier.sum())
 }
 
-/// Counts the compensations that these replicas have sent, and that have neither succeeded nor failed. A process that crashes
-/// between two attempts cannot count its failure.
+/// Counts the poison messages of a queue that had deliveries left when the end of the load healed them.
+fn healed_poison_messages(run: &FinishedRun<'_>, queue: ServiceIndex) -> usize {
+    let scenario = run.scenario;
+    let limit = scenario.service(queue).what.declaration().max_deliveries().map_or(0, u64::from);
+    let workers = scenario.routes.workers(queue.0).iter();
+    let workers: Vec<_> = workers.flat_map(|&it| run.simulation.replicas(&scenario.services[it].name)).collect();
+
+    let faults = run.faults.iter().zip(run.injector.resolved().faults);
+    faults
+        .filter(|(report, fault)| is_poison_message(&fault.what) && (1..limit).contains(&report.touched))
+        .filter(|(report, _)| report.end.is_some() && outlasts_load(run, report))
+        .filter(|(report, _)| report.targets.iter().any(|node| workers.contains(node)))
+        .count()
+}
+
+fn is_poison_message(effect: &Effect) -> bool {
+    let Effect::Nodes { what: NodeEffect::Switch { switch, .. }, .. } = effect else { return false };
+    switch.injected_errors().is_some_and(|errors| errors.fails_one_message)
+}
+
+/// Returns an upper bound on the compensations that these replicas have begun and not ended, and that no other attempt has made up
+/// for. A process that crashes between two attempts cannot count its failure.
 fn interrupted_compensations(run: &FinishedRun<'_>, nodes: &[NodeId]) -> usize {
-    let calls = run.scenario.services.iter().flat_map(|callee| hops::received(run.latest_simulation(), &callee.name));
-    let mut has_succeeded = BTreeMap::new();
-    for call in calls.filter(|call| nodes.contains(&call.caller)) {
-        if let Request::Undo { of, .. } = call.asked.0 {
-            *has_succeeded.entry(of).or_insert(false) |=
-                matches!(call.ended, Some((_, Ok(Reply::Ok(_) | Reply::No(_)))));
+    let mut successes_by_write = BTreeMap::new();
+    let mut receives_compensations = false;
+    for call in run.scenario.services.iter().flat_map(|callee| hops::received(run.latest_simulation(), &callee.name))
+    {
+        let Request::Undo { of, .. } = call.asked.0 else { continue };
+        receives_compensations |= nodes.contains(&call.callee);
+        if nodes.contains(&call.caller) {
+            let has_succeeded = matches!(call.ended, Some((_, Ok(Reply::Ok(_) | Reply::No(_)))));
+            *successes_by_write.entry(of).or_insert(0) += u64::from(has_succeeded);
         }
     }
 
-    let without_success = has_succeeded.values().filter(|&&it| !it).count();
-    without_success.saturating_sub(last_count(run, FAILED_COMPENSATIONS, nodes) as usize)
+    // The compensations that a handler passes on for its callers look like its own.
+    let succeeded = if receives_compensations { 0 } else { successes_by_write.values().sum() };
+    let ended = succeeded + last_count(run, FAILED_COMPENSATIONS, nodes);
+    let unended = last_count(run, COMPENSATIONS, nodes).saturating_sub(ended);
+
+    let uncompensated_writes = successes_by_write.values().filter(|&&successes| successes == 0).count();
+    uncompensated_writes.min(unended as usize)
 }
 
 /// Counts the messages that still wait for a consumer at its queue, topic or change feed.
 fn messages_for(run: &FinishedRun<'_>, consumer: &Declaration) -> usize {
-    let mut services = run.scenario.service_indices();
-    let Some(source) = services.find(|&it| consumer.takes_from() == Some(&run.scenario.service(it).name)) else {
-        return 0;
-    };
+    let Some(source) = consumer.takes_from().and_then(|name| run.scenario.routes.place(name)) else { return 0 };
 
-    sum_over_shards(run, source, |replica| {
+    sum_over_shards(run, ServiceIndex(source), |replica| {
         replica.held.iter().filter(|it| it.group.as_deref() == consumer.group()).count()
     })
 }

@@ -60,7 +60,7 @@ pub(super) fn unfollowed_faults(
     })
 }
 
-fn outlasts_load(run: &FinishedRun<'_>, fault: &FaultReport) -> bool {
+pub(super) fn outlasts_load(run: &FinishedRun<'_>, fault: &FaultReport) -> bool {
     let of_load = run.history().operations.iter().map(|it| it.invoked);
     let last_request = of_load.rev().find(|&invoked| invoked <= Time::ZERO + run.scenario.duration);
     fault.end.is_none() || fault.end > last_request

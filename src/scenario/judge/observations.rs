@@ -9,6 +9,7 @@ use partita_check::{Subject, Windows};
 use crate::judge::abandoned_work::later_abandoned;
 use crate::judge::lead::{Judged, Lead};
 use crate::model::hypothesis::Clause;
+use crate::model::indices::ServiceIndex;
 use crate::model::observations::{Assessment, Judge, Observations};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
@@ -42,7 +43,12 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, 
         counts: &counts,
         batches,
         largest_lag: &|| load.largest_lag_among(callers.named),
-        later_abandoned: &|figure| later_abandoned(run, figure, &load.nodes(callers.named)),
+        later_abandoned: &|figure| match callers.named {
+            Some(Named::Service(service) | Named::Shard(service, _)) => {
+                later_abandoned(run, figure, ServiceIndex(service), &load.nodes(callers.named))
+            }
+            Some(Named::Client(_)) | None => 0,
+        },
         simulation,
     };
     let Assessment { mut finding, suspect } = judge.judge(&observations);

@@ -52,6 +52,7 @@ pub(crate) const SKIPPED_MESSAGES: &str = "skipped_messages";
 
 /// The name of the figure of the compensations that a saga has given up.
 pub(crate) const FAILED_COMPENSATIONS: &str = "compensations_failed";
+pub(crate) const COMPENSATIONS: &str = "compensations";
 
 /// The outcomes of the items of a batch job, including the items in the warm-up.
 pub(crate) struct BatchProgress<'a> {

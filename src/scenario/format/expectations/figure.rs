@@ -200,7 +200,7 @@ impl FigureBounds {
         let (reason, words) = if self.name == DEAD_LETTERS {
             (
                 Reason::LaterDeadLetter,
-                text!("{} that had not left the queue when the run had settled", Text::count(count, "message")),
+                text!("{} whose deliveries the end of the run cut short", Text::count(count, "message")),
             )
         } else {
             (
