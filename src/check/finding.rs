@@ -107,7 +107,7 @@ pub struct Witness {
     pub stale_reads: Vec<OutdatedRead>,
     /// The longest valid prefix of an object that is not linearizable.
     pub prefix: Option<Prefix>,
-    /// The number of acknowledged writes that refute the expectation because they had not reached their store at the end.
+    /// The number of acknowledged writes that had not reached their store at the end, if the expectation is refuted.
     pub late_writes: u64,
     /// The number of operations that count as unanswered because they never got a session.
     pub never_started: u64,

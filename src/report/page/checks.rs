@@ -65,7 +65,8 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "noun": noun.flatten(),
         "limit": finding.limit.map(|limit| amount(limit.bound)),
         "percentile": finding.limit.and_then(|limit| limit.quantile).map(percent),
-        "lateWrites": finding.witness.late_writes,
+        // The page tells of lost writes before late ones.
+        "lateWrites": if finding.verdict.class() == Some(Class::Liveness) { finding.witness.late_writes } else { 0 },
         "statesExpected": finding.states_expected || fallback::repeats_expected(finding),
         "observed": printer.observed(),
         "expected": printer.expected(),

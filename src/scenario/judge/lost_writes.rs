@@ -161,6 +161,7 @@ impl<'e, 'a> LossCheck<'e, 'a> {
     fn decided(&self, tally: Tally, verdict: Verdict) -> ServiceFinding {
         let LossStory { mut explanations, witness, trail } = LossStory::of(self.service, self.phase, verdict);
         let lost = tally.violations;
+        let late_writes = if verdict.class().is_some() { tally.late } else { 0 };
         let queued = self.counts.get(&Fate::Late).map_or(0, |late| late.count);
         let late = (queued > 0).then(|| text!(" and {} late", queued));
         let unserved = (tally.late > queued).then(|| text!(" and {} out of reach", tally.late - queued));
@@ -169,7 +170,7 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         let account = tally.finding(verdict, self.limit, observed, explanations.remove(0));
         let finding = Finding {
             measured: Some(Measure::Count(lost).into()),
-            witness,
+            witness: Witness { late_writes, ..witness },
             further_explanations: explanations,
             ..account
         };
