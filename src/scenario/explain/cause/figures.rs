@@ -67,10 +67,10 @@ impl Diagnosis<'_, '_> {
             },
             FigureSymptom::FailedWork => self.of_failed_work(&nodes),
             FigureSymptom::SkippedWork => {
-                Some(self.of_failed_work(&nodes)?.then(MessageCause::Skipped(self.explainer.owner(nodes[0]))))
+                Some(self.of_abandoned_work(&nodes)?.then(MessageCause::Skipped(self.explainer.owner(nodes[0]))))
             }
             FigureSymptom::AbandonedWork => {
-                Some(self.of_failed_work(&nodes)?.then(MessageCause::GivenUp(self.explainer.owner(nodes[0]))))
+                Some(self.of_abandoned_work(&nodes)?.then(MessageCause::GivenUp(self.explainer.owner(nodes[0]))))
             }
             FigureSymptom::LostWrites | FigureSymptom::StaleReads => None,
         }
@@ -81,6 +81,24 @@ impl Diagnosis<'_, '_> {
             Some(Named::Service(_)) => self.of_calls_to(callers.loaded(), symptom),
             _ => self.of_callers(callers, symptom).map(Chain::from),
         }
+    }
+
+    /// Explains the messages of a consumer or a queue whose deliveries all failed. Other failures need not have cost a message.
+    fn of_abandoned_work(&self, replicas: &[NodeId]) -> Option<Chain> {
+        let scenario = self.explainer.run.scenario;
+        let service = self.explainer.service(*replicas.first()?)?;
+        let (source, workers) = match scenario.subscription(service) {
+            Some((source, _)) => (source, std::slice::from_ref(&service)),
+            None => (service, scenario.routes.workers(service)),
+        };
+
+        let spans = self.explainer.trees.all();
+        let mut backlog = self.explainer.backlog(source, workers);
+        backlog.messages.retain(|message| message.deliveries.iter().all(|&it| spans[it].has_failed()));
+
+        // A message is also given up if its acknowledgements fail.
+        let deliveries: Vec<_> = backlog.deliveries().collect();
+        self.of_failed_spans(&deliveries, Failed::Deliveries).or_else(|| self.of_failed_work(replicas))
     }
 
     /// Explains the failed calls of a consumer, or of the workers of a queue.
