@@ -434,3 +434,55 @@ fn the_rate_of_arrivals_includes_the_messages_that_expire() {
     let folder = Folder::new("passes-expired-rate");
     folder.write("a.json", file.to_string()).check("run a.json", 1, "10 messages arrived", "");
 }
+
+fn consumer_with(on_failure: &str, faults: Json, expectation: Json) -> Json {
+    json!({
+        "version": 1, "title": "A consumer", "duration": "10s",
+        "services": {
+            "db": { "single": {} },
+            "events": { "topic": { "keep_for": "60s" } },
+            "worker": { "handler": { "from": { "topic": "events", "group": "g", "on_failure": on_failure }, "steps": [{ "call": "db" }] } },
+        },
+        "clients": { "app": { "calls": "events", "arrivals": { "constant": "2/s" }, "operations": { "append": 1 } } },
+        "faults": faults,
+        "hypothesis": { "always": [expectation] },
+    })
+}
+
+fn poison_message() -> Json {
+    json!({ "errors": { "where": ["worker-0"], "of": "one_message", "at": "1s" } })
+}
+
+#[test]
+fn a_poison_message_that_is_retried_may_still_expire() {
+    let bound = json!({ "of": "worker", "figure": { "name": "expired_messages", "at_most": 0 } });
+    for (on_failure, verdict) in [("retry", Verdict::Inconclusive), ("skip", Verdict::Holds)] {
+        assert_eq!(run(&consumer_with(on_failure, json!([poison_message()]), bound.clone())).verdict, verdict);
+    }
+}
+
+#[test]
+fn an_abandoned_message_is_explained_by_its_own_deliveries() {
+    let faults = json!([poison_message(), { "crash": { "where": ["events-0"], "at": "7s", "for": "1s" } }]);
+    let bound = json!({ "of": "worker", "figure": { "name": "skipped_messages", "at_most": 0 } });
+
+    let folder = Folder::new("passes-abandoned");
+    folder.write("a.json", consumer_with("skip", faults, bound).to_string());
+    folder.check("run a.json", 1, "got an error from worker-0", "");
+}
+
+/// The crashed worker keeps its partition for the 45 s of its session, so the last writes are late whatever `on_failure` says.
+#[test]
+fn writes_that_were_already_late_are_no_price_of_losing_none() {
+    let faults = json!([
+        { "crash": { "where": ["db-0"], "at": "1s", "for": "2s" } },
+        { "crash": { "where": ["worker-0"], "at": "7s", "for": "1s" } },
+    ]);
+    let late_writes = ["skip", "retry"].map(|on_failure| {
+        let run = run(&consumer_with(on_failure, faults.clone(), json!("lost_writes")));
+        run.details().finding(&run.checks[0]).finding.witness.late_writes
+    });
+
+    assert!(late_writes[0] > 0);
+    assert_eq!(late_writes[0], late_writes[1]);
+}

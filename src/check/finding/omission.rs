@@ -166,7 +166,8 @@ impl Reason {
                  the load ends, so it needs such a `duration`."
             }
             Self::LaterAbandoned => {
-                "A `settle` that outlasts this work decides it. If a crash has interrupted it, judge the stores instead."
+                "A `settle` that outlasts this work decides it, or such a `duration` for a poison message. If a crash has \
+                 interrupted it, judge the stores instead."
             }
             Self::Expired => "Keep the messages for longer, or judge `lost_writes`.",
             Self::KindOfObject => "Use each key for one kind of object, and `counter_bounds` for counters.",

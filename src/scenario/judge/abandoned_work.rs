@@ -18,23 +18,31 @@ use crate::model::observations::{
 };
 use crate::observe::finished::FinishedRun;
 use crate::observe::hops;
+use crate::observe::load::LoadWindow;
 use crate::run::epilogue::Moment;
 use crate::run::system_state::ReplicaState;
 
 /// Returns the growth of a figure of a service's replicas since the final reads began, plus the open work that may still add to it.
 /// That is zero for a figure that counts no abandoned work.
-pub(super) fn later_abandoned(run: &FinishedRun<'_>, figure: &str, service: ServiceIndex, nodes: &[NodeId]) -> u64 {
+pub(super) fn later_abandoned(load: &LoadWindow<'_>, figure: &str, service: ServiceIndex, nodes: &[NodeId]) -> u64 {
+    let run = load.run;
     let state = run.ending.state(Moment::Last);
     let declaration = run.scenario.service(service).what.declaration();
     let is_own = |replica: &ReplicaState| nodes.contains(&replica.node);
 
     let open = match figure {
-        DEAD_LETTERS if declaration.max_deliveries().is_some() => {
+        DEAD_LETTERS => {
+            let Some(limit) = declaration.max_deliveries() else { return 0 };
             let held = sum_over_shards(run, service, |replica| if is_own(replica) { replica.held.len() } else { 0 });
-            held + healed_poison_messages(run, service)
+            held + healed_poison_messages(run, run.scenario.routes.workers(service.0), limit.into())
         }
         SKIPPED_MESSAGES if declaration.skips_failures() => messages_for(run, declaration),
-        EXPIRED_MESSAGES => messages_for(run, declaration),
+        EXPIRED_MESSAGES => {
+            // A poison message that is retried would block its partition until it expires, and later messages may expire with it.
+            let is_blocked = !declaration.skips_failures() && healed_poison_messages(run, &[service.0], u64::MAX) > 0;
+            let blocked = load.largest_lag(service.0).filter(|_| is_blocked).unwrap_or(0);
+            messages_for(run, declaration) + blocked as usize
+        }
         FAILED_COMPENSATIONS => {
             let replicas = state.replicas(service).iter().filter(|replica| is_own(replica));
             let in_progress: usize = replicas.map(|replica| replica.in_progress.len()).sum();
@@ -56,12 +64,10 @@ fn growth(run: &FinishedRun<'_>, figure: &str, nodes: &[NodeId]) -> u64 {
     last_count(run, figure, nodes).saturating_sub(earlier.sum())
 }
 
-/// Counts the poison messages of a queue that had deliveries left when the end of the load healed them.
-fn healed_poison_messages(run: &FinishedRun<'_>, queue: ServiceIndex) -> usize {
-    let scenario = run.scenario;
-    let limit = scenario.service(queue).what.declaration().max_deliveries().map_or(0, u64::from);
-    let workers = scenario.routes.workers(queue.0).iter();
-    let workers: Vec<_> = workers.flat_map(|&it| run.simulation.replicas(&scenario.services[it].name)).collect();
+/// Counts the poison messages of some worker services that had failed fewer than `limit` times when the end of the load healed them.
+fn healed_poison_messages(run: &FinishedRun<'_>, workers: &[usize], limit: u64) -> usize {
+    let workers: Vec<_> =
+        workers.iter().flat_map(|&it| run.simulation.replicas(&run.scenario.services[it].name)).collect();
 
     let faults = run.faults.iter().zip(run.injector.resolved().faults);
     faults

@@ -45,7 +45,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, 
         largest_lag: &|| load.largest_lag_among(callers.named),
         later_abandoned: &|figure| match callers.named {
             Some(Named::Service(service) | Named::Shard(service, _)) => {
-                later_abandoned(run, figure, ServiceIndex(service), &load.nodes(callers.named))
+                later_abandoned(&load, figure, ServiceIndex(service), &load.nodes(callers.named))
             }
             Some(Named::Client(_)) | None => 0,
         },

@@ -205,7 +205,7 @@ impl FigureBounds {
         } else {
             (
                 Reason::LaterAbandoned,
-                text!("{} whose work was unfinished when the run had settled", Text::count(count, "request")),
+                text!("{} whose work a crash or the end of the run cut short", Text::count(count, "request")),
             )
         };
 
