@@ -486,3 +486,24 @@ fn writes_that_were_already_late_are_no_price_of_losing_none() {
     assert!(late_writes[0] > 0);
     assert_eq!(late_writes[0], late_writes[1]);
 }
+
+/// The message is delivered at once and after a second. The run ends at 3 s, and the compensation follows at 5 s.
+#[test]
+fn a_duplicate_that_is_compensated_after_the_run_keeps_its_cause() {
+    let file = json!({
+        "version": 1, "title": "A slow saga", "duration": "1s", "settle": "2s",
+        "services": {
+            "stock": { "single": {} },
+            "jobs": { "queue": { "visibility_timeout": "1s", "max_receives": 2 } },
+            "saga": { "handler": {
+                "from": { "queue": "jobs", "at_once": 2 }, "steps": [{ "call": "stock", "undo": {} }, { "wait": "5s" }, "fail"]
+            } }
+        },
+        "clients": { "app": { "calls": "jobs", "arrivals": { "batch": { "items": 1 } }, "operations": { "append": 1 } } },
+        "hypothesis": { "always": ["doubled"] }
+    });
+
+    let check = &run(&file).checks[0];
+    assert_eq!(check.verdict, UNSAFE);
+    assert!(check.explanation.contains("applies every copy"), "{}", check.explanation);
+}

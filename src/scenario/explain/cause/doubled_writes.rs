@@ -5,10 +5,11 @@ use std::collections::BTreeSet;
 use partita_host::{Key, Request, Value};
 
 use crate::explain::facts::writes::{CopySource, Duplication, ResentWrite};
+use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::write_ids::WriteId;
-use crate::run::replicas::live_entries;
+use crate::run::epilogue::Moment;
 
 impl ServiceEvidence<'_> {
     fn applies_once(&self, service: usize) -> bool {
@@ -43,11 +44,13 @@ impl ServiceEvidence<'_> {
         let is_doubled = |(held, _, value): &(_, _, Value)| {
             held == key && matches!(value, Value::List(list) if list.iter().filter(|it| *it == element).count() > 1)
         };
-        let store = scenario
-            .routes
-            .stores(self.service)
-            .into_iter()
-            .find(|&store| live_entries(scenario, store, self.simulation).iter().flatten().any(is_doubled))?;
+
+        // A duplicate counts at any moment, even if a compensation removes it later.
+        let store = scenario.routes.stores(self.service).into_iter().find(|&store| {
+            let holder = ServiceIndex(scenario.holder(store));
+            let replicas = Moment::ALL.into_iter().flat_map(|moment| self.run.ending.state(moment).replicas(holder));
+            replicas.filter_map(|replica| replica.entries.as_ref()).flatten().any(is_doubled)
+        })?;
 
         let append = self.history().operations.iter().position(|operation| operation.request == *write)?;
         let source =
