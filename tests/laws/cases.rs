@@ -31,8 +31,11 @@ const FEWEST_PREMISES: u64 = 10;
 /// A law fails as vacuous if this many times the planned cases do not suffice for that.
 const MOST_ROUNDS: u64 = 5;
 
-/// A case fails after this time. The limit catches endless cases, and is far too generous to measure speed.
-const LONGEST_CASE: Duration = Duration::from_secs(600);
+/// Returns the time after which a case fails. The limit catches endless cases, and does not measure speed. The full tier has
+/// generated designs whose reviews take more than ten minutes on a slow machine.
+fn longest_case() -> Duration {
+    Duration::from_secs(by_tier(600, 600, 2_400))
+}
 
 #[derive(Default)]
 struct Selection {
@@ -156,7 +159,7 @@ struct Results {
 impl Results {
     fn check(&mut self, name: String, file: &Json, law: impl Fn(&Json) -> bool) {
         self.all += 1;
-        match time_limit::within(LONGEST_CASE, &name, || catch_unwind(AssertUnwindSafe(|| law(file)))) {
+        match time_limit::within(longest_case(), &name, || catch_unwind(AssertUnwindSafe(|| law(file)))) {
             Some(Ok(is_tested)) => self.tested += u64::from(is_tested),
             Some(Err(_)) | None => {
                 println!("PARTITA_LAW_CASE={name}: {file}");

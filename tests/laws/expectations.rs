@@ -1,6 +1,6 @@
 //! Expectations observe a run, and do not change it.
 
-use partita::check::Verdict;
+use partita::check::{Class, Verdict};
 use partita::store::Promise;
 use serde_json::{Value as Json, json};
 
@@ -64,11 +64,20 @@ fn final_reads_refute_no_promise_of_a_store() {
         let mut file = file.clone();
         (file["hypothesis"], file["final_reads"]) = (json!({ "always": promises(&file) }), json!(true));
         let with_reads = run(&file);
+        let mut patient = file.clone();
+        patient["settle"] = json!("60s");
         file["final_reads"] = json!(false);
         let without = run(&file);
-        for (check, before) in with_reads.checks.iter().zip(&without.checks) {
-            let is_refuted = |verdict| matches!(verdict, Verdict::Refuted(_));
-            assert!(!is_refuted(check.verdict) || is_refuted(before.verdict), "{check:#?}");
+
+        let is_refuted = |verdict| matches!(verdict, Verdict::Refuted(_));
+        let mut services = file["services"].as_object().expect("services").values();
+        let has_consumer = services.any(|service| service["handler"].get("from").is_some());
+        for (index, (check, before)) in with_reads.checks.iter().zip(&without.checks).enumerate() {
+            if is_refuted(check.verdict) && !is_refuted(before.verdict) {
+                // Final reads move the end of the run, which may then meet a write from the backlog of a consumer.
+                assert!(has_consumer && check.verdict == Verdict::Refuted(Class::Liveness), "{check:#?}");
+                assert_eq!(run(&patient).checks[index].verdict, Verdict::Holds, "{check:#?}");
+            }
         }
         with_reads.checks.iter().any(|check| check.verdict == Verdict::Holds)
     });
