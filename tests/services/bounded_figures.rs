@@ -43,7 +43,12 @@ fn counts_are_bounded_on_both_sides() {
         (refuted.verdict, &*refuted.name, refuted.anomaly.as_deref()),
         (REFUTED, "figure:inbox", Some("dead_letters"))
     );
-    assert_eq!(refuted.explanation, "The figure `dead_letters` of \"inbox\" is 3. That is above the bound of 2.");
+
+    // Each of the three messages is delivered twice.
+    let (cause, figure) = refuted.explanation.split_once('\n').expect("a cause");
+    assert!(cause.starts_with("The 6 attempts that failed had a newer version"), "{cause}");
+    assert_eq!(figure, "The figure `dead_letters` of \"inbox\" is 3. That is above the bound of 2.");
+
     // A count that never happened is 0.
     assert_eq!(check(false, "at_most", 0).verdict, Verdict::Holds);
     assert_eq!(check(false, "at_least", 1).verdict, REFUTED);
