@@ -461,6 +461,23 @@ fn a_poison_message_that_is_retried_may_still_expire() {
     }
 }
 
+/// Both services report the figure of their group. The only partition goes to one of them, whose `on_failure` decides.
+#[test]
+fn a_poison_message_may_expire_at_another_service_of_the_group() {
+    let bound = json!({ "of": "worker2", "figure": { "name": "expired_messages", "at_most": 0 } });
+    for (own, other, verdict, expires) in
+        [("retry", "skip", Verdict::Inconclusive, true), ("skip", "retry", Verdict::Holds, false)]
+    {
+        let mut file = consumer_with(own, json!([poison_message()]), bound.clone());
+        file["services"]["worker2"] = file["services"]["worker"].clone();
+        file["services"]["worker2"]["handler"]["from"]["on_failure"] = json!(other);
+        assert_eq!(run(&file).verdict, verdict, "{own}");
+
+        file["duration"] = json!("400s");
+        assert_eq!(matches!(run(&file).verdict, Verdict::Refuted(_)), expires, "{own}");
+    }
+}
+
 #[test]
 fn an_abandoned_message_is_explained_by_its_own_deliveries() {
     let faults = json!([poison_message(), { "crash": { "where": ["events-0"], "at": "7s", "for": "1s" } }]);

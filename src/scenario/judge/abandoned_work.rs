@@ -39,7 +39,11 @@ pub(super) fn later_abandoned(load: &LoadWindow<'_>, figure: &str, service: Serv
         SKIPPED_MESSAGES if declaration.skips_failures() => messages_for(run, declaration),
         EXPIRED_MESSAGES => {
             // A poison message that is retried would block its partition until it expires, and later messages may expire with it.
-            let is_blocked = !declaration.skips_failures() && healed_poison_messages(run, &[service.0], u64::MAX) > 0;
+            // The figure belongs to the whole group, so it does not matter which member retries.
+            let mut retrying = run.scenario.group_members(service.0);
+            retrying.retain(|&it| !run.scenario.services[it].what.declaration().skips_failures());
+
+            let is_blocked = healed_poison_messages(run, &retrying, u64::MAX) > 0;
             let blocked = load.largest_lag(service.0).filter(|_| is_blocked).unwrap_or(0);
             messages_for(run, declaration) + blocked as usize
         }
@@ -66,8 +70,7 @@ fn growth(run: &FinishedRun<'_>, figure: &str, nodes: &[NodeId]) -> u64 {
 
 /// Counts the poison messages of some worker services that had failed fewer than `limit` times when the end of the load healed them.
 fn healed_poison_messages(run: &FinishedRun<'_>, workers: &[usize], limit: u64) -> usize {
-    let workers: Vec<_> =
-        workers.iter().flat_map(|&it| run.simulation.replicas(&run.scenario.services[it].name)).collect();
+    let workers: Vec<_> = workers.iter().flat_map(|&it| run.reach.replicas(it)).copied().collect();
 
     let faults = run.faults.iter().zip(run.injector.resolved().faults);
     faults

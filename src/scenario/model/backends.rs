@@ -18,6 +18,12 @@ impl Scenario {
         Some((self.routes.place(declaration.takes_from()?)?, declaration.group()?))
     }
 
+    /// Returns the services of a service's consumer group, including itself. The result is empty if it belongs to no group.
+    pub(crate) fn group_members(&self, service: usize) -> Vec<usize> {
+        let Some(subscription) = self.subscription(service) else { return Vec::new() };
+        (0..self.services.len()).filter(|&it| self.subscription(it) == Some(subscription)).collect()
+    }
+
     /// Returns the source of a service that is the only member of its consumer group and receives no requests. Such a service is
     /// judged by the messages from its source.
     pub(crate) fn only_source(&self, service: usize) -> Option<usize> {

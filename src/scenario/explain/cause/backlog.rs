@@ -112,9 +112,8 @@ impl Explainer<'_> {
     }
 
     pub(crate) fn has_expired_messages(&self, workers: &[usize]) -> bool {
-        let mut nodes =
-            workers.iter().flat_map(|&it| self.run.simulation.replicas(&self.run.scenario.services[it].name));
-        nodes.any(|node| self.has_counted(node, EXPIRED_MESSAGES))
+        let mut nodes = workers.iter().flat_map(|&it| self.run.reach.replicas(it));
+        nodes.any(|&node| self.has_counted(node, EXPIRED_MESSAGES))
     }
 
     /// Removes the messages that later ones have overtaken. Such a message is a duplicate, has expired, or is for other workers.

@@ -26,9 +26,8 @@ impl Diagnosis<'_, '_> {
     /// Explains the lag of the group to which a service belongs.
     pub(crate) fn of_group_lag(&self, service: usize) -> Option<Chain> {
         let scenario = self.explainer.run.scenario;
-        let group @ (source, _) = scenario.subscription(service)?;
-        let members: Vec<_> =
-            (0..scenario.services.len()).filter(|&it| scenario.subscription(it) == Some(group)).collect();
+        let (source, _) = scenario.subscription(service)?;
+        let members = scenario.group_members(service);
         let backlog = self.explainer.backlog(source, &members);
 
         // The backlog lacks the messages that have expired unread, so it then says nothing about the processed ones.
