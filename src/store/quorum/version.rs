@@ -187,8 +187,10 @@ impl Versions {
 
     /// Returns when the object may be dropped, if all its versions are tombstones that expire.
     pub(super) fn forgotten_at(&self) -> Option<u64> {
-        let each = self.iter().map(|version| version.forgotten_at);
-        each.reduce(|one, other| Some(one?.max(other?))).flatten()
+        // Every write asks for this, so it stops at the first of the siblings that stays.
+        let mut expiries = self.iter().map(|version| version.forgotten_at);
+        let first = expiries.next()??;
+        expiries.try_fold(first, |latest, expiry| Some(latest.max(expiry?)))
     }
 
     /// Whether all versions are tombstones, and there is at least one.
