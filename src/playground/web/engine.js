@@ -38,11 +38,11 @@ export class Engine {
     }
 
     /**
-     * @param {string} packed the module, compressed by gzip, in base64
+     * @param {Promise<WebAssembly.Module>} module
      * @param {string} code the worker's script
      */
-    static of(packed, code) {
-        return new Engine(unpacked(packed), URL.createObjectURL(new Blob([code], { type: 'text/javascript' })));
+    static of(module, code) {
+        return new Engine(module, URL.createObjectURL(new Blob([code], { type: 'text/javascript' })));
     }
 
     /** Another engine, which works beside this one. */
@@ -105,13 +105,4 @@ export class Engine {
         this.worker?.then((worker) => worker.terminate());
         this.worker = null;
     }
-}
-
-/** @param {string} packed */
-async function unpacked(packed) {
-    const text = atob(packed.trim());
-    const bytes = new Uint8Array(text.length);
-    for (let i = 0; i < text.length; i++) bytes[i] = text.charCodeAt(i);
-    const module = new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'));
-    return WebAssembly.compile(await new Response(module).arrayBuffer());
 }

@@ -17,6 +17,7 @@ import { seeds } from './seeds.js';
 import { heldBy } from './share.js';
 import { sheet } from './sheet.js';
 import { touch } from './touch.js';
+import { unpackEngine } from './unpack.js';
 import { why } from './why.js';
 
 /** The scenario that is shown in place of one whose link is damaged. */
@@ -30,7 +31,7 @@ async function start() {
     const original = /** @type {HTMLElement} */ (document.documentElement.cloneNode(true));
     useCourse(part('own-course') ? JSON.parse(part('own-course')) : WORKSHOP);
 
-    const engine = Engine.of(part('engine'), part('worker'));
+    const engine = Engine.of(unpackEngine(part('engine'), part('brotli-decoder')), part('worker'));
     const place = element('div', { id: 'page' });
     const lead = element('span', { class: 'lead-in' }, element('span', { class: 'wordmark' }, 'partita'));
     const desk = new Desk(engine, place, lead);
