@@ -16,11 +16,15 @@ perform() {
 
 /// Returns the output, and the steps that have passed.
 fn run(folder: &Folder, arguments: &str, code: i32) -> (String, Vec<String>) {
+    run_with_base(folder, "", arguments, code)
+}
+
+fn run_with_base(folder: &Folder, base: &str, arguments: &str, code: i32) -> (String, Vec<String>) {
     let _ = std::fs::remove_dir_all(folder.path("done"));
     std::fs::create_dir(folder.path("done")).unwrap();
 
     let mut command = Command::new("bash");
-    command.arg(folder.path(".ci/run")).args(arguments.split_whitespace()).env_remove("CI_BASE");
+    command.arg(folder.path(".ci/run")).args(arguments.split_whitespace()).env("CI_BASE", base);
     (Printed::of(&command.output().unwrap(), arguments, code).stdout, folder.files("done"))
 }
 
@@ -34,9 +38,9 @@ fn it_goes_on_after_a_failure_and_repeats_only_the_failed_steps() {
     }
 
     let (printed, done) = run(&folder, "", 1);
-    assert_eq!(done.join(" "), "book doc examples features package pages playground quick scripts tokio");
+    assert_eq!(done.join(" "), "book doc examples features package pages quick scripts tokio wasm");
     assert!(printed.contains("failed: format slow clippy\n"), "{printed}");
-    assert!(printed.contains("the slowest tests\n10.000 s  playground::case\n"), "{printed}");
+    assert!(printed.contains("the slowest tests\n8.000 s  features::case\n"), "{printed}");
 
     for name in broken {
         std::fs::remove_file(folder.path(name)).unwrap();
@@ -45,4 +49,14 @@ fn it_goes_on_after_a_failure_and_repeats_only_the_failed_steps() {
     assert_eq!(run(&folder, "failed", 0).1, ["clippy", "format"]);
     assert_eq!(run(&folder, "failed", 0).1, [""; 0]);
     assert_eq!(run(&folder, "slow clipy", 2).1, [""; 0]);
+}
+
+#[test]
+fn with_a_base_the_playground_is_tested_instead_of_checked() {
+    let folder = Folder::new("ci-base");
+    folder.write(".ci/run", text_of(".ci/run")).write(".ci/steps", text_of(".ci/steps") + STAND_INS);
+
+    let (_, done) = run_with_base(&folder, "HEAD", "", 0);
+    let is_done = |step: &str| done.iter().any(|it| it == step);
+    assert_eq!(["pages", "playground", "wasm"].map(is_done), [true, true, false]);
 }
