@@ -94,13 +94,18 @@ use output::{CommandError, Output, Terminal, wants_colours};
 /// Exit codes: 0 the hypothesis holds; 1 it is refuted; 2 the command line or a file is invalid, or a result could not be written;
 /// 3 the run is inconclusive; 4 two runs of one seed differed.
 #[derive(Parser)]
-#[command(name = "partita", version, propagate_version = true)]
+#[command(name = "partita", version, long_version = long_version(), propagate_version = true)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
     /// When to use colours.
     #[arg(long, global = true, default_value = "auto", value_name = "WHEN")]
     color: ColorChoice,
+}
+
+/// Returns the text of `--version`. Builds with the same revision give every scenario and seed the same results.
+fn long_version() -> String {
+    format!("{} (simulation revision {})", env!("CARGO_PKG_VERSION"), journal::SIMULATION_REVISION)
 }
 
 #[derive(Subcommand)]

@@ -189,7 +189,8 @@ fn every_command_explains_itself() {
     for name in listed_commands(&help) {
         folder.check(&format!("help {name}"), 0, "Usage: partita", "");
     }
-    folder.check("--version", 0, concat!("partita ", env!("CARGO_PKG_VERSION"), "\n"), "");
+    folder.check("-V", 0, concat!("partita ", env!("CARGO_PKG_VERSION"), "\n"), "");
+    folder.check("--version", 0, concat!("partita ", env!("CARGO_PKG_VERSION"), " (simulation revision "), "");
 }
 
 #[test]

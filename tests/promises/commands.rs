@@ -60,8 +60,8 @@ fn check(stored: &str, lists: &[&str]) -> usize {
                     .difference(&now)
                     .filter(|field| !is_found(field))
                     .filter(|field| !field.ends_with("/verdicts/inconclusive"))
-                    // Overwritten losses are counted now, which leaves this list empty.
-                    .filter(|field| !field.contains("/not_judged/*/"))
+                    // Overwritten losses are counted now, which leaves this list empty. 375d3784 has stored others.
+                    .filter(|field| stored != "stored-cc420d80" || !field.contains("/not_judged/*/"))
                     .collect();
                 assert!(gone.is_empty(), "{name} has no {gone:?} any more");
             }

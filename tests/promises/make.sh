@@ -7,6 +7,7 @@
 #   make.sh partita-cc420d80 stored-cc420d80 commands.txt commands-2db0a8a.txt commands-a3aadc6a.txt commands-cc420d80.txt
 #   make.sh partita-9940b998 stored-9940b998 commands-9940b998.txt
 #   make.sh partita-2f9b3a3a stored-2f9b3a3a commands-2f9b3a3a.txt
+#   make.sh partita-375d3784 stored-375d3784 commands-375d3784.txt
 #
 # FOLDER/regressions is not made here: the property tests of the release wrote it.
 set -euo pipefail

@@ -3,12 +3,14 @@
 mod api;
 #[cfg(all(feature = "proptest", feature = "playground"))]
 #[rustfmt::skip]
-mod api_2f9b3a3a;
+mod api_375d3784;
 mod commands;
 mod corrected;
 mod hunts_and_courses;
+mod policies;
 #[allow(deprecated, reason = "it has the names of its release")]
 mod program;
+mod repairs_and_walks;
 mod reviews;
 mod stored;
 
@@ -27,8 +29,11 @@ const RELEASES: [(&str, &[&str]); 4] = [
 ];
 
 /// The same for later releases, which stored only their new kinds of file.
-const ADDITIONS: [(&str, &[&str]); 2] =
-    [("stored-9940b998", &["commands-9940b998.txt"]), ("stored-2f9b3a3a", &["commands-2f9b3a3a.txt"])];
+const ADDITIONS: [(&str, &[&str]); 3] = [
+    ("stored-9940b998", &["commands-9940b998.txt"]),
+    ("stored-2f9b3a3a", &["commands-2f9b3a3a.txt"]),
+    ("stored-375d3784", &["commands-375d3784.txt"]),
+];
 
 /// Where the promises are.
 fn promises(name: &str) -> PathBuf {

@@ -6,6 +6,7 @@
     reason = "the programs use the standard library on purpose"
 )]
 
+mod api_375d3784;
 mod linux;
 mod processes;
 mod refusals;
