@@ -134,7 +134,7 @@ fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> 
     }
 
     let planned = seeds.end - seeds.start;
-    let wanted = if planned >= CI_CASES { FEWEST_PREMISES.max(planned / 5) } else { 0 };
+    let wanted = wanted_premises(planned);
     for seed in seeds.start..seeds.start + MOST_ROUNDS * planned {
         if seed >= seeds.end && (results.tested >= wanted || !results.failed.is_empty()) {
             break;
@@ -146,6 +146,19 @@ fn check_law(kept: Vec<(String, Json)>, seeds: Range<u64>, generate: fn(u64) -> 
     assert!(failed.is_empty(), "{} of {all} cases break the law: {}", failed.len(), failed.join(", "));
     assert!(tested >= wanted, "the premise held in only {tested} of {all} cases");
     println!("the premise held in {tested} of {all} cases");
+}
+
+/// Returns the number of cases in which the premise of a law has to hold, given the number of planned seeds.
+#[expect(clippy::disallowed_methods, reason = "the environment chooses the cases, and is no part of a run")]
+fn wanted_premises(planned: u64) -> u64 {
+    if planned >= CI_CASES {
+        FEWEST_PREMISES.max(planned / 5)
+    } else if std::env::var_os("PARTITA_LAW_CASE").is_some() {
+        0
+    } else {
+        // The quick tier only shows that the laws run.
+        by_tier(0, 1, 1)
+    }
 }
 
 #[derive(Default)]
@@ -185,6 +198,20 @@ fn a_rare_premise_gets_further_cases() {
 #[should_panic(expected = "the premise held in only 0 of 320 cases")]
 fn a_vacuous_law_fails() {
     check_law(Vec::new(), 0..64, Json::from, |_| false);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "the quick tier demands no premise")]
+#[should_panic(expected = "the premise held in only 0 of 10 cases")]
+fn a_vacuous_sample_fails() {
+    check_law(Vec::new(), 0..2, Json::from, |_| false);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "the quick tier demands no premise")]
+#[should_panic(expected = "the premise held in only 0 of 1 cases")]
+fn a_vacuous_law_over_files_fails() {
+    check_law(vec![("file".to_owned(), Json::Null)], 0..0, Json::from, |_| false);
 }
 
 #[test]

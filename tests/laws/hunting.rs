@@ -63,7 +63,7 @@ fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
             for check in &run.checks {
                 let is_broken = matches!(check.verdict.class(), Some(Class::Safety | Class::Crash));
                 assert!(
-                    !is_broken || is_only_implied(&file, &check.name, check.service.as_deref()),
+                    !is_broken || has_unsafe_setting(&run.resolved, &check.name, check.service.as_deref()),
                     "seed {seed}: {check:?}"
                 );
             }
@@ -73,12 +73,42 @@ fn generated_systems_keep_their_promises_and_their_resolved_scenarios_repeat() {
     });
 }
 
-/// Whether a check is one that a service in front of the stores does not promise. A generated design may really fail it, as with a
-/// worker that acknowledges before its work.
-fn is_only_implied(file: &serde_json::Value, check: &str, service: Option<&str>) -> bool {
+/// Whether a service in front of the stores has a reason to fail a check that it does not promise, such as a worker that acknowledges
+/// before its work. `file` is a resolved scenario, so it has the defaults.
+fn has_unsafe_setting(file: &Json, check: &str, service: Option<&str>) -> bool {
     let is_in_front = |name: &str| {
         ["handler", "cache", "queue", "topic"].iter().any(|kind| file["services"][name].get(kind).is_some())
     };
-    let is_implied = ["lost_writes", "doubled", "counter_bounds", "agree"].iter().any(|kind| check.starts_with(kind));
-    is_implied && service.is_none_or(is_in_front)
+    if !service.is_none_or(is_in_front) {
+        return false;
+    }
+
+    let settings = format!("{}{}", file["services"], file["clients"]);
+    let has_any = |patterns: &[&str]| patterns.iter().any(|pattern| settings.contains(pattern));
+    match check.split(':').next() {
+        Some("lost_writes") => has_any(&LOSING_SETTINGS),
+        Some("doubled") => has_any(&REPEATING_SETTINGS),
+        Some("counter_bounds") => has_any(&LOSING_SETTINGS) || has_any(&REPEATING_SETTINGS),
+        // Any crash between the writes to two stores leaves them different.
+        Some("agree") => true,
+        _ => false,
+    }
 }
+
+/// The settings under which an acknowledged write may be dropped, or overwritten by an older one.
+const LOSING_SETTINGS: [&str; 11] = [
+    r#""acknowledge":"before""#,
+    r#""durable":false"#,
+    r#""max_receives":"#,
+    r#""on_failure":"skip""#,
+    r#""behind":"#,
+    r#""writes":true"#,
+    r#""order":"none""#,
+    r#""resend_writes":true"#,
+    r#""failover":{"#,
+    r#""sync":"never""#,
+    r#""last_writer_wins""#,
+];
+
+/// The settings under which a store may get a write twice.
+const REPEATING_SETTINGS: [&str; 2] = [r#""resend_writes":true"#, r#""from":{"#];

@@ -4,6 +4,7 @@
 use partita::explore::remedies::Search;
 use partita::explore::remedies::repair::RepairSearch;
 use partita::explore::{Hunt, Pool};
+use partita::kernel::{Draw, SplitMix64};
 use partita::scenario::{Registry, WholeFailure};
 use serde_json::{Value as Json, json};
 
@@ -150,6 +151,45 @@ fn check_whole_repair(test: &str, file: &Json) -> bool {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_repair_of_a_generated_design_keeps_its_world_and_is_final() {
     for_a_sample(64, super::weaknesses::design, |file| check_whole_repair("generated", file));
+}
+
+/// Returns a first draft with a store, a handler, little load and no guards, whose review takes a fraction of a second.
+fn small_draft(case: u64) -> Json {
+    let mut draws = SplitMix64::new(case ^ 0x64_7261_6674);
+    let stores = [
+        json!({ "single": {} }),
+        json!({ "single": { "sync": "never" } }),
+        json!({ "primary_replica": { "replicas": 3, "failover": { "after": "2s" } } }),
+    ];
+    let mut services = json!({ "db": draws.pick(&stores) });
+
+    let mut callee = "db";
+    if draws.below(3) == 0 {
+        let from = json!({ "queue": "jobs", "at_once": 4, "acknowledge": draws.pick(&["before", "after"]) });
+        services["jobs"] = json!({ "queue": { "visibility_timeout": "2s" } });
+        services["worker"] = json!({ "handler": { "from": from, "steps": [{ "call": "db" }] } });
+        callee = "jobs";
+    }
+
+    let browse = json!([{ "wait": format!("{}ms", draws.in_range(1..=20)) }]);
+    let steps = json!([{ "by_endpoint": { "browse": browse, "order": [{ "call": callee }] } }]);
+    let (replicas, workers) = (draws.in_range(1..=2), draws.in_range(4..=10));
+    services["api"] = json!({ "handler": { "replicas": replicas, "max_concurrent": workers, "steps": steps } });
+
+    let client = json!({
+        "calls": "api", "arrivals": { "poisson": format!("{}/s", draws.in_range(5..=15)) }, "timeout": "2s", "guards": [],
+        "endpoints": { "browse": { "read": 2 }, "order": { "append": 1 } },
+    });
+    json!({
+        "version": 1, "title": "A small draft", "seed": case, "duration": "10s", "services": services,
+        "clients": { "users": client }, "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }] },
+    })
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn the_repair_of_a_small_draft_keeps_its_world_and_is_final() {
+    for_a_sample(8, small_draft, |file| check_whole_repair("small", file));
 }
 
 #[test]
