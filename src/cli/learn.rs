@@ -339,6 +339,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn each_command_of_a_lesson_is_right() {
         let registry = Registry::standard();
         for lesson in &workshop().course.lessons {

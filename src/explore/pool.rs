@@ -260,6 +260,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn the_largest_scenario_limits_the_threads() {
         let [small, large] = ["1s", "3000s"].map(|duration| {
             let file = json!({

@@ -198,6 +198,7 @@ fn play(name: &str, vice: &str, operations: &Json, expectation: &Json) -> (u8, J
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_vice_is_found_by_its_check() {
     let check = |operations: Json, expectation: Json, vice: &str, says: &str| {
         let name = expectation.as_str().map_or_else(

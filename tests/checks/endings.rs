@@ -56,6 +56,7 @@ fn a_state_that_is_not_final_refutes_nothing() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn harm_is_found_however_it_is_hidden() {
     for (name, observed) in [
         ("wiped-and-down", "21 lost writes"),
@@ -102,6 +103,7 @@ fn etcd_loses_no_write_in_harsh_chaos() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn replicas_that_still_catch_up_are_late_and_the_named_settle_suffices() {
     let mut file = file("still-catching-up");
     let late = run(&file);
@@ -119,6 +121,7 @@ fn a_missed_deadline_between_two_faults_is_refuted() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_permanent_crash_takes_its_disk_and_starts_the_phase_after() {
     for (name, verdict) in [("broker-never-returns", UNSAFE), ("primary-lost", Verdict::Holds)] {
         let mut file = file(name);
@@ -142,6 +145,7 @@ fn a_budget_counts_replicas_that_still_recover() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_report_says_what_a_file_does_not_test() {
     for (name, words) in [
         ("broker-never-returns", "`heal` brought orders-0 back"),

@@ -33,11 +33,13 @@ fn judge(mistake: Option<Mistake>, expected: Answer) -> u64 {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn whatever_an_ideal_store_answers_has_snapshots() {
     assert_eq!(judge(None, Answer::Holds), 12 * seeds());
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_single_mistake_is_found() {
     for mistake in [Mistake::LostUpdate, Mistake::LongFork] {
         assert!(judge(Some(mistake), Answer::Refuted) >= seeds(), "{mistake:?}");

@@ -180,6 +180,7 @@ fn what_no_client_asked_for_is_put_to_no_test() {
 /// What holds a client, or lets its clock crawl, keeps it from ending its operations; so the run does not wait for it before
 /// everything heals. It resumes then, and what was open ends.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_holds_a_client_heals() {
     let holds = [
         json!([{ "id": "held", "pause": { "where": ["a"], "at": "1s" } }]),
@@ -252,6 +253,7 @@ fn liveness_is_about_what_follows_healing() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_core_gets_on_without_the_rest() {
     let of_core = |store: Json, seed: u64| {
         let mut scenario =

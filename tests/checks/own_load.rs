@@ -128,6 +128,7 @@ fn probes_take_turns_if_two_in_a_row_exceed_the_timeout() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn new_probes_do_not_starve_one_that_was_refused() {
     let shedding = json!({ "replicas": 1, "max_concurrent": 1, "max_waiting": 0, "steps": [{ "work": "40ms" }] });
     let mut file = scenario(&json!({ "front": { "handler": shedding } }));

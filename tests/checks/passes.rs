@@ -83,6 +83,7 @@ fn no_sound_file_is_blamed() {
 
 /// All sessions wait from about 1s until their timeout at 9s, although the store is reachable again from 2s on.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_closed_loop_does_not_hide_a_stall_at_the_deadline() {
     let file = |duration, within| {
         json!({
@@ -463,6 +464,7 @@ fn a_poison_message_that_is_retried_may_still_expire() {
 
 /// Both services report the figure of their group. The only partition goes to one of them, whose `on_failure` decides.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_poison_message_may_expire_at_another_service_of_the_group() {
     let bound = json!({ "of": "worker2", "figure": { "name": "expired_messages", "at_most": 0 } });
     for (own, other, verdict, expires) in

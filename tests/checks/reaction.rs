@@ -25,6 +25,7 @@ fn muted(at: &str, length: &str) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_time_counts_from_the_start_of_each_faulty_period() {
     let endless = json!({ "muted": true, "pause": { "where": ["web-0"], "at": "6s" } });
     for (faults, seconds) in [
@@ -43,6 +44,7 @@ fn the_time_counts_from_the_start_of_each_faulty_period() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn checks_of_load_leave_out_the_reaction_and_nothing_else() {
     // The surge brings 1,000 requests a second to a worker that serves 500. Its backlog of 250 is gone 625 ms after its end.
     let surge = json!({ "surge": { "where": ["app"], "factor": 10, "at": "2s", "for": "500ms" } });

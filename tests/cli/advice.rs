@@ -370,6 +370,7 @@ fn commands_for_a_scenario_from_a_pipe_come_with_a_note() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_dip_within_the_warm_up_does_not_hide_the_rollout() {
     // No replica is ready after the crash at 1s. All are ready again by 8s, and the rollout begins at 15s.
     let all = json!({ "all": { "of": "api" } });

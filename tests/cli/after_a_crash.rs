@@ -66,6 +66,7 @@ fn cached_store(outage: &str, checks: Json) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_cache_in_front_of_its_store_is_empty_after_a_long_outage_too() {
     let words = r#"The cache "cache" was empty after a restart, and "db" cannot carry the load"#;
     assert_named(&cached_store("10ms", of_requests()), words);
@@ -73,6 +74,7 @@ fn a_cache_in_front_of_its_store_is_empty_after_a_long_outage_too() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_empty_cache_is_named_without_an_overload() {
     let words = r#"The cache "cache" was empty after a restart, and most of the harmed requests were misses."#;
 
@@ -86,6 +88,7 @@ fn an_empty_cache_is_named_without_an_overload() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_empty_cache_is_not_blamed_for_its_outage_or_for_another_fault() {
     assert_not_named(&cached_store("6s", of_requests()), "was empty");
 
@@ -119,6 +122,7 @@ fn group(members: u32, session_timeout: &str, fault: Json) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_group_waits_for_the_session_of_a_silent_member() {
     // In the last case, the run ends before the session.
     let cases = [
@@ -134,6 +138,7 @@ fn a_group_waits_for_the_session_of_a_silent_member() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_session_is_not_blamed_if_no_member_could_have_done_the_work() {
     for family in ["crash", "pause"] {
         assert_not_named(&group(1, "5s", fault(family, &["w-0"], "6s")), "waits up to");
@@ -170,6 +175,7 @@ fn locking_workers(lease: &str, fault: Json) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn requests_and_workers_wait_for_the_lease_of_a_dead_holder() {
     let words = r#""locks" frees the lock of a dead holder only when its `lease` of 5s ends."#;
     for design in [locking_handler, locking_workers] {
@@ -193,6 +199,7 @@ fn senders_that_await_the_work_wait_for_the_lease_too() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_lease_is_not_blamed_for_a_slow_holder_an_outage_or_a_late_redelivery() {
     for design in [locking_handler, locking_workers] {
         assert_not_named(&design("5s", fault("pause", &["db-0"], "3s")), "`lease`");

@@ -7,6 +7,7 @@ use crate::support::program::Folder;
 const ANSWER: &str = "Everything is answered.";
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_changed_run_has_no_written_answer() {
     let file = json!({
         "version": 1, "title": "Asked", "seed": 7, "duration": "1s", "question": "What happens?", "answer": ANSWER,

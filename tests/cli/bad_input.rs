@@ -58,6 +58,7 @@ fn all_problems_are_reported_at_once() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_is_no_scenario_is_refused() {
     let folder = Folder::new("syntax");
     let check = |text: &[u8], says: &str| {
@@ -140,6 +141,7 @@ fn absurd_numbers_are_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_longest_times_do_no_harm() {
     let folder = Folder::new("long");
     folder.write("small.json", SMALL);
@@ -153,6 +155,7 @@ fn the_longest_times_do_no_harm() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn names_that_mean_nothing_are_refused() {
     let folder = Folder::new("names");
     let check = |from: &str, to: &str, says: &str| check_changed(&folder, from, to, says);

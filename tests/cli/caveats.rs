@@ -43,6 +43,7 @@ fn every_command_reports_runs_that_hold_with_an_omission() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_stored_sweep_keeps_its_omissions_however_it_was_made() {
     let folder = folder("caveats-stored");
     let sweep = "sweep down.json --vary /faults/0/crash/for=[\"1ms\",\"300ms\"]";

@@ -33,6 +33,7 @@ fn a_scenario_is_run_by_file_and_by_name() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_seed_decides_everything() {
     let folder = Folder::new("seed");
     folder.write("small.json", SMALL);
@@ -96,6 +97,7 @@ fn a_document_has_its_fields_and_its_sums() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_run_is_checked_for_determinism() {
     let folder = Folder::new("determinism");
     folder.write("small.json", SMALL).write("lost.json", REFUTED);
@@ -146,6 +148,7 @@ fn a_new_scenario_is_right_and_holds() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_bundled_scenario_is_copied_to_be_edited() {
     let folder = Folder::new("copied");
     folder.check("new mine --from first/one-node", 0, "mine.json\n", "run it: ");
@@ -181,6 +184,7 @@ fn the_schema_is_json() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_command_explains_itself() {
     let folder = Folder::new("help");
     let help = folder.check("--help", 0, "Exit codes: 0 the hypothesis holds; 1 it is refuted", "").stdout;

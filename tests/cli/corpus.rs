@@ -13,6 +13,7 @@ fn kept(folder: &Folder) -> Vec<String> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_fails_is_kept_and_fails_again() {
     let folder = Folder::new("corpus");
     let lines = kept(&folder);
@@ -60,6 +61,7 @@ fn corpora_are_put_together_in_any_order() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_is_no_longer_so_is_told() {
     let folder = Folder::new("corpus-differs");
     let lines = kept(&folder);

@@ -12,6 +12,7 @@ fn example() -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_course_is_validated_printed_and_run() {
     let folder = Folder::new("course");
     folder.write("c.json", example().to_string());
@@ -64,6 +65,7 @@ fn each_mistake_is_reported_at_its_place() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn goals_of_one_kind_are_judged_apart() {
     // The solution serves all writes, but no write is answered without a round trip.
     let latency = |says: &str, phase: &str, at_most: &str| json!({ "says": says, "phase": phase, "expect": { "latency": { "quantile": 0.5, "at_most": at_most } } });
@@ -102,6 +104,7 @@ fn example_with_sandbox() -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_task_in_the_sandbox_is_run_and_its_mistakes_are_reported() {
     let folder = Folder::new("course-sandbox");
     folder.write("c.json", example_with_sandbox().to_string()).check("validate c.json", 0, "c.json: ok", "");
@@ -127,6 +130,7 @@ fn a_task_in_the_sandbox_is_run_and_its_mistakes_are_reported() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_filter_is_applied_or_refused() {
     // The first quarter of the writes is served, and none after the crash. So only the filter makes the choice right.
     let mut course = example_with_sandbox();

@@ -332,6 +332,7 @@ fn a_bad_output_is_refused_before_the_work() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn two_outputs_with_one_name_are_refused() {
     let folder = prepared("every-pair");
     for Row { command, work, outputs, .. } in TABLE {

@@ -5,6 +5,7 @@ use crate::support::program::{Folder, slashed};
 const LATE: &str = "explore schedules/late-store --deliveries 10ms";
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_failing_run_is_written_and_replays() {
     let folder = Folder::new("explore");
     let found = folder.document(&format!("{LATE} --out found"), 1);

@@ -104,6 +104,7 @@ fn a_missing_base_and_a_cycle_are_named() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_name_without_an_ending_is_always_bundled() {
     let folder = Folder::new("extends-bundled");
     folder.write("first/unsynced", BASE).write("a.json", child("first/unsynced", r#""note": "n""#));
@@ -112,6 +113,7 @@ fn a_name_without_an_ending_is_always_bundled() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_schedule_is_read_beside_the_file_that_names_it() {
     for (file, parameter) in [("rates.csv", "unused"), ("$rate", "rates.csv"), ("${rate}.csv", "rates")] {
         let folder = folder("extends-schedule", r#""note": "n""#);
@@ -142,6 +144,7 @@ fn a_file_without_services_of_its_own_is_recognised_as_a_scenario() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_output_overwrites_a_base_or_needs_it_later() {
     let folder = folder("extends-outputs", r#""set": { "rate": "5/s" }"#);
     folder.run("shrink tests/child.json --out shop.json", 2);

@@ -57,6 +57,7 @@ fn each_file_gets_a_line_and_the_gravest_decides() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn objects_are_what_they_are_said_to_be() {
     let folder = Folder::new("history-models");
     let events = |operations: &[(&str, &str)]| -> String {
@@ -388,6 +389,7 @@ fn registers_of_transactions_are_read() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn bad_usage_is_said() {
     let folder = Folder::new("history-usage");
     folder.write("fine.edn", FINE);
@@ -467,6 +469,7 @@ fn a_long_log_with_unknown_appends_takes_no_search() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_a_run_leaves_is_judged_as_by_the_run() {
     let folder = Folder::new("history-of-a-run");
     folder.write("small.json", SMALL).write("lost.json", REFUTED);
@@ -503,6 +506,7 @@ fn what_a_run_leaves_is_judged_as_by_the_run() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_application_exports_the_histories_of_its_data_checks() {
     let folder = Folder::new("history-partial");
     folder.run("run systems/n-plus-one-batched --out o", 0);

@@ -36,6 +36,7 @@ fn folder(test: &str) -> Folder {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_kept_failure_repeats_and_its_repair_passes() {
     let folder = folder("hunt-keeps");
     folder.check(
@@ -63,6 +64,7 @@ fn the_original_of_a_story_under_another_seed_can_be_kept() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_result_does_not_depend_on_the_jobs() {
     let folder = folder("hunt-jobs");
     let [one, five] = [1, 5].map(|jobs| {
@@ -76,6 +78,7 @@ fn the_result_does_not_depend_on_the_jobs() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_pass_says_what_it_judged_and_how_hard_it_looked() {
     let stdout = folder("hunt-holds").run(&format!("hunt db.json {REPAIR} --seeds 0..8"), 0).stdout;
     for part in [
@@ -97,6 +100,7 @@ fn a_hunt_without_a_check_is_inconclusive() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_deep_sweep_in_shards_has_the_bytes_of_one_in_one_piece() {
     let folder = folder("hunt-shards");
     let sweep = format!(r#"sweep db.json {REPAIR} --set /swarm="deep" --seeds 0..6"#);
@@ -109,6 +113,7 @@ fn a_deep_sweep_in_shards_has_the_bytes_of_one_in_one_piece() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_takes_the_newest_edition_unless_the_file_or_a_flag_names_one() {
     let folder = folder("hunt-editions");
     let hunt = format!("hunt db.json {REPAIR} --seeds 0..2");
@@ -133,6 +138,7 @@ fn a_failure_is_repaired_in_the_edition_that_found_it() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_pass_names_the_faults_that_it_spared() {
     let never_syncs = r#"hunt db.json --set /services/db/single={"sync":"never"} --seeds 0..4"#;
     let folder = folder("hunt-spared");
@@ -143,6 +149,7 @@ fn a_pass_names_the_faults_that_it_spared() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn liveness_joins_the_default_checks_of_edition_2() {
     let folder = folder("hunt-liveness");
     let judged = |edition| {

@@ -111,6 +111,7 @@ fn an_interrupted_repair_never_replaces_its_design() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 #[cfg(debug_assertions)]
 fn an_interrupted_search_for_remedies_prints_what_it_has() {
     let folder = Folder::new("interrupted-why");
@@ -274,6 +275,7 @@ fn an_interruption_ends_the_shrinking_of_a_sweep() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_interrupted_run_keeps_its_history() {
     let folder = Folder::new("interrupted-single-run");
     folder.write("endless.json", ENDLESS);

@@ -115,6 +115,7 @@ mod unix {
     const FULL_DISK: &str = "trap '' XFSZ; ulimit -f 8; exec \"$0\"";
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
     fn a_full_disk_leaves_the_earlier_results_and_costs_no_verdict() {
         let folder = folder_with_scenarios("kept-full-disk");
         folder.run("run small.json --out r --report page.html", 0);

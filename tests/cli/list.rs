@@ -27,6 +27,7 @@ fn every_folder_of_scenarios_is_a_topic() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_search_needs_all_words_and_sees_guards_and_faults() {
     let folder = Folder::new("list-search");
     let has = |arguments: &str, name: &str| listed(&folder, arguments).iter().any(|found| found == name);

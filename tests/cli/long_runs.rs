@@ -19,6 +19,7 @@ fn run_with_limit(test: &str, step: &str, memory: &str, code: i32) -> Printed {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_run_that_holds_is_not_repeated() {
     let (long, short) =
         (run_with_limit("long-holds", "1ms", "4MB", 0), run_with_limit("long-holds", "1ms", "8GB", 0));
@@ -27,6 +28,7 @@ fn a_run_that_holds_is_not_repeated() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_refuted_run_is_repeated_for_its_causes() {
     let (long, short) =
         (run_with_limit("long-refuted", "fail", "4MB", 1), run_with_limit("long-refuted", "fail", "8GB", 1));
@@ -36,6 +38,7 @@ fn a_refuted_run_is_repeated_for_its_causes() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_verdict_stands_if_the_record_does_not_fit() {
     let printed = run_with_limit("long-tight", "fail", "1300kB", 1);
     assert!(

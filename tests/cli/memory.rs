@@ -35,6 +35,7 @@ fn suggested_limit(message: &str) -> String {
 const UNLIMITED: &str = r#"--set /limits/memory="8GB""#;
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_recheck_needs_no_memory_for_a_trace() {
     let folder = folder_with("memory-recheck", &chain("1600kB"));
     assert!(folder.run("sweep s.json --seeds 0..2", 1).stdout.contains("with the same result"));

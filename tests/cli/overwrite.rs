@@ -7,6 +7,7 @@ use serde_json::json;
 use crate::support::program::{Folder, Printed, REFUTED, SMALL};
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn inputs_and_scenarios_are_not_replaced() {
     let folder = Folder::new("overwrite");
     let scenarios = ["a.json", "b.json", "d/scenario.json", "d/tolerance.json", "d/lost-safety.json"];
@@ -55,6 +56,7 @@ fn the_schedule_of_a_scenario_is_an_input() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_can_be_repeated_in_their_own_folder() {
     let folder = Folder::new("overwrite-results");
     folder.write("a.json", SMALL);

@@ -25,6 +25,7 @@ fn a_page_shows_the_run_and_leaves_it_as_it_is() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_folder_of_results_is_run_again() {
     let folder = Folder::new("page-of-results");
     folder.write("lost.json", REFUTED);

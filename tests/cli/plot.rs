@@ -8,6 +8,7 @@ fn count(svg: &str, class: &str) -> usize {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_sweep_is_drawn() {
     let folder = Folder::new("plot");
     folder.write("small.json", SMALL);
@@ -56,6 +57,7 @@ fn a_sweep_is_drawn() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn two_values_make_a_heat_map() {
     let folder = Folder::new("plot-heat");
     folder.write("a&b.json", SMALL);

@@ -139,6 +139,7 @@ fn registers_of_transactions_may_hold_something_at_first() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn workloads_of_public_test_suites_are_judged() {
     let folder = Folder::new("recordings-workloads");
     let check = |options: &str, code: i32, text: String, says: &str| {

@@ -8,6 +8,7 @@ const FILES: [&str; 6] =
     ["history.edn", "history.jsonl", "manifest.json", "results.csv", "scenario.json", "timing.json"];
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_folder_of_results_is_complete() {
     let folder = Folder::new("out");
     folder.write("small.json", SMALL).write("lost.json", REFUTED);
@@ -101,6 +102,7 @@ fn a_resolved_scenario_is_the_same_run() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_trace_is_written_and_compared() {
     let folder = Folder::new("trace");
     folder.write("small.json", SMALL);
@@ -151,6 +153,7 @@ fn what_is_no_trace_is_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_run_that_does_not_start_answers_no_question() {
     let folder = Folder::new("load-too-large");
     let printed = folder.check(r#"run patterns/hedge --set /duration="100d""#, 3, "was not started", "1728 million");

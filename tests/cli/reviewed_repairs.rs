@@ -69,6 +69,7 @@ fn list(value: &Value) -> &[Value] {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_lone_store_needs_another_kind() {
     let bench = Workbench::of_file("one-server");
     let search = bench.search("redundancy:store.single", "");

@@ -19,6 +19,7 @@ fn the_suggested_command_does_not_overwrite_its_input() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_is_left_fails_alike() {
     let folder = Folder::new("shrink");
     folder.write("lost.json", lost());
@@ -50,6 +51,7 @@ fn a_budget_counts_runs_or_time() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_does_not_fail_is_not_shrunk() {
     let folder = Folder::new("shrink-holds");
     folder.write("small.json", SMALL);
@@ -121,6 +123,7 @@ fn shrunk(folder: &Folder, file: &Value, options: &str) -> (Value, String) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_property_stays() {
     let (file, folder) = (with_decoys(), Folder::new("shrink-property"));
     for expectation in ["lost_writes", "linearizable"] {
@@ -137,6 +140,7 @@ fn the_property_stays() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_pin_keeps_its_item_when_others_leave_the_list() {
     let (file, folder) = (with_decoys(), Folder::new("shrink-pins"));
     let pins = "--pin /faults/1 --pin /clients/writer/operations/script/0/write --pin /clients/reader/timeout \
@@ -171,6 +175,7 @@ fn a_pin_that_names_nothing_is_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_setting_that_the_original_needs_stays_and_the_failure_of_a_share_is_an_example() {
     // With one attempt, the 10 of 100 operations that meet the crash fail. With the default, only those in its first moments do.
     let file = json!({

@@ -30,6 +30,7 @@ fn two_scenarios_are_shown_beside_each_other() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_scenario_is_compared_before_and_after_a_change() {
     let folder = Folder::new("set-b");
     folder.write("small.json", SMALL).write("slow.json", SMALL.replace("\"2ms\"", "\"20ms\""));

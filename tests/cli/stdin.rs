@@ -12,6 +12,7 @@ fn piped(folder: &Folder, file: &str, arguments: &str, code: i32) -> Printed {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn scenarios_traces_and_histories_can_be_piped() {
     let folder = Folder::new("stdin");
     folder.write("small.json", SMALL);

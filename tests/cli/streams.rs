@@ -6,6 +6,7 @@ use std::process::Stdio;
 use crate::support::program::{Folder, Printed, REFUTED, SMALL};
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn colours_are_for_those_who_want_them() {
     let folder = Folder::new("colour");
     folder.write("lost.json", REFUTED).write("bad.json", "{");
@@ -29,6 +30,7 @@ fn colours_are_for_those_who_want_them() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_terminal_obeys_no_text_of_a_user() {
     let folder = Folder::new("obeyed");
     let title = r"\u001b]0;mine\u0007 \u001b[31mred \u009b5m";

@@ -38,6 +38,7 @@ fn a_scenario_that_only_measures_succeeds_and_an_empty_hypothesis_does_not() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn parameters_are_columns_of_numbers_and_axes_of_plots() {
     let folder = study("parameters");
     let said = folder.run("sweep q.json --vary rate=50/s..200/s:150/s --seeds 0..2 --out o --plot", 0).stdout;
@@ -60,6 +61,7 @@ fn parameters_are_columns_of_numbers_and_axes_of_plots() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_comparison_takes_a_grid_and_writes_tables() {
     let folder = study("compare-grid");
     folder.check(
@@ -88,6 +90,7 @@ fn a_comparison_takes_a_grid_and_writes_tables() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_sweep_that_grows_has_the_bytes_of_one_sweep() {
     let folder = study("growth");
     let sweep = |rates: &str, seeds: &str, more: &str| {
@@ -108,6 +111,7 @@ fn a_sweep_that_grows_has_the_bytes_of_one_sweep() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_shards_of_a_plan_need_no_other_file() {
     let folder = study("plan");
     folder.run("sweep q.json --seeds 0..5 --out local", 0);

@@ -35,6 +35,7 @@ fn odd_names_can_be_pasted() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_explorations_of_answers_and_of_the_help_find_a_failure() {
     let folder = Folder::new("suggested-explorations");
     let mut texts = vec![folder.run("help explore", 0).stdout];

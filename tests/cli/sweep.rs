@@ -73,6 +73,7 @@ fn threads_and_shards_make_no_difference() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_interrupted_sweep_goes_on() {
     let folder = Folder::new("sweep-resumed");
     folder.write("small.json", SMALL);
@@ -144,6 +145,7 @@ fn series_and_requests_add_up_to_the_figures() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_lowest_seed_of_each_failure_is_shrunk() {
     let folder = Folder::new("sweep-shrunk");
     folder.write("lost.json", REFUTED.replace("\"50/s\"", "\"20/s\""));
@@ -220,6 +222,7 @@ fn a_plot_says_how_many_runs_have_no_value() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_sweep_stops_when_it_knows_enough() {
     let folder = Folder::new("sweep-enough");
     folder.write("small.json", SMALL);

@@ -19,6 +19,7 @@ fn tampered(folder: &Folder, file: &str, place: u64, change: impl Fn(&mut Value)
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn folders_that_contradict_each_other_are_named() {
     let folder = Folder::new("collect-contradiction");
     folder.write("small.json", SMALL);
@@ -64,6 +65,7 @@ fn rows_that_are_in_no_sweep_are_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_sweep_of_another_version_goes_on_if_its_runs_are_the_same() {
     let folder = Folder::new("sweep-versions");
     folder.write("small.json", SMALL);
@@ -150,6 +152,7 @@ fn a_sweep_is_known_by_what_it_runs() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_are_not_overwritten() {
     let folder = Folder::new("sweep-occupied");
     folder.write("small.json", SMALL);

@@ -84,6 +84,7 @@ fn commands_to_type_next_can_be_typed() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn seeds_that_no_reader_of_numbers_can_read_are_texts() {
     let folder = Folder::new("sweep-high");
     folder.write("lost.json", REFUTED.replace("\"50/s\"", "\"20/s\""));

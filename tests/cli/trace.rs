@@ -21,6 +21,7 @@ fn a_saved_trace_converts_to_what_the_run_would_have_written() {
 
 /// They may stand beside each other in one tool.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn two_runs_of_a_scenario_share_no_trace_of_an_operation() {
     let folder = Folder::new("trace-ids");
     folder.write("small.json", SMALL);

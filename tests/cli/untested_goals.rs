@@ -15,6 +15,7 @@ fn folder_with(test: &str, input: &str) -> Folder {
 const REVIEW: &str = "weaknesses design.json";
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_that_sets_an_objective_aside_names_what_holds() {
     for (input, scope) in
         [("optional", "lost_writes only"), ("one-server", "stale_reads only; not judged: lost_writes:store")]
@@ -25,6 +26,7 @@ fn a_hunt_that_sets_an_objective_aside_names_what_holds() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_that_spares_a_store_an_everyday_fault_says_so_in_its_verdict() {
     let stores = [
         (r#"{"single":{"sync":"never"}}"#, "HOLDS without crashes of store."),
@@ -39,6 +41,7 @@ fn a_hunt_that_spares_a_store_an_everyday_fault_says_so_in_its_verdict() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_that_judges_everything_simply_holds() {
     let command = r#"hunt design.json --seeds 0..4 --set /hypothesis/always=["stale_reads","lost_writes"]"#;
     let stdout = folder_with("whole", "one-server").run(command, 0).stdout;

@@ -51,6 +51,7 @@ fn remedies(test: &str, file: &Json) -> Vec<Json> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_timeout_is_missing_only_if_the_call_has_none() {
     let call = r#"The call from "web" to "back""#;
     let hanging = |call: Json| with_call(call, "pause", json!({}));
@@ -104,6 +105,7 @@ fn of_two_breakers_the_one_that_refused_is_named() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn of_two_timeouts_that_of_the_awaited_call_is_named() {
     let guarded = json!({ "call": "db", "optional": true, "guards": [{ "timeout": "20ms" }] });
     let unguarded = json!({ "call": "db", "optional": true });
@@ -318,6 +320,7 @@ fn a_fallback_degrades_answers_even_if_there_were_none_before() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn leaving_out_a_protective_setting_has_a_price() {
     let call = json!({ "call": "db", "undo": {}, "guards": [{ "retry": { "budget": 0.1 } }] });
     let services = json!({

@@ -26,6 +26,7 @@ fn folder(test: &str) -> Folder {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_weakness_fails_the_command_unless_it_is_accepted() {
     let folder = folder("accept");
     folder.check("weaknesses design.json", 1, ID, "");
@@ -37,6 +38,7 @@ fn a_weakness_fails_the_command_unless_it_is_accepted() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_note_passes_and_bad_input_does_not() {
     let folder = folder("codes");
     assert_eq!(folder.document("weaknesses design.json --set /hypothesis={}", 0)["findings"][0]["level"], "note");
@@ -45,6 +47,7 @@ fn a_note_passes_and_bad_input_does_not() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_small_budget_is_inconclusive_and_names_one_that_suffices() {
     let folder = folder("events");
     let needed = format!("--events {}", folder.document("weaknesses design.json --events 1", 3)["events_needed"]);
@@ -65,6 +68,7 @@ fn the_results_do_not_depend_on_the_jobs() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_design_can_be_piped() {
     let folder = folder("stdin");
     let arguments = "weaknesses - --out found";
@@ -74,6 +78,7 @@ fn the_design_can_be_piped() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_review_replaces_earlier_findings_and_nothing_else() {
     let folder = folder("stale");
     folder.write("found/data-model.json", "mine").write("renamed.json", design().to_string().replace("web", "api"));
@@ -86,6 +91,7 @@ fn a_review_replaces_earlier_findings_and_nothing_else() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_finding_replaces_neither_the_input_nor_a_foreign_file() {
     let folder = folder("protected");
     folder.write(&format!("mine/{FILE}"), "mine");
@@ -99,6 +105,7 @@ fn a_finding_replaces_neither_the_input_nor_a_foreign_file() {
 const MARKUP: &str = "../</script><img src=x onerror=alert(1)>{{script}}";
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn titles_and_arguments_stay_text() {
     let mut file = design();
     file["title"] = json!(MARKUP);

@@ -135,6 +135,7 @@ fn a_change_is_a_remedy_only_if_the_faults_that_it_escapes_are_not_needed() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn parameters_stay_and_a_removal_on_the_command_line_is_kept() {
     let mut file = overload();
     // The parameter also sets the load.
@@ -161,6 +162,7 @@ fn generated_faults_are_met_by_a_remedy_too() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_budget_ends_the_search_and_few_seeds_confirm_nothing() {
     let folder = Folder::new("why-budget");
     folder.write("lost.json", REFUTED);

@@ -84,6 +84,7 @@ fn ties_are_explored_as_if_from_the_start() {
 
 /// Chance, faults and triggers at work at the same time.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_else_happens_makes_no_difference() {
     let network = json!({ "latency": { "exponential": { "mean": "1ms" } }, "loss": "2%", "duplication": "10%" });
     let faults = json!([
@@ -196,6 +197,7 @@ fn one_late_message_is_enough_for_a_lost_write() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn one_crash_at_the_right_instant_is_enough_for_a_lost_write() {
     check_safeguard("schedules/crash-point", "single", &Wish { bound: 2, moved: &["power"], ..WISH }, 1);
 }

@@ -68,6 +68,7 @@ fn assert_only_the_bug_is_found(with_bug: impl Fn(bool) -> Json) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_retry_without_deduplication_is_found() {
     assert_only_the_bug_is_found(|has_bug| {
         let call =
@@ -83,6 +84,7 @@ fn a_retry_without_deduplication_is_found() {
 
 /// The queue redelivers only after 30 s, which is far beyond the file's `settle`.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_early_acknowledgement_is_found() {
     assert_only_the_bug_is_found(|has_bug| {
         let from = json!({ "queue": "front", "acknowledge": if has_bug { "before" } else { "after" } });
@@ -226,6 +228,7 @@ fn drifts_and_surges_never_overlap() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_kind_gets_no_fault_that_it_does_not_tolerate() {
     let file =
         system(json!({ "front": { "single": { "sync": "never" } } }), json!({ "read": 1, "write": 1 }), json!([]));
@@ -300,6 +303,7 @@ fn a_hunt_includes_the_run_of_the_file() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_deep_run_names_what_it_sets_aside_and_its_own_length() {
     let changes = [
         "--set",
@@ -327,6 +331,7 @@ fn a_topic_keeps_its_invariants_when_it_restarts_with_a_read_preference_in_a_mes
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn write_skew_is_found_in_a_file_with_one_key() {
     assert_only_the_bug_is_found(|has_bug| {
         let without: &[&str] = if has_bug { &["read_validation"] } else { &[] };

@@ -44,6 +44,7 @@ fn a_cancelled_test_is_no_reason_against_a_harmless_repair() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_inconclusive_second_review_confirms_no_pass() {
     let passed = repair(u64::MAX, DEFAULT_EVENTS);
     let without_experiments = repair(u64::MAX, 1).before;

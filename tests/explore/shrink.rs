@@ -52,6 +52,7 @@ fn what_does_not_fail_is_not_shrunk() {
 
 /// The planted failure is a handful of events, whatever was around it.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_planted_failure_is_found_among_decoys() {
     let found = shrunk(&scenario(7, 500, 5, 3), 600).expect("it fails");
     assert_eq!((found.before.faults, found.after.faults), (6, 1), "{}", found.scenario);
@@ -62,6 +63,7 @@ fn a_planted_failure_is_found_among_decoys() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn points_that_do_not_matter_are_switched_off() {
     let text = json!({
         "version": 1, "title": "Refused", "duration": "500ms",
@@ -160,6 +162,7 @@ fn other_seeds_are_tried_for_a_smaller_scenario() {
 
 /// Neither of two pauses is long enough to keep a request waiting for so long. One in place of both is.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn faults_that_follow_each_other_become_one() {
     let pause = |id: &str, at: &str| json!({ "id": id, "pause": { "where": ["store-0"], "at": at, "for": "300ms" } });
     let text = json!({
@@ -234,6 +237,7 @@ fn nothing_is_tried_when_time_is_up() {
 
 /// A run that would take for ever is given up, and what was found before is the answer.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_search_is_cancelled_in_the_midst_of_a_run() {
     static CANCELLED: AtomicBool = AtomicBool::new(false);
     let original = scenario(7, 500, 5, 3).cancelled_by(&CANCELLED);
@@ -262,6 +266,7 @@ fn every_message_is_logged_with_a_trace() {
 
 /// A failure is one of its service: the other goes, and the failure does not become one of it.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn of_several_services_the_one_that_fails_is_left() {
     let store = json!({ "single": { "sync": "never", "without": ["sync_before_ack"] } });
     let power = |id: &str, whom: &str, at: &str| json!({ "id": id, "restart": { "where": [whom], "at": at, "disk_keeps": "nothing" } });
@@ -288,6 +293,7 @@ fn of_several_services_the_one_that_fails_is_left() {
 
 /// The replica that an operation asks is left out where it does not matter, and stays where it does: here it is what fails.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn contacts_are_left_out_unless_they_matter() {
     let operation = |number: u64, asks: &str| json!({ "number": number, "session": 0, "at": format!("{}ms", 100 * number), "asks": asks, "write": { "key": 0, "value": number } });
     let text = |isolated: &str, asks: [&str; 3]| {
@@ -431,6 +437,7 @@ fn check_soundness(family: &'static Family) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn shrinking_what_a_single_node_forgets_is_sound() {
     check_soundness(&FAMILIES[0]);
 }

@@ -26,6 +26,7 @@ fn hunt(file: &Json, seeds: u64, jobs: usize) -> Hunt {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_walk_refutes_each_kind_of_check_and_its_scenario_holds_without_the_bug() {
     let cases = [
         ("majority_register", "sync_before_ack", "linearizable"),
@@ -46,6 +47,7 @@ fn a_walk_refutes_each_kind_of_check_and_its_scenario_holds_without_the_bug() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_seed_whose_walks_hold_runs_its_recipe_and_is_charged_for_both() {
     let file = design(json!({ "raft": {} }), json!("linearizable"));
     let [second, third] = [2, 3].map(|edition| support::run(&hunted(&file, edition), 0));
@@ -57,6 +59,7 @@ fn a_seed_whose_walks_hold_runs_its_recipe_and_is_charged_for_both() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_design_gets_no_walks_if_they_could_not_judge_it_or_would_change_its_clients() {
     let of_final_state = design(json!({ "raft": {} }), json!("convergence"));
     let mut pinned = design(json!({ "raft": {} }), json!("linearizable"));
@@ -68,6 +71,7 @@ fn a_design_gets_no_walks_if_they_could_not_judge_it_or_would_change_its_clients
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_minority_of_seven_replicas_stays_down_since_edition_3() {
     let mut file =
         design(json!({ "majority_register": { "replicas": 7 } }), json!({ "liveness": { "within": "10s" } }));

@@ -52,6 +52,7 @@ fn assert_passes(file: &Json, question: Question) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_design_that_fails_by_itself_gets_one_finding() {
     let review =
         review(&design(json!({ "api": handler(2, json!([{ "chance": { "share": "20%", "then": ["fail"] } }])) })));
@@ -71,6 +72,7 @@ fn a_design_without_requests_does_not_pass() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_faults_of_a_demonstration_are_left_out_and_parameters_stay() {
     let mut file = design(json!({ "api": { "single": {} } }));
     file["parameters"] = json!({ "rate": "60/s" });

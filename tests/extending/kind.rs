@@ -262,6 +262,7 @@ fn a_panic_in_the_epilogue_refutes_the_run() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_review_finds_the_panic_of_a_restart() {
     let weaknesses = |vice: &str| {
         let file = serde_json::json!({

@@ -108,6 +108,7 @@ fn command(name: &str, scenario: &Json, options: &[&str]) -> (u8, String) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn explore_refuses_state_that_cannot_be_cloned_and_other_commands_work() {
     let (code, output) = command("explore", &scenario("none"), &["--deliveries", "2ms"]);
     assert_eq!(code, 2, "{output}");

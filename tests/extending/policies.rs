@@ -112,6 +112,7 @@ fn pause(replica: &str) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_balancer_sees_outcomes_and_latencies_at_every_kind_of_caller() {
     let slow = json!({ "latency": { "links": { "from": ["api-0"] }, "add": "60ms", "at": "900ms" } });
     let from_second = json!({ "by": { "loyal": { "first": 1 } } });

@@ -160,6 +160,7 @@ fn first_failure(scenario: &Scenario, seeds: u64) -> Option<Run> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_correct_protocol_is_not_blamed() {
     let failure = first_failure(&hunted(Flaw::None, EVERYTHING, 2), by_tier(8, 200, 2_000));
     assert_eq!(failure.map(|run| run.seed), None);
@@ -176,6 +177,7 @@ fn a_recovery_that_needs_all_replicas_shows_only_if_a_minority_stays_down() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_minority_stays_down_in_a_design_that_needs_all_replicas() {
     let scenario = hunted(Flaw::ReadsFromAll, EVERYTHING, 2);
     assert!(first_failure(&scenario, by_tier(8, 100, 1_000)).is_none());
@@ -190,6 +192,7 @@ fn the_answer_to_an_earlier_recovery_is_found() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_focus_exceeds_a_tolerance() {
     let cases: [(Tolerance, &[&str]); 5] = [
         (Tolerance { crashes: Crashes::None, ..EVERYTHING }, &["crash", "restart"]),

@@ -224,6 +224,7 @@ fn damage_that_no_checksum_finds_is_refuted_and_found_damage_is_not() {
 /// Who forges what a client and a store say to each other breaks every promise, and the network, unless both ends prove who
 /// they are; then what is forged is only lost.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn forgeries_are_refuted_and_authenticated_links_find_them() {
     let verdict = |authenticated: bool, links: Value| {
         let fault =

@@ -137,6 +137,7 @@ fn most_down(run: &Run) -> usize {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_budget_keeps_a_majority() {
     let killer = |keep: Option<&str>| {
         let mut killer = json!({ "crash": { "where": { "one": { "of": "store" } } }, "every": "300ms", "for": "2s" });
@@ -245,6 +246,7 @@ fn what_makes_no_sense_is_refused() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn triggered_faults_replay_as_instants() {
     let minority = json!({ "minority": { "of": "store" } });
     let triggers = [
@@ -352,6 +354,7 @@ fn two_hundred_seeds_of_a_harsh_swarm_replay() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn chaos_is_one_line() {
     let mut touched = Vec::new();
     for level in ["calm", "realistic", "harsh"] {

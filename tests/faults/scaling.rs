@@ -64,6 +64,7 @@ fn new_replicas_meet_the_fault_of_a_nemesis() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_resolved_scenario_repeats_chaos() {
     let mut file = growing(json!([]));
     file["swarm"] = json!("harsh");

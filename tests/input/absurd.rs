@@ -214,6 +214,7 @@ fn every_value_may_be_absurd() {
 
 /// What would need more memory than there is, is refused, and no node is said to have panicked of it.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn more_zones_than_a_table_holds_are_refused() {
     let mut scenario = everything();
     scenario["hosts"]["zones"] = (0..66_000).map(|zone| (format!("z{zone}"), json!({}))).collect();

@@ -196,6 +196,7 @@ fn edn() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn courses() {
     static FILES: AtomicU64 = AtomicU64::new(0);
     const WORDS: &[&str] = &[
@@ -248,6 +249,7 @@ INFO  jepsen.util - 2\t:ok\t:read\t3\r\n";
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn lines_of_ours() {
     const WORDS: &[&str] = &[
         "\"id\"",
@@ -478,6 +480,7 @@ fn fragile(bytes: &[u8]) -> String {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_planted_bug_is_found_and_made_small() {
     let mut fuzzer = Fuzzer::new(vec![b"some=text".to_vec()], &["rate", "size", "[", "]", "="]);
     let panic = fuzzer.run(200_000, fragile).expect_err("the mean of nothing");

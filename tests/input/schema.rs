@@ -41,6 +41,7 @@ fn the_reference_has_the_kinds_of_the_program() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_scenario_of_ours_is_accepted() {
     let files: Vec<_> =
         [files_with_extension("scenarios", "json"), vec![root().join("src/cli/template.json")]].concat();
@@ -185,6 +186,7 @@ const BROKEN: &[(&str, &str)] = &[
 ];
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_broken_scenario_is_refused_by_reader_and_schema() {
     let text = text_of("scenarios/first/majority-register.json");
     let right = Document::parse("right.json", text.as_bytes()).expect("JSON");

@@ -217,6 +217,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, cases: by_tier(3, 12, 12), ..ProptestConfig::default() })]
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
     fn a_drawn_scenario_is_one_run(value in scenarios(), seed in any::<u64>()) {
         let scenario = read(&value);
         let (first, second, difference) = check_determinism(&scenario, seed).expect("a run");
@@ -228,6 +229,7 @@ proptest! {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
     fn what_is_taken_away_shifts_no_other_draw(value in scenarios(), seed in any::<u64>()) {
         let whole = run(&read(&value), seed);
         for (gone, left) in [(0, "b"), (1, "a")] {

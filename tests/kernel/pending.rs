@@ -117,11 +117,13 @@ fn check(seed: u64, shuffled: bool, delay: impl Fn(&mut Draws) -> u64) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn smooth_delays() {
     check(1, false, |draws| 100_000 + draws.smooth(22));
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn bimodal_delays() {
     check(2, false, |draws| match draws.below(5) {
         0 => 50_000_000 + draws.below(250_000_000),
@@ -130,21 +132,25 @@ fn bimodal_delays() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn quantised_delays() {
     check(3, false, |draws| 1_000_000 * draws.below(9));
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn quantised_delays_with_shuffled_ties() {
     check(4, true, |draws| 1_000_000 * draws.below(9));
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn mostly_the_present_instant_with_shuffled_ties() {
     check(5, true, |draws| u64::from(draws.below(8) == 0));
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn delays_of_any_magnitude() {
     check(6, false, |draws| draws.next() >> (16 + draws.below(48)));
 }

@@ -95,6 +95,7 @@ impl<'a> Repeats<'a> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_sentence_about_a_repeated_run_is_true() {
     let registry = Registry::standard();
     for_all(|file| {

@@ -34,6 +34,7 @@ fn bound(figure: &Figure, excess: u64) -> Option<Json> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_figure_can_be_bounded_exactly() {
     for_all(|file| {
         let with = |expectations: &[Json]| {

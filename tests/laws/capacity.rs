@@ -37,6 +37,7 @@ pub fn add_to(file: &mut Json, case: u64) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn limits_of_connections_that_are_never_reached_change_nothing() {
     for_all(|file| {
         let (mut limited, mut unlimited) = (file.clone(), file.clone());

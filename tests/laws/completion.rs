@@ -36,6 +36,7 @@ fn carries(sent: &Request, write: &Request) -> bool {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn nothing_is_reported_as_done_that_was_not() {
     for_all(|file| {
         let run = traced(&without_early_answers(file));

@@ -27,6 +27,7 @@ fn promises(file: &Json) -> Vec<Json> {
 
 /// `liveness` is left out: it makes clients ask once more.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_added_expectation_changes_no_digest_and_no_other_check() {
     for_all(|file| {
         let mut all = promises(file);
@@ -59,6 +60,7 @@ fn an_added_expectation_changes_no_digest_and_no_other_check() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn final_reads_refute_no_promise_of_a_store() {
     for_all(|file| {
         let mut file = file.clone();

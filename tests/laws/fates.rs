@@ -325,6 +325,7 @@ fn a_check_equals_its_figure() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_check_equals_its_figure_over_endpoints_shards_and_repeated_values() {
     for_all_from(endpoints_with_weak_stores, checks_equal_their_figures);
 }

@@ -26,6 +26,7 @@ fn but(settings: &Json, fields: Json) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_guard_that_cannot_trigger_changes_no_operation_and_no_figure() {
     let idle = |name: &str, settings: &Json| match name {
         // Within a run of a minute, it would lift the default limit of a call that has no timeout.
@@ -78,6 +79,7 @@ fn demands(run: &Run) -> (Span, i64, usize) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
     for_all(|file| {
         let mut file = healthy(file);

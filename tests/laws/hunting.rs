@@ -13,6 +13,7 @@ fn seeds(file: &Json, count: u64) -> std::ops::Range<u64> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_hunt_does_not_refute_a_sound_system() {
     for_all_from(sound_system, |file| {
         // Not every store has counters, and a worker would retry an addition for ever.

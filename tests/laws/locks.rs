@@ -48,6 +48,7 @@ pub fn add_to(file: &mut Json, case: u64) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn no_fenced_insertion_is_lost() {
     // Only a quarter of the cases have a lock, so the others get one too.
     for_all(|file| {

@@ -90,6 +90,7 @@ fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn figures_do_not_depend_on_what_a_run_keeps_and_no_share_exceeds_one() {
     for_all(|file| {
         let mut file = file.clone();

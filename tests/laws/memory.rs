@@ -33,6 +33,7 @@ fn with_hypothesis(file: &Json, always: Json) -> Json {
 
 /// A traced run keeps every call. Each hypothesis needs other calls.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_equal_those_of_a_run_that_keeps_every_call() {
     for_a_sample(4, generator::scenario, |file| {
         let of_callers = with_hypothesis(file, json!([{ "availability": { "at_least": "99%" } }]));
@@ -52,6 +53,7 @@ fn results_equal_those_of_a_run_that_keeps_every_call() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_output_has_the_result_of_the_plain_run_under_any_limit() {
     for_a_sample(4, generator::scenario, |file| {
         let free = measured(&read(file));

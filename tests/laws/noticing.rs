@@ -150,6 +150,7 @@ fn the_same_system_holds_without_the_harm() {
 
 /// The surroundings may absorb a harm, but a row that they mostly absorb tests nothing.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn each_harm_refutes_at_least_half_of_its_cases() {
     let is_weak = |harm: &&Harm| {
         let own = || TRIALS.iter().filter(|trial| std::ptr::eq(trial.harm, *harm));

@@ -86,6 +86,7 @@ fn has_only_written_faults(file: &Json) -> bool {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_longer_run_acquits_no_violation_of_safety_and_no_missed_deadline() {
     for_generated_and_bundled(|file| {
         let Some(run) = has_only_written_faults(file).then(|| try_run(file)).flatten() else { return false };
@@ -112,6 +113,7 @@ fn a_longer_run_acquits_no_violation_of_safety_and_no_missed_deadline() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_harmless_later_fault_acquits_no_missed_deadline() {
     for_generated_and_bundled(|file| {
         if !has_only_written_faults(file) || file["hypothesis"].get("after").is_none() {

@@ -26,6 +26,7 @@ fn reaction_of(file: &Json) -> Span {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_time_to_react_changes_no_digest_and_no_figure() {
     for_all(|file| {
         let at_once = run_under(file, json!({ "during": expectations() }));
@@ -39,6 +40,7 @@ fn the_time_to_react_changes_no_digest_and_no_figure() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_fault_with_time_to_react_is_judged_like_one_that_starts_later() {
     for_all(|file| {
         let with_window_from = |start: Span, within: Span| {

@@ -180,6 +180,7 @@ fn scenario(number: u64, table: &[Harm]) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_row_of_why_is_true_when_its_command_is_run() {
     let (mut all, mut remedies, table) = (0_usize, 0, harms::table());
     let events = by_tier(100_000, 400_000, 400_000);

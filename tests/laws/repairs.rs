@@ -85,6 +85,7 @@ fn a_remedy_survives_the_failures_of_its_search_and_its_command() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_replay_repeats_its_run_and_keeps_nothing_of_an_old_design() {
     let registry = Registry::standard();
     let mut file = unsafe_design(1);

@@ -151,6 +151,7 @@ fn the_parts_of_the_critical_paths_sum_to_the_latencies() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_planted_cause_is_named_and_no_other() {
     for_all(|file| {
         let mut file = healthy(file);

@@ -64,6 +64,7 @@ fn stopped_within_budget(case: u64) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_budget_spares_exactly_its_number_of_ready_replicas() {
     for_all_from(stopped_within_budget, |file| {
         let original = traced(file);

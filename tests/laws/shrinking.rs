@@ -83,6 +83,7 @@ fn shrunk(file: &Json, registry: &Registry) -> Shrunk {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_shrunk_scenario_does_not_refute_the_repaired_system() {
     let registry = rumour::registry(true);
     for_all_from(planted, |file| {
@@ -113,6 +114,7 @@ fn given_up_rumour() -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_failure_to_converge_keeps_its_time_to_settle_its_partition_and_its_bug() {
     let registry = rumour::registry(true);
     let Shrunk { scenario, after, irrelevant, .. } = shrunk(&given_up_rumour(), &registry);

@@ -88,6 +88,7 @@ fn a_course_is_taught_and_its_scenario_replays() {
 
 /// Only a walk that fails becomes the run of its seed, so these designs lack a safeguard. The digests are never regenerated.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn edition_3_keeps_its_walks() {
     let cases = [
         ("raft", "raft", "election_restriction", ["25bd96a9eec1c616", "bef7bf0d0b2130f1", "cbd5aeb4b6ebfefb"]),

@@ -295,6 +295,7 @@ fn many_runs_are_summed_up() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_failure_is_shrunk_kept_and_replayed() {
     let (scenario, registry) = (scenario("all"), registry());
     let shrinking = Shrinking {
@@ -323,6 +324,7 @@ fn a_failure_is_shrunk_kept_and_replayed() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn neighbouring_runs_are_explored() {
     let search = Exhaustive { seed: 1, bound: 1, budget: 20, within: Span::from_millis(1), moved: &[] };
     let found = search.explore(&scenario("nothing"), &|| false, &mut |_| {}).expect("it runs");

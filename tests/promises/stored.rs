@@ -14,6 +14,7 @@ use crate::support::{by_tier, in_parallel, run};
 /// Scenarios that together use each field, kind and word of format 1, one a line behind the digest of its run.
 /// A digest may change where the run itself was wrong: then `corrected.rs` and the changelog list it.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn scenarios_replay_to_the_same_digests() {
     let text = std::fs::read_to_string(promises("scenarios.txt")).expect("the scenarios");
     assert!(text.lines().count() > 100);
@@ -77,6 +78,7 @@ fn results_replay_and_their_histories_are_judged() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn traces_are_read_and_are_those_of_today() {
     for folder in copies("traces") {
         folder.run("run tiny.json --trace binary=now.trace", 0);
@@ -118,6 +120,7 @@ fn sweeps_are_drawn_collected_and_resumed() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn kept_and_smaller_failures_fail_alike() {
     for folder in copies("failures") {
         let is_of_this_version = folder.read("corpus.jsonl").contains(concat!('"', env!("CARGO_PKG_VERSION"), '"'));
@@ -152,6 +155,7 @@ fn regressions_of_property_tests_are_replayed() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_of_services_replay() {
     for stored in ["stored-2db0a8a", "stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("services-{stored}"), stored);
@@ -165,6 +169,7 @@ fn results_of_services_replay() {
 
 /// The scenario has parameters, variants, endpoints, shards, a lock, a `primary_replica` with a change feed, and a topic.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn results_of_a_pipeline_replay() {
     for stored in ["stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("pipeline-{stored}"), stored);
@@ -193,6 +198,7 @@ fn results_with_the_settings_of_products_replay() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_planned_sweep_is_finished_and_collected() {
     for stored in ["stored-a3aadc6a", "stored-cc420d80"] {
         let folder = copy(&format!("planned-{stored}"), stored);

@@ -16,6 +16,7 @@ fn is_path(word: &str) -> bool {
 
 /// A guide may shorten a path to its last components, such as `picture/signs.js`.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_guides_name_only_files_that_exist() {
     // These names stand for the tests of any module, and for the files of any release.
     let is_placeholder = |word: &str| word == "x/tests.rs" || word.contains("COMMIT");

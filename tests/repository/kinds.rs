@@ -50,6 +50,7 @@ fn replicas_of_store(kind: &str) -> Option<usize> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn every_list_of_kinds_is_complete() {
     let registry = Registry::standard();
     let kinds: Vec<_> = registry.names().map(|(kind, _)| (kind, replicas_of_store(kind))).collect();

@@ -157,6 +157,7 @@ fn figure(run: &Run, name: &str, subject: &Subject) -> Quantity {
 /// A read takes a round trip to the nearest other region, 2 * 38 ms or 2 * 87 ms, and a write, one operation of five,
 /// takes two.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn consistency_costs_latency_without_a_partition() {
     let run = run(&bundled("cap/latency-without-partition", &[]), 42);
     let check = |client: &str, figure_name: &str, expected: u64| {

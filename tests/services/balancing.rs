@@ -87,6 +87,7 @@ fn an_ejection_lasts_as_long_as_the_file_says() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_ejected_replica_does_not_hide_another_outlier() {
     let clients = client(200, json!({ "outlier_detection": { "max_ejected": 0.5, "consecutive_failures": 50 } }));
     let faults = json!([

@@ -52,6 +52,7 @@ fn an_unfinished_job_is_refuted_only_if_its_time_was_up() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_job_with_a_failed_item_is_not_complete() {
     let crash = |node: &str, at: &str| json!([{ "id": "x", "crash": { "where": [node], "at": at, "for": "100ms" } }]);
     let crashed = run(&api(), &job("2s", "1s", crash("c", "1.005s")));
@@ -67,6 +68,7 @@ fn a_job_with_a_failed_item_is_not_complete() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_late_job_shrinks_to_the_fewest_items_that_are_late() {
     // Four sessions do 40 items in 100 ms, so 41 items are the fewest that miss that time.
     let scenario = scenario(&Registry::standard(), &api(), &job("2s", "100ms", json!([])));

@@ -29,6 +29,7 @@ fn upgrade(at: &str, to: Json) -> Json {
 
 /// The utilisation law: rate times mean work, divided by the cores.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_utilisation_of_a_store_follows_from_its_mix_of_requests() {
     let file =
         Document::parse("test", include_bytes!("../../scenarios/systems/store-utilisation.json")).expect("JSON");

@@ -156,6 +156,7 @@ fn a_lost_majority_is_called_that() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_overload_that_precedes_a_fault_did_not_begin_with_it() {
     // The service can do 100 requests a second, and half as many during the fault.
     let explained = |rate: &str| {

@@ -21,6 +21,7 @@ fn pool_without_timeout() -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_limit_on_a_call_without_a_timeout_is_named_if_it_ends_one() {
     let mut file = pool_without_timeout();
     let run = run_file(&file, 1);
@@ -54,6 +55,7 @@ fn one_crash_among(replicas: u32) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn sessions_that_pile_up_are_not_blamed_on_the_capacity() {
     let mut file = one_crash_among(6);
     let explanation = run_file(&file, 1).checks.remove(0).explanation;
@@ -87,6 +89,7 @@ fn the_first_remedy_for_sessions_that_pile_up_is_a_balancer() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn sessions_are_named_when_their_timeouts_drive_them_from_replica_to_replica() {
     // Each replica can serve 50 requests a second.
     for (replicas, crashed, rate, is_named) in [(4, 1, 140, true), (8, 3, 150, true), (4, 1, 180, false)] {

@@ -101,6 +101,7 @@ fn a_breaker_does_not_hide_unanswered_calls_from_latency() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_callers_own_limit_is_left_out_and_listed() {
     // A call takes 17 ms, so every second one finds the only place taken.
     let slow = json!({ "handler": { "replicas": 1, "steps": [{ "wait": "15ms" }] } });

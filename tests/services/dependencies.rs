@@ -71,6 +71,7 @@ fn a_lost_hedge_is_no_failure_to_a_shared_breaker() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_slow_query_starves_the_pool_unless_a_bulkhead_limits_it() {
     // 100 slow queries a second need 27 connections.
     let db = json!({ "by_endpoint": { "e0": [{ "wait": "2ms" }], "e1": [{ "wait": "270ms" }] } });

@@ -73,6 +73,7 @@ fn upgrade_to(handler: &Json, duration: &str) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_upgrade_holds_only_if_all_its_replicas_return_to_service_under_load() {
     let refuted = Verdict::Refuted(Class::Availability);
     let cases = [
@@ -293,6 +294,7 @@ fn a_kill_is_named_for_the_holder_of_a_lock_and_for_requests_at_a_paused_process
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn workers_and_consumers_that_drain_double_nothing() {
     let sources = [
         (json!({ "queue": { "visibility_timeout": "2s" } }), json!({ "queue": "inbox", "at_once": 4 })),
@@ -326,6 +328,7 @@ fn a_store_cannot_drain_and_the_grace_includes_the_delay() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_probe_waits_for_a_worker_or_the_report_says_that_it_did_not() {
     // With 25 workers a request that arrives after n seconds waits about n seconds, and with 60 none waits.
     for (workers, through_entry, is_killed, is_noted) in

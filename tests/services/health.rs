@@ -88,6 +88,7 @@ fn deep_probes_take_every_replica_out_for_every_kind_of_caller() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_closed_loop_without_a_ready_replica_lets_time_pass() {
     for client in [json!({ "guards": [] }), json!({ "attempts": 3, "backoff": "0s" })] {
         let mut parts = during("crash", "db-0");

@@ -28,6 +28,7 @@ fn hits_and_misses(run: &Run) -> [u64; 2] {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn reads_that_find_the_cache_down_or_cut_off_are_misses() {
     let (front, beside) = (json!({ "of": "db", "ttl": "1h", "replicas": 1 }), json!({ "ttl": "1h", "replicas": 1 }));
     let timeout = json!({ "timeout": "10ms" });

@@ -132,6 +132,7 @@ fn a_store_that_forgets_is_named() {
 
 /// A service without objects has callers, too.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_service_behind_another_is_judged_by_its_callers() {
     let services = json!({
         "api": { "handler": { "steps": [{ "call": "prices" }] } },

@@ -41,6 +41,7 @@ fn last_failure(run: &Run) -> u64 {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn callers_avoid_a_replica_from_the_moment_at_which_they_give_up_its_connection() {
     let reconnect = json!({ "reconnect_after": "10s" });
     let pings_alone = json!({ "keepalive": pings()["keepalive"], "reconnect_after": "15m" });
@@ -76,6 +77,7 @@ fn a_replica_gets_calls_again_as_soon_as_it_resumes() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_caller_reconnects_at_the_next_syn_after_a_cut() {
     for (reconnect_after, length, reconnected) in [
         // The first attempt begins at 30 s, lasts 20 s, and resends its SYN after 1, 2, 3, 4, 5, 7, 11 and 19 s.

@@ -151,6 +151,7 @@ fn a_lease_lasts_at_least_its_time_and_tokens_grow() {
 
 /// One lock with 100 ms under it serves at most ten requests a second. Handing it over takes a few round trips and a poll.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_lock_serialises_its_steps_and_explains_the_wait() {
     let services = system(&json!({ "single": {} }), &json!([{ "wait": "100ms" }]));
     let client = json!({ "arrivals": { "closed": { "sessions": 4 } }, "timeout": "10s", "attempts": 1 });

@@ -57,6 +57,7 @@ fn unfinished_work_is_busy_time() {
 
 /// 100 requests a second with two events of 4 ms are 0.8 cores, which need three replicas at a target of 30%.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_cost_of_events_is_busy_time_for_the_autoscaler() {
     let services = json!({ "api": {
         "handler": { "replicas": 5, "steps": [{ "wait": "1ms" }] },

@@ -32,6 +32,7 @@ fn dead_worker() -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_age_of_a_view_lists_the_delay_of_its_queue() {
     for source in ["queue", "topic"] {
         let clients =
@@ -60,6 +61,7 @@ fn the_waits_of_a_worker_list_those_at_its_source() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_waits_of_a_queue_list_those_at_its_worker() {
     for (work, expected) in [("5ms", &[][..]), ("50ms", &["waited_elsewhere"])] {
         let mut services = worker_behind("queue");
@@ -73,6 +75,7 @@ fn the_waits_of_a_queue_list_those_at_its_worker() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn lost_and_doubled_writes_of_optional_calls_are_listed() {
     let steps = json!([{ "call": "mail", "as": "append", "optional": true }, { "call": "db" }]);
     let services =

@@ -47,6 +47,7 @@ fn clients_are_told_when_their_work_is_done() {
 
 /// Nothing repeats a notice that a client could not get, nor one of a message that was given up.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn who_is_never_told_is_counted() {
     let cut = json!([{ "id": "cut", "partition": { "groups": [["inbox-0"], ["c"]], "at": "5s", "for": "1s" } }]);
     let run = notified(&json!({}), &cut);

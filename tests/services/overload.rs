@@ -60,6 +60,7 @@ fn an_open_circuit_is_a_role() {
 
 /// The work of guards is told for each replica and call, and what a crash ended counts, too.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn guards_tell_what_they_did() {
     let breaker = json!({ "circuit_breaker": { "window": 10, "open_for": "1s" } });
     let services = json!({

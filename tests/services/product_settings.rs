@@ -163,6 +163,7 @@ fn witnesses_promote_the_most_recent_replica() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_promotion_takes_its_time() {
     let outage = |failover| {
         let run = with_failover(failover, json!([{ "crash": { "where": ["db-0"], "at": "3s" } }]), &["c"]);
@@ -174,6 +175,7 @@ fn a_promotion_takes_its_time() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_old_primary_takes_writes_until_it_is_demoted() {
     let lost = |failover| {
         let faults =
@@ -281,6 +283,7 @@ fn a_period_from_the_end_adds_the_timeout_to_each_round() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_random_phase_spreads_the_detection_over_a_period() {
     let unready_time = |phase: &str, seed: u64| {
         let probe = json!({ "period": "2s", "failure_threshold": 1, "phase": phase });
@@ -356,6 +359,7 @@ fn an_upgrade_waits_for_readiness_and_stalls_without_it() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn errors_fail_their_share_of_the_requests_that_they_name() {
     let run = |fault: Json| {
         let mut errors = json!({ "where": ["api-0"], "at": "0s" });

@@ -107,6 +107,7 @@ fn messages_wait_as_long_as_the_closed_form_says() {
 
 /// A request is slow if one of its parts is.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn parts_in_parallel_are_as_slow_as_the_slowest() {
     let part = json!([{ "wait": { "mixture": [{ "weight": 98, "of": "1ms" }, { "weight": 2, "of": "50ms" }] } }]);
     let services = json!({ "api": api(&json!([{ "all": [part, part, part, part, part] }]), 1, &json!({})) });

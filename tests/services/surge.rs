@@ -40,6 +40,7 @@ fn serving(run: &Run, second: u64) -> Vec<usize> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_draining_rollout_with_a_surge_loses_no_capacity() {
     for replicas in [1, 2] {
         for probe in [std::convert::identity, with_probe] {
@@ -89,6 +90,7 @@ fn callers_do_not_wait_to_reconnect_to_a_new_process() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_rollback_cancels_a_rollout_and_leaves_no_doubt() {
     let mut file = upgrade(rollout(3, 1), json!([{ "work": "19ms" }]));
     let mut rollback = upgrade(rollout(3, 1), json!([{ "work": "20ms" }]))["faults"][0].take();
@@ -102,6 +104,7 @@ fn a_rollback_cancels_a_rollout_and_leaves_no_doubt() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_spares_serve_only_while_the_others_take_their_turns() {
     // The spares start at 7 s. The first turn lasts from 8.1 s to 15.2 s, the second only from 16.3 s to 19.4 s.
     let one = run_file_traced(&rollout(2, 1), 1);
@@ -130,6 +133,7 @@ fn a_surge_does_not_make_up_for_a_missing_drain() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_version_that_never_gets_ready_stops_no_replica() {
     let mut file = upgrade(with_probe(rollout(2, 1)), json!(["fail"]));
     assert_eq!(run_file(&file, 1).verdict, UNAVAILABLE);
@@ -155,6 +159,7 @@ fn a_rollout_that_outlasts_the_load_is_inconclusive() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_fault_of_all_replicas_hits_a_spare_only_while_it_runs() {
     for (at, expected) in [("1s", 2), ("12s", 3), ("30s", 2)] {
         let mut file = rollout(2, 1);
@@ -192,6 +197,7 @@ fn slower_version(targets: Json, down: &str, max_surge: u32) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn after_an_upgrade_of_all_replicas_the_autoscaler_has_only_the_new_version() {
     // During the slow rollouts the autoscaler starts old replicas, which then get their turns too.
     for (down, max_surge) in [("0s", 0), ("5s", 0), ("5s", 1)] {

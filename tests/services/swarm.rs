@@ -80,6 +80,7 @@ fn blame_no_correct_store(seeds: u64) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn correct_stores_are_never_blamed() {
     blame_no_correct_store(by_tier(1, 60, 300));
 }

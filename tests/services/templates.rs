@@ -29,6 +29,7 @@ fn holds(template: &str, changes: &[Changes<'_>]) -> bool {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn haproxy_passes_errors_on_and_resends_only_after_a_timeout_that_it_retries() {
     assert!(!holds("haproxy", &[ERRORS]));
     assert!(holds("haproxy", &[ERRORS, &[("/services/proxy/handler/steps/0/balance/pass_errors", "\"none\"")]]));
@@ -79,6 +80,7 @@ fn nginx_keeps_a_server_whose_clients_leave_before_its_timeout() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn nginx_doubles_a_put_and_fails_a_post() {
     for is_put in [true, false] {
         let resends = is_put.to_string();
@@ -94,6 +96,7 @@ fn nginx_doubles_a_put_and_fails_a_post() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn rabbitmq_shares_the_work_whatever_the_prefetch_is() {
     // Each consumer gets a message every 71ms, and needs 60ms for it.
     let changes = &[

@@ -50,6 +50,7 @@ fn stored_at(run: &Run, store: &str) -> Vec<u64> {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_lag_of_each_group_grows_at_the_difference_of_the_rates() {
     // A message takes its wait and 3 ms at the store, and a batch 5 ms more for its fetch and its commit.
     let from = json!({ "batch": 5, "commit_every": "0s" });
@@ -63,6 +64,7 @@ fn the_lag_of_each_group_grows_at_the_difference_of_the_rates() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn partitions_limit_the_members_that_work() {
     // Each member with a partition does 10 messages a second, from 0.3 s on.
     for (partitions, working) in [(1, 1), (2, 2), (8, 4)] {

@@ -41,6 +41,7 @@ fn a_cache_hits_as_often_as_a_list_of_the_last_objects() {
 
 /// Little's law for the workers: each message takes its time from their cores once.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn workers_are_busy_for_what_is_captured() {
     let services = json!({
         "store": { "handler": { "steps": [] } },

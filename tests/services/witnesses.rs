@@ -85,6 +85,7 @@ fn a_half_done_operation_is_explained_by_its_failed_call() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_doubled_write_is_explained_by_the_attempt_that_was_repeated() {
     check("doubled-retry", &["The attempt that api-0 repeated timed out", "\"gc\" (pause)"], &[]);
     check("doubled-visibility", &["the `visibility_timeout` is 300ms", "in a `wait` of w-0"], &[]);
@@ -104,6 +105,7 @@ fn an_old_answer_of_a_cache_is_explained_by_its_invalidation() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_old_answer_of_a_store_is_explained_by_its_replica() {
     check("replica-cut", &["the replica db-2", "cut off from db-0 by the fault \"cut\""], &["busy"]);
     check("replica-slow-apply", &["the replica db-1", "db-1 could not keep up"], &["fault"]);
@@ -127,6 +129,7 @@ fn a_second_holder_is_explained_by_the_delay_of_the_first() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_backlog_is_explained_by_its_oldest_message() {
     check("blocked-partition", &["warehouse-0, which was down: the fault \"outage\""], &["In the whole run"]);
     check("lag-crash", &["w-0 was down due to the fault \"oom\"", "`session_timeout`"], &[]);
@@ -178,6 +181,7 @@ fn misses_are_split_by_their_reason() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_trace_changes_no_explanation() {
     for name in ["hits-writes", "doubled-retry", "replica-cut", "notified-dead"] {
         let scenario = read_path(&format!("tests/services/witnesses/{name}.json"));

@@ -124,6 +124,7 @@ fn explains_no_bug<P: Protocol>(make: impl Fn() -> P, replicas: u32) {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_order_of_a_service_explains_what_clients_saw() {
     let reads = |seed| if seed % 2 == 0 { RaftReads::Log } else { RaftReads::ReadIndex };
     explains(|seed| Raft { reads: reads(seed), ..Raft::default() }, 3);

@@ -422,6 +422,7 @@ fn points_and_families_of_a_swarm_are_drawn_apart() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn what_chaos_switches_on_replays_and_may_miss() {
     for chaos in [json!({ "swarm": "harsh" }), json!({ "chaos": "calm" })] {
         for (store, promises, _) in stores().into_iter().take(5) {

@@ -60,6 +60,7 @@ fn each_stage_of_wait_for_adds_its_time() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_latency_of_wait_for_is_an_order_statistic() {
     // A round trip is the sum of two uniform times up to 20 ms. The mean of the k-th fastest of four is the integral of the
     // probability that fewer than k have ended. The client's round trip and two syncs add 6 ms.
@@ -80,6 +81,7 @@ fn the_latency_of_wait_for_is_an_order_statistic() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_asynchronous_failover_loses_the_write_rate_times_the_lag() {
     for (rate, lag) in [(100, 200), (400, 100)] {
         let settings = json!({ "failover": { "after": "1s" } });

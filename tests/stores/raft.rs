@@ -96,6 +96,7 @@ fn holding(seeds: std::ops::Range<u64>) -> usize {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn intact_raft_is_never_refuted() {
     let (seeds, at_least) = by_tier((3, 3), (15, 14), (15, 14));
     assert!(holding(0..seeds) >= at_least);

@@ -1,6 +1,6 @@
 //! The three tiers of tests.
 //!
-//! A test that takes more than about a second without optimisation either chooses its number of cases with [`by_tier`], or has
+//! A test that takes more than about half a second without optimisation either chooses its number of cases with [`by_tier`], or has
 //! `#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]`. Only the full tier runs tests with a plain `#[ignore]`.
 
 /// Returns the value for the current tier: `quick` in `cargo test`, `ci` with `--profile ci`, and `full` if `PARTITA_TIER=full`.

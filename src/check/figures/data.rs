@@ -175,6 +175,7 @@ mod tests {
     /// Writes arrive after an exponential delay with a mean of 1 ms. A write that is t ms old is missed with
     /// probability exp(-t), which is 0.1% at ln(1000) = 6.908 ms, whatever the write rate.
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn visibility_does_not_depend_on_how_often_something_is_written() {
         let delay = Sampler::exponential(Span::from_millis(1), Span::ZERO).expect("above zero");
         for gap_millis in [10, 30, 100, 300] {

@@ -49,6 +49,7 @@ fn surprised(times: usize, depth: Option<u32>, seeds: u64) -> u64 {
 /// depth 3: at least 1 / (n k^(d-1)) of the seeds meet them, and twice that where either change point may be either of the
 /// two. What they do not meet at a lower depth cannot be met at all: latency is the same for all.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn bugs_are_met_as_often_as_their_depth_promises() {
     let check = |times, depth, seeds, expected: u64, tolerance: u64| {
         let met = surprised(times, depth, seeds);

@@ -146,6 +146,7 @@ proptest! {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn a_clone_goes_its_own_way(before in calls(), after in calls()) {
         let mut original = Agenda::<u32>::new();
         check_against_model(&mut original, &before);

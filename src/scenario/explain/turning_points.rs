@@ -435,6 +435,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn entries_that_expire_together_are_a_burst() {
         let is_burst = |change: &TurnEvent| matches!(change, TurnEvent::Burst { .. });
         let found = turns(include_bytes!("../../../scenarios/patterns/expire-together.json"), "30s");
@@ -445,6 +446,7 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn an_overload_outlasts_its_cause() {
         let is_lasting = |change: &TurnEvent| matches!(change, TurnEvent::Lasting { answered: 0, .. });
         let found = turns(include_bytes!("../../../scenarios/patterns/metastable.json"), "40s");

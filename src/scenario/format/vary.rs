@@ -78,6 +78,7 @@ mod tests {
     }"#;
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn every_value_is_drawn() {
         let scenario = read(MANY).expect("right");
         let (mut replicas, mut decades) = (BTreeMap::<u64, u32>::new(), BTreeMap::<u64, u32>::new());

@@ -14,6 +14,7 @@ fn file(folder: &Folder, name: &str) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn the_origin_changes_no_run_and_is_kept_by_shrink() {
     let folder = hunted("origin", &design("early-ack"));
     let mut kept = file(&folder, "b.json");

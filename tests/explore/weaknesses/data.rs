@@ -62,6 +62,7 @@ fn dead_letters_are_lost_unless_a_queue_keeps_them() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn faults_meet_a_script_that_starts_late() {
     let mut file = design(json!({ "api": { "single": {} } }));
     let append = |it| json!({ "number": it, "at": format!("{}ms", 25_000 + 50 * it), "append": { "key": 900, "element": it } });
@@ -116,6 +117,7 @@ fn strict_quorums_have_stale_reads_unless_they_overlap() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_check_that_the_settings_rule_out_is_unclear_until_it_is_refuted() {
     let mut file = kept_design("read-one-write-two");
     for (r, expected) in [(1, Answer::Unclear), (2, Answer::NotTested)] {

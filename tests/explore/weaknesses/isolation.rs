@@ -81,6 +81,7 @@ fn one_shard_may_fail_only_its_share() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn more_load_must_not_give_fewer_answers() {
     let mut file = design(json!({ "api": { "handler": { "deadlines": "ignore", "steps": [{ "work": "10ms" }] } } }));
     assert_bad_share(&review(&file), "isolation:load.surge", 1.0, 0.0);

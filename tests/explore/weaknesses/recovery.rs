@@ -47,6 +47,7 @@ fn a_retry_storm_has_a_small_trigger_and_keeps_the_full_one() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_breaker_has_to_close_by_the_deadline() {
     let mut file = design(json!({ "api": handler(1, json!([{ "wait": "1ms" }])) }));
     file["clients"]["users"]["guards"] = json!([{ "circuit_breaker": { "open_for": "25s" } }]);

@@ -14,6 +14,7 @@ fn with_failover(after: &str) -> Json {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_lone_machine_is_a_weakness_only_under_a_stated_objective() {
     let mut file = design(json!({ "api": { "single": {} } }));
     let strict = review(&file);

@@ -173,6 +173,7 @@ fn harm_until_a_breaker_opens_is_reported_with_its_length() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn an_inconclusive_run_of_the_own_faults_matters_only_to_a_strict_review() {
     let mut file = design(json!({ "api": handler(1, json!([{ "wait": "1ms" }])) }));
     file["services"]["api"]["external"] = json!(true);

@@ -54,6 +54,7 @@ fn a_design_gets_the_time_that_its_timers_need() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_timer_beyond_the_budget_leaves_the_answer_unclear() {
     let mut file = design(json!({ "api": handler(1, json!([{ "wait": "1ms" }])) }));
     file["clients"]["users"]["arrivals"] = json!({ "constant": "10/s" });

@@ -45,6 +45,7 @@ fn is_before(one: &BTreeMap<String, u64>, other: &BTreeMap<String, u64>) -> bool
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn a_clock_is_below_another_exactly_if_its_event_happened_before() {
     for service in SERVICES {
         let document = Document::parse("storm", STORM.as_bytes()).expect("JSON");

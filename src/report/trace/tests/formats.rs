@@ -227,6 +227,7 @@ proptest! {
     #![proptest_config(config(3))]
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn every_format_is_sound_whatever_happens(file in some_storm()) {
         check_all(&file);
     }
@@ -238,6 +239,7 @@ proptest! {
     }
 
     #[test]
+    #[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
     fn every_format_is_sound_for_bundled_scenarios(file in some_bundled()) {
         check_all(&file);
     }

@@ -9,6 +9,7 @@ use crate::reader::document::Document;
 
 /// The injector and the scripted client share no code with a walk, so equal answers at equal nanoseconds show that it is written truly.
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn the_scenario_of_a_walk_repeats_its_answers() {
     let varying = json!({ "uniform": { "low": "1ms", "high": "9ms" } });
     let cases = [

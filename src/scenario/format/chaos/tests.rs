@@ -73,6 +73,7 @@ fn every_family_has_a_nemesis_in_a_preset() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn the_last_two_tenths_are_without_faults() {
     let services =
         [json!({ "raft": { "replicas": 5 } }), json!({ "quorum": { "replicas": 9 } }), json!({ "single": {} })];
@@ -89,6 +90,7 @@ fn the_last_two_tenths_are_without_faults() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn a_swarm_has_each_family_in_half_of_its_seeds() {
     let scenario = scenario(json!({ "majority_register": { "replicas": 5 } }), json!({ "swarm": "harsh" }));
     let mut counts = std::collections::BTreeMap::<String, u32>::new();

@@ -50,6 +50,7 @@ fn a_limit_that_is_not_reached_changes_nothing() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn a_load_that_is_plainly_too_large_does_not_start() {
     let says = "about 10000 operations needs about 3.6 MB of memory, and the limit is 3 MB";
     assert_eq!(stopped(&run(&[limit("3MB")], false), says), 0);
@@ -72,6 +73,7 @@ fn a_closed_loop_ends_at_the_limit() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn the_explanation_names_what_takes_the_memory() {
     let check = |changes: &[(&str, Value)], keep_trace, says| {
         stopped(&run(&[&[limit("7MB")], changes].concat(), keep_trace), says);
@@ -85,6 +87,7 @@ fn the_explanation_names_what_takes_the_memory() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn a_forecast_counts_the_calls_that_are_made_and_kept() {
     let sometimes = json!([{ "chance": { "share": 0.5, "then": [{ "call": "store" }] } }]);
     let services = json!({ "api": handler(sometimes), "store": { "single": {} } });
@@ -104,6 +107,7 @@ fn a_forecast_counts_the_calls_that_are_made_and_kept() {
 }
 
 #[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --ignored")]
 fn a_large_run_gets_a_warning_unless_its_own_limit_covers_it() {
     let warning = |changes: &[(&str, Value)]| scenario(changes).forecast(1).warning();
     let long = ("/duration", json!("5000s"));
