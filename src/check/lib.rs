@@ -58,8 +58,8 @@ pub use durability::{LostWrite, LostWrites, Resurrected, Resurrection, lost_writ
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 #[doc(hidden)]
 pub use figures::{
-    ColumnPlace, Concern, CountedBy, FigureSpec, FigureSymptom, FigureUnit, ServedCounts, figures_of_part,
-    load_figures_from, performance_figures, served_by_column, service_figures_since,
+    ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, FigureSymptom, FigureUnit, ServedCounts,
+    figures_of_part, load_figures_from, performance_figures, served_by_column, service_figures_since,
 };
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
 #[doc(hidden)]

@@ -10,7 +10,13 @@ use super::many::Rows;
 
 /// Returns the hash of the resolved scenarios of some points.
 pub(super) fn scenario_hash<'a>(points: impl Iterator<Item = &'a GridPoint>) -> String {
-    let resolved: String = points.map(|point| point.scenario.resolved.to_string()).collect();
+    let mut resolved = String::new();
+    for point in points {
+        // The sweeps of earlier releases lack this field.
+        let mut file = point.scenario.resolved.clone();
+        file.as_object_mut().and_then(|fields| fields.shift_remove("settle_is_deadline"));
+        resolved += &file.to_string();
+    }
     format!("{:016x}", stable_hash_str(&resolved))
 }
 

@@ -1,5 +1,6 @@
 //! `partita hunt`: the search for a failure that nobody has written into the file.
 
+use std::ops::ControlFlow::{self, Break, Continue};
 use std::ops::Range;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
@@ -31,9 +32,10 @@ const SEEDS: u64 = 2_000;
 /// Combines random faults and loads to find rare bugs that damage data.
 ///
 /// The file needs no faults. Each seed draws those that the services tolerate, and is judged for safety, invariants, panics and
-/// liveness after healing. The first failure is repeated, shrunk and told as a story. Exit code: 0 if none is found; 1 if one is; 3 if
+/// liveness after healing. If the file has an upgrade, the upgraded design is searched too. The first failure is repeated, shrunk and
+/// told as a story. Exit code: 0 if none is found; 1 if one is; 3 if
 /// most runs are inconclusive; 4 if two runs of a seed differ; 130 if interrupted, with the failure so far.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub(super) struct HuntArguments {
     /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
@@ -101,6 +103,9 @@ pub(super) fn hunt(
 ) -> Result<u8, CommandError> {
     let (document, scenario) =
         design::searched(registry, &arguments.scenario, &arguments.changes, arguments.design, output)?;
+    let upgrades = scenario
+        .upgraded_designs(&document, registry)
+        .map_err(|says| CommandError::usage(format!("error: {says}")))?;
     let scenario = scenario.under_deep_search(registry, arguments.edition);
     output.warn(&scenario.warnings);
     let newest = Scenario::NEWEST_EDITION;
@@ -111,14 +116,83 @@ pub(super) fn hunt(
     }
     arguments.check_destinations()?;
 
-    let (hunt, elapsed) = search(&scenario, arguments)?;
-    let mut outcome = HuntOutcome {
-        arguments,
-        report: HuntReport { scenario: &scenario, hunt: &hunt },
-        elapsed,
-        catch: None,
-        doubt: None,
+    let time = arguments.time.map(|time| Span::from_nanos(time.as_nanos() / (1 + upgrades.len() as u64)));
+    let arguments = HuntArguments { time, ..arguments.clone() };
+    let mut report = match hunt_design(registry, &document, &scenario, &arguments, output)? {
+        Continue(report) => report,
+        Break(exit_code) => return Ok(exit_code),
     };
+
+    for upgrade in upgrades {
+        if report.verdict.class().is_some() || interrupted().load(Ordering::Relaxed) {
+            break;
+        }
+
+        let changes = upgrade.changes.iter().map(|(pointer, json)| format!("{pointer}={json}"));
+        let arguments = HuntArguments {
+            changes: arguments.changes.iter().cloned().chain(changes).collect(),
+            ..arguments.clone()
+        };
+        let scenario = upgrade.scenario.under_deep_search(registry, scenario.edition());
+        report = match hunt_design(registry, &upgrade.document, &scenario, &arguments, output)? {
+            Continue(upgraded) => report.with_upgrade(&upgrade.service, upgraded),
+            Break(exit_code) => return Ok(exit_code),
+        };
+    }
+
+    match arguments.format {
+        OutputFormat::Json => output.say(&format!("{:#}\n", report.document)),
+        OutputFormat::Human => output.say(&report.text),
+    }
+    if interrupted().load(Ordering::Relaxed) {
+        output.hint("interrupted: this is the result so far");
+        return Ok(INTERRUPTED);
+    }
+    Ok(report.verdict.exit_code())
+}
+
+/// The result of hunting one design, or several.
+struct DesignReport {
+    verdict: Verdict,
+    text: String,
+    document: Value,
+}
+
+impl DesignReport {
+    /// Adds the hunt of an upgraded design. The worse result comes first.
+    fn with_upgrade(mut self, service: &str, upgraded: Self) -> Self {
+        let mut upgrades = self.document["upgrades"].as_array().cloned().unwrap_or_default();
+        let is_worse = upgraded.verdict.class().is_some()
+            || self.verdict == Verdict::Holds && upgraded.verdict != Verdict::Holds;
+        upgrades.push(
+            json!({ "service": service, "verdict": upgraded.verdict.name(), "runs": upgraded.document["runs"] }),
+        );
+
+        if is_worse {
+            let earlier = counted(self.document["runs"].as_u64().unwrap_or_default(), "seed");
+            let note = format!(
+                "This is the design after the upgrade of \"{service}\". Before the upgrade, none of {earlier} failed."
+            );
+            self = Self { text: format!("{}\n{note}\n", upgraded.text), ..upgraded };
+        } else {
+            self.text += &format!("\nAfter the upgrade of \"{service}\":\n\n{}", upgraded.text);
+        }
+        self.document["upgrades"] = upgrades.into();
+        self
+    }
+}
+
+/// Searches one design. If two runs of a seed differ, it reports that, and returns the exit code.
+fn hunt_design(
+    registry: &Registry,
+    document: &Document,
+    scenario: &Scenario,
+    arguments: &HuntArguments,
+    output: &mut Output<'_>,
+) -> Result<ControlFlow<u8, DesignReport>, CommandError> {
+    let (hunt, elapsed) = search(scenario, arguments)?;
+    let mut outcome =
+        HuntOutcome { arguments, report: HuntReport { scenario, hunt: &hunt }, elapsed, catch: None, doubt: None };
 
     // A hunt that finds nothing repeats one seed too, because a nondeterministic node makes its result worthless.
     let repeated = match &hunt.found {
@@ -140,27 +214,18 @@ pub(super) fn hunt(
                 runs: [&run, &second],
                 found: &difference,
             };
-            return Ok(nondeterminism::report(runs, None, arguments.format, output));
+            return Ok(Break(nondeterminism::report(runs, None, arguments.format, output)));
         }
         Some(Ok((run, ..))) if hunt.found.is_some() => {
-            outcome.catch = Some(keep(registry, &document, &scenario, run, arguments, output)?)
+            outcome.catch = Some(keep(registry, document, scenario, run, arguments, output)?)
         }
         Some(Ok((run, ..))) => outcome.doubt = hunt.is_inconclusive().then_some(run),
         None | Some(Err(RunError::Cancelled)) => {}
         Some(Err(error)) => return Err(CommandError::usage(format!("error: this scenario cannot run: {error}"))),
     }
 
-    let text = match arguments.format {
-        OutputFormat::Json => format!("{:#}\n", outcome.document()),
-        OutputFormat::Human => outcome.text(&output.program, output.width),
-    };
-    output.say(&text);
-
-    if interrupted().load(Ordering::Relaxed) {
-        output.hint("interrupted: this is the result so far");
-        return Ok(INTERRUPTED);
-    }
-    Ok(outcome.verdict().exit_code())
+    let text = outcome.text(&output.program, output.width);
+    Ok(Continue(DesignReport { verdict: outcome.verdict(), text, document: outcome.document() }))
 }
 
 impl HuntArguments {

@@ -29,7 +29,7 @@ pub(super) fn by_point(rows: &Rows, points: usize) -> Vec<Vec<&Row>> {
 }
 
 /// The option `--jobs`.
-#[derive(Args)]
+#[derive(Args, Clone)]
 pub(super) struct Jobs {
     /// The number of parallel runs; by default one per core.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]

@@ -129,10 +129,15 @@ impl Origin {
             }
             FoundBy::Run => {}
         }
-        field["fingerprint"] = fingerprint(failure).into();
-        field["design"] = self.design.clone();
 
+        // A kept failure with neither of these fields counts as that of an earlier release, in which `settle` was always a deadline.
         let mut file = failure.clone();
+        if ["settle", "settle_is_deadline", FIELD].iter().all(|name| failure.get(name).is_none()) {
+            file["settle_is_deadline"] = json!(false);
+        }
+
+        field["fingerprint"] = fingerprint(&file).into();
+        field["design"] = self.design.clone();
         file[FIELD] = field;
         file[FIELD][CHECKSUM] = checksum(&file).into();
         file

@@ -50,7 +50,7 @@ use crate::scenario::{Document, Registry, Run, Scenario};
 
 use changed_design::TestedFile;
 use environment::Environment;
-use regressions::{Regressions, inform, warn};
+use regressions::{Regressions, inform, warn, with_stored_deadline};
 use runs::{play, traced};
 
 #[cfg(feature = "cli")]
@@ -173,16 +173,24 @@ impl Property {
         self.check_seeds(self.read(file.as_ref()), seeds);
     }
 
-    /// Runs a scenario file under these seeds of the deep search, as `partita hunt` does. The file needs no faults.
+    /// Runs a scenario file under these seeds of the deep search, as `partita hunt` does. The file needs no faults. If it has an
+    /// upgrade, the upgraded design is searched too.
     ///
     /// # Panics
     /// If a run is refuted, with a report of the shrunk failure. Also if most runs are inconclusive, or the file is unreadable or
     /// invalid.
     #[track_caller]
     pub fn hunt_file(&self, file: impl AsRef<Path>, seeds: Range<u64>) {
-        let hunted =
-            |it: TestedFile| TestedFile { scenario: it.scenario.under_deep_search(&self.registry, None), ..it };
-        self.check_seeds(self.read(file.as_ref()).map(hunted), seeds);
+        let designs = self.read(file.as_ref()).and_then(|file| {
+            let upgrades = file.scenario.upgraded_designs(&file.document, &self.registry)?.into_iter();
+            let upgraded = upgrades.map(|design| TestedFile { document: design.document, scenario: design.scenario });
+            Ok(std::iter::once(file).chain(upgraded).collect::<Vec<_>>())
+        });
+
+        for design in designs.unwrap_or_else(|says| panic!("{says}")) {
+            let scenario = design.scenario.under_deep_search(&self.registry, None);
+            self.check_seeds(Ok(TestedFile { scenario, ..design }), seeds.clone());
+        }
     }
 
     #[track_caller]
@@ -385,7 +393,7 @@ impl Tester<'_> {
                 format!("This kept failure is no longer a valid scenario: correct or remove it.\n{problems}")
             };
             let document = Document::parse(&path, &bytes).map_err(invalid)?;
-            let scenario = Scenario::read(&document, &self.property.registry);
+            let scenario = Scenario::read(&with_stored_deadline(&document)?, &self.property.registry);
             if let Some(tested) = self.file
                 && let Some(origin) = tested.outdated_origin(&document)
             {

@@ -8,8 +8,9 @@ pub(crate) mod records;
 pub(crate) mod replay;
 mod replica_loads;
 mod snapshots;
+pub(crate) mod upgrades;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Check, Class, Phase};
 use partita_host::{Ambient, End, Exchange, NodeId, OptionalRecords};
@@ -25,7 +26,6 @@ use crate::explain::words::time::note_on_slowest;
 use crate::judge::hypothesis::{Judgement, judge};
 use crate::judge::open_questions::OpenQuestions;
 use crate::model::deep::{DeepRun, DeepSearch, SystemProfile};
-use crate::model::indices::ServiceIndex;
 use crate::model::memory::note_on_dropped_requests;
 use crate::model::scenario::Scenario;
 use crate::observe::coverage::Covered;
@@ -42,8 +42,10 @@ use crate::pipeline::excerpt::PlannedWindow;
 use crate::pipeline::records::WantedRecords;
 use crate::run::active::ActiveRun;
 use crate::run::deploy::RunOptions;
+use crate::run::ending::FollowedWork;
 use crate::run::epilogue::{ActiveEpilogue, event_budget};
 use crate::run::error::RunError;
+use crate::run::open_work::WorkKind;
 
 /// How much of a [`Run`] is filled in.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -245,15 +247,10 @@ impl Scenario {
     }
 }
 
-/// Seals a run, and lets its system go on until the awaited services have acted.
-fn add_epilogue(run: &mut FinishedRun<'_>, awaited: BTreeSet<ServiceIndex>, is_simulating: fn(bool)) {
-    if run.scenario.skips_epilogue {
-        run.ending.is_cut_short = true;
-        return;
-    }
-
+/// Seals a run, and lets its system go on until its work is done and no check waits.
+fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
     let simulation = run.simulation.split_off_epilogue(event_budget(run.simulation.events()));
-    let epilogue = {
+    let (epilogue, spans, is_cut_short) = {
         let services = ServiceEvidence::of_all(run);
         let questions = OpenQuestions::new(run, &services);
         let active = ActiveEpilogue {
@@ -267,41 +264,68 @@ fn add_epilogue(run: &mut FinishedRun<'_>, awaited: BTreeSet<ServiceIndex>, is_s
             awaited_services: &|state| questions.awaited_services(state),
             is_simulating,
         };
-        active.run(awaited)
+
+        // The draws of stored seeds follow from the verdicts of a probe, which has never followed work that no check waits for.
+        let (epilogue, spans) = active.run(if run.scenario.is_probe() { &[] } else { &run.ending.open_work });
+
+        // Work that is still open matters to the final state only if it can reach a store that is judged.
+        let is_cut_short = match (&epilogue.ended_early, &epilogue.work) {
+            (None, _) => false,
+            (Some(_), Some(work @ FollowedWork { simulation: None, .. })) => {
+                !questions.awaited_services(&work.state).is_empty()
+            }
+            (Some(_), _) => true,
+        };
+        (epilogue, spans, is_cut_short)
     };
 
     epilogue.simulation.forget_keys();
-    run.ending.is_cut_short = epilogue.ended_early.is_some();
+    if spans.is_some() {
+        run.spans = spans;
+        run.has_spans_of_epilogue = true;
+    }
+    run.ending.is_cut_short = is_cut_short;
     run.ending.epilogue = Some(epilogue);
 }
 
 /// Observes, judges and explains a run that has been driven to its end.
 fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_simulating: fn(bool)) -> Run {
     let footprint = active.simulation.footprint();
+    let is_draining = ended_early.is_none() && active.life_cycles.open_grace(&active.simulation).is_some();
+    let mut finished = FinishedRun::new(active, ended_early, footprint);
+    let has_work = is_draining || !finished.ending.open_work.is_empty() && !finished.scenario.is_probe();
 
     // The table of idempotency keys is large, and only an epilogue needs it.
-    let is_draining = ended_early.is_none() && active.life_cycles.open_grace(&active.simulation).is_some();
-    if !is_draining && !active.scenario.follows_writes() {
-        active.simulation.forget_keys();
+    if !has_work && !finished.scenario.follows_writes() {
+        finished.simulation.forget_keys();
     }
-    let mut finished = FinishedRun::new(active, ended_early, footprint);
     let (endpoints, calls_of_trace) = set_aside_calls_of_trace(&mut finished);
+
+    // Only explanations look at the requests of the epilogue. The trace ends with the run.
+    let explains_work = has_work && detail == Detail::Full && !finished.scenario.skips_epilogue;
+    let mut spans_of_trace = None;
+    if !explains_work {
+        finished.spans = finished.simulation.take_spans();
+    } else if has_trace(&finished) {
+        spans_of_trace = finished.simulation.spans_so_far();
+    }
 
     // In a healthy run nothing is open, and the checks go on with the evidence that has shown this.
     let services = ServiceEvidence::of_all(&finished);
-    let awaited = match finished.ended_early {
-        None => OpenQuestions::new(&finished, &services).awaited_services(&finished.ending.settled),
-        Some(_) => BTreeSet::new(),
-    };
-    let is_final = awaited.is_empty() && !is_draining;
+    let is_final = finished.ended_early.is_some()
+        || !has_work && OpenQuestions::new(&finished, &services).awaited_services(&finished.ending.sealed).is_empty();
     let has_skipped_epilogue = finished.scenario.skips_epilogue && !is_final;
     let services = if is_final {
         finished.simulation.forget_keys();
         services
     } else {
-        assert!(is_draining || finished.scenario.follows_writes(), "an epilogue needs the table of keys");
+        assert!(has_work || finished.scenario.follows_writes(), "an epilogue needs the table of keys");
         drop(services);
-        add_epilogue(&mut finished, awaited, is_simulating);
+        if has_skipped_epilogue {
+            finished.ending.is_cut_short = true;
+        } else {
+            add_epilogue(&mut finished, is_simulating);
+        }
         ServiceEvidence::of_all(&finished)
     };
 
@@ -335,7 +359,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let replica_loads = load.loads(&load.nodes(None));
     drop(services);
 
-    let spans = finished.spans.take().filter(|_| has_trace(&finished) || detail == Detail::Requests);
+    let keeps_spans = !explains_work && (has_trace(&finished) || detail == Detail::Requests);
+    let spans = if keeps_spans { finished.spans.take() } else { spans_of_trace };
     let ends = finished.ending.epilogue.iter().map(|epilogue| &epilogue.ended_early);
     let has_spent_memory = ends.chain([&finished.ended_early]).any(|end| *end == Some(End::MemorySpent));
     let missing_records = Vec::from_iter(note_on_requests(&finished));
@@ -352,6 +377,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         .gather();
     let turns = finished.faults.iter().zip(finished.injector.turns()).filter(|(_, turns)| !turns.is_empty());
     let turns = turns.map(|(fault, turns)| (fault.id.clone(), turns.to_vec())).gather();
+    let backlogs = backlogs(&finished);
     finished.recording.attach(RunDetails {
         turns,
         untested_replicas,
@@ -366,6 +392,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         audit,
         lacks_audit: false,
         epilogue_events,
+        backlogs,
+        has_unfinished_work: !finished.ending.unfinished_work().is_empty(),
         has_skipped_epilogue,
         spans,
         call_profiles,
@@ -403,8 +431,18 @@ fn set_aside_calls_of_trace(run: &mut FinishedRun<'_>) -> (CallEndpoints, Option
 /// Says that the record of requests was dropped, unless the run has no verdict to explain.
 fn note_on_requests(run: &FinishedRun<'_>) -> Option<String> {
     let is_judged = !matches!(run.ended_early, Some(End::MemorySpent | End::Cancelled));
-    let bytes = run.simulation.size_of_dropped_requests().filter(|_| is_judged)?;
+    let bytes = run.latest_simulation().size_of_dropped_requests().filter(|_| is_judged)?;
     Some(note_on_dropped_requests(run.footprint.needed().saturating_add(bytes), run.scenario.most_memory()))
+}
+
+fn backlogs(run: &FinishedRun<'_>) -> BTreeMap<String, u64> {
+    let mut backlogs = BTreeMap::new();
+    for work in &run.ending.open_work {
+        if !run.ending.has_deadline && matches!(work.kind, WorkKind::Messages | WorkKind::DelayedWrites) {
+            *backlogs.entry(run.scenario.service(work.service).name.clone()).or_default() += work.count as u64;
+        }
+    }
+    backlogs
 }
 
 fn waiting_tasks(run: &FinishedRun<'_>) -> Vec<(NodeId, String)> {

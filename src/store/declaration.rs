@@ -34,6 +34,8 @@ pub struct Declaration {
     session_timeout: Span,
     max_poll: Option<Span>,
     max_age: Option<Span>,
+    retention: Option<Span>,
+    messages_at_once: Option<u32>,
     write_copies: (u32, u32),
     order: Option<QueueOrder>,
     never_computes: bool,
@@ -569,6 +571,26 @@ impl Declaration {
 
     pub const fn max_age(&self) -> Option<Span> {
         self.max_age
+    }
+
+    /// Declares for how long a topic keeps a message.
+    #[must_use]
+    pub(crate) fn with_retention(self, retention: Span) -> Self {
+        Self { retention: Some(retention), ..self }
+    }
+
+    pub const fn retention(&self) -> Option<Span> {
+        self.retention
+    }
+
+    /// Declares on how many messages each replica works at a time.
+    #[must_use]
+    pub fn with_messages_at_once(self, messages: u32) -> Self {
+        Self { messages_at_once: Some(messages), ..self }
+    }
+
+    pub const fn messages_at_once(&self) -> Option<u32> {
+        self.messages_at_once
     }
 
     pub const fn traces_writes(&self) -> bool {

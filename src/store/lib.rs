@@ -9,6 +9,7 @@ mod detailed;
 #[cfg(test)]
 mod disk_trials;
 mod fences;
+mod grants;
 #[cfg(test)]
 mod harness;
 mod health;
@@ -31,6 +32,8 @@ pub use declaration::Declaration;
 pub use declaration::{GroupSource, SideCalls};
 #[doc(hidden)]
 pub use fences::FenceRules;
+#[doc(hidden)]
+pub use grants::{GROUP_MEMBER, LEASE_HOLDER, show_group_member};
 #[doc(hidden)]
 pub use health::{HealthChecks, ProbeTiming};
 pub use log::WriteAheadLog;

@@ -133,7 +133,7 @@ fn writes_behind_lost_workers_are_out_of_reach() {
 #[test]
 fn every_write_behind_a_cache_is_late_although_the_cache_merges_them() {
     let file = json!({
-        "version": 1, "title": "Forty writes to four keys", "duration": "4s",
+        "version": 1, "title": "Forty writes to four keys", "duration": "4s", "settle": "1s",
         "services": { "cache": { "cache": { "of": "db", "ttl": "5s", "writes": { "behind": "20s" } } }, "db": { "single": {} } },
         "clients": { "app": {
             "calls": "cache", "arrivals": { "constant": "10/s" }, "operations": { "write": 1 }, "keys": { "uniform": { "count": 4 } },

@@ -101,6 +101,9 @@ fn the_backlog_of_a_handler_is_only_late() {
         } },
         "hypothesis": { "always": [{ "agree": { "stores": ["a", "b"] } }] },
     });
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+
+    file["settle"] = json!("1s");
     assert_eq!(run(&file).verdict, LATE);
 
     file["settle"] = json!("30s");

@@ -7,6 +7,7 @@ mod isolation;
 mod late_repeats;
 mod liveness;
 mod one_session;
+mod open_work;
 mod own_load;
 mod passes;
 mod reaction;

@@ -226,7 +226,7 @@ fn a_price_includes_the_agreement_of_stores() {
 }
 
 #[test]
-fn dead_letters_that_come_after_the_run_has_settled_keep_their_bound_from_holding() {
+fn dead_letters_count_after_the_run_has_settled() {
     // Each of the ten messages fails its only delivery, and dies when its visibility timeout ends.
     let file = |visibility: &str, settle: &str, share: &str, limit: u64| {
         json!({
@@ -242,17 +242,22 @@ fn dead_letters_that_come_after_the_run_has_settled_keep_their_bound_from_holdin
         })
     };
 
+    assert_eq!(run(&file("60s", "5s", "100%", 9)).verdict, UNAVAILABLE);
+    let beyond_the_epilogue = run(&file("12h", "5s", "100%", 9));
+    assert_eq!(
+        (beyond_the_epilogue.verdict, doubts(&beyond_the_epilogue)),
+        (Verdict::Inconclusive, vec!["later_dead_letter"])
+    );
+
     for visibility in ["60s", "12h"] {
-        let run = run(&file(visibility, "5s", "100%", 9));
-        assert_eq!((run.verdict, doubts(&run)), (Verdict::Inconclusive, vec!["later_dead_letter"]), "{visibility}");
-        assert_eq!(self::run(&file(visibility, "5s", "100%", 10)).verdict, Verdict::Holds, "{visibility}");
+        assert_eq!(run(&file(visibility, "5s", "100%", 10)).verdict, Verdict::Holds, "{visibility}");
     }
     assert_eq!(run(&file("60s", "70s", "100%", 9)).verdict, UNAVAILABLE);
     assert_eq!(run(&file("60s", "5s", "0.0001%", 0)).verdict, Verdict::Holds);
 }
 
 #[test]
-fn messages_that_a_group_gives_up_after_the_run_has_settled_keep_their_bound_from_holding() {
+fn messages_that_a_group_gives_up_count_after_the_run_has_settled() {
     // Twenty messages arrive within two seconds, and each takes ten. So none has failed or expired after a `settle` of one second.
     let file = |figure: &str, on_failure: &str, settle: &str, limit: u64| {
         json!({
@@ -270,8 +275,7 @@ fn messages_that_a_group_gives_up_after_the_run_has_settled_keep_their_bound_fro
     };
 
     for figure in ["skipped_messages", "expired_messages"] {
-        let early = run(&file(figure, "skip", "1s", 0));
-        assert_eq!((early.verdict, doubts(&early)), (Verdict::Inconclusive, vec!["later_abandoned"]), "{figure}");
+        assert_eq!(run(&file(figure, "skip", "1s", 0)).verdict, UNAVAILABLE, "{figure}");
         assert_eq!(run(&file(figure, "skip", "60s", 0)).verdict, UNAVAILABLE, "{figure}");
         assert_eq!(run(&file(figure, "skip", "1s", 20)).verdict, Verdict::Holds, "{figure}");
     }
@@ -279,7 +283,7 @@ fn messages_that_a_group_gives_up_after_the_run_has_settled_keep_their_bound_fro
 }
 
 #[test]
-fn a_compensation_that_fails_after_the_run_has_settled_keeps_its_bound_from_holding() {
+fn a_compensation_that_fails_counts_after_the_run_has_settled() {
     // The only request reserves at once, and fails after ten seconds. By then its client has left, and the store is down.
     let file = |settle: &str, limit: u64| {
         json!({
@@ -296,7 +300,7 @@ fn a_compensation_that_fails_after_the_run_has_settled_keeps_its_bound_from_hold
         })
     };
 
-    assert_eq!(doubts(&run(&file("1s", 0))), ["later_abandoned"]);
+    assert_eq!(run(&file("1s", 0)).verdict, UNAVAILABLE);
     assert_eq!(run(&file("100s", 0)).verdict, UNAVAILABLE);
     assert_eq!(run(&file("1s", 1)).verdict, Verdict::Holds);
 }
@@ -332,8 +336,8 @@ fn saga_with_outage(length: &str) -> serde_json::Value {
 }
 
 #[test]
-fn a_compensation_that_a_crash_interrupts_keeps_its_bound_from_holding() {
-    for (at, verdict) in [("4s", Verdict::Inconclusive), ("12s", Verdict::Holds)] {
+fn a_compensation_that_a_crash_interrupts_counts_as_failed() {
+    for (at, verdict) in [("4s", UNAVAILABLE), ("12s", Verdict::Holds)] {
         let mut file = saga_with_outage("5s");
         let crash = json!({ "crash": { "where": ["saga-0"], "at": at, "for": "1s" }, "may_miss": true });
         file["faults"].as_array_mut().expect("a list").push(crash);
@@ -372,7 +376,7 @@ fn a_set_that_its_caller_writes_back_can_be_searched_beside_another_store() {
 /// The first attempt fails at 2 s, and its compensation at 5 s. The second fails at 11 s, and its compensation would at 14 s.
 #[test]
 fn a_failed_compensation_does_not_hide_an_interrupted_one() {
-    for (at, verdict) in [("6s", UNAVAILABLE), ("12s", Verdict::Inconclusive)] {
+    for at in ["6s", "12s"] {
         let mut file = saga_with_outage("20s");
         file["services"]["saga"]["handler"]["steps"][0] =
             json!({ "call": "stock", "guards": [{ "timeout": "1s" }], "undo": { "timeout": "3s", "guards": [] } });
@@ -385,7 +389,7 @@ fn a_failed_compensation_does_not_hide_an_interrupted_one() {
             { "crash": { "where": ["saga-0"], "at": at, "for": "1s" }, "may_miss": true },
         ]);
         file["hypothesis"]["always"][0]["figure"]["at_most"] = json!(1);
-        assert_eq!(run(&file).verdict, verdict, "{at}");
+        assert_eq!(run(&file).verdict, UNAVAILABLE, "{at}");
 
         file["hypothesis"]["always"][0]["figure"]["at_most"] = json!(2);
         assert_eq!(run(&file).verdict, Verdict::Holds, "{at}");
@@ -498,7 +502,9 @@ fn writes_that_were_already_late_are_no_price_of_losing_none() {
         { "crash": { "where": ["worker-0"], "at": "7s", "for": "1s" } },
     ]);
     let late_writes = ["skip", "retry"].map(|on_failure| {
-        let run = run(&consumer_with(on_failure, faults.clone(), json!("lost_writes")));
+        let mut file = consumer_with(on_failure, faults.clone(), json!("lost_writes"));
+        file["settle"] = json!("1s");
+        let run = run(&file);
         run.details().finding(&run.checks[0]).finding.witness.late_writes
     });
 

@@ -114,6 +114,9 @@ fn a_dead_letter_loses_the_writes_of_its_worker() {
 #[test]
 fn a_write_that_a_worker_has_yet_to_generate_is_late() {
     let mut file = queued(json!({}), json!([{ "wait": "500ms" }, { "call": "orders", "as": "insert" }]));
+    assert_eq!(run(&file).verdict, Verdict::Holds);
+
+    file["settle"] = json!("1s");
     assert_eq!(run(&file).verdict, LATE);
 
     file["settle"] = json!("10s");

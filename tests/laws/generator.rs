@@ -41,6 +41,7 @@ pub fn scenario(case: u64) -> Json {
     super::calls::add_to(&mut file, case);
     super::weaknesses::add_to(&mut file, case);
     super::muting::add_to(&mut file, case);
+    super::open_work::add_to(&mut file, case);
     file
 }
 

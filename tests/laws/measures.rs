@@ -195,6 +195,11 @@ fn attempts_are_those_of_the_list_of_calls() {
             names.iter().map(|name| json!({ "of": name, "attempts": { "at_most": 1000 } })).collect();
         file["hypothesis"] = json!({ "always": always });
         let run = traced(&file);
+
+        // The list lacks the attempts of the epilogue.
+        if run.details().epilogue_events > 0 {
+            return false;
+        }
         for (name, check) in names.iter().zip(&run.checks) {
             let is_replica = |node: NodeId| run.homes[node.0 as usize].service.as_ref() == Some(name);
             let is_poll = |call: &Exchange| {

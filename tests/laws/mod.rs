@@ -24,6 +24,7 @@ mod memory;
 mod muting;
 mod noticing;
 mod objects;
+mod open_work;
 mod passes;
 mod products;
 mod reaction;
@@ -41,7 +42,7 @@ mod slowdowns;
 mod spellings;
 mod weaknesses;
 
-use partita::check::{Figure, Quantity};
+use partita::check::{Figure, FigureExtent, FigureSpec, Quantity};
 use partita::scenario::Run;
 use serde_json::{Value as Json, json};
 
@@ -97,11 +98,16 @@ fn assert_alike(one: &Run, other: &Run, except: &[&str]) {
         panic!("the first operation that differs:\n{ours:?}\n{theirs:?}");
     }
     assert_eq!(ours.len(), theirs.len());
+
+    // The time for which the epilogue follows work that never ends depends on the pending timers.
+    let never_ends = one.details().has_unfinished_work || other.details().has_unfinished_work;
+    let is_open_ended =
+        |name| never_ends && (FigureSpec::extent_of(name) != FigureExtent::Load || name == "backlog_gone_after");
     let only_in = |run: &Run, other: &Run| -> Vec<Figure> {
         let is_shared = |figure: &&Figure| {
             // An idle guard has figures of its own, all of them zero.
             let is_zero = matches!(figure.quantity, Quantity::Count(0) | Quantity::Share(0) | Quantity::Nothing);
-            except.contains(&figure.name) || other.figures.contains(figure) || is_zero
+            except.contains(&figure.name) || is_open_ended(figure.name) || other.figures.contains(figure) || is_zero
         };
         run.figures.iter().filter(|figure| !is_shared(figure)).cloned().collect()
     };

@@ -29,6 +29,8 @@ fn check(stored: &str, lists: &[&str]) -> usize {
     let read_first = read_first.replace(r#""10ms", "read""#, r#""0s", "read""#);
     // No read follows the faults then, so no run would hold unless the file accepts that.
     folder.write("tiny.json", read_first.replace(r#"{ "id":"#, r#"{ "may_miss": true, "id":"#));
+    // The commands need these jobs to be late, so the file takes the upgrade step of 0.6.0.
+    folder.write("jobs.json", folder.read("jobs.json").replace(r#""duration""#, r#""settle": "1s", "duration""#));
     folder.write("scratch/empty", "");
     let commands = lists.iter().map(|list| fs::read_to_string(promises(list)).expect("the commands"));
     let commands: String = commands.collect();

@@ -180,7 +180,14 @@ fn results_of_a_pipeline_replay() {
         for file in ["api@orders.jsonl", "api@orders.edn"] {
             folder.run(&format!("history pipeline/objects/{file} --model set"), 0);
         }
-        folder.run("sweep pipeline.json --seeds 0..2 --out variants --resume", 0);
+
+        // The wait of the last message now includes the epilogue. The sweep still opens, but new rows must not join the old ones.
+        folder.check(
+            "sweep pipeline.json --seeds 0..2 --out variants --resume",
+            2,
+            "",
+            "differs in its figure `events.waited_ns`",
+        );
         folder.run("plot variants", 0);
     }
 }

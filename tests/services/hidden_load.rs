@@ -114,8 +114,9 @@ fn a_message_waits_unless_a_live_worker_has_it() {
             });
             let clients = json!({ "operations": script("write", &[1_000]), "guards": [] });
             let run = run(&services, &json!({ "duration": "5s", "clients": clients, "faults": faults }));
-            let until_the_end = run.simulated.as_nanos() as f64 / 1e9 - 1.0;
-            let expected = if waits { 3.9..until_the_end } else { 0.0..0.5 };
+
+            // The wait lasts at least until the faults heal, and at most until the epilogue has run for an hour.
+            let expected = if waits { 3.9..3_606.0 } else { 0.0..0.5 };
             assert!(expected.contains(&waited(&run)), "{replicas}, {steps}, {faults}: {}", waited(&run));
         }
     }
@@ -167,8 +168,8 @@ fn a_message_whose_delivery_was_lost_waits_before_its_poll_times_out() {
     parts["faults"] = json!([{ "partition": { "groups": [["api-0"], ["workers-0"]], "at": "1s", "for": "150ms" } }]);
     let cut = run(&services, &parts);
 
-    // The first message is stored just after 1 s, and still waits when the run ends at 16 s.
-    assert!((14.9..=15.0).contains(&waited(&cut)), "{}", waited(&cut));
+    // The first message is stored just after 1 s, and comes back in the epilogue, after the visibility timeout of 30 s.
+    assert!((30.0..=30.1).contains(&waited(&cut)), "{}", waited(&cut));
     assert!(matches!(cut.verdict, Verdict::Refuted(_)), "{:?}", cut.checks);
     let explanation = &check(&cut, "waited:api").explanation;
     assert!(

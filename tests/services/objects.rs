@@ -134,9 +134,14 @@ fn dead_letters_are_the_reason_for_an_empty_store() {
 }
 
 #[test]
-fn more_time_is_advised_for_a_slow_worker() {
+fn more_time_is_advised_for_a_slow_worker_with_a_deadline() {
     let slow = worker("api", json!([{ "wait": "20s" }, { "call": "a" }]));
-    let run = four_writes(&json!({ "api": { "queue": {} }, "a": single(), "slow": slow }), json!(["lost_writes"]));
+    let free = four_writes(&json!({ "api": { "queue": {} }, "a": single(), "slow": slow }), json!(["lost_writes"]));
+    assert_eq!(free.verdict, Verdict::Holds);
+
+    let mut file = free.resolved;
+    file["settle_is_deadline"] = json!(true);
+    let run = crate::support::run_file(&file, free.seed);
     assert_says(&run, "lost_writes", Verdict::Refuted(Class::Liveness), &["A longer `settle`"]);
 }
 

@@ -251,7 +251,7 @@ fn a_job_lists_its_degraded_items() {
 #[test]
 fn wasted_lists_the_requests_that_hang() {
     let steps =
-        json!([{ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "wait": "1h" }, { "call": "db" }] } }]);
+        json!([{ "by_request": { "reads": [{ "call": "db" }], "writes": [{ "wait": "2h" }, { "call": "db" }] } }]);
     let services = json!({ "db": { "single": {} }, "api": { "handler": { "steps": steps, "deadlines": "ignore" } } });
     let clients = json!({ "c": script("api", &[(100, read(0)), (200, write(0, 1)), (300, write(0, 2))]) });
     let limit = |at_most| json!({ "hypothesis": { "always": [{ "of": "api", "wasted": { "at_most": at_most } }, { "of": "c", "wasted": { "at_most": at_most } }] } });

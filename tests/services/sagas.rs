@@ -136,6 +136,7 @@ fn work_that_waits_in_a_queue_is_a_matter_of_liveness() {
         json!({ "handler": { "from": "api", "steps": [{ "call": "a" }, { "wait": "1h" }, { "call": "b" }] } });
     let services = json!({ "api": { "queue": {} }, "clerk": clerk, "a": { "single": {} }, "b": { "single": {} } });
     let mut parts = one_order();
+    parts["settle"] = json!("1s");
     parts["hypothesis"]["always"] =
         json!([{ "agree": { "stores": ["a", "b"] } }, { "same_values": { "stores": ["a", "b"] } }]);
     let verdicts: Vec<_> = run(&services, &parts).checks.iter().map(|check| check.verdict).collect();

@@ -132,7 +132,7 @@ fn a_second_holder_is_explained_by_the_delay_of_the_first() {
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_backlog_is_explained_by_its_oldest_message() {
     check("blocked-partition", &["warehouse-0, which was down: the fault \"outage\""], &["In the whole run"]);
-    check("lag-crash", &["w-0 was down due to the fault \"oom\"", "`session_timeout`"], &[]);
+    check("lag-crash", &["was killed by the fault \"oom\"", "`session_timeout`"], &[]);
     check("waited-slow-db", &["computing at db-0, while the fault \"gray\""], &[]);
     check("notified-down", &["w-0 was down due to the fault \"oom\""], &[]);
     check("notified-dead", &["db-0, which was down: the fault \"out\""], &[]);

@@ -8,180 +8,191 @@ use partita_host::{
 
 use super::spec::ColumnPlace::{self, End, EndIfOtherIsZero, EndIfZero, Middle};
 use super::spec::CountedBy::{Cache, Declaration, EntryGuard, Fence, Gauge, Guard};
+use super::spec::FigureExtent::{self, Abandoned, GivenUp, Load, Settle, Work};
 use super::spec::FigureUnit::{self, Count, Number, Share, Time};
 use super::spec::Subjects::{AllClients, Any, Caller, Client, Clients, Service};
 use super::spec::{Concern, FigureSpec, FigureSymptom as Symptom, row};
 
 static ROWS: &[FigureSpec] = &[
     // The operations of clients.
-    row("operations", Count, Clients, Middle).main().neutral(),
-    row("ok", Count, AllClients, Middle).worse_if_lower().neutral().showing(Symptom::Unanswered),
-    row("no", Count, AllClients, Middle).neutral(),
-    row("fail", Count, AllClients, Middle).neutral().showing(Symptom::Unanswered),
-    row("info", Count, AllClients, Middle).neutral().showing(Symptom::Unanswered),
-    row("unavailable_by_design", Count, AllClients, Middle).showing(Symptom::Unanswered),
-    row("availability", Share, Any, Middle)
+    row("operations", Count, Clients, Load, Middle).main().neutral(),
+    row("ok", Count, AllClients, Load, Middle).worse_if_lower().neutral().showing(Symptom::Unanswered),
+    row("no", Count, AllClients, Load, Middle).neutral(),
+    row("fail", Count, AllClients, Load, Middle).neutral().showing(Symptom::Unanswered),
+    row("info", Count, AllClients, Load, Middle).neutral().showing(Symptom::Unanswered),
+    row("unavailable_by_design", Count, AllClients, Load, Middle).showing(Symptom::Unanswered),
+    row("availability", Share, Any, Load, Middle)
         .main()
         .worse_if_lower()
         .costing(Concern::Clients)
         .showing(Symptom::Unanswered),
-    row("latency_p50", Time, Clients, Middle).main().pooled_over_all(500).showing(Symptom::Late),
-    row("latency_p90", Time, Clients, Middle).pooled_over_all(900).showing(Symptom::Late),
-    row("latency_p99", Time, Clients, Middle).main().pooled_over_all(990).showing(Symptom::Late),
-    row("latency_p999", Time, Clients, Middle).pooled_over_all(999).showing(Symptom::Late),
-    row("latency_max", Time, Clients, Middle).showing(Symptom::Late),
-    row("attempts_per_operation", Number, Client, Middle)
+    row("latency_p50", Time, Clients, Load, Middle).main().pooled_over_all(500).showing(Symptom::Late),
+    row("latency_p90", Time, Clients, Load, Middle).pooled_over_all(900).showing(Symptom::Late),
+    row("latency_p99", Time, Clients, Load, Middle).main().pooled_over_all(990).showing(Symptom::Late),
+    row("latency_p999", Time, Clients, Load, Middle).pooled_over_all(999).showing(Symptom::Late),
+    row("latency_max", Time, Clients, Load, Middle).showing(Symptom::Late),
+    row("attempts_per_operation", Number, Client, Load, Middle)
         .main()
         .costing(Concern::Resources)
         .showing(Symptom::Attempts),
-    row("degraded", Share, Client, Middle).main().costing(Concern::Answers).showing(Symptom::Degraded),
-    row("completion_time", Time, Client, Middle).costing(Concern::Clients).showing(Symptom::Batch),
-    row("items_done", Count, Client, Middle).worse_if_lower().costing(Concern::Work).showing(Symptom::Batch),
+    row("degraded", Share, Client, Load, Middle).main().costing(Concern::Answers).showing(Symptom::Degraded),
+    row("completion_time", Time, Client, Load, Middle).costing(Concern::Clients).showing(Symptom::Batch),
+    row("items_done", Count, Client, Load, Middle).worse_if_lower().costing(Concern::Work).showing(Symptom::Batch),
     // Throughput, and the latency of answered operations.
-    row("throughput_per_second", Number, AllClients, End).worse_if_lower().showing(Symptom::Unanswered),
-    row("answered_latency_mean", Time, AllClients, End).showing(Symptom::LateAnswers(None)),
-    row("answered_latency_p50", Time, AllClients, End)
+    row("throughput_per_second", Number, AllClients, Load, End).worse_if_lower().showing(Symptom::Unanswered),
+    row("answered_latency_mean", Time, AllClients, Load, End).showing(Symptom::LateAnswers(None)),
+    row("answered_latency_p50", Time, AllClients, Load, End)
         .pooled_over_answered(500)
         .costing(Concern::Clients)
         .showing(Symptom::LateAnswers(None)),
-    row("answered_latency_p90", Time, AllClients, End).pooled_over_answered(900).showing(Symptom::LateAnswers(None)),
-    row("answered_latency_p99", Time, AllClients, End)
+    row("answered_latency_p90", Time, AllClients, Load, End)
+        .pooled_over_answered(900)
+        .showing(Symptom::LateAnswers(None)),
+    row("answered_latency_p99", Time, AllClients, Load, End)
         .pooled_over_answered(990)
         .costing(Concern::Clients)
         .showing(Symptom::LateAnswers(None)),
-    row("answered_latency_p999", Time, AllClients, End).pooled_over_answered(999).showing(Symptom::LateAnswers(None)),
-    row("latency_trend", Share, AllClients, End).neutral(),
+    row("answered_latency_p999", Time, AllClients, Load, End)
+        .pooled_over_answered(999)
+        .showing(Symptom::LateAnswers(None)),
+    row("latency_trend", Share, AllClients, Load, End).neutral(),
     // Outages.
-    row("longest_outage", Time, Clients, End).showing(Symptom::Outage),
-    row("longest_write_outage", Time, Clients, End).showing(Symptom::WriteOutage),
-    row("recovered_after", Time, Clients, End).showing(Symptom::Recovery),
+    row("longest_outage", Time, Clients, Load, End).showing(Symptom::Outage),
+    row("longest_write_outage", Time, Clients, Load, End).showing(Symptom::WriteOutage),
+    row("recovered_after", Time, Clients, Load, End).showing(Symptom::Recovery),
     // The data of a service.
-    row("stale_reads", Count, Service, Middle).main().adding_up().costing(Concern::Data).showing(Symptom::StaleReads),
-    row("stale_by_at_most", Time, Service, Middle).costing(Concern::Clients).showing(Symptom::StaleReads),
-    row("versions_behind_at_most", Count, Service, Middle).showing(Symptom::StaleReads),
-    row("lost_writes", Count, Service, Middle).main().adding_up().costing(Concern::Data).showing(Symptom::LostWrites),
-    row("conflicting_reads", Count, Service, Middle).adding_up().costing(Concern::Clients),
-    row("t_visibility_p999", Time, Service, Middle).showing(Symptom::StaleReads),
-    row("converged_after", Time, Service, Middle),
-    row("judged_reads", Count, Service, End).neutral(),
-    row("stale_share", Share, Service, End).out_of("judged_reads").showing(Symptom::StaleReads),
-    row("behind_2_share", Share, Service, End).out_of("judged_reads").showing(Symptom::StaleReads),
-    row("behind_3_share", Share, Service, End).out_of("judged_reads").showing(Symptom::StaleReads),
-    row("behind_5_share", Share, Service, End).out_of("judged_reads").showing(Symptom::StaleReads),
-    row("stale_by_p50", Time, Service, End).showing(Symptom::StaleReads),
-    row("stale_by_p90", Time, Service, End).showing(Symptom::StaleReads),
-    row("stale_by_p99", Time, Service, End).showing(Symptom::StaleReads),
+    row("stale_reads", Count, Service, Load, Middle)
+        .main()
+        .adding_up()
+        .costing(Concern::Data)
+        .showing(Symptom::StaleReads),
+    row("stale_by_at_most", Time, Service, Load, Middle).costing(Concern::Clients).showing(Symptom::StaleReads),
+    row("versions_behind_at_most", Count, Service, Load, Middle).showing(Symptom::StaleReads),
+    row("lost_writes", Count, Service, Work, Middle)
+        .main()
+        .adding_up()
+        .costing(Concern::Data)
+        .showing(Symptom::LostWrites),
+    row("conflicting_reads", Count, Service, Load, Middle).adding_up().costing(Concern::Clients),
+    row("t_visibility_p999", Time, Service, Load, Middle).showing(Symptom::StaleReads),
+    row("converged_after", Time, Service, Settle, Middle),
+    row("judged_reads", Count, Service, Load, End).neutral(),
+    row("stale_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
+    row("behind_2_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
+    row("behind_3_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
+    row("behind_5_share", Share, Service, Load, End).out_of("judged_reads").showing(Symptom::StaleReads),
+    row("stale_by_p50", Time, Service, Load, End).showing(Symptom::StaleReads),
+    row("stale_by_p90", Time, Service, Load, End).showing(Symptom::StaleReads),
+    row("stale_by_p99", Time, Service, Load, End).showing(Symptom::StaleReads),
     // The load of a service or of a shard.
-    row("busy", Share, Service, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Busy),
-    row("wasted", Share, Service, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Wasted),
-    row("most_waiting", Count, Service, EndIfOtherIsZero("most_waiting")).showing(Symptom::Waits),
-    row("backlog_gone_after", Time, Service, EndIfOtherIsZero("most_waiting")).showing(Symptom::Waits),
-    row(WAITED, Time, Service, EndIfOtherIsZero("most_waiting"))
+    row("busy", Share, Service, Load, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Busy),
+    row("wasted", Share, Service, Load, EndIfZero).main().costing(Concern::Resources).showing(Symptom::Wasted),
+    row("most_waiting", Count, Service, Work, EndIfOtherIsZero("most_waiting")).showing(Symptom::Waits),
+    row("backlog_gone_after", Time, Service, Load, EndIfOtherIsZero("most_waiting")).showing(Symptom::Waits),
+    row(WAITED, Time, Service, Work, EndIfOtherIsZero("most_waiting"))
         .main()
         .costing(Concern::Clients)
         .showing(Symptom::Waits),
-    row("total_waiting_time", Time, Service, End).showing(Symptom::Waits),
-    row("requests", Count, Service, Middle).neutral(),
-    row("share_of_requests", Share, Service, Middle).neutral(),
-    row("most_connections", Count, Service, Middle).costing(Concern::Resources),
-    row(REFUSED_CONNECTIONS, Count, Service, EndIfZero)
-        .by(Gauge(CONNECTIONS))
-        .ending_with_load()
-        .showing(Symptom::Unanswered),
-    row(RETRANSMISSIONS, Count, Service, End).ending_with_load(),
+    row("total_waiting_time", Time, Service, Load, End).showing(Symptom::Waits),
+    row("requests", Count, Service, Load, Middle).neutral(),
+    row("share_of_requests", Share, Service, Load, Middle).neutral(),
+    row("most_connections", Count, Service, Load, Middle).costing(Concern::Resources),
+    row(REFUSED_CONNECTIONS, Count, Service, Load, EndIfZero).by(Gauge(CONNECTIONS)).showing(Symptom::Unanswered),
+    row(RETRANSMISSIONS, Count, Service, Load, End),
     // The life cycle of replicas.
-    row("most_replicas", Count, Service, Middle).showing(Symptom::Busy),
-    row("replica_time", Time, Service, Middle).main().costing(Concern::Resources).showing(Symptom::Busy),
-    row("fewest_ready_replicas", Count, Service, Middle).worse_if_lower().showing(Symptom::Unready),
-    row("unready_time", Time, Service, Middle).showing(Symptom::Unready),
-    row("restarts", Count, Service, Middle).costing(Concern::Resources).showing(Symptom::Kills),
+    row("most_replicas", Count, Service, Settle, Middle).showing(Symptom::Busy),
+    row("replica_time", Time, Service, Settle, Middle).main().costing(Concern::Resources).showing(Symptom::Busy),
+    row("fewest_ready_replicas", Count, Service, Settle, Middle).worse_if_lower().showing(Symptom::Unready),
+    row("unready_time", Time, Service, Settle, Middle).showing(Symptom::Unready),
+    row("restarts", Count, Service, Settle, Middle).costing(Concern::Resources).showing(Symptom::Kills),
     // Stores.
-    row("time_to_new_leader", Time, Service, End).showing(Symptom::Elections),
-    row("leader_changes", Count, Service, End).showing(Symptom::Elections),
-    row("replication_lag", Time, Service, Middle),
-    row("failovers", Count, Service, Middle).by(Declaration).costing(Concern::Resources).showing(Symptom::Elections),
-    row("discarded_entries", Count, Service, Middle).by(Declaration).showing(Symptom::LostWrites),
-    row("fallbacks_to_async", Count, Service, Middle).by(Declaration).costing(Concern::Clients),
-    row("leases_expired", Count, Service, Middle).by(Declaration),
-    row("refused_by_fence", Count, Service, EndIfZero).by(Fence).showing(Symptom::Unanswered),
+    row("time_to_new_leader", Time, Service, Work, End).showing(Symptom::Elections),
+    row("leader_changes", Count, Service, Work, End).showing(Symptom::Elections),
+    row("replication_lag", Time, Service, Work, Middle),
+    row("failovers", Count, Service, Work, Middle)
+        .by(Declaration)
+        .costing(Concern::Resources)
+        .showing(Symptom::Elections),
+    row("discarded_entries", Count, Service, Work, Middle).by(Declaration).showing(Symptom::LostWrites),
+    row("fallbacks_to_async", Count, Service, Work, Middle).by(Declaration).costing(Concern::Clients),
+    row("leases_expired", Count, Service, Work, Middle).by(Declaration),
+    row("refused_by_fence", Count, Service, Work, EndIfZero).by(Fence).showing(Symptom::Unanswered),
     // Handlers.
-    row("answered_too_late", Count, Service, EndIfZero).by(Gauge(REQUESTS)).showing(Symptom::Wasted),
-    row("expired_while_waiting", Count, Service, EndIfZero).by(Gauge(REQUESTS)).showing(Symptom::Unanswered),
-    row(EXPIRED_AT_WORK, Count, Service, EndIfZero)
-        .by(Gauge(REQUESTS))
-        .ending_with_load()
-        .showing(Symptom::Unanswered),
-    row("refused_at_entry", Count, Service, EndIfZero).by(EntryGuard).showing(Symptom::Unanswered),
-    row("refused_after_too_many_hops", Count, Service, EndIfZero),
-    row("not_understood", Count, Service, Middle).showing(Symptom::Unanswered),
-    row("compensations", Count, Service, EndIfZero).by(Declaration).showing(Symptom::FailedCalls),
-    row("compensations_failed", Count, Service, EndIfZero)
+    row("answered_too_late", Count, Service, Work, EndIfZero).by(Gauge(REQUESTS)).showing(Symptom::Wasted),
+    row("expired_while_waiting", Count, Service, Work, EndIfZero).by(Gauge(REQUESTS)).showing(Symptom::Unanswered),
+    row(EXPIRED_AT_WORK, Count, Service, Load, EndIfZero).by(Gauge(REQUESTS)).showing(Symptom::Unanswered),
+    row("refused_at_entry", Count, Service, Work, EndIfZero).by(EntryGuard).showing(Symptom::Unanswered),
+    row("refused_after_too_many_hops", Count, Service, Work, EndIfZero),
+    row("not_understood", Count, Service, Work, Middle).showing(Symptom::Unanswered),
+    row("compensations", Count, Service, Work, EndIfZero).by(Declaration).showing(Symptom::FailedCalls),
+    row("compensations_failed", Count, Service, Abandoned, EndIfZero)
         .by(Declaration)
         .costing(Concern::Work)
         .showing(Symptom::FailedCalls),
-    row("failed_by_step", Count, Service, EndIfZero).by(Declaration),
-    row("optional_calls_failed", Count, Service, EndIfZero)
+    row("failed_by_step", Count, Service, Work, EndIfZero).by(Declaration),
+    row("optional_calls_failed", Count, Service, Work, EndIfZero)
         .by(Declaration)
         .costing(Concern::Clients)
         .showing(Symptom::FailedCalls),
-    row("recognised", Count, Service, EndIfZero).by(Declaration).neutral(),
-    row("lock_waits_expired", Count, Service, Middle).by(Declaration).showing(Symptom::Unanswered),
-    row("locks_lost", Count, Service, End).by(Declaration).showing(Symptom::Unanswered),
+    row("recognised", Count, Service, Work, EndIfZero).by(Declaration).neutral(),
+    row("lock_waits_expired", Count, Service, Work, Middle).by(Declaration).showing(Symptom::Unanswered),
+    row("locks_lost", Count, Service, Work, End).by(Declaration).showing(Symptom::Unanswered),
     // Caches.
-    row("cache_hits", Count, Service, EndIfZero)
+    row("cache_hits", Count, Service, Load, EndIfZero)
         .by(Cache)
-        .ending_with_load()
         .worse_if_lower()
         .costing(Concern::Resources)
         .showing(Symptom::Misses),
-    row("cache_misses", Count, Service, EndIfZero).by(Cache).ending_with_load().showing(Symptom::Misses),
-    row("cache_stale_answers", Count, Service, EndIfZero).by(Cache).costing(Concern::Clients),
-    row("cache_outdated_fills", Count, Service, EndIfZero).by(Cache),
+    row("cache_misses", Count, Service, Load, EndIfZero).by(Cache).showing(Symptom::Misses),
+    row("cache_stale_answers", Count, Service, Work, EndIfZero).by(Cache).costing(Concern::Clients),
+    row("cache_outdated_fills", Count, Service, Work, EndIfZero).by(Cache),
     // Queues. The columns of `notified_p50` and `notified_p99` were published without a unit, and keep their names.
-    row("dead_letters", Count, Service, EndIfZero)
+    row("dead_letters", Count, Service, GivenUp, EndIfZero)
         .by(Gauge(MESSAGES))
         .costing(Concern::Work)
         .showing(Symptom::AbandonedWork),
-    row("notified_p50", Time, Service, Middle).without_time_suffix().showing(Symptom::Notices),
-    row("notified_p99", Time, Service, Middle).without_time_suffix().showing(Symptom::Notices),
-    row("never_notified", Count, Service, Middle).costing(Concern::Work).showing(Symptom::Notices),
+    row("notified_p50", Time, Service, Work, Middle).without_time_suffix().showing(Symptom::Notices),
+    row("notified_p99", Time, Service, Work, Middle).without_time_suffix().showing(Symptom::Notices),
+    row("never_notified", Count, Service, Work, Middle).costing(Concern::Work).showing(Symptom::Notices),
     // Consumer groups.
-    row(GROUP_LAG, Count, Service, Middle).costing(Concern::Clients).showing(Symptom::Lag),
-    row("rebalances", Count, Service, Middle).showing(Symptom::Lag),
-    row("expired_messages", Count, Service, EndIfZero).costing(Concern::Work).showing(Symptom::Lag),
-    row("failed_messages", Count, Service, Middle).by(Declaration).showing(Symptom::FailedWork),
-    row("skipped_messages", Count, Service, Middle)
+    row(GROUP_LAG, Count, Service, Work, Middle).costing(Concern::Clients).showing(Symptom::Lag),
+    row("rebalances", Count, Service, Work, Middle).showing(Symptom::Lag),
+    row("expired_messages", Count, Service, GivenUp, EndIfZero).costing(Concern::Work).showing(Symptom::Lag),
+    row("failed_messages", Count, Service, Work, Middle).by(Declaration).showing(Symptom::FailedWork),
+    row("skipped_messages", Count, Service, GivenUp, Middle)
         .by(Declaration)
         .costing(Concern::Work)
         .showing(Symptom::SkippedWork),
-    row("slow_batches", Count, Service, Middle).by(Declaration).showing(Symptom::Lag),
-    row("refused_commits", Count, Service, EndIfZero).by(Declaration),
+    row("slow_batches", Count, Service, Work, Middle).by(Declaration).showing(Symptom::Lag),
+    row("refused_commits", Count, Service, Work, EndIfZero).by(Declaration),
     // Guards. A gate is a guard that a user has written.
-    row("refused_by_circuit_breaker", Count, Caller, EndIfZero)
+    row("refused_by_circuit_breaker", Count, Caller, Work, EndIfZero)
         .by(Guard("circuit_breaker"))
         .showing(Symptom::FailedCalls),
-    row("refused_by_bulkhead", Count, Caller, EndIfZero).by(Guard("bulkhead")).showing(Symptom::FailedCalls),
-    row("refused_by_adaptive_limit", Count, Caller, EndIfZero)
+    row("refused_by_bulkhead", Count, Caller, Work, EndIfZero).by(Guard("bulkhead")).showing(Symptom::FailedCalls),
+    row("refused_by_adaptive_limit", Count, Caller, Work, EndIfZero)
         .by(Guard("adaptive_limit"))
         .showing(Symptom::FailedCalls),
-    row("refused_by_rate_limit", Count, Caller, EndIfZero).by(Guard("rate_limit")).showing(Symptom::FailedCalls),
-    row("refused_by_throttle", Count, Caller, EndIfZero).by(Guard("throttle")).showing(Symptom::FailedCalls),
-    row("refused_by_outlier_detection", Count, Caller, EndIfZero).showing(Symptom::FailedCalls),
-    row("refused_by_gate", Count, Caller, EndIfZero).showing(Symptom::FailedCalls),
-    row("ejections", Count, Caller, End).showing(Symptom::FailedCalls),
-    row("share_in_bulkhead", Share, Caller, EndIfZero).by(Guard("bulkhead")).neutral(),
-    row("share_in_connection_pool", Share, Caller, EndIfZero).by(Guard("connection_pool")).neutral(),
-    row("share_in_rate_limit", Share, Caller, EndIfZero).by(Guard("rate_limit")).neutral(),
-    row("share_in_retry", Share, Caller, EndIfZero).by(Guard("retry")).neutral(),
-    row("share_in_gate", Share, Caller, EndIfZero).neutral(),
+    row("refused_by_rate_limit", Count, Caller, Work, EndIfZero)
+        .by(Guard("rate_limit"))
+        .showing(Symptom::FailedCalls),
+    row("refused_by_throttle", Count, Caller, Work, EndIfZero).by(Guard("throttle")).showing(Symptom::FailedCalls),
+    row("refused_by_outlier_detection", Count, Caller, Work, EndIfZero).showing(Symptom::FailedCalls),
+    row("refused_by_gate", Count, Caller, Work, EndIfZero).showing(Symptom::FailedCalls),
+    row("ejections", Count, Caller, Work, End).showing(Symptom::FailedCalls),
+    row("share_in_bulkhead", Share, Caller, Settle, EndIfZero).by(Guard("bulkhead")).neutral(),
+    row("share_in_connection_pool", Share, Caller, Settle, EndIfZero).by(Guard("connection_pool")).neutral(),
+    row("share_in_rate_limit", Share, Caller, Settle, EndIfZero).by(Guard("rate_limit")).neutral(),
+    row("share_in_retry", Share, Caller, Settle, EndIfZero).by(Guard("retry")).neutral(),
+    row("share_in_gate", Share, Caller, Settle, EndIfZero).neutral(),
 ];
 
 macro_rules! latency_rows {
     ($($kind:literal),*) => {
         &[$(($kind, [
-            row(concat!($kind, "_latency_mean"), Time, AllClients, End).showing(Symptom::LateAnswers(Some($kind))),
-            row(concat!($kind, "_latency_p50"), Time, AllClients, End).showing(Symptom::LateAnswers(Some($kind))),
-            row(concat!($kind, "_latency_p99"), Time, AllClients, End).showing(Symptom::LateAnswers(Some($kind))),
+            row(concat!($kind, "_latency_mean"), Time, AllClients, Load, End).showing(Symptom::LateAnswers(Some($kind))),
+            row(concat!($kind, "_latency_p50"), Time, AllClients, Load, End).showing(Symptom::LateAnswers(Some($kind))),
+            row(concat!($kind, "_latency_p99"), Time, AllClients, Load, End).showing(Symptom::LateAnswers(Some($kind))),
         ])),*]
     };
 }
@@ -223,6 +234,12 @@ impl FigureSpec {
     #[must_use]
     pub fn unit_of(name: &str) -> Option<FigureUnit> {
         Self::named(name).map(|row| row.unit)
+    }
+
+    /// Returns the extent of any figure. A user's count ends with the work, and a sum of time with `settle`.
+    #[must_use]
+    pub fn extent_of(name: &str) -> FigureExtent {
+        Self::named(name).map_or(if Self::is_share_of_time(name) { Settle } else { Work }, |row| row.extent)
     }
 
     /// Whether a node's count, built in or not, is a sum of nanoseconds that is reported as a share of the time of all requests.

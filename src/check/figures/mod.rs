@@ -16,7 +16,7 @@ pub use clients::{
 };
 pub use data::{service_figures, service_figures_since};
 pub use performance::performance_figures;
-pub use spec::{ColumnPlace, Concern, CountedBy, FigureSpec, FigureSymptom, FigureUnit};
+pub use spec::{ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, FigureSymptom, FigureUnit};
 
 /// A named measurement of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -19,8 +19,8 @@ pub struct FigureSpec {
     pub is_main: bool,
     /// For a count that nodes keep: the subjects that report it as zero even if the event never occurred.
     pub counted_by: Option<CountedBy>,
-    /// Whether a count ends with the load, as the window of an expectation does. Other counts go on until the final reads begin.
-    pub ends_with_load: bool,
+    /// The part of a run that it covers.
+    pub extent: FigureExtent,
     /// Whether the value of a service with several groups of stores is the sum over the groups, and not their maximum.
     pub adds_up: bool,
     /// For a share, the figure that counts its denominator. A sweep estimates the share from the counts of all runs.
@@ -34,6 +34,22 @@ pub struct FigureSpec {
     pub concern: Option<Concern>,
     /// Where to look for the cause of a bad value.
     pub symptom: Option<FigureSymptom>,
+}
+
+/// The part of a run that a figure covers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
+pub enum FigureExtent {
+    /// It ends with the load.
+    Load,
+    /// It ends with `settle`, because it would go on growing in an idle system.
+    Settle,
+    /// It ends with the work that the load has left.
+    Work,
+    /// It counts abandoned work, from the start of the warm-up until the work ends.
+    Abandoned,
+    /// As `Abandoned`, for a count to which each message adds at most one.
+    GivenUp,
 }
 
 /// What a worse figure costs, the most serious first.
@@ -151,7 +167,13 @@ pub(super) enum Subjects {
     Any,
 }
 
-pub(super) const fn row(name: &'static str, unit: FigureUnit, subjects: Subjects, column: ColumnPlace) -> FigureSpec {
+pub(super) const fn row(
+    name: &'static str,
+    unit: FigureUnit,
+    subjects: Subjects,
+    extent: FigureExtent,
+    column: ColumnPlace,
+) -> FigureSpec {
     FigureSpec {
         name,
         unit,
@@ -160,7 +182,7 @@ pub(super) const fn row(name: &'static str, unit: FigureUnit, subjects: Subjects
         has_time_suffix: matches!(unit, FigureUnit::Time),
         is_main: false,
         counted_by: None,
-        ends_with_load: false,
+        extent,
         adds_up: false,
         share_of: None,
         pooled: None,
@@ -197,10 +219,6 @@ impl FigureSpec {
 
     pub(super) const fn by(self, counted_by: CountedBy) -> Self {
         Self { counted_by: Some(counted_by), ..self }
-    }
-
-    pub(super) const fn ending_with_load(self) -> Self {
-        Self { ends_with_load: true, ..self }
     }
 
     pub(super) const fn adding_up(self) -> Self {

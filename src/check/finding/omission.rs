@@ -75,6 +75,7 @@ pub enum Reason {
     NothingAfterFault,
     LaterDeadLetter,
     LaterAbandoned,
+    StaleCopy,
 }
 
 enum Side {
@@ -132,6 +133,7 @@ impl Reason {
             Self::NothingAfterFault => ("nothing_after_fault", Side::Undecided),
             Self::LaterDeadLetter => ("later_dead_letter", Side::Undecided),
             Self::LaterAbandoned => ("later_abandoned", Side::Undecided),
+            Self::StaleCopy => ("stale_copy", Side::Undecided),
         }
     }
 
@@ -161,14 +163,7 @@ impl Reason {
                 "Use `insert` or `append`, whose loss no later write hides."
             }
             Self::NoAnswer => "A longer `settle` gives late answers time to arrive.",
-            Self::LaterDeadLetter => {
-                "A `settle` that outlasts their deliveries and the `visibility_timeout` decides it. A poison message heals when \
-                 the load ends, so it needs such a `duration`."
-            }
-            Self::LaterAbandoned => {
-                "A `settle` that outlasts this work decides it, or such a `duration` for a poison message. If a crash has \
-                 interrupted it, judge the stores instead."
-            }
+            Self::StaleCopy => "A `duration` well above the limit decides it.",
             Self::Expired => "Keep the messages for longer, or judge `lost_writes`.",
             Self::KindOfObject => "Use each key for one kind of object, and `counter_bounds` for counters.",
             Self::OutdatedByClock => "The expectation `stale_reads` shows whether clients notice.",

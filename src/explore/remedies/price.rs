@@ -101,6 +101,7 @@ impl PriceSheet {
         }
 
         sheet.add_equipment(scenario, run);
+        sheet.add_backlogs(run);
         sheet.count("messages", Subject::Run, Concern::Resources, run.census.sent);
 
         let is_abort =
@@ -143,6 +144,13 @@ impl PriceSheet {
             let cores = scenario.resolved["services"][service]["host"]["cores"].as_u64().unwrap_or(1);
             self.count("cores", subject.clone(), Concern::Resources, cores * zones.len() as u64);
             self.count("zones", subject, Concern::Resources, BTreeSet::from_iter(zones).len() as u64);
+        }
+    }
+
+    /// Without a deadline no write is late, but a change that leaves a backlog still has that price.
+    fn add_backlogs(&mut self, run: &Run) {
+        for (service, &count) in &run.details().backlogs {
+            self.count("unfinished_writes", Subject::Service(service.clone()), Concern::Work, count);
         }
     }
 

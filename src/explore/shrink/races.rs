@@ -75,9 +75,8 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
     let mut seeds = SplitMix64::new(shrinker.run.seed ^ round);
 
     for permille in SHORTER {
-        let mut short = original.shortened(permille).for_checks([shrinker.target().check.as_str()]);
-        short.settle = span_at(&shrinker.best, "/settle").unwrap_or(short.settle);
-        short.resolved["settle"] = json!(short.settle.to_string());
+        let settle = span_at(&shrinker.best, "/settle").unwrap_or(original.settle);
+        let short = original.shortened(permille).with_settle(settle).for_checks([shrinker.target().check.as_str()]);
         if short.duration >= last_start(&shrinker.index()) {
             break;
         }

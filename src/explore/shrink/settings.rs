@@ -54,7 +54,7 @@ pub(super) fn network(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
 }
 
 /// The settings that are part of the property.
-const OF_PROPERTY: [&str; 5] = ["/settle", "/warm_up", "/final_reads", "/heal", "/limits"];
+const OF_PROPERTY: [&str; 6] = ["/settle", "/settle_is_deadline", "/warm_up", "/final_reads", "/heal", "/limits"];
 /// The settings that describe the surroundings of the system.
 const OF_ENVIRONMENT: [&str; 2] = ["/hosts", "/ties"];
 /// The settings that disturb a run, as faults do.

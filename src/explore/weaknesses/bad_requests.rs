@@ -176,7 +176,8 @@ pub(super) fn setup(control: &Control, experiment: &Experiment) -> Setup {
     if experiment.mode == Mode::ShardJobs {
         let longest = deadlines_of_jobs(control).map(|(_, time)| time).max().unwrap_or_default();
         let settle = json!((longest + Span::from_secs(1)).to_string());
-        setup.edits = vec![("/heal".to_owned(), json!("nothing")), ("/settle".to_owned(), settle)];
+        let edits = [("/heal", json!("nothing")), ("/settle", settle), ("/settle_is_deadline", json!(true))];
+        setup.edits = edits.map(|(pointer, value)| (pointer.to_owned(), value)).into();
     }
     setup
 }

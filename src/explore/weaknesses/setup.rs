@@ -149,6 +149,7 @@ pub(super) struct DesignFile {
     fields: Value,
     pub(super) resolved: Value,
     settle: Span,
+    settle_is_deadline: bool,
     final_reads: bool,
     /// `None` if no schedule goes on after its peak.
     pub(super) peaks: Option<Peaks>,
@@ -174,6 +175,7 @@ impl DesignFile {
             fields,
             resolved: scenario.resolved.clone(),
             settle: scenario.settle.max(longest_wait.min(LONGEST_TIMER) + Span::from_secs(3)),
+            settle_is_deadline: scenario.settle_is_deadline(),
             // Only a read shows the sum of a counter.
             final_reads: scenario.final_reads
                 || facts.implied_checks.iter().any(|it| it.get("counter_bounds").is_some()),
@@ -204,6 +206,9 @@ impl DesignFile {
         file["duration"] = json!(setup.duration.to_string());
         if setup.goals.iter().any(|(_, goal)| goal.is_of_data()) {
             file["settle"] = json!(self.settle.to_string());
+            if !self.settle_is_deadline {
+                file["settle_is_deadline"] = json!(false);
+            }
             file["final_reads"] = json!(self.final_reads);
         }
 

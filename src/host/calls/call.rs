@@ -196,8 +196,7 @@ pub(crate) struct OpenCalls {
     /// The idempotency key of each write that a service has passed on, and the key under which the service received it.
     pub(crate) lineage: Vec<(IdempotencyKey, IdempotencyKey)>,
     pub(crate) side_links: Vec<super::lineage::SideLink>,
-    /// For each fault that fails one message, the hash of that message.
-    pub(crate) bad_messages: BTreeMap<crate::FaultId, u64>,
+    pub(crate) bad_messages: BTreeMap<crate::FaultId, super::errors::PoisonMessage>,
     notices: Vec<Notice>,
 }
 
@@ -325,6 +324,7 @@ impl OpenCalls {
         self.merges.clear();
         self.withheld.clear();
         self.completions.clear();
+        self.bad_messages.clear();
         self.lineage.clear();
         self.side_links.clear();
         self.notices.clear();

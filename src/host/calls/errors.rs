@@ -1,12 +1,12 @@
 //! The fault `errors`: a host fails a share of the requests before its process handles them, or each delivery of one message.
 
-use partita_kernel::{Draw, Purpose, stable_hash};
+use partita_kernel::{Draw, Purpose, Time, stable_hash};
 
 use crate::core::Core;
 use crate::internals::Internals;
 use crate::processes::request_work::AcceptedRequest;
 use crate::telemetry::tally::Touch;
-use crate::{EndpointId, IdempotencyKey, NodeId, Request, SpanId};
+use crate::{EndpointId, IdempotencyKey, NodeId, Request, Simulation, SpanId};
 
 const INJECTED_ERRORS: Purpose = Purpose::new("injected errors");
 
@@ -21,6 +21,14 @@ pub struct InjectedErrors {
     pub spares_writes: bool,
     pub fails_one_message: bool,
     pub endpoint: Option<EndpointId>,
+}
+
+/// The message that a fault fails at each delivery.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PoisonMessage {
+    identity: u64,
+    /// The worker and the time of the first delivery that the fault has not failed.
+    escaped: Option<(NodeId, Time)>,
 }
 
 impl Core {
@@ -65,12 +73,32 @@ impl Internals<'_> {
             }
 
             let identity = stable_hash(&message);
-            if *self.core.calls.bad_messages.entry(fault).or_insert(identity) == identity {
+            let poison =
+                self.core.calls.bad_messages.entry(fault).or_insert(PoisonMessage { identity, escaped: None });
+            if poison.identity == identity {
                 self.core.touch(fault, Touch::Requests, 1);
                 self.core.span_injected_error(span, self.me, fault);
                 return true;
             }
         }
+
+        let now = self.core.now();
+        for poison in self.core.calls.bad_messages.values_mut() {
+            if poison.escaped.is_none() && poison.identity == stable_hash(&message) {
+                poison.escaped = Some((self.me, now));
+            }
+        }
         false
+    }
+}
+
+impl Simulation {
+    /// Returns the poison messages that were delivered again without failing: the name of the fault, the worker and the time.
+    #[doc(hidden)]
+    pub fn escaped_poison_messages(&self) -> impl Iterator<Item = (&str, NodeId, Time)> {
+        self.core.calls.bad_messages.iter().filter_map(|(fault, poison)| {
+            let (worker, at) = poison.escaped?;
+            Some((self.core.fault_names.get(fault)?.as_str(), worker, at))
+        })
     }
 }

@@ -4,13 +4,14 @@
 
 use std::collections::BTreeMap;
 
-use partita_kernel::{Span, Trace};
+use partita_kernel::{Span, Time, Trace};
 
 use super::{Limits, Simulation};
 use crate::calls::call::OpenCalls;
+use crate::calls::call_packet::CallPacket;
 use crate::core::Core;
-use crate::event::Event;
-use crate::{DiscardedWrite, NodeId, NodeSet, Request, View};
+use crate::event::{Body, Event, Packet};
+use crate::{DiscardedWrite, NodeId, NodeSet, Request, SpanTrees, View};
 
 /// The last reports of the nodes of a sealed run.
 #[derive(Clone)]
@@ -36,7 +37,7 @@ impl SealedNodes {
 #[doc(hidden)]
 impl Simulation {
     /// Seals this simulation, and returns one that continues it for at most `events` events, without a trace, points or triggers.
-    /// The sealed simulation can be inspected, but must not run any more.
+    /// The sealed simulation can be inspected, but must not run any more. The record of requests moves on with the nodes.
     #[must_use]
     pub fn split_off_epilogue(&mut self, events: u64) -> Self {
         self.sealed = Some(Box::new(SealedNodes::of(self)));
@@ -55,6 +56,28 @@ impl Simulation {
         epilogue.core.calls.kept.keeps_optional &= epilogue.core.calls.kept.are_needed();
         epilogue.stop_looking_out();
         epilogue
+    }
+
+    /// Returns a copy of the record of requests so far, if it is kept.
+    #[must_use]
+    pub fn spans_so_far(&self) -> Option<SpanTrees> {
+        self.core.spans.clone().map(|spans| spans.finish(self.now()))
+    }
+
+    /// Returns the reading of a node's monotonic clock.
+    #[must_use]
+    pub fn monotonic_clock_of(&self, node: NodeId) -> Time {
+        self.core.monotonic(node)
+    }
+
+    /// Returns the senders of the notices that are on their way.
+    #[must_use]
+    pub fn senders_of_open_notices(&self) -> Vec<NodeId> {
+        let arrivals = self.core.agenda.iter().filter_map(|(_, event)| match event {
+            Event::Arrive(Packet { from, body: Body::Call(slot), .. }) => Some((*from, self.core.posts.get(*slot))),
+            _ => None,
+        });
+        arrivals.filter(|(_, packet)| matches!(packet, CallPacket::Notice { .. })).map(|(from, _)| from).collect()
     }
 
     /// Returns the time until the last pending event of these nodes, such as a timer, the timeout of a call, or the end of a sync.
@@ -79,8 +102,9 @@ impl Core {
         let trace = std::mem::replace(&mut self.trace, Trace::counting());
         let readings = std::mem::take(&mut self.readings);
         let keys = std::mem::take(&mut self.keys);
+        let spans = self.spans.take();
 
-        let copy = Self { keys, maybes: BTreeMap::new(), ..self.clone() };
+        let copy = Self { keys, spans, maybes: BTreeMap::new(), ..self.clone() };
         self.trace = trace;
         self.readings = readings;
         copy

@@ -14,6 +14,7 @@ use crate::format::chaos::CHAOS;
 use crate::format::intensity::ChaosTarget;
 use crate::format::variants;
 use crate::model::deep::{DeepRun, DeepSearch, ObservedCue, SystemProfile, Walked};
+use crate::model::scenario::state_deadline;
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::reader::document::Document;
 use crate::run::error::RunError;
@@ -88,6 +89,7 @@ impl<'a> Draft<'a> {
             .map(|(name, value)| (name.clone(), value.clone()))
             .collect();
 
+        state_deadline(&mut file, base.settle_is_deadline());
         file["hypothesis"] = json!({ "always": hypothesis::probed(base, profile) });
         file["faults"] = json!([]);
         file["limits"]["events"] = json!(base.limits.events.max(MOST_EVENTS));

@@ -117,7 +117,8 @@ pub(crate) fn explain(
     explainer: Option<&Explainer<'_>>,
     Judged { finding, lead }: Judged,
 ) -> ExplainedFinding {
-    let shown_at = lead.as_ref().and_then(|lead| start_of_witness(services, lead));
+    let shown_at =
+        lead.as_ref().and_then(|lead| start_of_witness(services, lead)).map(|at| at.min(run.ending.sealed.at));
     let Account { causes, signature } =
         lead.and_then(|lead| follow_lead(run, services, explainer, &finding, lead)).unwrap_or_default();
     ExplainedFinding { finding, causes, signature, shown_at }

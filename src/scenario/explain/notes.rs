@@ -2,6 +2,8 @@
 
 use crate::explain::words::names::{rounded, rounded_instant};
 use crate::format::chaos::CHAOS;
+use crate::judge::endings::reached_limit;
+use crate::judge::unfinished_work::work_in_words;
 use crate::lint::warnings;
 use crate::model::points::Switch;
 use crate::model::scenario::Scenario;
@@ -22,7 +24,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Returns the notes on the faults, the settings and the replicas of a run.
 pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     let FinishedRun { scenario, simulation, .. } = run;
-    let mut notes = tolerance_notes(scenario, &run.frozen, simulation);
+    let mut notes = Vec::from_iter(work_note(run));
+    notes.extend(tolerance_notes(scenario, &run.frozen, simulation));
     notes.extend(restart_note(run));
     notes.extend(first_leader_notes(scenario, simulation));
     notes.extend(warm_up_note(run));
@@ -42,6 +45,25 @@ pub(crate) fn notes(run: &FinishedRun<'_>) -> Vec<String> {
     notes.extend(life_cycle_notes(scenario, &run.life_cycles));
     notes.extend(idle_points_note(simulation, &scenario.points));
     notes
+}
+
+/// Says how long the work took that was open at the end of the run, or which work never ended.
+fn work_note(run: &FinishedRun<'_>) -> Option<String> {
+    let work = run.ending.followed_work()?;
+    let after_load = rounded(work.state.at.since(Time::ZERO + run.scenario.duration));
+    let left = work_in_words(run.scenario, &work.left);
+
+    let note = match reached_limit(run) {
+        _ if work.left.is_empty() => {
+            let open = work_in_words(run.scenario, &run.ending.open_work);
+            text!("The system needed up to {} after the load to finish its work: {}.", after_load, open)
+        }
+        Some(limit) if work.is_limited => {
+            text!("This work was still open when the epilogue reached {}: {}.", limit, left)
+        }
+        _ => text!("This work was left after the load, and made no more progress: {}.", left),
+    };
+    Some(note.to_string())
 }
 
 /// Notes on faults that a kind of service does not promise to tolerate, and on nodes that never healed.

@@ -25,6 +25,7 @@ use crate::model::client::WrittenClient;
 use crate::model::holders::holders;
 use crate::model::registry::Registry;
 use crate::model::routes::Routes;
+use crate::model::scenario::state_deadline;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 use crate::model::service::{OperatingRules, WrittenService};
 use crate::model::variation::WrittenVariation;
@@ -168,6 +169,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         warm_up: written.warm_up,
         duration: written.duration,
         settle: written.settle,
+        settle_without_deadline: (!written.settle_is_deadline).then_some(written.settle),
         final_reads: written.final_reads,
         hypothesis: written.hypothesis,
         resolved,
@@ -190,6 +192,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         has_own_kinds: false,
         has_extended_registry: false,
         plotted: Vec::new(),
+        replacements: std::mem::take(&mut layout.replacements),
         zones: layout.zone_names(),
         link,
         zone_links,
@@ -214,6 +217,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         skips_epilogue: false,
         audit_checks: 0,
     };
+    state_deadline(&mut scenario.resolved, written.settle_is_deadline);
     if problems.is_empty() {
         let is_built_in = |name| scenario.kind_of(name).is_some_and(|kind| registry.is_built_in(kind));
         scenario.has_own_kinds = !scenario.services.iter().all(|service| is_built_in(&service.name));

@@ -25,6 +25,8 @@ pub(crate) struct Layout {
     settings: BTreeMap<String, Vec<Arc<dyn Deployable>>>,
     /// The machine upgrades that faults apply, by service name and settings index.
     upgrades: BTreeMap<(String, u32), MachineUpgrade>,
+    /// The service of each `to` of a fault, and the pointer to that field.
+    pub(crate) replacements: Vec<(String, String)>,
     nodes: BTreeMap<String, NodeId>,
     zone_of: Vec<ZoneId>,
     /// The services whose number of replicas could not be read.

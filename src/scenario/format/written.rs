@@ -28,6 +28,7 @@ use crate::model::expected_verdict::ExpectedVerdict;
 use crate::model::faults::Heal;
 use crate::model::hypothesis::Hypothesis;
 use crate::model::registry::{Registry, Services};
+use crate::model::scenario::SETTLE_IS_DEADLINE;
 use crate::model::service::{OperatingRules, WrittenService};
 use crate::reader::input::{
     Fields, Part, Role, Shape, Spanned, Tuning, boolean, count, duration, list, map, name, object, one_of,
@@ -48,6 +49,7 @@ pub(crate) struct WrittenFile {
     pub(crate) warm_up: Span,
     pub(crate) duration: Span,
     pub(crate) settle: Span,
+    pub(crate) settle_is_deadline: bool,
     pub(crate) final_reads: bool,
     pub(crate) shuffle_ties: bool,
     pub(crate) priorities: Option<PrioritySettings>,
@@ -177,10 +179,12 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     );
     let settle = fields.optional(
         "settle",
-        "How long the run continues after the last operation has ended and faults have healed.",
+        "How long the run is recorded after the last operation has ended and faults have healed. If you write it, it is also \
+         the deadline by which writes have to reach their stores, and replicas have to agree.",
         duration().role(Role::Objective),
         "1s",
     );
+    let settle_is_deadline = read_settle_is_deadline(fields);
     let final_reads = fields.optional(
         "final_reads",
         "Whether the run then reads every key once through every replica, and settles again.",
@@ -264,6 +268,7 @@ fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
         warm_up: warm_up.unwrap_or_default(),
         duration: length.unwrap_or(Span::MAX),
         settle: settle.unwrap_or_default(),
+        settle_is_deadline,
         final_reads: final_reads.unwrap_or_default(),
         shuffle_ties: ties.unwrap_or_default(),
         priorities: priorities.flatten(),
@@ -332,4 +337,15 @@ fn tcp_backoff(fields: &mut Fields<'_>) -> Option<Span> {
         positive_duration().role(Role::Reaction),
     );
     Some(reconnect_after?.unwrap_or(Span::MAX))
+}
+
+fn read_settle_is_deadline(fields: &mut Fields<'_>) -> bool {
+    let written = fields.maybe(
+        SETTLE_IS_DEADLINE,
+        "Whether `settle` is a deadline; by default, whether the file has a `settle`. Partita writes it into the files that it generates.",
+        boolean().role(Role::Other),
+    );
+
+    // Releases before 0.6.0 left the default `settle` out of a kept failure, and always meant a deadline.
+    written.flatten().unwrap_or_else(|| fields.has("settle") || fields.has("found_in"))
 }

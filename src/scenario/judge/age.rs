@@ -2,11 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use partita_check::finding::{Finding, FindingSubject, Omission, Reason, Text, text};
-use partita_check::{Expectation, Phase};
+use partita_check::finding::{Finding, FindingSubject, Measure, Omission, Reason, Text, text};
+use partita_check::{Expectation, Phase, Verdict};
+use partita_kernel::Span;
 use partita_load::{History, Operation};
 
 use crate::judge::lead::{Judged, Lead};
+use crate::judge::stale_copies::LaterReads;
 use crate::judge::tally::{Part, Tally, merge};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
@@ -50,9 +52,25 @@ pub(crate) fn judge_against_store(
             .into_iter()
             .flat_map(|copy| sources_of(scenario, copy))
             .find_map(|source| upstream_delay(scenario, (source, copy?), &against(Some(source), &reads).0));
+        let mut finding = finding.omitting(upstream);
+        if let (Some(store), &Expectation::Age { at_most, .. }) = (store, expectation)
+            && finding.verdict == Verdict::Holds
+            && !scenario.is_probe()
+        {
+            let was_stale = finding.measured.is_some_and(|age| age.value != Measure::Duration(Span::ZERO));
+            let mut later = LaterReads::new(run, phase, at_most, &reads.history);
+            later.add_copies(named, store, was_stale);
+
+            let places = vec![None; later.history.operations.len()];
+            if let (by_later, Some(Lead::OldRead(witness))) =
+                against(Some(store), &Reads { history: later.history.clone(), places })
+            {
+                finding = finding.omitting(later.doubt(&by_later, &witness.operations[0]));
+            }
+        }
 
         // The reads of a store without writes could not have been stale.
-        Part { label: Text::default(), finding: finding.omitting(upstream), may_be_untested: true, lead }
+        Part { label: Text::default(), finding, may_be_untested: true, lead }
     };
 
     let mut by_store = reads_by_store(run, services, named, truth.and_then(|name| scenario.routes.place(name)));
@@ -93,7 +111,8 @@ fn reads_by_store(
     named: Option<Named>,
     truth: Option<usize>,
 ) -> BTreeMap<Option<usize>, Reads> {
-    let FinishedRun { scenario, recording, simulation, .. } = run;
+    let FinishedRun { scenario, recording, .. } = run;
+    let simulation = run.settled_simulation();
     let mut by_store: BTreeMap<_, Reads> = BTreeMap::new();
     let mut add =
         |history: &History, places: Option<&[Option<usize>]>, store: &dyn Fn(&Operation) -> Option<usize>| {

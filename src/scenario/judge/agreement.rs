@@ -2,6 +2,7 @@
 
 mod operations;
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::finding::{Finding, FindingSubject, HarmKind, Reason, Text, text};
@@ -20,7 +21,7 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, RouteState, Wait};
 use crate::observe::store_contents::{StoreContents, written_keys};
 use crate::observe::write_ids::WriteIds;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 use crate::run::system_state::SystemState;
 use operations::ComparedOperation;
 
@@ -107,11 +108,12 @@ impl<'a> Comparison<'a> {
 
     pub(crate) fn judge(&self, clause: &Clause) -> Judged {
         let ending = &self.run.ending;
-        let distinct = Moment::ALL.into_iter().filter(|&moment| ending.distinct(moment) == moment);
-        let looks: Vec<_> = distinct.map(|moment| self.look(ending.state(moment))).collect();
-        let looks = Moment::ALL.map(|moment| &looks[ending.distinct(moment) as usize]);
+        let looks: [OnceCell<Look<'_>>; Moment::COUNT] = Default::default();
+        let look_at =
+            |moment| looks[ending.distinct(moment) as usize].get_or_init(|| self.look(ending.state(moment)));
+        let looks @ [.., last] = Moment::JUDGED.map(look_at);
 
-        let Judged { finding, lead } = match &looks[Moment::Last as usize].contents {
+        let Judged { finding, lead } = match &last.contents {
             _ if ending.is_cut_short => Finding::inconclusive("unknown", endings::cut_short(self.run)).into(),
             None => Finding::inconclusive("unknown", self.hidden_store()).into(),
             Some(stores) => self.compare(clause.phase, looks, stores),
@@ -172,7 +174,11 @@ impl<'a> Comparison<'a> {
 
     /// Returns `None` if the stores have agreed on an item throughout.
     fn course(&self, item: Item, [settled, continued, last]: [&Look<'_>; 3]) -> Option<Course> {
-        let late = if self.run.scenario.heal == Heal::Nothing { Course::Backlog } else { Course::Late };
+        let late = match self.run.scenario.heal {
+            Heal::Nothing => Course::Backlog,
+            _ if self.run.ending.may_be_late() => Course::Late,
+            _ => Course::Waiting,
+        };
 
         if last.differences.contains(&item) {
             return Some(match self.excuse(item, last) {
@@ -261,7 +267,8 @@ impl<'a> Comparison<'a> {
             };
         }
 
-        let first_store = looks[Moment::Last as usize].contents.iter().flatten().next();
+        let [.., last] = looks;
+        let first_store = last.contents.iter().flatten().next();
         let agreed = due.iter().filter(|&&item| self.course(item, looks).is_none());
         let complete = agreed
             .filter(|item| matches!((item, first_store), (Item::Operation(place), Some(store)) if self.operations[*place].is_in(store)))
@@ -301,7 +308,7 @@ impl<'a> Comparison<'a> {
         class: Class,
         items: &[Item],
         due: usize,
-        looks @ [settled, continued, last]: [&Look<'_>; 3],
+        looks @ [_, continued, last]: [&Look<'_>; 3],
     ) -> Judged {
         let first = items[0];
         let is_late = class == Class::Liveness;
@@ -310,7 +317,9 @@ impl<'a> Comparison<'a> {
         let is_unfinished = is_late && self.queue_of(first, look).is_some_and(|wait| !wait.is_hopeless);
 
         let outlook = match self.excuse(first, last) {
-            _ if !is_late => (!settled.differences.contains(&first)).then(endings::shown_in_epilogue),
+            _ if !is_late => {
+                (!self.look(&self.run.ending.sealed).differences.contains(&first)).then(endings::shown_in_epilogue)
+            }
             Some(wait) if wait.is_hopeless => Some(endings::waited_in_vain(self.run, wait)),
             _ => continued.differences.is_empty().then(|| endings::sufficient_settle(self.run)),
         };

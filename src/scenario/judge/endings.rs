@@ -4,10 +4,12 @@ use partita_check::finding::{Text, text};
 use partita_host::End;
 use partita_kernel::Span;
 
+use crate::judge::unfinished_work::work_in_words;
 use crate::model::indices::ServiceIndex;
 use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, Wait};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
+use crate::run::epilogue::LONGEST_BOUND;
 use crate::run::system_state::ProcessState;
 
 /// The largest number of nodes or faults in a sentence.
@@ -102,7 +104,7 @@ fn redelivery_delay(run: &FinishedRun<'_>, source: ServiceIndex) -> Option<Text>
         None => ("the `session_timeout`", session),
     };
 
-    let length = run.ending.state(Moment::Last).at.since(run.ending.settled.at);
+    let length = run.ending.state(Moment::Last).at.since(run.ending.sealed.at);
     (delay > length).then(|| {
         text!(
             "{} delivers an unfinished message again only after {} of {}. Shorten that, or set a `settle` that is longer.",
@@ -115,16 +117,28 @@ fn redelivery_delay(run: &FinishedRun<'_>, source: ServiceIndex) -> Option<Text>
 
 /// Says why the last state is not final.
 pub(super) fn cut_short(run: &FinishedRun<'_>) -> Text {
-    match run.ending.epilogue.as_ref().and_then(|epilogue| epilogue.ended_early.as_ref()) {
-        Some(End::BudgetSpent) => {
-            text!("The system had not come to rest when the epilogue of the run reached its limit of events.")
-                .then(awaited_redelivery(run))
+    let Some(limit) = reached_limit(run) else {
+        return text!("The run was stopped before the system had come to rest, so its last state is not final.");
+    };
+
+    let open = run.ending.unfinished_work();
+    let open = (!open.is_empty()).then(|| text!("This work was still open: {}.", work_in_words(run.scenario, open)));
+    text!("The system had not come to rest when the epilogue of the run reached {}.", limit)
+        .then(open)
+        .then(awaited_redelivery(run))
+}
+
+/// Names the limit that has ended the epilogue, if one has.
+pub(crate) fn reached_limit(run: &FinishedRun<'_>) -> Option<&'static str> {
+    let epilogue = run.ending.epilogue.as_ref()?;
+    match epilogue.ended_early {
+        Some(End::BudgetSpent) => Some("its limit of events"),
+        Some(End::MemorySpent) => Some("the memory limit"),
+        None if run.ending.is_work_limited() && run.ending.length_of_work() >= LONGEST_BOUND => {
+            Some("its limit of an hour")
         }
-        Some(End::MemorySpent) => {
-            text!("The system had not come to rest when the epilogue of the run reached the memory limit.")
-                .then(awaited_redelivery(run))
-        }
-        _ => text!("The run was stopped before the system had come to rest, so its last state is not final."),
+        None if run.ending.is_work_limited() => Some("its limit of events"),
+        _ => None,
     }
 }
 

@@ -12,7 +12,7 @@ use crate::model::faults::Heal;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::route_state::Wait;
 use crate::observe::survey::{StoreEvidence, Survey};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 /// One expectation about one store.
 pub(super) struct StateCheck<'e, 'a> {
@@ -74,15 +74,16 @@ impl StateCheck<'_, '_> {
     fn judge_duplicates(&self, limit: u64) -> Finding {
         let ending = &self.service.run.ending;
         let seen = if ending.epilogue.is_some() {
-            let states = Moment::ALL.into_iter().filter_map(|moment| self.survey(moment).replicas.clone());
+            let moments = Moment::OF_STATES.into_iter().filter(|&moment| ending.distinct(moment) == moment);
+            let states = moments.filter_map(|moment| self.survey(moment).replicas.clone());
             self.check(Some(&LiveReplicas::of_stores(states.collect())))
         } else {
-            self.check_at(Moment::Settled)
+            self.check_at(Moment::Sealed)
         };
 
         if seen.is_refuted() {
             let is_later = ending.epilogue.is_some()
-                && self.check_at(Moment::Settled).witness.operations.first() != seen.witness.operations.first();
+                && self.check_at(Moment::Sealed).witness.operations.first() != seen.witness.operations.first();
             return Finding { explanation: seen.explanation.then(is_later.then(endings::shown_in_epilogue)), ..seen };
         }
         if ending.is_cut_short { self.cut_short(&seen) } else { self.with_pending_repeats(seen, limit) }
@@ -164,7 +165,8 @@ impl StateCheck<'_, '_> {
             None => self.check_at(Moment::Last),
             Some([]) => self.stranded("The replicas agreed"),
             Some(&[wait, ..])
-                if wait.is_hopeless || !differed.is_empty() && run.scenario.heal == Heal::Everything =>
+                if wait.is_hopeless
+                    || !differed.is_empty() && run.scenario.heal == Heal::Everything && run.ending.may_be_late() =>
             {
                 let moment = if differed.is_empty() { Moment::Last } else { Moment::Settled };
                 late(&self.check_at(moment), endings::waited_in_vain(run, wait))

@@ -12,6 +12,7 @@ use crate::judge::later_evidence::unfollowed_faults;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
 use crate::judge::served::{Demand, demand_of};
+use crate::judge::unfinished_work::account_for_unfinished_work;
 use crate::judge::{accounts, completeness, observations};
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
@@ -55,7 +56,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
                 .push(in_each_window(run, &clause, |windows| observations::assess(run, &clause, &**judge, windows))),
         }
 
-        for Judged { finding, .. } in &mut judged[earlier..] {
+        for Judged { finding, lead } in &mut judged[earlier..] {
             finding.traits = clause.what.traits;
             if clause.is_judged_in_window() {
                 completeness::account_for_window(run, finding);
@@ -63,7 +64,11 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             if !scenario.is_probe() {
                 let unfollowed = unfollowed_faults(run, services, &clause, finding);
                 finding.not_judged.extend(unfollowed);
+
+                let was_refuted = finding.is_refuted();
+                account_for_unfinished_work(run, &clause, finding);
                 finding.weigh_doubts();
+                lead.take_if(|_| was_refuted && !finding.is_refuted());
             }
         }
         expectations.push((phase, judged.len() - earlier));
@@ -103,7 +108,8 @@ fn judge_services<'a>(
 
 /// Judges an expectation of how callers were served: all clients, or one client, or the callers of one service.
 fn judge_callers(run: &FinishedRun<'_>, expectation: &Expectation, clause: &Clause, windows: &Windows) -> Judged {
-    let FinishedRun { scenario, recording, recovery, simulation, .. } = run;
+    let FinishedRun { scenario, recording, recovery, .. } = run;
+    let simulation = run.worked_simulation();
     let load = LoadWindow { run, intervals: windows.of(clause.phase) };
     let (phase, callers) = (clause.phase, CallerFilter::of(scenario, clause));
     let (finding, lead) = if expectation.is_of_strain() {

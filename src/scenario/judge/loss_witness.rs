@@ -13,7 +13,7 @@ use crate::model::indices::StoreIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::ledger::{Fate, LedgerEntry, Loss};
 use crate::observe::survey::{Presence, StoreEvidence};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 /// The largest number of operations and of links in a witness.
 const NAMED: usize = 10;

@@ -1,13 +1,12 @@
 //! The checks of a finished run.
 
-mod abandoned_work;
 pub(crate) mod accounts;
 pub(crate) mod age;
 pub(crate) mod agreement;
 pub(crate) mod compensated_reads;
 pub(crate) mod completeness;
 mod deadlines;
-mod endings;
+pub(crate) mod endings;
 pub(crate) mod exports;
 pub(crate) mod final_state;
 pub(crate) mod hypothesis;
@@ -21,8 +20,10 @@ pub(crate) mod observations;
 pub(crate) mod open_questions;
 pub(crate) mod served;
 pub(crate) mod service;
+mod stale_copies;
 pub(crate) mod stalls;
 pub(crate) mod tally;
+pub(crate) mod unfinished_work;
 
 use partita_check::{Phase, Windows};
 use partita_kernel::Time;

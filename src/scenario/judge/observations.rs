@@ -6,10 +6,8 @@ use partita_call::refusal_counts;
 use partita_check::finding::FindingSubject;
 use partita_check::{Subject, Windows};
 
-use crate::judge::abandoned_work::later_abandoned;
 use crate::judge::lead::{Judged, Lead};
 use crate::model::hypothesis::Clause;
-use crate::model::indices::ServiceIndex;
 use crate::model::observations::{Assessment, Judge, Observations};
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallerFilter;
@@ -18,7 +16,7 @@ use crate::observe::load::{LoadWindow, Named};
 
 /// Runs a judge on the observations of a clause's subject.
 pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, windows: &Windows) -> Judged {
-    let FinishedRun { scenario, recording, simulation, batches, .. } = run;
+    let FinishedRun { scenario, recording, batches, .. } = run;
     let (Clause { phase, what, .. }, whole) = (clause, &recording.history);
     let callers = CallerFilter::of(scenario, clause);
     let full_name = clause.subject_name().unwrap_or_default();
@@ -30,7 +28,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, 
         Some(Named::Client(_)) => Subject::Client(full_name),
     };
     let own = OnceCell::new();
-    let own = || own.get_or_init(|| callers.history(scenario, recording, simulation)).as_ref();
+    let own = || own.get_or_init(|| callers.history(scenario, recording, run.worked_simulation())).as_ref();
     let history = || own().map_or(whole, |(history, _)| history);
     let counts = declared_counts(scenario);
     let load = LoadWindow { run, intervals: windows.of(*phase) };
@@ -43,13 +41,7 @@ pub(crate) fn assess(run: &FinishedRun<'_>, clause: &Clause, judge: &dyn Judge, 
         counts: &counts,
         batches,
         largest_lag: &|| load.largest_lag_among(callers.named),
-        later_abandoned: &|figure| match callers.named {
-            Some(Named::Service(service) | Named::Shard(service, _)) => {
-                later_abandoned(&load, figure, ServiceIndex(service), &load.nodes(callers.named))
-            }
-            Some(Named::Client(_)) | None => 0,
-        },
-        simulation,
+        simulation: run.settled_simulation(),
     };
     let Assessment { mut finding, suspect } = judge.judge(&observations);
     if !finding.witness.operations.is_empty() {

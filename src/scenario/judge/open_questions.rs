@@ -17,7 +17,7 @@ use crate::observe::finished::FinishedRun;
 use crate::observe::route_state::{Destination, RouteState};
 use crate::observe::survey::{StoreEvidence, Survey};
 use crate::observe::write_ids::{WriteIds, is_opaque};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 use crate::run::system_state::SystemState;
 
 const LOST_WRITES: Expectation = Expectation::LostWrites { at_most: 0 };
@@ -91,14 +91,14 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
 
     /// Returns the services that have to act before a state can be judged.
     pub(crate) fn awaited_services(&self, state: &SystemState) -> BTreeSet<ServiceIndex> {
-        let is_end_of_run = std::ptr::eq(state, &self.run.ending.settled);
+        let is_end_of_run = std::ptr::eq(state, &self.run.ending.sealed);
         let mut awaited = BTreeSet::new();
 
         for scope @ WatchedScope { evidence, .. } in &self.watched {
             for store in evidence.stores() {
                 // If nothing is open at the end of the run, the checks use the same survey.
                 let survey = if is_end_of_run {
-                    evidence.survey(store, Moment::Settled)
+                    evidence.survey(store, Moment::Sealed)
                 } else {
                     &evidence.survey_in(store, state)
                 };

@@ -24,7 +24,8 @@ pub(crate) struct Demand {
 
 /// Returns the demand of the callers. `limit` is that of a latency: an operation that has waited longer for a session is late.
 pub(crate) fn demand_of(load: LoadWindow<'_>, callers: CallerFilter, limit: Span) -> Demand {
-    let FinishedRun { scenario, recording, simulation, .. } = load.run;
+    let FinishedRun { scenario, recording, .. } = load.run;
+    let simulation = load.simulation();
     let is_meant =
         |it: &&UnstartedOperation| load.counts(it.planned.at) && callers.contains_unstarted(scenario, recording, it);
     let unstarted = recording.unstarted().iter().filter(is_meant);

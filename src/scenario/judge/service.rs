@@ -18,7 +18,7 @@ use crate::observe::evidence::part_roles::{Exemption, PartRole};
 use crate::observe::evidence::repeats::RemovedRepeats;
 use crate::observe::evidence::{ServiceEvidence, roles};
 use crate::observe::ledger::{Fate, gravest_by_write};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 use crate::run::replicas::live_entries;
 
 impl ServiceEvidence<'_> {

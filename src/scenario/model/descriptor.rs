@@ -3,11 +3,11 @@
 use std::fmt;
 use std::sync::Arc;
 
-use partita_check::Expectation;
 use partita_check::finding::{CheckTraits, Finality};
+use partita_check::{Expectation, FigureExtent, FigureSpec, FigureSymptom};
 use partita_kernel::Span;
 
-use crate::model::observations::Judge;
+use crate::model::observations::{DEAD_LETTERS, Judge};
 use crate::reader::input::Spanned;
 
 /// An expectation with its settings. It has all the information needed to read a file, set up a run and judge that run.
@@ -24,6 +24,7 @@ pub(crate) struct Descriptor {
     /// Whether its limit was chosen for the load and the faults of its file, so that the deep search sets it aside.
     pub(crate) depends_on_load: bool,
     pub(crate) rests_on: RestsOn,
+    pub(crate) work_effect: WorkEffect,
     pub(crate) traits: CheckTraits,
     pub(crate) needs: Needs,
     pub(crate) judged_by: JudgedBy,
@@ -50,6 +51,46 @@ impl RestsOn {
             }
             _ if expectation.is_of_load() => Self::Requests,
             _ => Self::Answers,
+        }
+    }
+}
+
+/// The way in which work that was never finished could have changed the measured value of an expectation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum WorkEffect {
+    None,
+    /// The check follows each write itself, but not one that arrived only because its poison message healed.
+    FinalState,
+    /// Each message adds at most one dead letter.
+    DeadLetters,
+    /// Each message or request adds at most one.
+    OnePerItem,
+    Unbounded,
+    /// The work sends notices, which count if they come within this time.
+    Notices(Span),
+}
+
+impl WorkEffect {
+    const fn of(expectation: &Expectation) -> Self {
+        match expectation {
+            Expectation::LostWrites { .. } => Self::FinalState,
+            Expectation::Waiting { .. } => Self::OnePerItem,
+            Expectation::Waited { .. } => Self::Unbounded,
+            Expectation::Notified { within: Some(within), .. } => Self::Notices(*within),
+            Expectation::Notified { within: None, .. } => Self::Notices(Span::MAX),
+            // The other checks end with the load, or wait for the final state themselves.
+            _ => Self::None,
+        }
+    }
+
+    pub(crate) fn on_figure(name: &str) -> Self {
+        let symptom = FigureSpec::named(name).and_then(|figure| figure.symptom);
+        match (FigureSpec::extent_of(name), symptom) {
+            (FigureExtent::Load | FigureExtent::Settle, _) => Self::None,
+            (FigureExtent::GivenUp, _) if name == DEAD_LETTERS => Self::DeadLetters,
+            (FigureExtent::GivenUp, _) | (_, Some(FigureSymptom::LostWrites)) => Self::OnePerItem,
+            (_, Some(FigureSymptom::Notices)) => Self::Notices(Span::MAX),
+            (FigureExtent::Work | FigureExtent::Abandoned, _) => Self::Unbounded,
         }
     }
 }
@@ -125,6 +166,7 @@ impl Descriptor {
             is_per_replica: false,
             depends_on_load: true,
             rests_on: RestsOn::State,
+            work_effect: WorkEffect::None,
             traits: CheckTraits::default(),
             needs: Needs { load: true, ..Needs::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
@@ -182,8 +224,13 @@ impl JudgedBy {
         match self {
             Self::EachService(expectation) => reads_epilogue(expectation),
             // The observations include the figure `lost_writes`.
-            Self::Stores(_) | Self::Observations(_) => true,
-            Self::AgainstStore(..) | Self::Callers(_) => false,
+            Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) => true,
+            Self::Callers(expectation) => {
+                matches!(
+                    expectation,
+                    Expectation::Waited { .. } | Expectation::Waiting { .. } | Expectation::Notified { .. }
+                )
+            }
         }
     }
 }
@@ -229,6 +276,7 @@ impl From<&Expectation> for Descriptor {
             is_per_replica: false,
             depends_on_load: depends_on_load(expectation),
             rests_on: RestsOn::of(expectation),
+            work_effect: WorkEffect::of(expectation),
             traits: expectation.into(),
             needs,
             judged_by,
@@ -247,6 +295,7 @@ impl From<StoreComparison> for Descriptor {
             per_endpoint: if comparison.is_by_operation { PerEndpoint::Always } else { PerEndpoint::Never },
             depends_on_load: false,
             rests_on: RestsOn::State,
+            work_effect: WorkEffect::FinalState,
             traits: finality.into(),
             needs: Needs::default(),
             judged_by: JudgedBy::Stores(comparison),

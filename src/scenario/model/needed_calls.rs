@@ -10,7 +10,6 @@ use partita_store::SideCalls;
 
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
-use crate::model::observations::FAILED_COMPENSATIONS;
 use crate::model::scenario::Scenario;
 
 /// The reads that a run has to keep.
@@ -24,15 +23,7 @@ pub(crate) struct NeededReads {
 impl Scenario {
     /// Whether the verdict or the figures depend on any calls.
     pub(crate) fn needs_calls(&self) -> bool {
-        self.needs_inner_histories()
-            || self.has_calls_between_services() && (self.judges_objects() || self.judges_saga())
-    }
-
-    /// Whether an expectation names a service that compensates. Only its calls show the compensations that a crash has interrupted.
-    fn judges_saga(&self) -> bool {
-        let mut counts =
-            self.services_judged_by_history().flat_map(|it| self.services[it].what.declaration().counts());
-        counts.any(|count| count == FAILED_COMPENSATIONS)
+        self.needs_inner_histories() || self.has_calls_between_services() && self.judges_objects()
     }
 
     pub(crate) fn needed_reads(&self) -> NeededReads {

@@ -32,8 +32,6 @@ pub struct Observations<'a> {
     pub(crate) batches: &'a [BatchProgress<'a>],
     /// Returns the largest lag of the subject's consumer groups in the phase, and a service in that group.
     pub(crate) largest_lag: &'a dyn Fn() -> Option<(u64, &'a str)>,
-    /// Returns by how much a count of the subject's abandoned work has grown after the figures ended, or still may.
-    pub(crate) later_abandoned: &'a dyn Fn(&str) -> u64,
     /// The nodes in their final state.
     pub(crate) simulation: &'a Simulation,
 }
@@ -49,10 +47,6 @@ pub(crate) const EXPIRED_MESSAGES: &str = "expired_messages";
 
 /// The name of the figure of the messages that a group has given up after a failure.
 pub(crate) const SKIPPED_MESSAGES: &str = "skipped_messages";
-
-/// The name of the figure of the compensations that a saga has given up.
-pub(crate) const FAILED_COMPENSATIONS: &str = "compensations_failed";
-pub(crate) const COMPENSATIONS: &str = "compensations";
 
 /// The outcomes of the items of a batch job, including the items in the warm-up.
 pub(crate) struct BatchProgress<'a> {
@@ -119,7 +113,8 @@ impl<'a> Observations<'a> {
         replicas.into_iter()
     }
 
-    /// Returns what a replica [reports](partita_host::Node::observe) at the end of the run, after `settle`; `None` if it is down.
+    /// Returns what a replica [reports](partita_host::Node::observe) at the end of a written `settle`, or else at the end of the
+    /// work that the load has left; `None` if it is down.
     #[must_use]
     pub fn final_view(&self, replica: NodeId) -> Option<View> {
         let is_up = self.simulation.nodes().any(|node| node == replica) && self.simulation.is_up(replica);

@@ -111,6 +111,16 @@ impl Routes {
         found.contains(&target)
     }
 
+    /// The services that work on messages, and all that they lead to.
+    pub(crate) fn behind_messages(&self) -> BTreeSet<usize> {
+        let mut found: BTreeSet<_> = self.workers.iter().chain(&self.followers).flatten().copied().gather();
+        let mut open = Vec::from_iter(found.iter().copied());
+        while let Some(at) = open.pop() {
+            open.extend(self.next[at].iter().filter(|&&next| found.insert(next)));
+        }
+        found
+    }
+
     /// Whether a service itself holds the objects that its requests address.
     pub(crate) fn is_store(&self, service: usize) -> bool {
         self.is_store[service]

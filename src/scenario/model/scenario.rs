@@ -30,6 +30,19 @@ use crate::model::variation::Varied;
 use crate::reader::input::outline::Outline;
 use crate::reader::problem::Problems;
 
+/// The field in which a generated file says that its `settle` is only the recorded length of the run.
+pub(crate) const SETTLE_IS_DEADLINE: &str = "settle_is_deadline";
+
+/// Makes a file that has a `settle` say whether that is a deadline.
+pub(crate) fn state_deadline(file: &mut Value, is_deadline: bool) {
+    let Some(fields) = file.as_object_mut() else { return };
+    if is_deadline {
+        fields.shift_remove(SETTLE_IS_DEADLINE);
+    } else {
+        fields.insert(SETTLE_IS_DEADLINE.to_owned(), false.into());
+    }
+}
+
 /// A parsed and validated scenario: services, clients, faults and expectations.
 #[derive(Clone)]
 pub struct Scenario {
@@ -47,7 +60,8 @@ pub struct Scenario {
     pub warm_up: Span,
     /// The time during which operations start.
     pub duration: Span,
-    /// How long the run continues after the last operation has ended and all faults have healed.
+    /// How long the run is recorded after the last operation has ended and all faults have healed. It is also a deadline for the
+    /// final state if the file has written it, or if you change it.
     pub settle: Span,
     /// Whether every key is read once more through every replica after the run has settled.
     pub final_reads: bool,
@@ -61,6 +75,8 @@ pub struct Scenario {
     pub controls: Vec<Control>,
     /// Warnings about valid but possibly unintended settings.
     pub warnings: Problems,
+    /// The value of `settle` as it was read, unless that is a deadline.
+    pub(crate) settle_without_deadline: Option<Span>,
     pub(crate) shuffle_ties: bool,
     /// How messages are scheduled, if not by their latencies alone.
     pub(crate) priorities: Option<PrioritySettings>,
@@ -102,6 +118,8 @@ pub struct Scenario {
     pub(crate) slow_endpoints: Vec<(partita_host::FaultId, partita_host::EndpointId)>,
     /// The policies of the rolling faults that have one, by their ids.
     pub(crate) rollouts: BTreeMap<String, Rollout>,
+    /// The name of the service of each `to` of a fault, and the pointer to that field.
+    pub(crate) replacements: Vec<(String, String)>,
     pub(crate) nemeses: Vec<Generator>,
     pub(crate) chaos: Option<Chaos>,
     /// The kinds of service, which are needed to read the new settings that a fault gives a service.
@@ -217,10 +235,34 @@ impl Scenario {
     #[must_use]
     pub fn for_checks<'c>(self, checks: impl IntoIterator<Item = &'c str>) -> Self {
         let mut clauses = self.hypothesis.clauses();
-        clauses.retain(|clause| !clause.what.judged_by.may_read_epilogue());
+        clauses.retain(|clause| !self.may_read_epilogue(clause));
 
         let skips_epilogue = checks.into_iter().all(|check| clauses.iter().any(|clause| clause.what.name == check));
         Self { skips_epilogue, ..self }
+    }
+
+    /// Whether the epilogue can change the verdict on a clause. The calls that a service gets from others go on in it.
+    fn may_read_epilogue(&self, clause: &Clause) -> bool {
+        let service = clause.subject.as_ref().and_then(|subject| self.routes.place(&subject.value));
+        clause.what.judged_by.may_read_epilogue() || service.is_some_and(|service| self.routes.is_inner(service))
+    }
+
+    /// Whether work that is still open at the end of `settle` is late. The draws of stored seeds follow from the verdicts of a probe,
+    /// so it always has a deadline.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn settle_is_deadline(&self) -> bool {
+        self.settle_without_deadline != Some(self.settle) || self.is_probe()
+    }
+
+    /// Returns this scenario with another `settle`, which is a deadline only if the present one is.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_settle(mut self, settle: Span) -> Self {
+        self.settle_without_deadline = (!self.settle_is_deadline()).then_some(settle);
+        self.settle = settle;
+        self.resolved["settle"] = settle.to_string().into();
+        self
     }
 
     /// Returns this scenario with a limit of events that is at most this one.

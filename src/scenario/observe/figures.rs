@@ -2,6 +2,7 @@
 
 use partita_check::{Figure, Phase, Quantity, load_figures_from, performance_figures};
 
+use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
 use crate::observe::{batches, elections, endpoints, measures, outages};
@@ -29,7 +30,12 @@ impl FinishedRun<'_> {
         let called = services.iter().filter(|service| service.is_called()).enumerate();
         for (place, service) in called.filter(|(_, service)| service.has_data()) {
             figures.extend(service.figures(|replicas, agree| match &self.settling {
-                Some(settling) => settling.converged(place, (replicas, agree), now),
+                Some(settling) => settling.converged(
+                    place,
+                    (replicas, agree),
+                    now,
+                    self.ending.last_change(ServiceIndex(scenario.holder(service.place()))),
+                ),
                 None => Quantity::Nothing,
             }));
         }
@@ -37,7 +43,7 @@ impl FinishedRun<'_> {
         figures.extend(performance_figures(metrics, history, windows));
 
         // Later figures come last, so that the earlier columns of tables keep their places.
-        let elections = elections::Elections::of(scenario, simulation);
+        let elections = elections::Elections::of(scenario, self.worked_simulation());
         figures.extend(elections.times_to_new_leader(&self.faults));
         figures.extend(outages::figures(self));
         figures.extend(elections.leader_changes());

@@ -15,8 +15,9 @@ use crate::model::scenario::{Home, Scenario};
 use crate::observe::guard_uses::{GuardUse, guard_uses};
 use crate::observe::{batches, demand};
 use crate::run::active::{ActiveRun, Draws, RunStage};
-use crate::run::epilogue::Ending;
+use crate::run::ending::Ending;
 use crate::run::life_cycles::LifeCycles;
+use crate::run::open_work::OpenWork;
 use crate::run::reach::Reach;
 use crate::run::recovery::lost_machines;
 use crate::run::settling::Settling;
@@ -41,8 +42,14 @@ pub(crate) struct FinishedRun<'a> {
     pub(crate) final_reads: usize,
     /// When the first of them was due, or [`Time::MAX`].
     pub(crate) final_reads_start: Time,
+    /// The end of the window for figures of work. It leaves out the final reads, unless other work went on beside them.
+    pub(crate) end_of_work: Time,
+    /// The replicas at which accepted messages can cause new waits after the load.
+    pub(crate) behind_messages: NodeSet,
     /// The span trees of the requests, if the run kept them.
     pub(crate) spans: Option<SpanTrees>,
+    /// Whether they go on until the end of the epilogue's first part.
+    pub(crate) has_spans_of_epilogue: bool,
     /// The mistakes in the code of nodes, if the run looked for them.
     pub(crate) misuse: Option<MisuseLog>,
     /// The memory that the run needed at its end.
@@ -81,7 +88,7 @@ impl<'a> FinishedRun<'a> {
     pub(crate) fn new(active: ActiveRun<'a>, ended_early: Option<End>, footprint: Footprint) -> Self {
         let ActiveRun { scenario, mut simulation, load, injector, reach, .. } = active;
         let misuse = simulation.take_misuse();
-        let (now, spans) = (simulation.now(), simulation.take_spans());
+        let now = simulation.now();
 
         let homes = scenario.homes();
         let guards = guard_uses(&homes, &simulation, load.guards(now));
@@ -98,13 +105,20 @@ impl<'a> FinishedRun<'a> {
         let overdue = demand::overdue(scenario, &recording).map(|it| (it.client, it.planned.at));
 
         let lost_machines = lost_machines(scenario, &faults);
-        let settled = SystemState::of(scenario, &simulation, &lost_machines);
+        let sealed = SystemState::of(scenario, &simulation, &lost_machines);
+        let open_work =
+            if ended_early.is_none() { OpenWork::all(scenario, &simulation, &sealed) } else { Vec::new() };
+        let has_deadline = scenario.settle_is_deadline();
+
+        let final_reads_start = final_reads.iter().map(|read| read.intended).min().unwrap_or(Time::MAX);
         Self {
-            ending: Ending { settled, epilogue: None, is_cut_short: ended_early.is_some() },
+            ending: Ending { sealed, has_deadline, open_work, epilogue: None, is_cut_short: ended_early.is_some() },
+            end_of_work: if active.has_work_at_final_reads { Time::MAX } else { final_reads_start },
+            behind_messages: behind_messages(scenario, &simulation, active.recovery.is_some()),
             lost_machines,
             overdue: overdue.filter(|&(_, at)| windows.contains(Phase::Always, at)).collect(),
             final_reads: final_reads.len(),
-            final_reads_start: final_reads.iter().map(|read| read.intended).min().unwrap_or(Time::MAX),
+            final_reads_start,
             metrics: Metrics::of(&recording.history, &windows, Phase::Always),
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
             batches: batches::progress(scenario, &recording, now),
@@ -121,7 +135,8 @@ impl<'a> FinishedRun<'a> {
             simulation,
             homes,
             recording,
-            spans,
+            spans: None,
+            has_spans_of_epilogue: false,
             misuse,
             footprint,
             injector,
@@ -144,6 +159,19 @@ impl<'a> FinishedRun<'a> {
         self.ending.epilogue.as_ref().map_or(&self.simulation, |epilogue| &epilogue.simulation)
     }
 
+    /// Returns the simulation at the end of the open work, which has the calls and the measures of the services.
+    pub(crate) fn worked_simulation(&self) -> &Simulation {
+        match self.ending.followed_work() {
+            Some(work) => work.simulation.as_ref().unwrap_or_else(|| self.latest_simulation()),
+            None => &self.simulation,
+        }
+    }
+
+    /// Returns the simulation with the work that was done in time.
+    pub(crate) fn settled_simulation(&self) -> &Simulation {
+        if self.ending.has_deadline { &self.simulation } else { self.worked_simulation() }
+    }
+
     pub(crate) fn figures(&self) -> &[Figure] {
         self.figures.get().map_or(&[], Vec::as_slice)
     }
@@ -151,6 +179,16 @@ impl<'a> FinishedRun<'a> {
     pub(crate) const fn history(&self) -> &History {
         &self.recording.history
     }
+}
+
+/// Returns the replicas that work on messages, or get requests because of them. The sources are among them too, unless probes for
+/// liveness have sent them more messages.
+fn behind_messages(scenario: &Scenario, simulation: &Simulation, has_probed: bool) -> NodeSet {
+    let mut services = scenario.routes.behind_messages();
+    if !has_probed {
+        services.extend((0..scenario.services.len()).filter(|&it| !scenario.routes.workers(it).is_empty()));
+    }
+    services.into_iter().flat_map(|service| simulation.replicas(&scenario.services[service].name)).collect()
 }
 
 /// Returns the time from which the system has to recover from a fault. A lost machine never returns, so that is the time of its loss.

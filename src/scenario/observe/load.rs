@@ -8,10 +8,11 @@ use std::ops::Range;
 use partita_check::{Expectation, Interval, Phase, Strain};
 use partita_host::{
     CACHE_HITS, CACHE_MISSES, CONNECTIONS, CacheCorrections, CallCounts, EXPIRED_AT_WORK, GROUP_LAG, NodeId,
-    REQUESTS, ReplicaLoad, ReplyTo, Request, shard_name,
+    REQUESTS, ReplicaLoad, ReplyTo, Request, Simulation, shard_name,
 };
 use partita_kernel::{Span, Time};
 
+use crate::model::routes::keeps_messages;
 use crate::model::scenario::Scenario;
 use crate::observe::finished::FinishedRun;
 
@@ -69,10 +70,15 @@ impl FinishedRun<'_> {
 }
 
 impl<'a> LoadWindow<'a> {
+    /// A call or a wait that began in the window may end only in the epilogue.
+    pub(crate) fn simulation(&self) -> &'a Simulation {
+        self.run.worked_simulation()
+    }
+
     /// Measures the quantity that a load expectation limits, for the named client or service, or else for all. Returns `None`
     /// if there was no such load.
     pub(crate) fn strain(&self, expectation: &Expectation, named: Option<Named>) -> Option<Strain> {
-        let place = |node: NodeId, at: Time| (self.run.simulation.name(node).to_owned(), at);
+        let place = |node: NodeId, at: Time| (self.simulation().name(node).to_owned(), at);
         Some(match (expectation, named) {
             (Expectation::Attempts { .. }, Some(Named::Service(_) | Named::Shard(..))) => {
                 let CallCounts { attempts, operations, .. } = self.received(&self.nodes(named));
@@ -140,7 +146,7 @@ impl<'a> LoadWindow<'a> {
             Strain::Waiting(_, Some((ref name, at))) => (name, (at, at)),
             _ => return None,
         };
-        Some((self.run.simulation.nodes().find(|&node| self.run.simulation.name(node) == name)?, interval))
+        Some((self.simulation().nodes().find(|&node| self.simulation().name(node) == name)?, interval))
     }
 
     pub(crate) fn counts(&self, at: Time) -> bool {
@@ -153,6 +159,18 @@ impl<'a> LoadWindow<'a> {
         let end = Time::ZERO + self.run.scenario.duration;
         let parts = self.intervals.iter().map(|interval| interval.start..interval.end.min(end));
         parts.filter(|part| !part.is_empty()).collect()
+    }
+
+    /// Returns the window for the waits at a node. If it reaches the end of the load, it goes on for the messages that are left then.
+    pub(crate) fn window_of_waits(&self, node: NodeId) -> Vec<Range<Time>> {
+        let mut window = self.window();
+        if let Some(last) = window.last_mut()
+            && last.end == Time::ZERO + self.run.scenario.duration
+            && self.run.behind_messages.contains(node)
+        {
+            last.end = self.run.end_of_work;
+        }
+        window
     }
 
     /// The indices of the named service, or of all services if nothing is named; none for a client.
@@ -168,8 +186,8 @@ impl<'a> LoadWindow<'a> {
     fn replicas_meant(&self, service: usize, named: Option<Named>) -> impl Iterator<Item = NodeId> + use<> {
         let name = &self.run.scenario.services[service].name;
         match named {
-            Some(Named::Shard(_, shard)) => self.run.simulation.replicas(&shard_name(name, shard)),
-            _ => self.run.simulation.replicas(name),
+            Some(Named::Shard(_, shard)) => self.simulation().replicas(&shard_name(name, shard)),
+            _ => self.simulation().replicas(name),
         }
     }
 
@@ -186,7 +204,7 @@ impl<'a> LoadWindow<'a> {
 
     /// Returns the reads from the named cache, or from all caches.
     pub(crate) fn cache_reads(&self, named: Option<Named>) -> CacheReads {
-        let (simulation, window) = (&self.run.simulation, self.window());
+        let (simulation, window) = (self.simulation(), self.window());
         // Without the counts of a user's cache, only its failures would be known.
         let counts_hits = |&service: &usize| {
             let has_counted =
@@ -207,20 +225,37 @@ impl<'a> LoadWindow<'a> {
 
     pub(crate) fn loads(&self, nodes: &[NodeId]) -> Vec<ReplicaLoad> {
         let window = self.window();
-        nodes.iter().map(|&node| self.run.simulation.load_in(node, &window)).collect()
+        nodes.iter().map(|&node| self.load_of(node, &window)).collect()
+    }
+
+    fn load_of(&self, node: NodeId, window: &[Range<Time>]) -> ReplicaLoad {
+        // The messages of a queue without workers wait for as long as anyone watches, so the epilogue must not add to that.
+        let scenario = self.run.scenario;
+        let service = self.run.homes[node.0 as usize].service.as_deref().and_then(|name| scenario.routes.place(name));
+        if service
+            .is_some_and(|it| scenario.routes.workers(it).is_empty() && keeps_messages(&*scenario.services[it].what))
+        {
+            return self.run.simulation.load_in(node, window);
+        }
+
+        let mut load = self.simulation().load_in(node, window);
+        if self.run.behind_messages.contains(node) {
+            let with_work = self.simulation().load_in(node, &self.window_of_waits(node));
+            load.waited = with_work.waited;
+            load.most_waiting = with_work.most_waiting;
+            load.backlog_gone_after = with_work.backlog_gone_after;
+        }
+        load
     }
 
     pub(crate) fn received(&self, nodes: &[NodeId]) -> CallCounts {
         let window = self.window();
-        nodes.iter().map(|&node| self.run.simulation.calls_received(node, &window)).sum()
+        nodes.iter().map(|&node| self.simulation().calls_received(node, &window)).sum()
     }
 
     fn count(&self, named: Option<Named>, name: &str) -> u64 {
         let window = self.window();
-        self.nodes(named)
-            .into_iter()
-            .filter_map(|node| self.run.simulation.counts_in(node, &window).remove(name))
-            .sum()
+        self.nodes(named).into_iter().filter_map(|node| self.simulation().counts_in(node, &window).remove(name)).sum()
     }
 
     /// Whether a service was called, or had work of another origin, such as the messages of a queue.
@@ -228,7 +263,7 @@ impl<'a> LoadWindow<'a> {
         let (nodes, window) = (self.nodes(Some(Named::Service(service))), self.window());
         self.received(&nodes).calls > 0
             || self.loads(&nodes).iter().any(|load| !load.busy.is_zero() || load.most_waiting.is_some())
-            || nodes.iter().any(|&node| self.run.simulation.highest_in(node, REQUESTS, &window) > 0)
+            || nodes.iter().any(|&node| self.simulation().highest_in(node, REQUESTS, &window) > 0)
     }
 
     /// Returns the total busy time of the nodes' cores, and the total core time available while the nodes were up.
@@ -240,24 +275,21 @@ impl<'a> LoadWindow<'a> {
     /// Returns the peak length of the queues for a node itself and the time at which it was first reached, or `None` if nothing
     /// waited for the node.
     pub(crate) fn most_waiting(&self, node: NodeId) -> Option<(u64, Time)> {
-        self.run.simulation.load_in(node, &self.window()).own_backlog.0
+        self.simulation().load_in(node, &self.window()).own_backlog.0
     }
 
     /// The largest number of open connections at one of these nodes; `None` if they have no limit, and so do not count them.
     pub(crate) fn most_connections(&self, nodes: &[NodeId]) -> Option<u64> {
-        let counting = nodes.iter().filter(|&&node| self.run.simulation.gauge_level(node, CONNECTIONS).is_some());
-        counting.map(|&node| self.run.simulation.highest_in(node, CONNECTIONS, &self.window())).max()
+        let counting = nodes.iter().filter(|&&node| self.simulation().gauge_level(node, CONNECTIONS).is_some());
+        counting.map(|&node| self.simulation().highest_in(node, CONNECTIONS, &self.window())).max()
     }
 
     /// Returns the largest lag of a service's consumer group, or `None` if the service is not in a group.
     pub(crate) fn largest_lag(&self, service: usize) -> Option<u64> {
         let service =
             Some(&self.run.scenario.services[service]).filter(|it| it.what.declaration().group().is_some())?;
-        Some(self.run.simulation.highest_in(
-            self.run.simulation.replicas(&service.name).next()?,
-            GROUP_LAG,
-            &self.window(),
-        ))
+        let node = self.simulation().replicas(&service.name).next()?;
+        Some(self.simulation().highest_in(node, GROUP_LAG, &self.window_of_waits(node)))
     }
 
     /// Returns the largest consumer lag of the named service, or else of all services, with the service's name. Returns `None`
@@ -274,7 +306,7 @@ impl<'a> LoadWindow<'a> {
     pub(crate) fn notices(&self, named: Option<Named>) -> Vec<Option<Span>> {
         let nodes = self.nodes(named);
         let mut captured: BTreeMap<ReplyTo, Time> = BTreeMap::new();
-        for answer in self.run.simulation.early_answers() {
+        for answer in self.simulation().early_answers() {
             let is_meant = match named {
                 Some(Named::Client(place)) => answer.to.client == self.run.scenario.clients[place as usize].node,
                 _ => nodes.contains(&answer.callee),
@@ -284,7 +316,7 @@ impl<'a> LoadWindow<'a> {
             }
         }
         let mut told: BTreeMap<ReplyTo, Time> = BTreeMap::new();
-        for notice in self.run.simulation.notices() {
+        for notice in self.simulation().notices() {
             told.entry(notice.to).or_insert(notice.at);
         }
         captured.into_iter().map(|(sender, at)| told.get(&sender).map(|told| told.since(at))).collect()
@@ -308,7 +340,7 @@ impl<'a> LoadWindow<'a> {
     fn calls_of(&self, named: Option<Named>) -> CallCounts {
         match named {
             Some(Named::Client(place)) => {
-                self.run.simulation.calls_sent(self.run.scenario.clients[place as usize].node, &self.window())
+                self.simulation().calls_sent(self.run.scenario.clients[place as usize].node, &self.window())
             }
             _ => self.received(&self.nodes(named)),
         }

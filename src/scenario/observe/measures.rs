@@ -1,10 +1,10 @@
-//! The figures of each client and service, from the host's measurements. No figure includes the warm-up or depends on which
-//! records a run keeps.
+//! The figures of each client and service, from the host's measurements. Only the counts of abandoned work include the
+//! warm-up, and no figure depends on which records a run keeps.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use partita_check::{BILLION, CountedBy, Figure, FigureSpec, Quantity, Strain, Subject};
+use partita_check::{BILLION, CountedBy, Figure, FigureExtent, FigureSpec, Quantity, Strain, Subject};
 use partita_host::{
     CACHE_HITS, CACHE_MISSES, CONNECTIONS, CallCounts, GROUP_LAG, MESSAGES, NodeId, REQUESTS, ReplicaLoad, Request,
     WAITED, shard_name,
@@ -89,7 +89,7 @@ fn of_shard(load: &LoadWindow<'_>, (service, shard): (usize, u32), direct: Serve
 /// Whether a run has load figures. They are omitted if clients call only stores that take no processing time, which keeps the
 /// tables of such runs narrow.
 fn has_load_figures(load: &LoadWindow<'_>) -> bool {
-    let simulation = &load.run.simulation;
+    let simulation = load.simulation();
     let can_be_loaded = |node: NodeId| {
         simulation.busy_time(node) > 0
             || [REQUESTS, MESSAGES, CONNECTIONS].iter().any(|gauge| simulation.gauge_level(node, gauge).is_some())
@@ -137,7 +137,8 @@ fn direct_operations(
 /// Returns the availability and the share of wasted work for the callers of a service, or of one of its shards. `direct` counts the
 /// operations of its clients.
 fn of_callers(load: &LoadWindow<'_>, (service, shard): (usize, Option<u32>), direct: Served) -> NamedQuantities {
-    let LoadWindow { run: FinishedRun { scenario, simulation, .. }, intervals } = *load;
+    let LoadWindow { run: FinishedRun { scenario, .. }, intervals } = *load;
+    let simulation = load.simulation();
     let window: Vec<_> = intervals.iter().map(|interval| interval.start..interval.end).collect();
     let named = Some(shard.map_or(Named::Service(service), |shard| Named::Shard(service, shard)));
     let calls: CallCounts = load.nodes(named).into_iter().map(|node| simulation.calls_received(node, &window)).sum();
@@ -206,23 +207,35 @@ fn node_counts(
     nodes: &[NodeId],
     guards: &[GuardUse],
 ) -> NamedQuantities {
-    let simulation = &load.run.simulation;
-    let (loaded, to_the_end) =
-        (load.window(), [Range { start: Time::ZERO + load.run.scenario.warm_up, end: load.run.final_reads_start }]);
-    let (mut sums, mut longest) = (BTreeMap::<&str, u64>::new(), BTreeMap::<&str, Span>::new());
-    let ends_with_load = |name: &str| FigureSpec::named(name).is_some_and(|row| row.ends_with_load);
+    let simulation = load.simulation();
+    let end_of_warm_up = Time::ZERO + load.run.scenario.warm_up;
+    let until_settled = [Range { start: end_of_warm_up, end: load.run.final_reads_start }];
+    let until_worked = [Range { start: end_of_warm_up, end: load.run.end_of_work }];
+    let with_warm_up = [Range { start: Time::ZERO, end: load.run.end_of_work }];
+    let loaded = load.window();
+
+    let mut sums = BTreeMap::<&str, u64>::new();
+    let mut longest = BTreeMap::<&str, Span>::new();
     for &node in nodes {
-        let judged = simulation.counts_in(node, &loaded).into_iter().filter(|(name, _)| ends_with_load(name));
-        let others = simulation.counts_in(node, &to_the_end).into_iter().filter(|(name, _)| !ends_with_load(name));
-        for (name, count) in judged.chain(others) {
+        for (name, of_work) in simulation.counts_in(node, &until_worked) {
+            let count = match FigureSpec::extent_of(name) {
+                FigureExtent::Work => Some(of_work),
+                FigureExtent::Load => simulation.counts_in(node, &loaded).remove(name),
+                FigureExtent::Settle => load.run.simulation.counts_in(node, &until_settled).remove(name),
+                FigureExtent::Abandoned | FigureExtent::GivenUp => {
+                    simulation.counts_in(node, &with_warm_up).remove(name)
+                }
+            };
             let sum = sums.entry(name).or_default();
-            *sum = sum.saturating_add(count);
+            *sum = sum.saturating_add(count.unwrap_or(0));
         }
-        for (name, span) in simulation.longest_in(node, &to_the_end).into_iter().filter(|(name, _)| *name != WAITED) {
+        for (name, span) in simulation.longest_in(node, &until_worked).into_iter().filter(|(name, _)| *name != WAITED)
+        {
             let known = longest.entry(name).or_default();
             *known = span.max(*known);
         }
     }
+
     let reads = load.cache_reads(Some(named));
     if reads.hits + reads.misses > 0 || sums.contains_key(CACHE_HITS) || sums.contains_key(CACHE_MISSES) {
         sums.extend([(CACHE_HITS, reads.hits), (CACHE_MISSES, reads.misses)]);
@@ -247,7 +260,7 @@ fn node_counts(
     let is_share_of_time = FigureSpec::is_share_of_time;
     let waits = sums.iter().filter(|(name, _)| is_share_of_time(name)).map(|(_, &time)| time);
     let whole =
-        waits.reduce(u64::saturating_add).map_or(0, |waits| total_time(load, (named, nodes), waits, &to_the_end));
+        waits.reduce(u64::saturating_add).map_or(0, |waits| total_time(load, (named, nodes), waits, &until_settled));
     let counts = sums.into_iter().map(|(name, sum)| match is_share_of_time(name) {
         true => (name, ratio(sum, whole)),
         false => (name, Quantity::Count(sum)),

@@ -11,6 +11,7 @@ use partita_load::ScriptedOperation;
 
 use crate::format::clients::BATCH;
 use crate::format::faults::{explicit, is_of};
+use crate::model::scenario::state_deadline;
 use crate::observe::finished::FinishedRun;
 use crate::observe::outcome::Run;
 use crate::run::active::Draws;
@@ -28,6 +29,8 @@ pub(crate) fn resolved(run: &FinishedRun<'_>, names: &[String]) -> Value {
     if run.settle != scenario.settle {
         resolved["settle"] = json!(run.settle.to_string());
     }
+    state_deadline(&mut resolved, scenario.settle_is_deadline());
+
     let name = |node: NodeId| names.get(node.0 as usize).cloned().unwrap_or_default();
     let mut generated = plan.faults.iter().skip(scenario.plan.faults.len()).peekable();
     for (number, (generator, count)) in counts.iter().enumerate() {

@@ -271,13 +271,13 @@ impl GroupState {
     fn of(service: &ServiceSpec, replicas: &[ReplicaState]) -> Self {
         let leader =
             replicas.iter().filter(|replica| replica.leads_in.is_some()).max_by_key(|replica| replica.leads_in);
-        let waiting = replicas.iter().find(|replica| is_waiting(replica));
+        let waiting = replicas.iter().find(|replica| replica.is_waiting());
         let lacks_leader = leader.is_none() && service.what.roles().contains(&LEADER);
         let leaderless = replicas.iter().find(|replica| lacks_leader && replica.is_up());
 
         let blocked = match leader {
             // The others adopt the log of the leader, so a spare that waits for ever does not excuse a loss.
-            Some(leader) => Some(leader).filter(|leader| is_waiting(leader)),
+            Some(leader) => Some(leader).filter(|leader| leader.is_waiting()),
             // With asynchronous replication, a new leader would not know more than the replicas show.
             None => waiting.or(leaderless.filter(|_| promises_durability(service))),
         };
@@ -298,11 +298,6 @@ impl GroupState {
     fn wait(&self, service: ServiceIndex, node: Option<NodeId>) -> Option<Wait> {
         Some(Wait { service, node: node?, is_hopeless: self.has_lost_machine })
     }
-}
-
-/// A queue with messages always waits for its workers. That excuses only these messages, which it lists.
-const fn is_waiting(replica: &ReplicaState) -> bool {
-    replica.is_absent() || !replica.waits_for.is_empty() && replica.held.is_empty()
 }
 
 fn promises_durability(service: &ServiceSpec) -> bool {

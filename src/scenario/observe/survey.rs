@@ -8,6 +8,7 @@ use partita_load::History;
 
 use crate::model::indices::StoreIndex;
 use crate::observe::route_state::{Destination, RouteState};
+use crate::run::ending::Moment;
 
 pub(crate) struct StoreEvidence {
     /// `None` stands for the writes that no particular store had to receive. They are searched for in all stores.
@@ -18,8 +19,8 @@ pub(crate) struct StoreEvidence {
     pub(crate) projection: Option<History>,
     /// Whether equal requests took different routes through a user's service, so that it is unknown which of them had to get here.
     pub(crate) is_ambiguous: bool,
-    /// The survey of each [moment](crate::run::epilogue::Moment).
-    pub(crate) surveys: [OnceCell<Survey>; 3],
+    /// The survey of each [`Moment`].
+    pub(crate) surveys: [OnceCell<Survey>; Moment::COUNT],
 }
 
 /// A store and the routes to it, in one state of the system.

@@ -31,6 +31,10 @@ pub struct RunDetails {
     pub lacks_audit: bool,
     /// The events after the run was sealed, which count against the budgets of searches.
     pub epilogue_events: u64,
+    /// The messages and delayed writes that each service still had at the end of a `settle` that is no deadline.
+    pub backlogs: BTreeMap<String, u64>,
+    /// Whether work was stuck, or open at a limit, so that the figures of work are only lower bounds.
+    pub has_unfinished_work: bool,
     /// Whether something was still open, but the scenario was run [for other checks](crate::Scenario::for_checks).
     pub has_skipped_epilogue: bool,
     /// Whether the default limit has ended a call that had no timeout.
@@ -95,6 +99,8 @@ static NO_DETAILS: RunDetails = RunDetails {
     audit: Vec::new(),
     lacks_audit: false,
     epilogue_events: 0,
+    has_unfinished_work: false,
+    backlogs: BTreeMap::new(),
     has_skipped_epilogue: false,
     has_default_timeouts: false,
     exposure: Exposure::NONE,

@@ -12,12 +12,12 @@ use crate::explain::notes::is_beyond;
 use crate::format::chaos::CHAOS;
 use crate::model::deep::{DeepRun, Walked};
 use crate::model::registry::Registry;
-use crate::model::scenario::Scenario;
+use crate::model::scenario::{SETTLE_IS_DEADLINE, Scenario};
 use crate::reader::document::Document;
 use crate::run::error::RunError;
 
 /// The fields of a file, besides its clients and its hypothesis, that follow the design.
-const OF_DESIGN: [&str; 6] = ["services", "hosts", "network", "settle", "heal", "final_reads"];
+const OF_DESIGN: [&str; 7] = ["services", "hosts", "network", "settle", SETTLE_IS_DEADLINE, "heal", "final_reads"];
 
 /// The fields of a client that stay as they were in the failure.
 const OF_LOAD: [&str; 6] = ["arrivals", "operations", "endpoints", "transactions", "keys", "sessions"];

@@ -20,11 +20,13 @@ use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 use crate::run::grace::Grace;
 use crate::run::life_cycles::LifeCycles;
+use crate::run::open_work::OpenWork;
 use crate::run::prober::PROBES;
 use crate::run::reach::Reach;
 use crate::run::recovery::{Probing, freeze, lost_machines};
 use crate::run::replica_set::{SCALE, callers_learn_after};
 use crate::run::settling::Settling;
+use crate::run::system_state::SystemState;
 
 /// The tokens that this layer schedules, in class [`class::CHECK`].
 const END_OF_LOAD: u64 = 0;
@@ -83,6 +85,8 @@ pub(crate) struct ActiveRun<'a> {
     grace: Option<Box<Grace>>,
     /// The scenario's `settle`, with the grace that the run has had.
     pub(crate) settle: Span,
+    /// Whether work was open when the final reads began.
+    pub(crate) has_work_at_final_reads: bool,
     /// The replicas that `heal` has stopped because they are outside the core.
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
@@ -227,6 +231,7 @@ impl<'a> ActiveRun<'a> {
             comparison: None,
             grace: None,
             settle: scenario.settle,
+            has_work_at_final_reads: false,
             frozen: Vec::new(),
             life_cycles,
             expected,
@@ -460,6 +465,11 @@ impl<'a> ActiveRun<'a> {
         if !scenario.final_reads || settling.load().is_some() {
             return false;
         }
+
+        let lost = lost_machines(scenario, &self.injector.report(simulation));
+        let state = SystemState::of(scenario, simulation, &lost);
+        self.has_work_at_final_reads = !OpenWork::all(scenario, simulation, &state).is_empty();
+
         // The figures exclude the work that final reads cause.
         simulation.split_period();
         settling.begin_reads(scenario, *seed, load, simulation)

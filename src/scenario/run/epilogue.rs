@@ -1,21 +1,23 @@
-//! The epilogue: after a run is sealed, the same system goes on without load, to show what it still has.
+//! The epilogue: after a run is sealed, the same system goes on without load, to finish its work and to show what it still has.
 //!
-//! The state at the end of `settle` is often not final. A restarted Raft replica shows nil until it has a leader, and a wiped disk
-//! shows nothing at all while its machine is down. The first part runs with the faults as `heal` left them. If that is not enough,
-//! they end too, and the second part follows.
+//! The first part runs with the faults as `heal` left them. It follows the [open work](OpenWork), with which all figures end, and then
+//! waits for whatever a check still needs. If that is not enough, the faults end too, and the second part follows: a wiped disk, for
+//! example, shows nothing at all while its machine is down.
 //!
 //! Async nodes cannot be cloned, so the nodes move on, and the sealed run keeps their last reports.
 
 use std::collections::BTreeSet;
 
 use partita_fault::Injector;
-use partita_host::{End, NodeId, NodeSet, Simulation, Step, class};
+use partita_host::{End, NodeId, NodeSet, Simulation, SpanTrees, Step, class};
 use partita_kernel::{Span, Time};
 
 use crate::model::faults::Heal;
 use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
+use crate::run::ending::{Epilogue, FollowedWork};
 use crate::run::life_cycles::LifeCycles;
+use crate::run::open_work::OpenWork;
 use crate::run::prober::PROBES;
 use crate::run::recovery::thaw;
 use crate::run::replica_set::SCALE;
@@ -26,7 +28,15 @@ const TIMERS_PER_PART: u64 = 10;
 
 /// A protocol that counts ticks sets only short timers, and may still need seconds for an election.
 const SHORTEST_BOUND: Span = Span::from_secs(10);
-const LONGEST_BOUND: Span = Span::from_secs(3_600);
+pub(crate) const LONGEST_BOUND: Span = Span::from_secs(3_600);
+
+/// A job may consist of several waits in a row. So without a deadline, work gets this many of its longest wait before it counts as
+/// stuck, as long as that takes at most `FRUITLESS_EVENTS`.
+const FRUITLESS_WAITS: u64 = 4;
+const FRUITLESS_EVENTS: u64 = 200_000;
+
+/// A queue that allows more deliveries than this is meant never to give a message up.
+const MOST_ROUNDS: u64 = 100;
 
 /// A part with fewer events goes on until its bound even if a backlog is stuck.
 const CHEAP_EVENTS: u64 = 50_000;
@@ -34,59 +44,6 @@ const CHEAP_EVENTS: u64 = 50_000;
 /// Returns the largest number of events in the epilogue of a run with this many. Each part may last ten times as long as the run.
 pub(crate) const fn event_budget(events_of_run: u64) -> u64 {
     events_of_run.saturating_mul(2 * TIMERS_PER_PART).saturating_add(2_000_000)
-}
-
-/// The instants at which the checks of the final state look at the system. Without an epilogue they are all the same.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Moment {
-    /// The end of `settle`, and of the run.
-    Settled,
-    /// The end of the first part of the epilogue.
-    Continued,
-    /// The end of the epilogue.
-    Last,
-}
-
-impl Moment {
-    pub(crate) const ALL: [Self; 3] = [Self::Settled, Self::Continued, Self::Last];
-}
-
-/// The states of the system at the end of a run and in its epilogue.
-pub(crate) struct Ending {
-    pub(crate) settled: SystemState,
-    pub(crate) epilogue: Option<Epilogue>,
-    /// Whether the run or its epilogue was stopped while something was still open, so that the last state is not final.
-    pub(crate) is_cut_short: bool,
-}
-
-pub(crate) struct Epilogue {
-    /// The simulation at the end of the epilogue. Its calls include those of the run.
-    pub(crate) simulation: Simulation,
-    continued: SystemState,
-    /// The state after the second part, if there was one.
-    healed: Option<SystemState>,
-    /// The time after which no object changed any more in the first part.
-    pub(crate) stable_after: Span,
-    pub(crate) ended_early: Option<End>,
-}
-
-impl Ending {
-    /// Returns the earliest moment that has the same state as this one because a part of the epilogue did not run.
-    pub(crate) const fn distinct(&self, moment: Moment) -> Moment {
-        match (&self.epilogue, moment) {
-            (None, _) => Moment::Settled,
-            (Some(Epilogue { healed: None, .. }), Moment::Last) => Moment::Continued,
-            _ => moment,
-        }
-    }
-
-    pub(crate) fn state(&self, moment: Moment) -> &SystemState {
-        match (&self.epilogue, moment) {
-            (None, _) | (_, Moment::Settled) => &self.settled,
-            (Some(epilogue), Moment::Continued) => &epilogue.continued,
-            (Some(epilogue), Moment::Last) => epilogue.healed.as_ref().unwrap_or(&epilogue.continued),
-        }
-    }
 }
 
 /// Returns the services that have to act before a state can be judged. Nothing is open if there are none.
@@ -123,47 +80,185 @@ struct Waits {
     upstream: Span,
     /// A coordinator polls the sessions of its consumers, so no timer shows when one expires.
     session: Span,
+    /// The number of waits upstream that may pass without visible progress, such as the deliveries that a queue allows.
+    rounds: u64,
 }
 
 impl Waits {
-    /// Returns the greatest length of a part. A session counts twice, because a new coordinator starts it anew.
+    /// Returns the time by which every wait has had its chance. A session counts twice, because a new coordinator starts it anew.
+    fn needed(self, last_progress: Span) -> Span {
+        let timers = TIMERS_PER_PART.max(self.rounds + 2);
+        let for_timers = self.at_stores.max(self.upstream).times(timers).max(SHORTEST_BOUND);
+        last_progress + for_timers + self.session.times(2)
+    }
+
+    /// Returns the greatest length of a part.
     fn bound(self, extension: Span) -> Span {
-        let for_timers = self.at_stores.max(self.upstream).times(TIMERS_PER_PART).max(SHORTEST_BOUND);
-        (extension + for_timers + self.session.times(2)).min(LONGEST_BOUND)
+        self.needed(extension).min(LONGEST_BOUND)
     }
 
     /// Returns the time from which a backlog counts as stuck: the stores have had their full time, and every wait upstream has ended.
     fn patience(self, last_progress: Span) -> Span {
         let for_stores = self.at_stores.times(TIMERS_PER_PART).max(SHORTEST_BOUND);
-        for_stores.max(last_progress + self.upstream + self.session)
+        for_stores.max(last_progress + self.upstream.times(self.rounds.max(1)) + self.session)
     }
 }
 
 impl ActiveEpilogue<'_> {
-    /// Runs the epilogue of a run at whose end these services were awaited.
-    pub(crate) fn run(mut self, awaited: BTreeSet<ServiceIndex>) -> Epilogue {
+    /// Runs the epilogue of a run at whose end this work was open. Also returns the record of requests until the end of the first part.
+    pub(crate) fn run(mut self, open_work: &[OpenWork]) -> (Epilogue, Option<SpanTrees>) {
+        let start = self.simulation.now();
         let may_heal = self.scenario.heal != Heal::Everything;
 
-        // Workers that retry against a store that stays down must leave enough events for the second part.
-        let events = self.simulation.events();
-        let first = self.run_part(awaited, may_heal.then(|| events + event_budget(events) / 8));
+        let mut work = None;
+        let mut awaited_in_vain = BTreeSet::new();
+        let mut ended_early = None;
+        if !open_work.is_empty() {
+            let followed;
+            (followed, ended_early) = self.follow_work(open_work.to_vec());
+            awaited_in_vain = self.services_for(&followed.left);
+            work = Some(followed);
+        }
+        let mut stable_after = work.as_ref().map_or(Span::ZERO, |work| work.stable_after);
+        let mut awaited = match &work {
+            Some(work) => (self.awaited_services)(&work.state),
+            None => (self.awaited_services)(&self.state()),
+        };
+
+        let mut continued = None;
+        let is_draining = self.life_cycles.open_grace(&self.simulation).is_some();
+        if ended_early.is_none() && (!awaited.is_subset(&awaited_in_vain) || is_draining) {
+            self.seal(&mut work);
+            let earlier = self.simulation.now().since(start);
+
+            // Workers that retry against a store that stays down must leave enough events for the second part.
+            let events = self.simulation.events();
+            let part = self.run_part(awaited, may_heal.then(|| events + event_budget(events) / 8));
+            if !part.stable_after.is_zero() {
+                stable_after = earlier + part.stable_after;
+            }
+            (continued, awaited, ended_early) = (Some(part.state), part.awaited, part.ended_early);
+        }
+        let spans = self.simulation.take_spans();
 
         let mut healed = None;
-        let mut ended_early = first.ended_early;
-        if may_heal && ended_early.is_none() && !first.awaited.is_empty() {
+        if may_heal && ended_early.is_none() && !awaited.is_empty() {
+            self.seal(&mut work);
             self.heal();
-            let second = self.run_part(first.awaited, None);
-            healed = Some(second.state);
-            ended_early = second.ended_early;
+            let part = self.run_part(awaited, None);
+            (healed, ended_early) = (Some(part.state), part.ended_early);
         }
 
-        Epilogue {
-            simulation: self.simulation,
-            continued: first.state,
-            healed,
-            stable_after: first.stable_after,
-            ended_early,
+        (Epilogue { simulation: self.simulation, work, continued, healed, stable_after, ended_early }, spans)
+    }
+
+    /// Keeps the simulation as it was at the end of the work, so that no figure depends on the time for which checks wait.
+    fn seal(&mut self, work: &mut Option<FollowedWork>) {
+        if let Some(work @ FollowedWork { simulation: None, .. }) = work {
+            let later = self.simulation.split_off_epilogue(u64::MAX);
+            work.simulation = Some(std::mem::replace(&mut self.simulation, later));
         }
+    }
+
+    /// Runs until no work is open, the work is stuck, or a limit is reached. Also returns the reason if the simulation cannot go on.
+    fn follow_work(&mut self, open: Vec<OpenWork>) -> (FollowedWork, Option<End>) {
+        let start = self.simulation.now();
+        let first_event = self.simulation.events();
+        let share_of_budget = if self.scenario.settle_is_deadline() { 8 } else { 2 };
+        let extended_until = first_event + event_budget(first_event) / share_of_budget;
+
+        let mut waits = self.waits_of_work(&open, Waits::default());
+        let mut least_work = total(&open);
+        let mut last_progress = Span::ZERO;
+        let mut event_of_progress = first_event;
+        let mut extension = Span::ZERO;
+        let mut elapsed = Span::ZERO;
+        let mut work = FollowedWork {
+            state: self.state(),
+            simulation: None,
+            stable_after: Span::ZERO,
+            length: Span::ZERO,
+            left: open,
+            is_limited: false,
+        };
+
+        loop {
+            elapsed = next_look_at_work(elapsed).min(waits.bound(extension));
+            let ended_early = self.advance_to(start + elapsed);
+
+            let state = self.state();
+            let left = OpenWork::all(self.scenario, &self.simulation, &state);
+            if !state.has_same_objects_as(&work.state) {
+                work.stable_after = elapsed;
+
+                // A replica that works off a long log differs on the same objects throughout. Under a backlog, repeats change them too.
+                if !left.iter().any(|it| it.kind.is_backlog()) {
+                    last_progress = elapsed;
+                }
+            }
+            if total(&left) < least_work || work.left.iter().any(|earlier| earlier.has_shrunk_in(&left)) {
+                least_work = least_work.min(total(&left));
+                last_progress = elapsed;
+            }
+            work.state = state;
+            work.left = left;
+            work.length = elapsed;
+            if work.left.is_empty() {
+                return (work, ended_early);
+            }
+
+            // No timer shows how long a handler needs for its backlog. So the bound moves on while that shrinks, unless it gets costly.
+            waits = self.waits_of_work(&work.left, waits);
+            let events = self.simulation.events();
+            if events < extended_until {
+                extension = last_progress;
+            }
+            if last_progress == elapsed {
+                event_of_progress = events;
+            }
+
+            // Workers that retry a poison message would go on until the bound, at a hundred times the cost of the run.
+            let is_patient = !self.scenario.settle_is_deadline() && events < event_of_progress + FRUITLESS_EVENTS;
+            let rounds = waits.rounds.max(if is_patient { FRUITLESS_WAITS } else { 1 });
+            let is_costly = events >= first_event + CHEAP_EVENTS && work.left.iter().any(|it| it.kind.is_backlog());
+            let is_stuck = elapsed
+                >= if is_costly {
+                    Waits { rounds, ..waits }.patience(last_progress)
+                } else {
+                    waits.needed(last_progress)
+                };
+            let is_needed_for_healing = self.scenario.heal != Heal::Everything && events >= extended_until;
+            work.is_limited =
+                ended_early.is_some() || !is_stuck && (elapsed >= waits.bound(extension) || is_needed_for_healing);
+            if is_stuck || work.is_limited {
+                return (work, ended_early);
+            }
+        }
+    }
+
+    /// Returns the services that have some work, and those to which it leads.
+    fn services_for(&self, work: &[OpenWork]) -> BTreeSet<ServiceIndex> {
+        let mut services = BTreeSet::new();
+        for item in work {
+            services.insert(item.service);
+            for performer in item.performers(self.scenario) {
+                services.extend(self.scenario.routes.behind(performer).into_iter().map(ServiceIndex));
+            }
+        }
+        services
+    }
+
+    /// Extends the waits that are known so far by those of some work. A replicated service polls for its deadlines, so that only its
+    /// settings show them.
+    fn waits_of_work(&mut self, work: &[OpenWork], known: Waits) -> Waits {
+        let mut waits = self.longest_waits(&self.services_for(work), known);
+        for item in work {
+            let declaration = self.scenario.service(item.service).what.declaration();
+            let timeout = declaration.visibility_timeout().max(declaration.lease()).unwrap_or_default();
+            waits.upstream = waits.upstream.max(timeout.min(LONGEST_BOUND));
+            waits.rounds = waits.rounds.max(declaration.max_deliveries().map_or(0, u64::from).min(MOST_ROUNDS));
+        }
+        waits
     }
 
     fn heal(&mut self) {
@@ -173,7 +268,7 @@ impl ActiveEpilogue<'_> {
         self.life_cycles.notice_starts(&mut self.simulation);
     }
 
-    /// Runs until nothing is open, the bound is reached, or a backlog is stuck. It also stops at the first look after `last_event`.
+    /// Runs until no check waits, the bound is reached, or a backlog is stuck. It also stops at the first look after `last_event`.
     fn run_part(&mut self, awaited: BTreeSet<ServiceIndex>, last_event: Option<u64>) -> PartEnd {
         let start = self.simulation.now();
         let costly_from = self.simulation.events() + CHEAP_EVENTS;
@@ -191,6 +286,9 @@ impl ActiveEpilogue<'_> {
             let state = self.state();
             if !state.has_same_objects_as(&part.state) {
                 part.stable_after = elapsed;
+                if state.backlog() == 0 && !self.scenario.settle_is_deadline() {
+                    last_progress = elapsed;
+                }
             }
             if !state.is_same_as(&part.state) {
                 part.awaited = (self.awaited_services)(&state);
@@ -251,6 +349,7 @@ impl ActiveEpilogue<'_> {
                 .max(self.life_cycles.open_grace(&self.simulation).unwrap_or_default())
                 .clamp(known.upstream, LONGEST_BOUND),
             session: session.min(LONGEST_BOUND),
+            rounds: known.rounds,
         }
     }
 
@@ -284,4 +383,15 @@ impl ActiveEpilogue<'_> {
 /// Returns 10 ms, 20 ms, 30 ms, 50 ms, 100 ms and so on, until beyond the longest bound. A look costs a pass over the history, so looks get rarer.
 fn times_of_looks() -> impl Iterator<Item = Span> {
     (1..=6).flat_map(|exponent| [1, 2, 3, 5].map(|digit| Span::from_millis(digit * 10u64.pow(exponent))))
+}
+
+/// Returns the time of the next look at open work. That costs no pass over the history, so it comes at most an eighth later.
+fn next_look_at_work(elapsed: Span) -> Span {
+    let millis = elapsed.as_nanos() / 1_000_000;
+    let step = if millis < 10_000 { 100 } else { 1_000 };
+    Span::from_millis((millis + millis / 8).max(millis + step) / step * step)
+}
+
+fn total(work: &[OpenWork]) -> usize {
+    work.iter().map(|item| item.count).sum()
 }

@@ -101,15 +101,22 @@ impl Settling {
     }
 
     /// Returns how long the replicas of a service took to converge permanently. `place` is the service's index among the called
-    /// services, `agree` says whether its replicas agree now, and `end` is the end of the run.
-    pub(crate) fn converged(&self, place: usize, (replicas, agree): (&LiveReplicas, bool), end: Time) -> Quantity {
+    /// services, `agree` says whether its replicas agree now, and `end` is the end of the run. `last_change` is present if
+    /// the replicas went on changing after that.
+    pub(crate) fn converged(
+        &self,
+        place: usize,
+        (replicas, agree): (&LiveReplicas, bool),
+        end: Time,
+        last_change: Option<Time>,
+    ) -> Quantity {
         if replicas.replicated_objects() == 0 {
             return Quantity::Nothing;
         }
         if !agree {
             return Quantity::Never;
         }
-        let since = self.agreed.get(place).copied().flatten().unwrap_or(end);
+        let since = last_change.or(self.agreed.get(place).copied().flatten()).unwrap_or(end);
         Quantity::Time(since.since(self.healed))
     }
 

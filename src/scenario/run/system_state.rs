@@ -7,6 +7,7 @@ use std::sync::Arc;
 use partita_check::LEADER;
 use partita_host::{IdempotencyKey, Key, NodeId, NodeSet, Request, Simulation, Value};
 use partita_kernel::Time;
+use partita_store::{GROUP_MEMBER, LEASE_HOLDER};
 
 use crate::model::indices::ServiceIndex;
 use crate::model::object_scopes::is_write;
@@ -39,6 +40,20 @@ pub(crate) struct ReplicaState {
     pub(crate) held: Vec<HeldRequest>,
     /// The unacknowledged requests that may still cause a write, and that the replica has or is about to get.
     pub(crate) in_progress: Vec<HeldRequest>,
+    /// The number of unacknowledged requests of any kind, without polls and probes.
+    pub(crate) open_requests: usize,
+    /// The leases and group memberships that the replica knows of, as the facts of its view.
+    pub(crate) grants: Vec<(&'static str, String)>,
+    /// The values in the memory of a cache.
+    pub(crate) copies: Vec<CachedCopy>,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct CachedCopy {
+    pub(crate) key: Key,
+    pub(crate) value: Value,
+    /// The reading of the replica's monotonic clock at which the value expires.
+    pub(crate) expiry: Time,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -77,7 +92,14 @@ impl SystemState {
             for replica in &mut replicas {
                 replica.last_epoch = epochs.get(&replica.node).copied().unwrap_or_default();
                 replica.in_progress = in_progress.remove(&replica.node).unwrap_or_default();
-                replica.in_progress.retain(|held| !held.request.is_read() || *writes_for_reads);
+
+                // A user's node may poll with requests of its own, and only a built-in kind is known not to.
+                let is_custom = |held: &HeldRequest| matches!(held.request, Request::Custom { .. });
+                if !scenario.service(service).what.declaration().traces_writes() {
+                    replica.in_progress.retain(|held| !is_custom(held));
+                }
+                replica.open_requests = replica.in_progress.len();
+                replica.in_progress.retain(|held| !is_custom(held) && (!held.request.is_read() || *writes_for_reads));
             }
 
             if !replicas.iter().all(ReplicaState::is_at_rest) {
@@ -114,7 +136,7 @@ fn requests_in_progress(simulation: &Simulation) -> BTreeMap<NodeId, Vec<HeldReq
     for (node, request, terms) in simulation.unfinished_requests() {
         let is_operation = request.is_read()
             || is_write(request)
-            || matches!(request, Request::Undo { .. } | Request::Enqueue { .. });
+            || matches!(request, Request::Undo { .. } | Request::Enqueue { .. } | Request::Custom { .. });
         if is_operation && request.key() != Some(Key::PROBE) {
             requests.entry(node).or_default().push(HeldRequest {
                 group: None,
@@ -124,6 +146,13 @@ fn requests_in_progress(simulation: &Simulation) -> BTreeMap<NodeId, Vec<HeldReq
         }
     }
     requests
+}
+
+impl CachedCopy {
+    fn of(fill: Request) -> Option<Self> {
+        let Request::Fill { key, value: Some(value), lease } = fill else { return None };
+        Some(Self { key, value, expiry: Time::from_nanos(lease.unsigned_abs()) })
+    }
 }
 
 impl ReplicaState {
@@ -141,12 +170,19 @@ impl ReplicaState {
         };
 
         let mut view = simulation.inspect(node);
+        let mut grants = std::mem::take(&mut view.facts);
+        grants.retain(|(name, _)| [GROUP_MEMBER, LEASE_HOLDER].contains(name));
+        let copies = view.captured.extract_if(.., |request| matches!(request, Request::Fill { .. }));
+
         Self {
             node,
             process,
             leads_in: simulation.role(node).filter(|&(role, _)| role == LEADER).map(|(_, epoch)| epoch),
             last_epoch: 0,
             in_progress: Vec::new(),
+            open_requests: 0,
+            grants,
+            copies: copies.filter_map(CachedCopy::of).collect(),
             entries: (!view.hides_objects).then(|| std::mem::take(&mut view.entries)),
             waits_for: std::mem::take(&mut view.waits_for),
             held: view.into_captured().map(|(group, key, request)| HeldRequest { group, key, request }).collect(),
@@ -160,6 +196,11 @@ impl ReplicaState {
     /// Whether the replica is expected to serve again, and may then show more than it does now.
     pub(crate) const fn is_absent(&self) -> bool {
         matches!(self.process, ProcessState::NotReady | ProcessState::Down)
+    }
+
+    /// A queue with messages always waits for its workers. That excuses only these messages, which it lists.
+    pub(crate) const fn is_waiting(&self) -> bool {
+        self.is_absent() || !self.waits_for.is_empty() && self.held.is_empty()
     }
 
     /// Whether the replica is intact and has nothing left to do.

@@ -212,5 +212,6 @@ impl Node for CacheBesideNode {
 
     fn observe(&self, view: &mut View) {
         view.hides_objects();
+        self.memory.show_copies(self.settings.ttl, view);
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_host::{CausalContext, Key, Value};
+use partita_host::{CausalContext, Key, Request, Value, View};
 use partita_kernel::{Span, Time};
 
 /// A cached value.
@@ -58,6 +58,18 @@ impl Lru {
     pub(super) fn forget(&mut self, key: Key) {
         if let Some((used, _)) = self.objects.remove(&key) {
             self.by_use.remove(&used);
+        }
+    }
+
+    /// Shows each value to checks, as a fill whose `lease` is the reading of the monotonic clock at which the value expires.
+    pub(super) fn show_copies(&self, lifetime: Span, view: &mut View) {
+        if !view.is_for_checks {
+            return;
+        }
+        for (&key, (_, known)) in &self.objects {
+            let expiry = (known.asked + (lifetime - known.sooner)).as_nanos();
+            let lease = i64::try_from(expiry).unwrap_or(i64::MAX);
+            view.captured(Request::Fill { key, value: Some(known.value.clone()), lease });
         }
     }
 

@@ -454,6 +454,7 @@ impl Node for CacheNode {
 
     fn observe(&self, view: &mut View) {
         view.hides_objects();
+        self.memory.show_copies(self.settings.ttl + self.settings.stale_while_revalidate, view);
         for Behind { write, .. } in self.behind.values() {
             view.captured_with_key(None, write.request.clone(), write.terms.idempotency);
         }

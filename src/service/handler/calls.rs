@@ -67,6 +67,8 @@ impl HandlerNode {
         }
 
         strand.awaits = Some(Awaited::Call(place, call));
+        let job = strand.job;
+        self.report_owed_compensations(job, cx);
         self.calling[site].insert(call, (number, place));
         self.follow(site, None, cx);
     }
@@ -241,10 +243,12 @@ impl HandlerNode {
         if matches!(done, Done::NotDone(_)) {
             job.saga.calls.retain(|&call| call != (place, strand.repetition()));
         }
+        let job_number = strand.job;
         let (is_no, value) = match done {
             Done::Ok(value) => (false, value),
             Done::No(value) => (true, value),
             Done::NotDone(reason) | Done::Unknown(reason) => {
+                self.report_owed_compensations(job_number, cx);
                 if has_effect {
                     self.let_forget(number, place, cx);
                 }

@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use partita_host::{
-    Activity, CallError, CallId, Context, GroupAction, GroupReply, Headers, NodeId, QueuedRequest, Reply, SpanId,
+    Activity, CallError, CallId, Context, GroupAction, GroupReply, Headers, IdempotencyKey, NodeId, QueuedRequest,
+    Reply, SpanId, View,
 };
 use partita_kernel::{Span, Time, stable_hash_str};
 
@@ -147,16 +148,22 @@ impl Consumer {
     pub(super) fn end_message(
         &mut self,
         (number, offset): (u32, u64),
-        (span, is_done): (SpanId, bool),
+        (span, key): (SpanId, Option<IdempotencyKey>),
+        is_done: bool,
         cx: &mut Context<'_, HandlerNode>,
     ) {
         cx.record(span, Activity::DeliveryEnded { is_done });
         self.running -= 1;
         let retries = self.retries();
         let Some(partition) = self.partitions.get_mut(&number) else { return };
-        if !is_done {
-            cx.count(if retries { FAILED_MESSAGES } else { SKIPPED_MESSAGES });
+
+        // A skipped message comes again if its offset was not committed.
+        match key {
+            Some(key) if !retries => cx.internals().record_message_fate(key, SKIPPED_MESSAGES, !is_done),
+            _ if !is_done => cx.count(if retries { FAILED_MESSAGES } else { SKIPPED_MESSAGES }),
+            _ => {}
         }
+
         if is_done || !retries {
             (partition.position, partition.failures) = (offset + 1, 0);
             self.runnable.extend(partition.waiting.front().map(|&(place, ..)| (place, number)));
@@ -308,6 +315,10 @@ impl Consumer {
         }
     }
 
+    pub(super) fn show_membership(&self, view: &mut View) {
+        self.link.show_membership(view);
+    }
+
     /// Returns the messages that are committed although their work has not begun.
     pub(super) fn committed_early(&self) -> impl Iterator<Item = &QueuedRequest> {
         let partitions = self.partitions.values().filter(|_| self.commits_first);
@@ -337,7 +348,7 @@ impl HandlerNode {
                     cx,
                 );
             } else if let Some(consumer) = &mut self.consumer {
-                consumer.end_message((partition, offset), (span, true), cx);
+                consumer.end_message((partition, offset), (span, message.terms.idempotency), true, cx);
             }
         }
     }

@@ -68,7 +68,8 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
             .counting(super::consumer::COUNTS);
     }
     let Some(work) = &handler.work else { return declaration };
-    let declaration = declaration.counting(work.remembers_for.map(|_| "recognised"));
+    let declaration =
+        declaration.with_messages_at_once(work.at_once).counting(work.remembers_for.map(|_| "recognised"));
     if work.acknowledges_before { declaration.acknowledging_before_work() } else { declaration }
 }
 

@@ -62,6 +62,10 @@ pub(super) enum LinkResult<'r> {
 }
 
 impl GroupLink {
+    pub(super) fn show_membership(&self, view: &mut partita_host::View) {
+        partita_store::show_group_member(&self.group, self.member, view);
+    }
+
     /// Returns `None` if there is no service of this name.
     pub(super) fn new(source: &str, settings: &ConsumerSpec, cx: &mut Context<'_, HandlerNode>) -> Option<Self> {
         let replicas = cx.service(source).filter(|all| all.len() > 0)?;

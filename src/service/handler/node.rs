@@ -263,6 +263,7 @@ impl HandlerNode {
         cx: &mut Context<'_, Self>,
     ) {
         cx.resume(job.span);
+        self.report_owed_compensations(number, cx);
         self.end_entry_wait(number, cx);
         if self.probes.remove(&number) {
             self.probes_at_entry.remove(&number);
@@ -272,7 +273,7 @@ impl HandlerNode {
             self.end_heartbeats(heartbeats, cx);
             self.take(cx);
         } else if let (Origin::Group { partition, offset }, Some(consumer)) = (job.origin, &mut self.consumer) {
-            consumer.end_message((partition, offset), (job.span, is_done), cx);
+            consumer.end_message((partition, offset), (job.span, job.terms.idempotency), is_done, cx);
         }
         let now = Time::from_nanos(cx.monotonic_now());
         for (line, &permit) in self.entry.iter_mut().zip(&job.permits) {
@@ -501,6 +502,7 @@ impl Node for HandlerNode {
         let committed = self.consumer.iter().flat_map(|consumer| consumer.committed_early());
         committed
             .for_each(|message| view.captured_with_key(None, message.request.clone(), message.terms.idempotency));
+        self.consumer.iter().for_each(|consumer| consumer.show_membership(view));
         if self.requests() > 0 {
             let waiting: usize = self.entry.iter().map(GateLine::waiting).sum();
             // Admitted requests may be waiting too, for a processor or a callee, so an empty line at the entry is not mentioned.

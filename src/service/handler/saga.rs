@@ -1,7 +1,7 @@
 //! Sagas: the compensation of a failed request's calls.
 //!
 //! The request is answered first, and its compensations then run one after the other as a job of their own, without its deadline. A
-//! crash forgets them.
+//! crash forgets them, and those that it prevents count as failed.
 //!
 //! A message from a queue comes back, and an earlier delivery may have got further than this one. So all calls of its path are
 //! compensated, and the first compensation that fails ends the attempt. The tombstone of the first call then means that all are done.
@@ -67,6 +67,21 @@ impl HandlerNode {
         })
     }
 
+    /// Tells the host how many compensations a crash would prevent for a job, which may have ended. A message that comes back owes none.
+    pub(super) fn report_owed_compensations(&self, number: u64, cx: &mut Context<'_, Self>) {
+        if self.program.compensations.is_empty() {
+            return;
+        }
+
+        let owed = self.jobs.get(number).map_or(0, |job| match job.origin {
+            Origin::Queue { receipt: Some(_), .. } | Origin::Compensation { will_return: true } => 0,
+            Origin::Group { .. } if self.consumer.as_ref().is_some_and(|consumer| consumer.may_repeat()) => 0,
+            Origin::Caller(_) | Origin::Queue { .. } | Origin::Group { .. } => job.saga.calls.len(),
+            Origin::Compensation { .. } => job.saga.calls.len() + usize::from(job.saga.has_begun),
+        });
+        cx.internals().count_on_crash(number, FAILED_COMPENSATIONS, owed as u64);
+    }
+
     pub(super) fn begin_compensation(&mut self, job: ActiveRequest, cx: &mut Context<'_, Self>) {
         let number = self.number();
         self.jobs.insert(number, Box::new(job));
@@ -97,7 +112,7 @@ impl HandlerNode {
             self.go_on(strand, cx);
             if let (Some(job), Some(_)) = (self.jobs.get_mut(number), self.strands.get(strand)) {
                 job.saga.has_begun = true;
-                return;
+                return self.report_owed_compensations(number, cx);
             }
         }
     }

@@ -14,6 +14,7 @@ use partita_kernel::Span;
 use super::entry::{Position, RaftCommand};
 use super::{Cx, Raft, RaftNode, RaftTimer, Role};
 use crate::fences::in_brief;
+use crate::grants::LEASE_HOLDER;
 use crate::log::{RecordReader, put_bytes, put_number};
 use crate::{Crashes, Declaration, Protocol, RarePoint, Tolerance};
 
@@ -144,7 +145,9 @@ impl LockTable {
 
     pub(super) fn observe(&self, view: &mut View) {
         view.hides_objects();
-        if !view.is_for_checks {
+        if view.is_for_checks {
+            self.held.values().for_each(|(_, holder)| view.fact(LEASE_HOLDER, &**holder));
+        } else {
             let held = self.held.iter().map(|(key, (token, holder))| format!("{key} by {holder} (token {token})"));
             view.fact("held", in_brief(held).unwrap_or_else(|| "none".to_owned()));
         }

@@ -84,6 +84,7 @@ impl Protocol for TopicSpec {
         Declaration::of(self)
             .tracing_writes()
             .queue(QueueReplies::Captured, None)
+            .with_retention(self.keep_for)
             .serving_groups(GroupSource::Topic { partitions: self.partitions })
     }
 

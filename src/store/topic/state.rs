@@ -304,6 +304,9 @@ impl TopicState {
             }
             view.waits_for(format!("the group {} to work off a lag of {}", group.name, group.lag));
         }
+        for group in &self.groups {
+            group.members.iter().for_each(|member| crate::show_group_member(&group.name, member.id.process, view));
+        }
         if !view.is_for_checks {
             view.fact("end offsets", listed(self.partitions.iter().map(TopicPartition::end).collect()));
             let group = |StoredGroup { name, generation, members, offsets, .. }: &StoredGroup| {

@@ -61,6 +61,7 @@ impl Core {
 
     /// Ends the gauges and waits of a process that has ended. Durable messages go on waiting, and a group keeps its lag.
     pub(crate) fn end_gauges(&mut self, node: NodeId) {
+        self.abandon_owed_work(node);
         let holds_messages = self.end_waits(node);
         let gauges = self.measures.node(node).into_iter().flat_map(|node| &node.gauges);
         let has_lag = self.groups.iter().any(|group| group.measured_at == Some(node));

@@ -4,6 +4,7 @@
 //! the run into periods wherever a window can start or end, and each accumulator keeps one value for each period. So their memory
 //! grows with the number of faults, and not with the number of requests.
 
+mod abandoned;
 mod cache_reads;
 mod calls;
 mod deliveries;
@@ -25,6 +26,7 @@ pub use self::load::ReplicaLoad;
 pub(crate) use self::periods::{TimeWindow, WHOLE_RUN};
 pub use self::waits::MessageEvent;
 
+use self::abandoned::AbandonedWork;
 use self::cache_reads::CacheReads;
 use self::calls::CallMeasures;
 use self::gauges::NodeGauge;
@@ -51,6 +53,7 @@ pub(crate) struct Accumulators {
     deliveries: Table<CallId, (NodeId, u64)>,
     calls: Option<CallMeasures>,
     cache_reads: CacheReads,
+    abandoned: AbandonedWork,
     /// The requests and queued messages that all nodes have now.
     unfinished: u64,
 }

@@ -17,8 +17,9 @@ pub(crate) struct Message {
     pub(crate) arrived: Time,
     /// The time at which the source first sent the message to a worker, if no worker got it from that attempt.
     pub(crate) sent_in_vain: Option<Time>,
-    /// The end of the last delivery, or the end of the run if the message still waits.
+    /// The end of the last delivery, the time of its expiry, or the end of the record if the message still waits.
     pub(crate) ended: Time,
+    pub(crate) has_expired: bool,
 }
 
 impl Message {
@@ -30,8 +31,8 @@ impl Message {
 /// The messages of one source, in the order of their arrival.
 pub(crate) struct Backlog<'w> {
     pub(crate) messages: Vec<Message>,
-    /// The arrival times of the messages that have expired unread, which `messages` lacks.
-    pub(crate) expired: Vec<Time>,
+    /// The messages that have expired unread while later ones were delivered, which `messages` lacks.
+    pub(crate) expired: Vec<Message>,
     pub(crate) workers: &'w [usize],
     /// The replica that received the messages, if they all went to the same one.
     pub(crate) member: Option<NodeId>,
@@ -81,6 +82,9 @@ impl Explainer<'_> {
             spans[child].kind == SpanKind::Delivery
                 && self.service(spans[child].node).is_some_and(|service| workers.contains(&service))
         };
+        let retention = self.run.scenario.services[source].what.declaration().retention();
+        let retention = if self.has_expired_messages(workers) { retention } else { None };
+
         let message = |serve: usize| {
             let span = &spans[serve];
             if span.kind != SpanKind::Serve || self.service(span.node) != Some(source) {
@@ -89,26 +93,28 @@ impl Explainer<'_> {
             let deliveries: Vec<_> = self.trees.children(serve).filter(is_delivery).collect();
             let is_accepted =
                 self.trees.summary(serve).is_change && matches!(span.outcome, SpanOutcome::Done | SpanOutcome::Open);
+
             let still_waits = keeps_failed && deliveries.iter().all(|&it| spans[it].has_failed());
-            let ended = deliveries
-                .iter()
-                .map(|&it| spans[it].end)
-                .max()
-                .filter(|_| !still_waits)
-                .unwrap_or(self.run.simulation.now());
+            let last_end = deliveries.iter().map(|&it| spans[it].end).max();
+            let ended = if still_waits { self.end } else { last_end.unwrap_or(self.end) };
+            let is_unfinished = still_waits || deliveries.is_empty();
+            let expiry =
+                retention.map(|retention| span.start + retention).filter(|&expiry| is_unfinished && expiry < ended);
+
             (is_accepted || !deliveries.is_empty()).then_some(Message {
                 serve,
                 deliveries,
                 arrived: span.start,
                 sent_in_vain: self.sent_in_vain(serve),
-                ended,
+                ended: expiry.unwrap_or(ended),
+                has_expired: expiry.is_some(),
             })
         };
         let mut messages: Vec<_> = (0..spans.len()).filter_map(message).collect();
 
         let passed_over = self.take_passed_over(&mut messages, workers);
         let expired = if self.has_expired_messages(workers) { passed_over } else { Vec::new() };
-        Backlog { messages, expired: expired.iter().map(|it| it.arrived).collect(), workers, member: None }
+        Backlog { messages, expired, workers, member: None }
     }
 
     pub(crate) fn has_expired_messages(&self, workers: &[usize]) -> bool {
@@ -126,7 +132,7 @@ impl Explainer<'_> {
 
         // If the run ends while a group waits for a silent member, the keys of that member still wait although others go on.
         let silences = workers.iter().flat_map(|&worker| self.silences(worker));
-        let silent_since = silences.filter(|&(_, to)| to >= self.run.simulation.now()).map(|(from, _)| from).min();
+        let silent_since = silences.filter(|&(_, to)| to >= self.end).map(|(from, _)| from).min();
 
         let passed_over = messages.extract_if(.., |message| {
             let last = if silent_since.is_some_and(|since| since <= message.arrived) {
@@ -148,7 +154,10 @@ impl Explainer<'_> {
         queue.declaration().is_queue()
             && queue.recovers()
             && queue.declaration().max_deliveries().is_none()
-            && workers.iter().all(|&it| !services[it].what.declaration().acknowledges_before_work())
+            && workers
+                .iter()
+                .map(|&it| services[it].what.declaration())
+                .all(|it| !it.acknowledges_before_work() && !it.skips_failures())
     }
 
     /// A message's time in the queue ends when the source sends it. A delivery follows only if a worker gets it.

@@ -7,7 +7,7 @@ use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::hops;
 
 /// The name of the count that a handler declares if one of its calls has a compensation.
-const COMPENSATIONS: &str = "compensations";
+pub(super) const COMPENSATIONS: &str = "compensations";
 
 /// Finds the fate of an operation's `requests` at a store. `is_in` says whether the store has the operation at the end.
 pub(crate) fn write_fate(

@@ -82,7 +82,7 @@ impl Explainer<'_> {
     /// Classifies a part of a call that lies outside the callee's serve span, and returns the node to attribute it to.
     fn use_between_hosts(&self, call: &RequestSpan, is_lost: bool, (from, to): (Time, Time)) -> (TimeUse, NodeId) {
         // A paused client holds its requests and their replies.
-        let is_paused = || self.run.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
+        let is_paused = || self.simulation.time_responsive(call.node, from, to).times(2) < to.since(from);
         match is_lost {
             true => (TimeUse::LostCall, call.peer),
             false if self.service(call.node).is_none() && is_paused() => {

@@ -9,7 +9,7 @@ use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::write_ids::WriteId;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 impl ServiceEvidence<'_> {
     fn applies_once(&self, service: usize) -> bool {
@@ -48,7 +48,8 @@ impl ServiceEvidence<'_> {
         // A duplicate counts at any moment, even if a compensation removes it later.
         let store = scenario.routes.stores(self.service).into_iter().find(|&store| {
             let holder = ServiceIndex(scenario.holder(store));
-            let replicas = Moment::ALL.into_iter().flat_map(|moment| self.run.ending.state(moment).replicas(holder));
+            let replicas =
+                Moment::OF_STATES.into_iter().flat_map(|moment| self.run.ending.state(moment).replicas(holder));
             replicas.filter_map(|replica| replica.entries.as_ref()).flatten().any(is_doubled)
         })?;
 

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 use partita_fault::FaultReport;
-use partita_host::{Key, NodeId, Request, SpanTrees};
+use partita_host::{Key, NodeId, Request, Simulation, SpanTrees};
 use partita_kernel::Time;
 use partita_load::{History, Operation};
 use partita_store::Declaration;
@@ -12,6 +12,7 @@ use partita_store::Declaration;
 use super::repetitions::Repetitions;
 use crate::explain::facts::names::{Group, NodeName, Nodes, Owner};
 use crate::observe::finished::FinishedRun;
+use crate::run::ending::Moment;
 use crate::run::health_log::HealthLog;
 
 /// Stands in for the request of work that belongs to no operation of a client.
@@ -21,6 +22,10 @@ static BACKGROUND_REQUEST: Request = Request::Read { key: Key::PROBE };
 pub(crate) struct Explainer<'a> {
     pub(crate) run: &'a FinishedRun<'a>,
     pub(crate) trees: &'a SpanTrees,
+    /// The end of the record of requests, which is in the epilogue if work was open.
+    pub(crate) end: Time,
+    /// A simulation that has come at least as far.
+    pub(crate) simulation: &'a Simulation,
     /// The faults that may be named for having been active. Repeats of the run have cleared the others.
     pub(crate) suspects: Vec<&'a FaultReport>,
     /// The health probe log of each service that has probes.
@@ -37,7 +42,13 @@ pub(crate) struct Explainer<'a> {
 impl<'a> Explainer<'a> {
     /// Returns `None` if the run kept no record of its requests. `cleared` has indices into its faults.
     pub(crate) fn new(run: &'a FinishedRun<'a>, cleared: &BTreeSet<usize>) -> Option<Self> {
-        let FinishedRun { scenario, simulation, .. } = run;
+        let FinishedRun { scenario, ending, .. } = run;
+        let (simulation, end) = if run.has_spans_of_epilogue {
+            (run.latest_simulation(), ending.state(Moment::Continued).at)
+        } else {
+            (&run.simulation, ending.sealed.at)
+        };
+
         let (trees, health) = (run.spans.as_ref()?, run.life_cycles.health_logs(scenario));
         let mut services = vec![None; simulation.nodes().count()];
         for (place, service) in scenario.services.iter().enumerate() {
@@ -49,6 +60,8 @@ impl<'a> Explainer<'a> {
         Some(Self {
             run,
             trees,
+            end,
+            simulation,
             suspects,
             health,
             services,
@@ -56,6 +69,11 @@ impl<'a> Explainer<'a> {
             repetitions: OnceCell::new(),
             roots: OnceCell::new(),
         })
+    }
+
+    /// Returns the instant after which a write is late.
+    pub(crate) fn deadline(&self) -> Time {
+        self.run.ending.state(Moment::Settled).at
     }
 
     pub(crate) fn is_suspect(&self, fault: &FaultReport) -> bool {
@@ -77,7 +95,7 @@ impl<'a> Explainer<'a> {
 
     /// Whether a node has counted an event in the run.
     pub(crate) fn has_counted(&self, node: NodeId, event: &str) -> bool {
-        self.run.simulation.counts().any(|(owner, name, count)| (owner, name) == (node, event) && count > 0)
+        self.simulation.counts().any(|(owner, name, count)| (owner, name) == (node, event) && count > 0)
     }
 
     /// Returns the shard of a replica, if its service has shards.
@@ -104,7 +122,7 @@ impl<'a> Explainer<'a> {
     }
 
     pub(crate) fn node_named(&self, name: &str) -> Option<NodeId> {
-        self.run.simulation.nodes().find(|&node| self.run.simulation.name(node) == name)
+        self.simulation.nodes().find(|&node| self.simulation.name(node) == name)
     }
 
     /// Returns a predicate for these nodes that takes constant time.
@@ -178,12 +196,12 @@ impl<'a> Explainer<'a> {
 impl Explainer<'_> {
     /// Returns the name of a replica's service, or of a client.
     pub(crate) fn owner(&self, node: NodeId) -> Owner {
-        Owner(self.service_name(node).unwrap_or_else(|| self.run.simulation.name(node).to_owned()))
+        Owner(self.service_name(node).unwrap_or_else(|| self.simulation.name(node).to_owned()))
     }
 
     pub(crate) fn node_name(&self, node: NodeId) -> NodeName {
         let group = Group { owner: self.owner(node), shard: self.shard(node) };
-        NodeName { name: self.run.simulation.name(node).to_owned(), group }
+        NodeName { name: self.simulation.name(node).to_owned(), group }
     }
 
     pub(crate) fn node_names(&self, nodes: &[NodeId]) -> Nodes {

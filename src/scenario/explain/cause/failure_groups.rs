@@ -208,7 +208,7 @@ impl<'a> Diagnosis<'_, 'a> {
             SpanOutcome::ConnectionReset => {
                 // A request that waits at a paused process is reset by a kill, although nothing has served it.
                 let is_down = |&(node, (_, at)): &Whereabouts| {
-                    self.explainer.run.simulation.time_responsive(node, at, at + Span::from_nanos(1)).is_zero()
+                    self.explainer.simulation.time_responsive(node, at, at + Span::from_nanos(1)).is_zero()
                 };
                 let harm = if places.iter().all(is_down) { Harm::Kills } else { Harm::Breaks };
                 active_at(&self.explainer.suspects, &places, |_, other| other == harm)
@@ -238,7 +238,7 @@ impl<'a> Diagnosis<'_, 'a> {
     /// Finds the pools that held connections at the last refusal of a group.
     fn pool_holders(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
         let last = group.iter().max_by_key(|cause| cause.to)?;
-        let held = self.explainer.run.simulation.connections_at_refusal(last.node, last.from)?;
+        let held = self.explainer.simulation.connections_at_refusal(last.node, last.from)?;
         (held.callers > 0).then(|| FailureCause::PoolsHeldConnections {
             node: self.explainer.node_name(last.node),
             callers: held.callers,

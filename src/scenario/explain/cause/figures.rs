@@ -1,14 +1,16 @@
 //! The causes of a figure that is worse than its bound. The catalogue says what each figure is a symptom of.
 
 use partita_check::finding::{Finding, Measure};
-use partita_check::{CountedBy, Expectation, FigureSpec, FigureSymptom};
-use partita_host::NodeId;
+use partita_check::{CountedBy, Expectation, FigureExtent, FigureSpec, FigureSymptom};
+use partita_host::{NodeId, SpanOutcome};
 use partita_kernel::{Span, Time};
 
+use super::backlog::Backlog;
 use super::diagnosis::Diagnosis;
 use crate::explain::facts::chain::Chain;
 use crate::explain::facts::messages::MessageCause;
 use crate::explain::facts::requests::{Failed, FailureCause};
+use crate::explain::facts::writes::WriteCause;
 use crate::judge::lead::Symptom;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::load::Named;
@@ -63,6 +65,9 @@ impl Diagnosis<'_, '_> {
             }
             FigureSymptom::FailedCalls => match figure.counted_by {
                 Some(CountedBy::Guard(guard)) => self.of_refusals(&nodes, guard),
+                _ if figure.extent == FigureExtent::Abandoned => {
+                    Chain::from(self.of_calls_from(&nodes, Failed::Calls)).then(self.killed_saga(&nodes)).non_empty()
+                }
                 _ => self.of_calls_from(&nodes, Failed::Calls),
             },
             FigureSymptom::FailedWork => self.of_failed_work(&nodes),
@@ -94,11 +99,49 @@ impl Diagnosis<'_, '_> {
 
         let spans = self.explainer.trees.all();
         let mut backlog = self.explainer.backlog(source, workers);
+        let overdue = self.overdue_messages(&backlog, source);
         backlog.messages.retain(|message| message.deliveries.iter().all(|&it| spans[it].has_failed()));
 
         // A message is also given up if its acknowledgements fail.
         let deliveries: Vec<_> = backlog.deliveries().collect();
-        self.of_failed_spans(&deliveries, Failed::Deliveries).or_else(|| self.of_failed_work(replicas))
+        let causes = Chain::from(self.of_failed_spans(&deliveries, Failed::Deliveries)).then(overdue);
+        causes.non_empty().or_else(|| self.of_failed_work(replicas))
+    }
+
+    /// Finds the messages that a queue gave up although their work succeeded, because each acknowledgement came too late.
+    fn overdue_messages(&self, backlog: &Backlog<'_>, queue: usize) -> Option<MessageCause> {
+        let explainer = self.explainer;
+        let declaration = explainer.run.scenario.services[queue].what.declaration();
+        let (timeout, limit) = declaration.visibility_timeout().zip(declaration.max_deliveries())?;
+
+        let mut lengths = Vec::new();
+        for message in backlog.messages.iter().filter(|message| message.deliveries.len() >= limit as usize) {
+            let deliveries = || message.deliveries.iter().map(|&delivery| &explainer.trees.all()[delivery]);
+            let has_heartbeat = deliveries()
+                .any(|it| explainer.declaration_of(it.node).is_some_and(|worker| worker.heartbeat().is_some()));
+            let shortest = deliveries().map(|it| it.end.since(it.start)).min()?;
+            if shortest > timeout && !has_heartbeat && !deliveries().all(|it| it.has_failed()) {
+                lengths.push(shortest);
+            }
+        }
+
+        let queue = explainer.owner(explainer.run.reach.replicas(queue)[0]);
+        Some(MessageCause::AlwaysOverdue {
+            queue,
+            messages: lengths.len(),
+            shortest: *lengths.iter().min()?,
+            timeout,
+        })
+    }
+
+    /// Finds the first crash that ended requests of one of these handlers.
+    fn killed_saga(&self, handlers: &[NodeId]) -> Option<WriteCause> {
+        let spans = self.explainer.trees.all().iter();
+        let mut crashed = spans.filter(|span| span.outcome == SpanOutcome::Crashed && handlers.contains(&span.node));
+        crashed.find_map(|span| {
+            let faults = self.explainer.killers(span.node, (span.start, span.end))?;
+            Some(WriteCause::SagaKilled { node: self.explainer.node_name(span.node), faults })
+        })
     }
 
     /// Explains the failed calls of a consumer, or of the workers of a queue.

@@ -26,7 +26,7 @@ impl<'a> Explainer<'a> {
         let is_met = |&(from, to): &(Time, Time)| {
             times.range(from + log.callers_learn_after..=to + log.callers_learn_after).next().is_some()
         };
-        log.outages(self.run.simulation.now()).into_iter().filter(is_met).collect()
+        log.outages(self.end).into_iter().filter(is_met).collect()
     }
 
     /// Returns the events that left a group of requests without a ready replica, or that killed the

@@ -65,7 +65,7 @@ impl<'a> Explainer<'a> {
         let (length, touches) = (to.since(from), |all: &[Touch]| all.iter().any(|&it| fault.tally.of(it) > 0));
         match (impairment, harm(fault.kind)?) {
             (Impairment::Down, Harm::Kills) | (Impairment::Paused, Harm::Halts) => {
-                let responsive = self.run.simulation.time_responsive(node, from, to);
+                let responsive = self.simulation.time_responsive(node, from, to);
                 Some(Span::from_nanos(length.as_nanos().saturating_sub(responsive.as_nanos())))
             }
             (Impairment::CutOff, Harm::Cuts) => {
@@ -88,7 +88,7 @@ impl<'a> Explainer<'a> {
 
     /// Whether two nodes were running, and could not exchange messages.
     fn are_separated(&self, one: NodeId, other: NodeId, at: Time) -> bool {
-        let runs = |node| !self.run.simulation.time_responsive(node, at, at + Span::from_nanos(1)).is_zero();
+        let runs = |node| !self.simulation.time_responsive(node, at, at + Span::from_nanos(1)).is_zero();
         let misses = |from, to| {
             let reached = self.run.reach.reachable_at(from, at);
             reached.contains(from) && !reached.contains(to)
@@ -98,7 +98,7 @@ impl<'a> Explainer<'a> {
 
     /// Returns the faults that killed a node's process in an interval. If some of them also damaged a disk, it returns only those.
     pub(crate) fn kills(&self, node: NodeId, (from, to): (Time, Time)) -> Vec<&'a FaultReport> {
-        let (simulation, to) = (&self.run.simulation, to.min(self.run.simulation.now()));
+        let (simulation, to) = (self.simulation, to.min(self.end));
         let is_kill = |fault: &&FaultReport| {
             // A fault that began earlier may kill again, as a crash loop does.
             let kills_again = |end: Time| from < end && simulation.time_responsive(node, from, end) < end.since(from);
@@ -150,7 +150,7 @@ impl Diagnosis<'_, '_> {
                 continue;
             };
             for callee in
-                declaration.calls().iter().flat_map(|call| self.explainer.run.simulation.replicas(&call.service))
+                declaration.calls().iter().flat_map(|call| self.explainer.simulation.replicas(&call.service))
             {
                 if let Some(hindrance) = self.explainer.hindrance(callee, Some(caller), interval) {
                     return Some(hindrance.at(Moment::BehindProgram).into());

@@ -1,7 +1,7 @@
 //! Follows the lead of a finding to its causes.
 
 use partita_check::finding::Finding;
-use partita_check::{Expectation, FigureSpec, Quantity, Subject};
+use partita_check::{Expectation, FigureSpec, FigureSymptom, Interval, Quantity, Subject};
 use partita_kernel::Time;
 
 use super::compensations::write_fate;
@@ -39,7 +39,16 @@ pub(crate) fn follow_lead(
     lead: Lead,
 ) -> Option<Account> {
     let Some(explainer) = explainer else { return of_lead(run, services, None, finding, lead) };
-    let diagnosis = Diagnosis::new(explainer, finding.phase);
+    let with_work = [Interval { start: Time::ZERO + run.scenario.warm_up, end: run.end_of_work }];
+    let mut diagnosis = Diagnosis::new(explainer, finding.phase);
+
+    // A count of failed calls goes on with the work after the load, and so does its cause.
+    if let Lead::Assessment(Suspect::Figure(name), _) = &lead
+        && let Some(FigureSpec { symptom: Some(FigureSymptom::FailedCalls | FigureSymptom::FailedWork), .. }) =
+            FigureSpec::named(name)
+    {
+        diagnosis.load.intervals = &with_work;
+    }
 
     // Data has to survive a failed call, so the reason for that failure is no weakness behind wrong data.
     let is_of_requests =
@@ -170,7 +179,7 @@ fn partial_operation(
     let Disagreement { index, requests, stores, is_unfinished } = disagreement;
     let root =
         diagnosis.and_then(|it| it.explainer.root_of_operation(run.history(), &run.history().operations[*index]));
-    let simulation = if *is_unfinished { &run.simulation } else { run.latest_simulation() };
+    let simulation = if *is_unfinished { run.settled_simulation() } else { run.latest_simulation() };
 
     let mut causes = Chain::default();
     let mut is_traced = false;
@@ -185,10 +194,11 @@ fn partial_operation(
             WriteFate::Kept(Compensation::Withheld | Compensation::Unacknowledged) => {
                 causes = causes.then(diagnosis.failed_compensation(root, store))
             }
+            WriteFate::Kept(Compensation::NotSent) => causes = causes.then(diagnosis.forgotten_compensation(root)),
             // Several stores usually lack an operation for one reason.
             WriteFate::NeverSent(_) | WriteFate::Unacknowledged | WriteFate::Lost if !is_traced => {
                 let reason = match is_unfinished {
-                    true => diagnosis.late_write(root, Some(store), Time::MAX),
+                    true => diagnosis.late_write(root, Some(store), diagnosis.explainer.deadline()),
                     false => diagnosis.lost_write(root, Some(store), Time::MAX),
                 };
                 is_traced = reason.is_some();

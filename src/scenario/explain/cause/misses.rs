@@ -57,7 +57,7 @@ impl Explainer<'_> {
             } else if summary.is_read && (summary.is_denied || has_fetched) {
                 if let Some(stored) = entry.stored.take_if(|&mut stored| stored <= arrived) {
                     let was_stopped =
-                        self.run.simulation.time_responsive(span.peer, stored, arrived) < arrived.since(stored);
+                        self.simulation.time_responsive(span.peer, stored, arrived) < arrived.since(stored);
                     let was_killed = was_stopped && !self.kills(span.peer, (stored, arrived)).is_empty();
                     let cache = self.service(span.peer).map(|it| self.run.scenario.services[it].what.declaration());
                     entry.absence = match cache.and_then(|cache| cache.eviction_age()) {

@@ -18,6 +18,7 @@ use crate::observe::evidence::part_roles::PartRole;
 use crate::observe::evidence::undos::UndoneWrites;
 use crate::observe::ledger::{Fate, Loss};
 use crate::observe::write_ids::WriteId;
+use crate::run::ending::Moment;
 
 impl ServiceEvidence<'_> {
     /// Returns the deliveries of a write on its way from this service to a store, or to any store.
@@ -81,8 +82,9 @@ impl ServiceEvidence<'_> {
     /// Finds why writes are still pending upstream of a store.
     pub(crate) fn why_late(&self, writes: &[usize], store: Option<usize>) -> Option<Obstacle> {
         let ways: Vec<_> = writes.iter().map(|&write| self.way(self.write_id(write), store)).collect();
-        if let found @ Some(_) =
-            writes.iter().find_map(|&write| self.dead_letter_move(self.write_id(write), self.run.ending.settled.at))
+        if let found @ Some(_) = writes
+            .iter()
+            .find_map(|&write| self.dead_letter_move(self.write_id(write), self.run.ending.state(Moment::Settled).at))
         {
             return found;
         }
@@ -96,7 +98,8 @@ impl ServiceEvidence<'_> {
         // The epilogue has tried more time. After the loss of a machine, it may have changed nothing.
         let has_stalled = !self.run.lost_machines.is_empty()
             && self.run.ending.epilogue.as_ref().is_some_and(|epilogue| epilogue.stable_after.is_zero());
-        (self.scenario.heal == Heal::Everything && !has_stalled).then_some(Obstacle::ShortSettle)
+        (self.run.ending.has_deadline && self.scenario.heal == Heal::Everything && !has_stalled)
+            .then_some(Obstacle::ShortSettle)
     }
 
     fn discarding_failover(&self, id: WriteId, request: &Request, store: Option<usize>) -> Option<Failover> {

@@ -100,7 +100,7 @@ impl<'a> Explainer<'a> {
 
     /// Returns the epoch that a node led at an instant, and since when.
     pub(crate) fn leadership(&self, node: NodeId, at: Time) -> Option<(u64, Time)> {
-        let mut led = self.run.simulation.roles().iter().filter(|taken| (taken.node, taken.role) == (node, LEADER));
+        let mut led = self.simulation.roles().iter().filter(|taken| (taken.node, taken.role) == (node, LEADER));
         led.rfind(|taken| taken.at <= at && taken.until.is_none_or(|until| at <= until)).map(|it| (it.epoch, it.at))
     }
 }

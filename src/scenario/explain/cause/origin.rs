@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use partita_check::finding::Finding;
 use partita_check::{Class, Consistency, Expectation, Phase, Verdict};
 use partita_host::{Key, Request, Value};
-use partita_kernel::{Gather, Time};
+use partita_kernel::Gather;
 use partita_load::{Operation, Outcome};
 
 use super::clock_order::clock_inversions;
@@ -74,8 +74,10 @@ fn late_causes(
 
     let has_write_behind =
         service.behind().iter().any(|&it| service.scenario.services[it].what.declaration().writes_behind());
-    let backlog =
-        roots.next().filter(|_| !has_write_behind).and_then(|root| diagnosis.late_write(root, store, Time::MAX));
+    let backlog = roots
+        .next()
+        .filter(|_| !has_write_behind)
+        .and_then(|root| diagnosis.late_write(root, store, diagnosis.explainer.deadline()));
     Chain::from(backlog.map(|backlog| Chain::from(WriteCause::Queued).then(backlog))).then(obstacle)
 }
 

@@ -94,7 +94,7 @@ impl<'a> Explainer<'a> {
 
     /// Returns the nanoseconds that the cores of these nodes were available in an interval; `None` if a fault changes their number.
     pub(crate) fn core_time(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<u128> {
-        let time = |&node: &NodeId| u128::from(self.run.simulation.time_responsive(node, from, to).as_nanos());
+        let time = |&node: &NodeId| u128::from(self.simulation.time_responsive(node, from, to).as_nanos());
         nodes.iter().map(|node| Some(self.cores(*node)? * time(node))).sum()
     }
 
@@ -207,9 +207,9 @@ impl<'a> Explainer<'a> {
             is_through[roots[index]] |= is_request(span) && nodes.contains(&span.node);
         }
         let on_way = spans.iter().zip(roots).filter(|&(_, root)| is_through[root]);
-        let mut way = vec![false; self.run.simulation.nodes().count()];
+        let mut way = vec![false; self.simulation.nodes().count()];
         on_way.flat_map(|(span, _)| [span.node, span.peer]).for_each(|node| way[node.0 as usize] = true);
-        self.run.simulation.nodes().filter(|node| way[node.0 as usize]).map(|node| self.first_peer(node)).gather()
+        self.simulation.nodes().filter(|node| way[node.0 as usize]).map(|node| self.first_peer(node)).gather()
     }
 
     /// Whether these nodes kept up shortly before `until`. The share of requests that had to wait approximates the server's

@@ -73,7 +73,7 @@ impl Diagnosis<'_, '_> {
         (first.outcome == SpanOutcome::Done).then(|| Chain::from(done).then(stop.at(Moment::BeforeRedelivery)))
     }
 
-    /// Finds the timeout that a delivery exceeded, so that its source made the next one.
+    /// Finds why a source made the next delivery of a message while a long one was under way: a timeout, or its own crash.
     pub(crate) fn expired_timeout(&self, previous: usize, next: usize) -> Option<MessageCause> {
         let explainer = self.explainer;
         let first = &explainer.trees.all()[previous];
@@ -100,6 +100,12 @@ impl Diagnosis<'_, '_> {
         // Heartbeats extend the timeout. With them, only a second delivery during the first shows that it ran out.
         let timeout = explainer.declaration_of(first.peer)?.visibility_timeout()?;
         let has_expired = took > timeout && (worker.heartbeat().is_none() || redelivered < first.end);
+        if has_expired
+            && (worker.heartbeat().is_some() || redelivered.since(first.start) < timeout)
+            && let Some(faults) = explainer.killers(first.peer, (first.start, redelivered))
+        {
+            return Some(MessageCause::QueueKilled(explainer.node_name(first.peer), faults));
+        }
         has_expired.then(|| MessageCause::VisibilityExpired { queue: explainer.owner(first.peer), took, timeout })
     }
 }

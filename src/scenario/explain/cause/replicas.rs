@@ -172,8 +172,7 @@ impl<'a> Explainer<'a> {
 
     /// Returns the peer of a replica whose leadership ended at the given instant.
     pub(crate) fn leader_until(&self, node: NodeId, at: Time) -> Option<NodeId> {
-        let mut led =
-            self.run.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));
+        let mut led = self.simulation.roles().iter().filter(|taken| taken.role == LEADER && taken.until == Some(at));
         led.find(|taken| self.peers(node).contains(&taken.node)).map(|taken| taken.node)
     }
 
@@ -181,7 +180,7 @@ impl<'a> Explainer<'a> {
     pub(crate) fn leaderless(&self, node: NodeId) -> &[(Time, Time)] {
         let Some(service) = self.service(node) else { return &[] };
         self.leaderless[self.first_peer(node).0 as usize].get_or_init(|| {
-            let roles = self.run.simulation.roles().iter();
+            let roles = self.simulation.roles().iter();
             let led = roles.filter(|taken| taken.role == LEADER && self.peers(node).contains(&taken.node));
             let mut led: Vec<_> = led.map(|taken| (taken.at, taken.until.unwrap_or(Time::MAX))).collect();
             if led.is_empty() && !self.run.scenario.services[service].what.roles().contains(&LEADER) {
@@ -189,7 +188,7 @@ impl<'a> Explainer<'a> {
             }
             led.arrange();
             let (mut until, mut gaps) = (Time::ZERO, Vec::new());
-            for (from, to) in led.into_iter().chain([(self.run.simulation.now(), Time::MAX)]) {
+            for (from, to) in led.into_iter().chain([(self.end, Time::MAX)]) {
                 gaps.extend((until < from).then_some((until, from)));
                 until = until.max(to);
             }

@@ -1,6 +1,6 @@
 //! Why a message of a queue or topic took long.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use partita_host::{ReplyTo, SpanKind, SpanOutcome};
 use partita_kernel::{Gather, Span, Time};
@@ -13,7 +13,7 @@ use crate::explain::facts::load::Rate;
 use crate::explain::facts::messages::{MessageCause, SilenceLimit};
 use crate::explain::facts::nodes::Moment;
 use crate::explain::facts::requests::{Attempt, Failed};
-use crate::explain::facts::time::Timed;
+use crate::explain::facts::time::{TimeUse, Timed};
 use crate::explain::facts::weaknesses::Weakness;
 
 /// The smallest number of messages from which a rate is computed.
@@ -53,7 +53,19 @@ impl Diagnosis<'_, '_> {
             .or_else(|| self.slow_partition(backlog, oldest))?;
 
         let took = (!message.deliveries.is_empty()).then(|| message.age());
-        Some(Chain::from(MessageCause::Slowest { arrived: message.arrived, took }).then(reason))
+        let fate = match message.has_expired {
+            true => MessageCause::SlowestExpired(message.arrived),
+            false => MessageCause::Slowest { arrived: message.arrived, took },
+        };
+        Some(Chain::from(fate).then(reason).then(self.retention(backlog, message)))
+    }
+
+    /// Names the retention of the source of a message, if it has cost this or other messages.
+    fn retention(&self, backlog: &Backlog<'_>, message: &Message) -> Option<MessageCause> {
+        let source = self.explainer.trees.all()[message.serve].node;
+        let retention = self.explainer.declaration_of(source)?.retention()?;
+        (message.has_expired || !backlog.expired.is_empty())
+            .then(|| MessageCause::Retention(self.explainer.owner(source), retention))
     }
 
     /// Explains the message that a queue or topic accepted in this serve span, on its way to a store or to any worker.
@@ -65,7 +77,8 @@ impl Diagnosis<'_, '_> {
         workers.retain(|&worker| store.is_none_or(|store| routes.behind(worker).contains(&store)));
 
         let backlog = explainer.backlog(source, &workers);
-        self.slow_message(&backlog, backlog.messages.iter().position(|message| message.serve == serve)?)
+        let place = backlog.messages.iter().position(|message| message.serve == serve)?;
+        self.slow_message(&backlog, place).or_else(|| self.slow_partition(&backlog, place))
     }
 
     /// Explains the longest wait of a message, or the largest backlog if the interval is an instant.
@@ -81,7 +94,7 @@ impl Diagnosis<'_, '_> {
     /// Explains why notices from some of these services did not come, or not within their limit.
     pub(crate) fn late_notices(&self, services: &[usize], limit: Option<Span>) -> Option<Chain> {
         let explainer = self.explainer;
-        let answers = explainer.run.simulation.early_answers().iter();
+        let answers = explainer.simulation.early_answers().iter();
         let queues: BTreeSet<_> =
             answers.filter_map(|it| explainer.service(it.callee)).filter(|it| services.contains(it)).gather();
 
@@ -102,7 +115,7 @@ impl Diagnosis<'_, '_> {
     pub(crate) fn missed_notice(&self, queues: &[usize]) -> Option<Chain> {
         let explainer = self.explainer;
         let spans = explainer.trees.all();
-        let simulation = &explainer.run.simulation;
+        let simulation = explainer.simulation;
 
         let notified: BTreeSet<ReplyTo> = simulation.notices().iter().map(|notice| notice.to).gather();
         let mut answers = simulation.early_answers().iter().filter(|it| {
@@ -189,7 +202,7 @@ impl Diagnosis<'_, '_> {
     /// Explains a message that spent most of its time after its first delivery.
     fn slow_deliveries(&self, backlog: &Backlog<'_>, message: &Message) -> Option<Chain> {
         let deliveries = &message.deliveries;
-        if let Some(failures) = self.of_failed_spans(deliveries, Failed::Deliveries) {
+        if let Some(failures) = self.failures_of_similar_messages(backlog, message) {
             return Some(failures.then(self.late_redelivery(backlog, message)));
         }
 
@@ -208,6 +221,54 @@ impl Diagnosis<'_, '_> {
         causes.non_empty()
     }
 
+    /// Explains the failed deliveries of a message, and of the others that were held up at the same time for at least half as long.
+    fn failures_of_similar_messages(&self, backlog: &Backlog<'_>, message: &Message) -> Option<Chain> {
+        let has_failed =
+            |it: &Message| it.deliveries.iter().any(|&delivery| self.explainer.failure_of(delivery).is_some());
+        if !has_failed(message) {
+            return None;
+        }
+
+        let mut similar: Vec<_> = backlog.messages.iter().collect();
+        similar.retain(|it| {
+            it.arrived <= message.ended
+                && message.arrived <= it.ended
+                && it.age().times(2) >= message.age()
+                && has_failed(it)
+        });
+        let deliveries: Vec<_> = similar.iter().flat_map(|it| it.deliveries.iter().copied()).collect();
+
+        let failures = self.of_failed_spans(&deliveries, Failed::Deliveries)?;
+        Some(Chain::from((similar.len() > 1).then_some(MessageCause::FailedAlike(similar.len()))).then(failures))
+    }
+
+    /// Finds that the workers of a queue had as many messages as they take at once, and that nothing made those wait.
+    fn taken_places(&self, backlog: &Backlog<'_>, deliveries: &[usize], length: Span) -> Option<MessageCause> {
+        let explainer = self.explainer;
+        let &[worker] = backlog.workers else { return None };
+        let replicas = explainer.run.reach.replicas(worker);
+        let at_once = explainer.declaration_of(replicas[0])?.messages_at_once()?;
+
+        // More places would only lengthen a line further on, unless the time is idle or there are cores to spare.
+        let places = u128::from(at_once) * replicas.len() as u128;
+        let shares = explainer.time_shares(deliveries.iter().copied(), |_| true);
+        let largest = shares.0.first()?;
+        let is_working = match largest.used {
+            TimeUse::Network | TimeUse::Within(SpanKind::Sleep) => true,
+            TimeUse::Within(SpanKind::Work) => {
+                let (_, core_time) = self.load.busy_nodes(&largest.nodes())?;
+                let measured: u64 = self.load.window().iter().map(|part| part.end.since(part.start).as_nanos()).sum();
+                u128::from(core_time.as_nanos()) > places * u128::from(measured)
+            }
+            TimeUse::LostCall | TimeUse::Retransmission | TimeUse::Within(_) => false,
+        };
+
+        let capacity = u128::from(length.as_nanos()) * places;
+        let is_full = shares.total() * 10 >= capacity * 8;
+        (is_working && is_full)
+            .then(|| MessageCause::AllPlacesTaken { worker: explainer.owner(replicas[0]), at_once })
+    }
+
     /// Compares the rates of arrivals and completions before a message, if the backlog grew.
     fn growing_backlog(&self, backlog: &Backlog<'_>, place: usize) -> Option<Chain> {
         let message = &backlog.messages[place];
@@ -216,8 +277,9 @@ impl Diagnosis<'_, '_> {
         let length = interval.1.since(interval.0);
 
         let deliveries = self.deliveries_during(backlog, interval);
-        let done = deliveries.iter().filter(|&&it| self.explainer.trees.all()[it].outcome == SpanOutcome::Done);
-        let expired = backlog.expired.iter().filter(|&arrived| (interval.0..=interval.1).contains(arrived));
+        let all = backlog.deliveries().map(|it| &self.explainer.trees.all()[it]);
+        let done = all.filter(|it| it.outcome == SpanOutcome::Done && (interval.0..=interval.1).contains(&it.end));
+        let expired = backlog.expired.iter().filter(|it| (interval.0..=interval.1).contains(&it.arrived));
         let arriving = Rate::of(build_up.len() + expired.count(), length);
         let finished = Rate::of(done.count(), length);
         if build_up.len() < FEWEST || length.is_zero() || arriving <= finished {
@@ -225,7 +287,9 @@ impl Diagnosis<'_, '_> {
         }
 
         let member = backlog.member.map(|member| self.explainer.node_name(member));
-        let reason = self.stopped_worker(backlog, message, interval).or_else(|| self.time_of_deliveries(&deliveries));
+        let reason = self.stopped_worker(backlog, message, interval).unwrap_or_else(|| {
+            Chain::from(self.taken_places(backlog, &deliveries, length)).then(self.time_of_deliveries(&deliveries))
+        });
         let source = self.explainer.trees.all()[message.serve].node;
         let is_fifo = self.explainer.declaration_of(source).is_some_and(|it| it.order() == Some(QueueOrder::Fifo));
         let growth = Chain::from(MessageCause::Growth { length, arriving, finished, member })
@@ -242,31 +306,47 @@ impl Diagnosis<'_, '_> {
         }
 
         let limit = self.unnamed_limit(backlog);
-        let delivery = &spans[*message.deliveries.first()?];
-        if let Some(stop) = self.stopped_worker(backlog, message, (message.arrived, message.arrived + ONSET)) {
-            return Some(stop.then(MessageCause::LateFirstDelivery(delivery.start.since(message.arrived), limit)));
+        if let Some(&first) = message.deliveries.first()
+            && let Some(stop) =
+                self.stopped_worker(backlog, message, (message.arrived, message.arrived + ONSET)).or_else(|| {
+                    self.explainer
+                        .awaited_session(backlog, place)
+                        .and_then(|_| self.killed_member(backlog, message.arrived))
+                })
+        {
+            return Some(
+                stop.then(MessageCause::LateFirstDelivery(spans[first].start.since(message.arrived), limit)),
+            );
         }
 
-        // No delivery shows for which member an expired message was meant.
-        if !backlog.expired.is_empty() {
-            return None;
-        }
+        // An expired message was meant for the member that got the other messages of its key.
+        let key_of = |message: &Message| self.explainer.trees.summary(message.serve).key;
+        let receiver = |message: &Message| message.deliveries.first().map(|&first| spans[first].node);
+        let by_key: BTreeMap<_, _> =
+            backlog.messages.iter().filter_map(|it| Some((key_of(it), receiver(it)?))).gather();
+        let member_of = |it: &Message| receiver(it).or_else(|| by_key.get(&key_of(it)).copied());
 
-        let delivered = backlog.messages.iter().filter(|it| !it.deliveries.is_empty());
-        let own: Vec<_> =
-            delivered.clone().filter(|it| spans[it.deliveries[0]].node == delivery.node).cloned().collect();
-        let delivered = delivered.count();
-        let members: usize = backlog.workers.iter().map(|&it| self.explainer.run.reach.replicas(it).len()).sum();
+        let member = member_of(message)?;
+        let own = |messages: &[Message]| {
+            Vec::from_iter(messages.iter().filter(|it| member_of(it) == Some(member)).cloned())
+        };
+        let own = Backlog {
+            messages: own(&backlog.messages),
+            expired: own(&backlog.expired),
+            workers: backlog.workers,
+            member: Some(member),
+        };
+
         // A hot member has at least one and a half times its fair share.
-        if own.len() * members * 2 < delivered * 3 {
+        let count = own.messages.len() + own.expired.len();
+        let total = backlog.messages.len() + backlog.expired.len();
+        let members: usize = backlog.workers.iter().map(|&it| self.explainer.run.reach.replicas(it).len()).sum();
+        if count * members * 2 < total * 3 {
             return None;
         }
 
-        let share =
-            MessageCause::HotPartition(self.explainer.node_name(delivery.node), (own.len() * 100 / delivered) as u64);
-        let place = own.iter().position(|it| it.serve == message.serve)?;
-        let own =
-            Backlog { messages: own, expired: Vec::new(), workers: backlog.workers, member: Some(delivery.node) };
+        let share = MessageCause::HotPartition(self.explainer.node_name(member), (count * 100 / total) as u64);
+        let place = own.messages.iter().position(|it| it.serve == message.serve)?;
         Some(Chain::from(share).then(self.slow_message(&own, place)))
     }
 
@@ -294,7 +374,12 @@ impl Diagnosis<'_, '_> {
                 let faults = self.explainer.killers(lost.node, (lost.end, next.start))?;
                 Some(MessageCause::KilledBeforeAcknowledgement(self.explainer.node_name(lost.node), faults))
             }
-            _ => return None,
+            _ => {
+                let timeout = self.explainer.declaration_of(lost.peer)?.visibility_timeout()?;
+                let has_waited_for_timeout = next.start.since(lost.start) >= timeout && gap < timeout.times(2);
+                return has_waited_for_timeout
+                    .then(|| MessageCause::FailedRedelivery(gap, self.explainer.owner(lost.peer)).into());
+            }
         };
         Some(Chain::from(kill).then(MessageCause::LateRedelivery(gap, self.unnamed_limit(backlog))))
     }

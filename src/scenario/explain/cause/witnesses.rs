@@ -203,7 +203,7 @@ impl Diagnosis<'_, '_> {
     fn second_holder(&self, locks: &ServiceEvidence<'_>, first: &Operation, second: &Operation) -> Option<Chain> {
         let explainer = self.explainer;
         let acquire = explainer.span_of_operation(locks.history(), first)?;
-        let mut counts = explainer.run.simulation.counts();
+        let mut counts = explainer.simulation.counts();
         counts.find(|&(node, name, _)| name == LEASES_EXPIRED && explainer.service(node) == Some(locks.place()))?;
 
         let lease = Chain::from(NodeCause::LeaseExpired(explainer.node_name(explainer.trees.all()[acquire].node)));
@@ -232,7 +232,7 @@ impl Diagnosis<'_, '_> {
             acknowledged_by: explainer.node_name(stored.node),
             at: stored.end,
         });
-        let end = explainer.run.simulation.now();
+        let end = explainer.end;
         let reason = self.replica_delay(replica, stored.node, (stored.start, stored.end), end);
         Some(lacks.then(reason))
     }
@@ -264,7 +264,7 @@ impl Diagnosis<'_, '_> {
         }
         let reason = self
             .lost_write(root, Some(lacking), Time::MAX)
-            .or_else(|| self.late_write(root, Some(lacking), Time::MAX))?;
+            .or_else(|| self.late_write(root, Some(lacking), self.explainer.deadline()))?;
         Some(Chain::from(WriteCause::MissingAtStore(store, history.id(write))).then(reason))
     }
 
@@ -286,7 +286,7 @@ impl Diagnosis<'_, '_> {
     /// Finds what kept a replica from learning that another one had taken on its role.
     fn shared_role(&self, service: usize, limit: &RoleLimit) -> Option<Chain> {
         let explainer = self.explainer;
-        let roles = explainer.run.simulation.roles().iter();
+        let roles = explainer.simulation.roles().iter();
         let mut holders = BTreeMap::<(NodeId, u64), Vec<&RoleTaken>>::new();
         for taken in roles.filter(|it| it.role == limit.role && explainer.service(it.node) == Some(service)) {
             let epoch = if limit.per == Together::Epoch { taken.epoch } else { 0 };

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use partita_host::{Key, SpanKind, SpanOutcome};
 use partita_kernel::Time;
 
+use super::compensations::COMPENSATIONS;
 use super::diagnosis::Diagnosis;
 use super::explainer::Explainer;
 use super::failure::{CauseKind, RequestCause};
@@ -206,6 +207,19 @@ impl Diagnosis<'_, '_> {
             WriteStop::Held(_) => self.lost_write(root, store, until),
             WriteStop::Accepted(serve) => self.message_at(serve, store),
         }
+    }
+
+    /// Finds the crash that ended the saga of a request before it had made all its compensations.
+    pub(crate) fn forgotten_compensation(&self, root: usize) -> Option<WriteCause> {
+        let explainer = self.explainer;
+        let compensates = |node| {
+            explainer.declaration_of(node).is_some_and(|it| it.counts().iter().any(|count| count == COMPENSATIONS))
+        };
+        let spans = explainer.subtree(root).into_iter().map(|(index, _)| &explainer.trees.all()[index]);
+
+        let last = spans.filter(|span| compensates(span.node)).max_by_key(|span| span.end)?;
+        let faults = explainer.killers(last.node, (last.start, last.end))?;
+        Some(WriteCause::SagaKilled { node: explainer.node_name(last.node), faults })
     }
 
     /// Finds why the last call that a request made to a store, which is its compensation, failed.

@@ -18,6 +18,26 @@ pub(crate) enum MessageCause {
         arrived: Time,
         took: Option<Span>,
     },
+    /// The slowest message arrived at this time, and expired.
+    SlowestExpired(Time),
+    /// This topic deletes a message after this time.
+    Retention(Owner, Span),
+    /// This many messages took at least half as long, and had failed deliveries too.
+    FailedAlike(usize),
+    /// A failed message came back after this time, which is the visibility timeout of this queue.
+    FailedRedelivery(Span, Owner),
+    /// Each replica of this worker had as many messages as it takes at once.
+    AllPlacesTaken {
+        worker: Owner,
+        at_once: u32,
+    },
+    /// Every delivery of these messages took longer than the visibility timeout.
+    AlwaysOverdue {
+        queue: Owner,
+        messages: usize,
+        shortest: Span,
+        timeout: Span,
+    },
     FirstWithoutNotice(Time),
     /// The work was done at this time, and its only notice did not arrive.
     NoticeLost(Time),
@@ -42,6 +62,8 @@ pub(crate) enum MessageCause {
     /// One member of a group got this percentage of the messages.
     HotPartition(NodeName, u64),
     KilledBeforeAcknowledgement(NodeName, Faults),
+    /// Faults killed this replica of a queue while a worker had the message.
+    QueueKilled(NodeName, Faults),
     /// Faults destroyed the message in this replica of a queue, before it could be delivered again.
     Destroyed(NodeName, Faults),
     /// Of the messages in a lag, at most this many were unprocessed. The others waited for a commit.

@@ -382,10 +382,13 @@ impl Settings {
                 SilenceLimit::VisibilityTimeout => self.cause(Anywhere, &["visibility_timeout"]),
             },
             MessageCause::Growth { .. } => self.defence(Anywhere, &["at_once", "replicas", "partitions"]),
+            MessageCause::AllPlacesTaken { worker, .. } => self.cause(Of(&worker.0), &["at_once"]),
+            MessageCause::Retention(topic, _) => self.cause(Of(&topic.0), &["keep_for"]),
+            MessageCause::FailedRedelivery(_, queue) => self.cause(Of(&queue.0), &["visibility_timeout"]),
             MessageCause::OneAtATime(queue) => self.cause(Of(&queue.0), &["order"]),
             MessageCause::HotPartition(..) => self.defence(Anywhere, &["partitions"]),
             MessageCause::Uncommitted(_) => self.cause(Anywhere, &["commit_every"]),
-            MessageCause::VisibilityExpired { queue, .. } => {
+            MessageCause::VisibilityExpired { queue, .. } | MessageCause::AlwaysOverdue { queue, .. } => {
                 self.cause(Of(&queue.0), &["visibility_timeout"]);
                 self.cause(Anywhere, &["heartbeat"]);
             }

@@ -13,10 +13,15 @@ pub(crate) enum WriteCause {
         at: Time,
         faults: Faults,
     },
+    /// A handler was killed while it still owed compensations.
+    SagaKilled {
+        node: NodeName,
+        faults: Faults,
+    },
     Unsynced(Owner),
     /// The faults that restarted a primary whose disk lost the write.
     PrimaryRestarted(Faults),
-    /// The first late write waited in a queue.
+    /// The first late write was a message that no worker had finished.
     Queued,
     /// The obstacle of one of this many late writes.
     Late(usize, Obstacle),

@@ -19,6 +19,34 @@ pub(super) fn sentences(cause: &MessageCause) -> Text {
         MessageCause::Slowest { arrived, took: None } => {
             text!("A message that arrived at {} was never delivered.", rounded_instant(*arrived))
         }
+        MessageCause::SlowestExpired(arrived) => {
+            text!(
+                "The slowest message arrived at {}, and expired before it was processed.",
+                rounded_instant(*arrived)
+            )
+        }
+        MessageCause::Retention(topic, time) => {
+            text!("{} deletes a message after its `keep_for` of {}.", topic, time)
+        }
+        MessageCause::FailedAlike(count) => {
+            text!("{} were held up by failed deliveries.", Text::count(*count, "message"))
+        }
+        MessageCause::FailedRedelivery(wait, queue) => {
+            text!(
+                "The next delivery came {} later, because {} hides a failed message until its `visibility_timeout`.",
+                rounded(*wait),
+                queue
+            )
+        }
+        MessageCause::AllPlacesTaken { worker, at_once } => {
+            text!("{} could take no more, because its `at_once` is {}.", worker, u64::from(*at_once))
+        }
+        MessageCause::AlwaysOverdue { messages, shortest, timeout, .. } => text!(
+            "Each delivery of {} took at least {}, and the `visibility_timeout` is {}.",
+            Text::count(*messages, "message"),
+            rounded(*shortest),
+            timeout
+        ),
         MessageCause::FirstWithoutNotice(at) => {
             text!("The first request without a notice was made at {}.", rounded_instant(*at))
         }
@@ -56,6 +84,9 @@ pub(super) fn sentences(cause: &MessageCause) -> Text {
         ),
         MessageCause::KilledBeforeAcknowledgement(worker, faults) => {
             text!("{} had processed it, and was killed by {} before that was acknowledged.", worker, faults)
+        }
+        MessageCause::QueueKilled(queue, faults) => {
+            text!("{} was killed by {} during the first delivery, and so delivered the message again.", queue, faults)
         }
         MessageCause::Destroyed(queue, faults) => {
             text!("{} would have delivered it again, but lost it when it was killed by {}.", queue, faults)

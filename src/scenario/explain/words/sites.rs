@@ -214,12 +214,15 @@ fn of_message(cause: &MessageCause) -> Option<CauseSite> {
         MessageCause::GivenUp(Owner(name)) => at(name, "gives messages up"),
         MessageCause::OneAtATime(Owner(name)) => at(name, "one message at a time"),
         MessageCause::Reordered(Owner(name)) => at(name, "reorders writes"),
-        MessageCause::VisibilityExpired { queue, .. } => at(&queue.0, "redelivers too soon"),
+        MessageCause::AllPlacesTaken { worker, .. } => at(&worker.0, "takes too few messages"),
+        MessageCause::VisibilityExpired { queue, .. } | MessageCause::AlwaysOverdue { queue, .. } => {
+            at(&queue.0, "redelivers too soon")
+        }
         MessageCause::MaxPollExpired { member, .. } => at(&member.name, "polls too late"),
         MessageCause::HotPartition(member, _) => at(&member.name, "hot partition"),
-        MessageCause::MemberKilled(node, _) | MessageCause::KilledBeforeAcknowledgement(node, _) => {
-            at(&node.name, "crash")
-        }
+        MessageCause::MemberKilled(node, _)
+        | MessageCause::QueueKilled(node, _)
+        | MessageCause::KilledBeforeAcknowledgement(node, _) => at(&node.name, "crash"),
         MessageCause::Destroyed(node, _) => at(&node.name, "crash loses messages"),
         _ => return None,
     })
@@ -263,6 +266,7 @@ fn of_read(cause: &ReadCause) -> Option<CauseSite> {
 fn of_write(cause: &WriteCause) -> Option<CauseSite> {
     Some(match cause {
         WriteCause::KilledAfterAcknowledgement { node, .. } => at(&node.name, "crash loses writes"),
+        WriteCause::SagaKilled { node, .. } => at(&node.name, "crash forgets compensations"),
         WriteCause::Late(_, obstacle) => return of_obstacle(obstacle),
         WriteCause::Hedged(node) => at(&node.name, "hedges writes"),
         WriteCause::KeyForgotten(service, _) => at(&service.0, "forgets idempotency keys"),

@@ -14,9 +14,16 @@ pub(super) fn sentences(cause: &WriteCause) -> Text {
         WriteCause::KilledAfterAcknowledgement { node, at, faults } => {
             text!("{} had acknowledged the write at {}, and was then killed by {}.", node, at, faults)
         }
+        WriteCause::SagaKilled { node, faults } => {
+            text!(
+                "{} was killed by {} before it had finished the saga, and a crash forgets compensations.",
+                node,
+                faults
+            )
+        }
         WriteCause::Unsynced(_) => text!("The write had not been synced to a disk yet."),
         WriteCause::PrimaryRestarted(faults) => text!("The restart was due to {}.", faults),
-        WriteCause::Queued => text!("The first of them waited in a queue."),
+        WriteCause::Queued => text!("The first of them was an unfinished message."),
         WriteCause::Late(writes, it) => obstacle(it, *writes),
         WriteCause::Repeated(write) => {
             text!("The write {} was repeated after it had reached its store.", Text::id(write))

@@ -3,12 +3,12 @@
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use partita_check::finding::{CheckTraits, Finding, Limit, Measure, Number, Omission, Reason, Text, text};
+use partita_check::finding::{CheckTraits, Finding, Limit, Measure, Number, Text, text};
 use partita_check::{BILLION, Class, FigureSpec, FigureUnit, Quantity, Subject};
 use partita_kernel::{Gather, Span};
 
-use crate::model::descriptor::{Descriptor, PerEndpoint};
-use crate::model::observations::{Assessment, DEAD_LETTERS, Judge, Observations, Suspect};
+use crate::model::descriptor::{Descriptor, PerEndpoint, WorkEffect};
+use crate::model::observations::{Assessment, Judge, Observations, Suspect};
 use crate::reader::input::{self, Amount, Fields, Kind, amount, object};
 use crate::reader::problem::closest;
 
@@ -23,6 +23,7 @@ pub(super) fn kind() -> Kind<Descriptor> {
             has_phases: false,
             per_endpoint: PerEndpoint::OfClient,
             traits: CheckTraits { is_measured_in_words: true, ..CheckTraits::default() },
+            work_effect: WorkEffect::on_figure(&bounds.name),
             ..Descriptor::new(NAME, bounds)
         }),
     )
@@ -178,8 +179,7 @@ impl FigureBounds {
         let lower = self.at_least.map(|bound| Limit::at_least(measure_of(bound)));
         let upper = self.at_most.map(|bound| Limit::at_most(measure_of(bound)));
         let finding = match [lower, upper].into_iter().flatten().find(|limit| limit.is_exceeded_by(measured.value)) {
-            None => Finding { limit: upper.or(lower), ..Finding::holds(observed, says) }
-                .omitting(self.undecided_work(observations, value)),
+            None => Finding { limit: upper.or(lower), ..Finding::holds(observed, says) },
             Some(limit) => {
                 let side = if limit.is_upper { "above" } else { "below" };
                 let says = says.then(text!("That is {} the bound of {}.", side, Number::exact(limit.bound)));
@@ -190,27 +190,6 @@ impl FigureBounds {
             }
         };
         finding.measuring(measured)
-    }
-
-    /// Returns the doubt about an upper bound on a count of abandoned work, such as dead letters.
-    fn undecided_work(&self, observations: &Observations<'_>, value: FigureValue) -> Option<Omission> {
-        let (FigureValue::Count(counted), Some(most)) = (value, self.at_most) else { return None };
-
-        let count = (observations.later_abandoned)(&self.name);
-        let (reason, words) = if self.name == DEAD_LETTERS {
-            (
-                Reason::LaterDeadLetter,
-                text!("{} whose deliveries the end of the run cut short", Text::count(count, "message")),
-            )
-        } else {
-            (
-                Reason::LaterAbandoned,
-                text!("{} whose work a crash or the end of the run cut short", Text::count(count, "request")),
-            )
-        };
-
-        let could_change_verdict = FigureValue::Count(counted + count).compare(most) == Some(Ordering::Greater);
-        Some(Omission { reason, count, words, could_change_verdict })
     }
 
     /// Explains that the subject has no such figure, and suggests the figure or subject that the user may have meant.

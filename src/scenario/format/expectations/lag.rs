@@ -4,7 +4,7 @@ use partita_check::finding::{Finding, Limit, Measure, Omission, Reason, Text, te
 use partita_check::{Class, Quantity, Subject, Verdict, counted};
 use partita_host::GROUP_LAG;
 
-use crate::model::descriptor::{Descriptor, PerEndpoint, Scope};
+use crate::model::descriptor::{Descriptor, PerEndpoint, Scope, WorkEffect};
 use crate::model::observations::{Assessment, EXPIRED_MESSAGES, Judge, Observations, Suspect};
 use crate::reader::input::{self, Kind, count, object};
 
@@ -18,6 +18,7 @@ pub(super) fn kind() -> Kind<Descriptor> {
         read.map(|limit| Descriptor {
             scope: Scope::Service,
             per_endpoint: PerEndpoint::Never,
+            work_effect: WorkEffect::OnePerItem,
             ..Descriptor::new(GROUP_LAG, LagLimit(limit))
         }),
     )

@@ -78,6 +78,7 @@ pub(super) fn number(nodes: &[NodeId], to: &Spanned<Replacement>, names: &mut Na
         [service] => {
             let Replacement { kind, host } = to.value.clone();
             let upgrade = MachineUpgrade { size: host, is_alone: kind.is_none() };
+            names.layout.replacements.push((service.clone(), to.place.pointer.clone()));
             let added = names.layout.add_upgrade(service, kind.as_ref(), upgrade);
             added.map_err(|why| format!("\"{service}\" {why}"))
         }

@@ -12,7 +12,7 @@ use crate::format::faults::{Harm, harm};
 use crate::model::indices::{ServiceIndex, StoreIndex};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::ledger::Doubt;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 impl ServiceEvidence<'_> {
     /// Returns the doubts by the indices of their writes in the history.

@@ -17,7 +17,7 @@ use crate::observe::evidence::deliveries::WriteDelivery;
 use crate::observe::ledger::{Doubt, Fate, LedgerEntry, Loss, Uncertainty};
 use crate::observe::route_state::{Destination, RouteState};
 use crate::observe::write_ids::WriteId;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Applied {

@@ -8,7 +8,7 @@ use crate::model::faults::Heal;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::ledger::{Doubt, Fate, Ledger, LedgerEntry, Loss, Uncertainty};
 use crate::observe::survey::{Presence, StoreEvidence, Survey};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 /// The facts about one write at one store.
 struct WriteFacts {
@@ -97,7 +97,8 @@ impl ServiceEvidence<'_> {
             }
         }
 
-        let [settled, continued, last] = Moment::ALL.map(|moment| self.writes_in(store, self.survey(store, moment)));
+        let [settled, continued, last] =
+            Moment::JUDGED.map(|moment| self.writes_in(store, self.survey(store, moment)));
         assert!(settled.len() == last.len() && continued.len() == last.len(), "all surveys list the same writes");
 
         for (place, &(write, last)) in last.iter().enumerate() {
@@ -120,6 +121,7 @@ impl ServiceEvidence<'_> {
         let eventual = self.eventual_fate(store, facts);
         let was_late = matches!(facts.settled, Presence::Missing | Presence::Down)
             && self.run.ended_early.is_none()
+            && self.run.ending.may_be_late()
             && self.is_upstream(facts.write, self.survey(store, Moment::Settled));
         if !was_late {
             return eventual;
@@ -141,6 +143,12 @@ impl ServiceEvidence<'_> {
     fn is_upstream(&self, write: usize, survey: &Survey) -> bool {
         let key = self.history().operations[write].request.key();
         self.queue_of(write, survey).is_some() || key.is_some_and(|key| survey.route.is_cached_upstream(key))
+    }
+
+    fn has_arrived_in_epilogue(&self, store: &StoreEvidence, write: usize) -> bool {
+        !self.run.ending.has_deadline
+            && self.is_upstream(write, self.survey(store, Moment::Sealed))
+            && !self.is_upstream(write, self.survey(store, Moment::Last))
     }
 
     /// Returns the fate of a write without regard to the deadline that `settle` sets.
@@ -172,6 +180,10 @@ impl ServiceEvidence<'_> {
                     true => Fate::Doubtful(Doubt::NoEvidence),
                     false => self.unless_excused(facts.write, survey, Loss::NeverSent),
                 }
+            }
+            // The last read of a store that hides its objects came before the epilogue, so it cannot show a write that came later.
+            Presence::Missing if survey.replicas.is_none() && self.has_arrived_in_epilogue(store, facts.write) => {
+                Fate::Unknown(Uncertainty::Unread)
             }
             Presence::Missing => self.unless_excused(facts.write, survey, Loss::Missing),
             Presence::Down if queue.is_none() && survey.route.has_lost_all_holders(self.scenario, request) => {

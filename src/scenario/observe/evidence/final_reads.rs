@@ -9,12 +9,12 @@ use partita_load::Outcome;
 use crate::model::indices::StoreIndex;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::survey::{Presence, StoreEvidence};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 impl ServiceEvidence<'_> {
     /// Returns the writes that a replica shows at the end of the run, and that all answered final reads of the store lack.
     pub(super) fn unreadable_writes(&self, store: &StoreEvidence) -> Vec<usize> {
-        let survey = self.survey(store, Moment::Settled);
+        let survey = self.survey(store, Moment::Sealed);
         let Some(index) = store.store.filter(|_| self.run.final_reads > 0 && survey.replicas.is_some()) else {
             return Vec::new();
         };

@@ -15,7 +15,7 @@ use crate::observe::evidence::{ServiceEvidence, element_of};
 use crate::observe::hops;
 use crate::observe::store_contents::StoreContents;
 use crate::observe::write_ids::WriteId;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 /// For each store that may get a required write, the least number of such writes. It is 0 if a switch or chance decides.
 pub(super) type Targets = BTreeMap<StoreIndex, usize>;

@@ -8,7 +8,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::route_state::Wait;
 use crate::observe::store_contents::StoreContents;
 use crate::observe::survey::{Presence, StoreEvidence};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 impl ServiceEvidence<'_> {
     /// Returns the appends that a store may still get once too often, each with the replica that holds the repeat. An append need not be

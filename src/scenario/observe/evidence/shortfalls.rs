@@ -11,7 +11,7 @@ use partita_host::Request;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::ledger::{Fate, LedgerEntry, Loss, Uncertainty};
 use crate::observe::survey::StoreEvidence;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 /// A write that may be among the lost ones of its group.
 struct Candidate {

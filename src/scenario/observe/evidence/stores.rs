@@ -15,7 +15,7 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::route_state::{Destination, RouteState, Wait};
 use crate::observe::survey::{Presence, StoreEvidence, Survey};
 use crate::observe::write_ids::WriteId;
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 use crate::run::replicas::{live_replicas, overruled_replicas};
 use crate::run::system_state::SystemState;
 
@@ -174,12 +174,13 @@ impl ServiceEvidence<'_> {
 
     /// Returns the live replicas of the service's only store at the end of the run; `None` if they hide their objects.
     pub(crate) fn replicas(&self) -> Option<&LiveReplicas> {
+        let moment = self.run.ending.moment_of_figures();
         if self.has_one_store() {
-            return self.survey(&self.stores()[0], Moment::Settled).replicas.as_ref();
+            return self.survey(&self.stores()[0], moment).replicas.as_ref();
         }
         let holder = StoreIndex(self.scope.holder);
         self.replicas
-            .get_or_init(|| self.replicas_in(&[holder], &self.run.ending.settled, &NodeSet::default()))
+            .get_or_init(|| self.replicas_in(&[holder], self.run.ending.state(moment), &NodeSet::default()))
             .as_ref()
     }
 

@@ -20,7 +20,7 @@ use crate::observe::evidence::{OwnHistory, ServiceEvidence, selected};
 use crate::observe::hops;
 use crate::observe::ledger::{Doubt, Fate, Ledger, LedgerEntry, Loss, Uncertainty};
 use crate::observe::route_state::{Destination, RouteState};
-use crate::run::epilogue::Moment;
+use crate::run::ending::Moment;
 
 /// The work of some consumers at the end of the epilogue.
 struct Progress {
@@ -46,7 +46,7 @@ impl ServiceEvidence<'_> {
 
     fn part_of_messages(&self, consumers: &Consumers) -> Option<Self> {
         let mut part = self.messages_of(consumers);
-        let mut handled = self.completed_keys(consumers, &self.run.simulation);
+        let mut handled = self.completed_keys(consumers, self.run.settled_simulation());
         let endpoints = self.endpoints_at(consumers.source);
         let mut targets = BTreeMap::new();
         let progress = LazyCell::new(|| self.progress_of(consumers));
@@ -153,11 +153,11 @@ impl ServiceEvidence<'_> {
     /// Returns the fate of the generated writes of a message that was not completed in the run; `None` if nothing is missing.
     fn fate_of_unfinished(&self, write: usize, arrival: Arrival, progress: &Progress) -> Option<Fate> {
         let message = &self.history().operations[write];
-        let end_of_run = self.run.ending.settled.at;
+        let end_of_run = self.run.ending.state(Moment::Settled).at;
         let late = if self.scenario.heal == Heal::Nothing { Fate::Doubtful(Doubt::StillQueued) } else { Fate::Late };
 
         // If the message itself came only in the epilogue, the queue before this one has the blame.
-        let late = (message.completed <= end_of_run).then_some(late);
+        let late = (message.completed <= end_of_run && self.run.ending.may_be_late()).then_some(late);
         match (arrival, progress.route.holder_of(self.write_id(write))) {
             (Arrival::At(at), _) => late.filter(|_| at > end_of_run),
             _ if self.run.ending.is_cut_short => Some(Fate::Unknown(Uncertainty::CutShort)),

@@ -268,6 +268,12 @@ impl Fields<'_> {
         }
     }
 
+    /// Whether the object that is being read has a field.
+    pub(crate) fn has(&self, name: &str) -> bool {
+        let Mode::Reading(members) = &self.0 else { return false };
+        members.members.iter().any(|member| member.key == name)
+    }
+
     /// Reports a problem at a field, or at the object if the field is absent.
     pub fn refuse(&mut self, name: &str, says: impl Into<String>) {
         if let Mode::Reading(members) = &mut self.0 {

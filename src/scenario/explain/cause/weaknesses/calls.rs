@@ -139,7 +139,7 @@ impl<'a> Diagnosis<'_, 'a> {
     pub(crate) fn stuck_calls(&self, refusal: &RequestCause<'a>, admitted: &[usize]) -> Option<Weakness> {
         let explainer = self.explainer;
         let hop = explainer.hop(refusal.node, refusal.behind);
-        let mut ended = explainer.run.simulation.default_timeouts().iter();
+        let mut ended = explainer.simulation.default_timeouts().iter();
         let limit = ended.find(|it| explainer.owner(it.caller) == hop.caller && it.callee == hop.callee.0)?.limit;
 
         let calls = admitted.iter().map(|&call| &explainer.trees.all()[call]);

@@ -32,7 +32,7 @@ impl Explainer<'_> {
                     let deaths = self.deaths(member, start).take_while(|&death| death <= end);
                     silences.extend(deaths.map(|death| (member, (death, death + timeout))));
                 } else if matches!(harm(fault.kind), Some(Harm::Halts | Harm::Cuts)) {
-                    let period = start..end.min(start + timeout).min(self.run.simulation.now());
+                    let period = start..end.min(start + timeout).min(self.end);
                     if self.time_connected(&[member], source, &period).is_zero() {
                         silences.push((member, (period.start, period.end)));
                     }
@@ -44,7 +44,7 @@ impl Explainer<'_> {
 
     /// Returns the times at which a node's process went down, from an instant on.
     pub(super) fn deaths(&self, node: NodeId, from: Time) -> impl Iterator<Item = Time> {
-        let simulation = &self.run.simulation;
+        let simulation = self.simulation;
         let first = simulation.next_death(node, from);
         std::iter::successors(first, move |&last| simulation.next_death(node, last + Span::from_nanos(1)))
     }

@@ -87,7 +87,7 @@ impl<'a> Diagnosis<'_, 'a> {
         let explainer = self.explainer;
         explainer.leadership(node, start)?;
 
-        let mut roles = explainer.run.simulation.roles().iter();
+        let mut roles = explainer.simulation.roles().iter();
         let successor =
             roles.find(|it| it.role == LEADER && it.at > start && explainer.peers(node).contains(&it.node));
         let end = successor.map(|it| it.at).or_else(|| places.iter().map(|&(_, (_, to))| to).max())?;
@@ -105,7 +105,7 @@ impl<'a> Diagnosis<'_, 'a> {
 
         let after = tcp.time_to_avoid(faults.iter().any(|fault| harm(fault.kind) == Some(Harm::Halts)))?;
         let start = faults.iter().filter_map(|fault| fault.start).min()?;
-        let is_configured = tcp.keepalive.is_some() || start + after < explainer.run.simulation.now();
+        let is_configured = tcp.keepalive.is_some() || start + after < explainer.end;
         (is_configured && began_mostly_by(places, start + after)).then(|| Weakness::SlowDisconnect {
             service: explainer.owner(node),
             setting: if tcp.keepalive.is_some() { "keepalive" } else { "reconnect_after" },
@@ -164,7 +164,7 @@ impl<'a> Diagnosis<'_, 'a> {
         let stopped: Vec<_> = peers.iter().copied().filter(|&peer| is_stopped(peer)).collect();
         let zone = Some(zone_of(*stopped.first()?)).filter(|zone| !zone.is_empty())?;
 
-        let mut replicas = explainer.run.simulation.nodes().filter(|&it| explainer.service(it).is_some());
+        let mut replicas = explainer.simulation.nodes().filter(|&it| explainer.service(it).is_some());
         let is_of_zone = replicas.all(|replica| match is_stopped(replica) {
             true => zone_of(replica) == zone,
             // A review spares the single points of failure in a zone: lone machines and primaries.

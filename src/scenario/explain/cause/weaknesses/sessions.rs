@@ -74,7 +74,7 @@ impl Diagnosis<'_, '_> {
             own * 100 / all.max(1)
         });
 
-        let is_running = |&&peer: &&NodeId| !explainer.run.simulation.time_responsive(peer, from, to).is_zero();
+        let is_running = |&&peer: &&NodeId| !explainer.simulation.time_responsive(peer, from, to).is_zero();
         let running = peers.iter().filter(is_running).count();
         let against_equal_share = |percent: u64| percent * running as u64;
         if of_requests * 100 < before * GROWN_PERCENT || against_equal_share(of_requests) < 100 {

@@ -1,0 +1,201 @@
+//! A check is inconclusive if work that never ended could have changed it.
+//!
+//! Such work is stuck, or has met a limit of the epilogue. A poison message that heals only because the load ends counts too: its fault
+//! has not run its course.
+
+use partita_check::Verdict;
+use partita_check::finding::{Finding, Measure, Omission, Reason, Text, text};
+use partita_fault::FaultReport;
+use partita_kernel::Span;
+
+use crate::judge::later_evidence::outlasts_load;
+use crate::model::descriptor::{JudgedBy, WorkEffect};
+use crate::model::hypothesis::Clause;
+use crate::model::scenario::Scenario;
+use crate::observe::finished::FinishedRun;
+use crate::run::open_work::{OpenWork, WorkKind};
+
+/// The largest number of kinds of work in a sentence.
+const LISTED: usize = 3;
+
+/// Work that a finding lacks.
+struct MissingWork {
+    count: u64,
+    /// Whether it also holds up an unknown number of other messages.
+    blocks_others: bool,
+    /// Whether the system would have gone on with it. Stuck work can harm a result, but cannot improve it.
+    could_go_on: bool,
+    words: Text,
+}
+
+pub(super) fn account_for_unfinished_work(run: &FinishedRun<'_>, clause: &Clause, finding: &mut Finding) {
+    let effect = clause.what.work_effect;
+    if effect == WorkEffect::None || finding.verdict == Verdict::Inconclusive {
+        return;
+    }
+
+    let subjects = judged_services(run.scenario, clause, finding);
+    let is_judged = |service: usize| subjects.is_empty() || subjects.contains(&service);
+    let reason = if effect == WorkEffect::DeadLetters { Reason::LaterDeadLetter } else { Reason::LaterAbandoned };
+
+    if let Some(poison) = healed_poison(run, &subjects) {
+        add_doubt(finding, effect, reason, poison);
+    }
+
+    let is_limited = run.ending.is_work_limited();
+    let mut open = run.ending.unfinished_work().to_vec();
+    open.retain(|work| is_limited || work.kind.is_backlog());
+    open.retain(|work| {
+        is_judged(work.service.0) || leads_to_any(run.scenario, &work.performers(run.scenario), &subjects)
+    });
+
+    // A missing notice counts as such already, and more time can only bring it.
+    let matters = match effect {
+        WorkEffect::None | WorkEffect::FinalState => false,
+        WorkEffect::Notices(within) => finding.is_refuted() && within > run.ending.length_of_work(),
+        WorkEffect::DeadLetters | WorkEffect::OnePerItem | WorkEffect::Unbounded => true,
+    };
+    if matters && !open.is_empty() {
+        let state = if is_limited { "was still open at the limit of the epilogue" } else { "made no more progress" };
+        let words = text!("work that {}: {}", state, work_in_words(run.scenario, &open));
+
+        // The jobs of a worker are among the messages of its source.
+        let messages: usize = open.iter().filter(|it| it.kind == WorkKind::Messages).map(|it| it.count).sum();
+        let others = open.iter().filter(|it| it.kind != WorkKind::Messages).map(|it| it.count).sum();
+        let count = messages.max(others) as u64;
+        add_doubt(
+            finding,
+            effect,
+            reason,
+            MissingWork { count, blocks_others: false, could_go_on: is_limited, words },
+        );
+    }
+}
+
+fn add_doubt(finding: &mut Finding, effect: WorkEffect, reason: Reason, work: MissingWork) {
+    let could_change_verdict = if finding.is_refuted() {
+        let is_too_low = finding.limit.is_some_and(|limit| !limit.is_upper);
+        match effect {
+            WorkEffect::None | WorkEffect::FinalState => false,
+            WorkEffect::Notices(_) => work.could_go_on && !work.blocks_others,
+            WorkEffect::DeadLetters | WorkEffect::OnePerItem | WorkEffect::Unbounded => {
+                is_too_low && work.could_go_on
+            }
+        }
+    } else {
+        could_exceed_limit(finding, effect, &work)
+    };
+    if finding.is_refuted() && !could_change_verdict {
+        return;
+    }
+
+    // The doubt now decides, as it does for a check that holds.
+    if could_change_verdict {
+        finding.verdict = Verdict::Holds;
+    }
+    finding.not_judged.push(Omission { reason, count: work.count, words: work.words, could_change_verdict });
+}
+
+fn could_exceed_limit(finding: &Finding, effect: WorkEffect, work: &MissingWork) -> bool {
+    let measured = finding.measured.map(|number| number.value);
+    match (effect, finding.limit, measured) {
+        (WorkEffect::Notices(_), ..) => true,
+        (_, Some(limit), _) if !limit.is_upper => false,
+        (WorkEffect::Unbounded, ..) => true,
+        (_, Some(limit), Some(Measure::Count(count))) => {
+            work.blocks_others || limit.is_exceeded_by(Measure::Count(count + work.count))
+        }
+        _ => true,
+    }
+}
+
+/// Returns the services that a finding is about. The list is empty if it is about all, or about clients.
+fn judged_services(scenario: &Scenario, clause: &Clause, finding: &Finding) -> Vec<usize> {
+    let names: Vec<_> = match &clause.what.judged_by {
+        JudgedBy::Stores(comparison) => comparison.stores.iter().map(|store| store.value.as_str()).collect(),
+        _ => {
+            Vec::from_iter(clause.subject.as_ref().map(|it| it.value.as_str()).or(finding.subject.service.as_deref()))
+        }
+    };
+    let mut services: Vec<_> = names.into_iter().filter_map(|name| scenario.routes.place(name)).collect();
+
+    // The writes of a service are judged wherever they go, and the notices for them come from a queue behind it.
+    if matches!(clause.what.judged_by, JudgedBy::EachService(_))
+        || matches!(clause.what.work_effect, WorkEffect::Notices(_))
+    {
+        services = services.into_iter().flat_map(|service| scenario.routes.behind(service)).collect();
+    }
+    services
+}
+
+fn leads_to_any(scenario: &Scenario, services: &[usize], targets: &[usize]) -> bool {
+    services.iter().any(|&service| targets.iter().any(|&target| scenario.routes.leads_to(service, target)))
+}
+
+/// Returns the poison messages that reached the judged services only because the end of the load healed them.
+fn healed_poison(run: &FinishedRun<'_>, subjects: &[usize]) -> Option<MissingWork> {
+    let scenario = run.scenario;
+    let mut faults: Vec<&FaultReport> = Vec::new();
+    let mut blocks_others = false;
+
+    for (name, node, at) in run.latest_simulation().escaped_poison_messages() {
+        let Some(fault) = run.faults.iter().find(|fault| fault.id == name && fault.targets.contains(&node)) else {
+            continue;
+        };
+        let worker = run.homes[node.0 as usize].service.as_deref().and_then(|name| scenario.routes.place(name));
+        let Some(consumers) = worker.and_then(|worker| scenario.consumers_with(worker)) else { continue };
+
+        let is_judged = subjects.is_empty()
+            || subjects.contains(&consumers.source)
+            || leads_to_any(scenario, &consumers.members, subjects);
+        if is_judged
+            && fault.end.is_none_or(|end| end <= at)
+            && outlasts_load(run, fault)
+            && !has_own_end(scenario, fault)
+        {
+            let source = scenario.services[consumers.source].what.declaration();
+            blocks_others |= !source.is_queue() || source.order().is_some() && source.max_deliveries().is_none();
+            faults.push(fault);
+        }
+    }
+
+    let first = faults.first()?;
+    let words = text!(
+        "the poison message of the fault {}, which got through only because the load had ended (`\"heal\": \"nothing\"` keeps it poisonous)",
+        Text::fault(&first.id, first.kind)
+    );
+    Some(MissingWork { count: faults.len() as u64, blocks_others, could_go_on: true, words })
+}
+
+/// Whether a fault has ended because its own `for` was over.
+fn has_own_end(scenario: &Scenario, report: &FaultReport) -> bool {
+    let lasts = scenario.plan.faults.iter().find(|fault| fault.id == report.id).and_then(|fault| fault.lasts);
+    let lasted = report.end.zip(report.start).map_or(Span::ZERO, |(end, start)| end.since(start));
+    report.nemesis.is_some() || lasts.is_some_and(|lasts| lasts <= lasted)
+}
+
+/// Returns a phrase such as `442 messages in "jobs" and 2 requests at "worker"`.
+pub(crate) fn work_in_words(scenario: &Scenario, work: &[OpenWork]) -> Text {
+    let mut work: Vec<_> = work.iter().collect();
+    work.sort_by_key(|item| item.kind as u8);
+    Text::list(work.into_iter().map(|item| item_in_words(scenario, item)), LISTED)
+}
+
+fn item_in_words(scenario: &Scenario, work: &OpenWork) -> Text {
+    let service = Text::service(&scenario.service(work.service).name);
+    let count = |noun| Text::count(work.count, noun);
+    match (work.kind, work.group.as_deref()) {
+        (WorkKind::Messages, Some(group)) => {
+            text!("{} in {} for the group {}", count("message"), service, Text::service(group))
+        }
+        (WorkKind::Messages, None) => text!("{} in {}", count("message"), service),
+        (WorkKind::DelayedWrites, _) => text!("{} in {}", count("delayed write"), service),
+        (WorkKind::Requests, _) => text!("{} at {}", count("request"), service),
+        (WorkKind::Notices, _) => text!("{} from {}", count("notice"), service),
+        (WorkKind::Hints, _) => text!("{} in {}", count("hint"), service),
+        (WorkKind::Recovery, _) => text!("{} of {} still starting or waiting", count("replica"), service),
+        (WorkKind::Leases, _) => text!("{} of {}", count("lease"), service),
+        (WorkKind::Memberships, _) => text!("the rebalance of a group of {}", service),
+        (WorkKind::Divergence, _) => text!("{} on which the replicas of {} differed", count("object"), service),
+    }
+}
