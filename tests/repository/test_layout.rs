@@ -5,17 +5,47 @@ use std::path::{Path, PathBuf};
 use crate::support::{files_with_extension, relative_name, root, text_of};
 
 /// The files whose assertions need all of their many runs.
-const ONLY_SLOW: [&str; 10] = [
+const ONLY_SLOW: [&str; 40] = [
+    "tests/checks/isolation.rs",
     "tests/cli/calls.rs",
+    "tests/cli/courses.rs",
+    "tests/cli/long_runs.rs",
+    "tests/cli/repairs/origins.rs",
     "tests/cli/repairs/own_kind.rs",
     "tests/cli/repairs.rs",
+    "tests/cli/reviewed_repairs.rs",
+    "tests/cli/why.rs",
+    "tests/explore/repairs.rs",
+    "tests/explore/walks.rs",
+    "tests/explore/weaknesses/data.rs",
+    "tests/explore/weaknesses/isolation.rs",
     "tests/explore/weaknesses/pairs.rs",
+    "tests/explore/weaknesses/recovery.rs",
+    "tests/explore/weaknesses/redundancy.rs",
+    "tests/explore/weaknesses/strict.rs",
+    "tests/explore/weaknesses/timers.rs",
+    "tests/laws/blame.rs",
+    "tests/laws/bounds.rs",
+    "tests/laws/expectations.rs",
+    "tests/laws/guards.rs",
+    "tests/laws/hunting.rs",
+    "tests/laws/locks.rs",
+    "tests/laws/memory.rs",
+    "tests/laws/reaction.rs",
+    "tests/laws/remedies.rs",
+    "tests/laws/repairs.rs",
     "tests/laws/weaknesses.rs",
     "tests/real/calls.rs",
     "tests/real/channels.rs",
     "tests/real/shop.rs",
+    "tests/repository/kinds.rs",
     "tests/scenarios/papers.rs",
+    "tests/services/notices.rs",
+    "tests/services/overload.rs",
     "tests/services/strategies.rs",
+    "tests/services/swarm.rs",
+    "tests/stores/orders.rs",
+    "tests/stores/raft.rs",
 ];
 
 /// Returns the file that has to declare the modules in a folder.
