@@ -34,11 +34,21 @@ pub(super) fn account_for_unfinished_work(run: &FinishedRun<'_>, clause: &Clause
         return;
     }
 
+    // A client does nothing after the load but receive its notices.
+    let is_of_notices = matches!(effect, WorkEffect::Notices(_));
+    let is_of_client = clause.subject.as_ref().is_some_and(|it| run.scenario.routes.place(&it.value).is_none());
+    if is_of_client && !is_of_notices && effect != WorkEffect::FinalState {
+        return;
+    }
+
     let subjects = judged_services(run.scenario, clause, finding);
     let is_judged = |service: usize| subjects.is_empty() || subjects.contains(&service);
     let reason = if effect == WorkEffect::DeadLetters { Reason::LaterDeadLetter } else { Reason::LaterAbandoned };
 
-    if let Some(poison) = healed_poison(run, &subjects) {
+    // Notices that were late although the poison healed would have been late without that too.
+    if !(is_of_notices && finding.is_refuted())
+        && let Some(poison) = healed_poison(run, &subjects)
+    {
         add_doubt(finding, effect, reason, poison);
     }
 
@@ -77,7 +87,7 @@ fn add_doubt(finding: &mut Finding, effect: WorkEffect, reason: Reason, work: Mi
         let is_too_low = finding.limit.is_some_and(|limit| !limit.is_upper);
         match effect {
             WorkEffect::None | WorkEffect::FinalState => false,
-            WorkEffect::Notices(_) => work.could_go_on && !work.blocks_others,
+            WorkEffect::Notices(_) => work.could_go_on,
             WorkEffect::DeadLetters | WorkEffect::OnePerItem | WorkEffect::Unbounded => {
                 is_too_low && work.could_go_on
             }
