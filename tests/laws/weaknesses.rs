@@ -249,6 +249,9 @@ fn a_settled_design_that_a_run_refutes_fails_its_review() {
         file["duration"] = json!((settled + Span::from_secs(30)).to_string());
         super::remove(&mut file, &["limits"]);
 
+        // With constant latencies, the two quantiles would be equal.
+        file["network"]["latency"] = json!({ "exponential": { "mean": "1ms" } });
+
         let run = run_file(&file, 1);
         let measured = run.history().operations.iter().filter(|it| it.intended.as_nanos() >= settled.as_nanos());
         let mut latencies: Vec<_> = measured.map(|it| it.completed.since(it.intended)).collect();
