@@ -194,6 +194,12 @@ fn poison_that_heals_with_the_load_has_not_run_its_course() {
     let healed = run(&file);
     assert_eq!((healed.verdict, doubts(&healed)), (Verdict::Inconclusive, vec![("later_abandoned", 1)]));
 
+    // The message blocks its partition, so any number of others could expire behind it.
+    file["hypothesis"]["always"] =
+        json!([{ "of": "billing", "figure": { "name": "expired_messages", "at_most": 5 } }]);
+    assert_eq!(run(&file).verdict, Verdict::Inconclusive);
+
+    file["hypothesis"]["always"] = json!(["lost_writes"]);
     file["faults"][0]["errors"]["for"] = json!("5s");
     assert_eq!(run(&file).verdict, Verdict::Holds);
 }
