@@ -11,6 +11,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
 use crate::check::{Verdict, counted};
+use crate::explore::endless_code::note_refutation;
 use crate::explore::origin::{FoundBy, Origin};
 use crate::explore::{CorpusEntry, Hunt, Shrunk, recheck};
 use crate::kernel::Span;
@@ -262,6 +263,11 @@ fn search(scenario: &Scenario, arguments: &HuntArguments) -> Result<(Hunt, Durat
     let bar = ProgressBar::new(seeds.end - seeds.start)
         .with_style(ProgressStyle::with_template(template).expect("the template is right"));
     let watch = |hunt: &Hunt| {
+        if let Some((seed, failure)) = &hunt.found {
+            note_refutation(|| {
+                format!("{failure}, under seed {seed}. `--seeds {seed}..{} --no-shrink` reports it.", seed + 1)
+            });
+        }
         bar.set_position(hunt.runs);
         bar.set_message(counted(hunt.exposure.faults, "fault"));
     };

@@ -17,7 +17,7 @@ use super::output::CommandError;
 use super::writing;
 
 /// The revision of the simulation. Raise it with each change that gives some scenario and seed another digest, verdict or figure.
-pub(super) const SIMULATION_REVISION: u32 = 8;
+pub(super) const SIMULATION_REVISION: u32 = 9;
 
 /// The first line of a journal. It identifies the sweep, so that rows of different sweeps are never mixed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

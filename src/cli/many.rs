@@ -9,6 +9,7 @@ use std::time::Duration;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
+use crate::explore::endless_code::note_refutation;
 use crate::explore::{Discord, Measure, Row, Sweep, SweepError};
 use crate::report::{default_timeouts_sentence, omissions_sentence, shell_word, starvation_sentence};
 use crate::scenario::Scenario;
@@ -112,6 +113,9 @@ pub(super) fn make_with(
     let interrupted = interrupted();
     let mut has_enough = false;
     let counted = |finished: Row| {
+        if finished.class.is_some() {
+            note_refutation(|| format!("the run of seed {}.", finished.seed));
+        }
         progress.inc(1);
         let flow = row(finished);
         has_enough |= flow.is_break();

@@ -81,7 +81,7 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand};
 use crate::scenario::Registry;
 
 pub use diagnostics::render;
-use output::{CommandError, Output, Terminal, wants_colours};
+use output::{CommandError, Output, StandardOutput, Terminal, wants_colours};
 
 /// A deterministic simulator of distributed systems.
 ///
@@ -173,7 +173,7 @@ pub fn main(registry: Registry) -> ExitCode {
     let terminal = Terminal { colour, width, is_interactive: are_terminals && std::io::stdin().is_terminal() };
 
     // The streams stay unlocked, because a user's node may print on another thread.
-    ExitCode::from(run_on(&registry, std::env::args_os(), &mut std::io::stdout(), &mut std::io::stderr(), terminal))
+    ExitCode::from(run_on(&registry, std::env::args_os(), &mut StandardOutput, &mut std::io::stderr(), terminal))
 }
 
 /// Runs a command line and returns the exit code. `arguments` begin with the program's path, whose file stem names the program in

@@ -3,8 +3,9 @@
 use serde_json::json;
 
 use crate::check::Verdict;
-use crate::explore::{Difference, recheck};
-use crate::report::{CAUSES_OF_NONDETERMINISM, TraceFile, difference, document, shell_word};
+use crate::explore::{Difference, recheck, repeat_once};
+use crate::host::End;
+use crate::report::{TraceFile, causes_of_nondeterminism, difference, document, shell_word};
 use crate::scenario::{Run, Scenario};
 
 use super::output::{CommandError, Output, OutputFormat};
@@ -37,7 +38,7 @@ pub(super) fn report(
         OutputFormat::Json => {
             let mut document = document(name, one);
             document["changes"] = json!(changes);
-            document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts });
+            document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts, "statics": one.details().divergence.statics });
             output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {
@@ -45,9 +46,10 @@ pub(super) fn report(
             let at = if set.is_empty() { String::new() } else { format!(" with {}", set.join(", ")) };
             let again = again.map_or_else(String::new, |command| format!("\nlook:  {command}\n"));
             output.say(&format!(
-                "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\n{CAUSES_OF_NONDETERMINISM}\n{again}",
+                "NONDETERMINISTIC\n\nTwo runs of seed {}{at} differ in {}.\n{parts}\n{}\n{again}",
                 one.seed,
                 found.what.join(", "),
+                causes_of_nondeterminism(one),
             ));
         }
     }
@@ -69,6 +71,23 @@ pub(super) fn check_programs(
     let (run, other) = quietly(|| recheck(scenario, seed, false))?.0;
     Ok(other.map(|(second, found)| {
         report(DivergentRuns { name, changes, runs: [&run, &second], found: &found }, None, format, output)
+    }))
+}
+
+/// As [`check_programs`], after the first run has been made. A run that was refused is not repeated.
+pub(super) fn repeat_programs(
+    (scenario, run): (&Scenario, &Run),
+    (name, changes): (&str, &[String]),
+    format: OutputFormat,
+    output: &mut Output<'_>,
+) -> Result<Option<u8>, CommandError> {
+    if scenario.programs().is_empty() || matches!(run.ended_early, Some(End::Unsupported { .. })) {
+        return Ok(None);
+    }
+
+    let divergence = quietly(|| repeat_once(scenario, run))?.0;
+    Ok(divergence.map(|(one, other, found)| {
+        report(DivergentRuns { name, changes, runs: [&one, &other], found: &found }, None, format, output)
     }))
 }
 

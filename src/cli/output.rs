@@ -6,6 +6,7 @@ use std::path::Path;
 
 use clap::ValueEnum;
 
+use crate::host::Ambient;
 use crate::report::visible;
 use crate::scenario::Problems;
 
@@ -46,6 +47,24 @@ pub(super) struct Output<'a> {
     stdout_error: Option<io::Error>,
     /// The errors of output files that were written after the work.
     file_errors: Vec<CommandError>,
+}
+
+/// The standard output of the process, without the unfinished line that a simulated program may have left in its buffer.
+pub(super) struct StandardOutput;
+
+impl Write for StandardOutput {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        // The thread of a run writes to the standard error instead.
+        if Ambient::is_enabled() {
+            _ = Ambient::isolated(0, || io::stdout().flush());
+        }
+        let mut stdout = io::stdout().lock();
+        stdout.write_all(bytes).and_then(|()| stdout.flush()).map(|()| bytes.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.write(&[]).map(drop)
+    }
 }
 
 /// The properties of the terminal.

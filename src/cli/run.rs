@@ -8,6 +8,7 @@ use clap::Args;
 use serde_json::json;
 
 use crate::check::{Verdict, counted};
+use crate::explore::endless_code::note_refutation;
 use crate::explore::origin::checksum;
 use crate::explore::{Detail, Row, check_determinism};
 use crate::kernel::Time;
@@ -120,18 +121,18 @@ pub(super) fn run(
         if run.details().window.is_none() {
             return Ok(finish(registry, files, &run, None, output));
         }
-    } else if let Some(code) = nondeterminism::check_programs(
-        (&scenario, seed),
-        (&arguments.chosen.scenario, &arguments.chosen.changes),
-        arguments.format,
-        output,
-    )? {
-        return Ok(code);
     }
 
     let wanted = arguments.wanted_records();
     let (mut run, elapsed) = memory::run_within_limit(&scenario, seed, wanted, output)?;
     let is_interrupted = || interrupted().load(Ordering::Relaxed);
+    if !arguments.check_determinism && !is_interrupted() {
+        let origin = (arguments.chosen.scenario.as_str(), &arguments.chosen.changes[..]);
+        if let Some(code) = nondeterminism::repeat_programs((&scenario, &run), origin, arguments.format, output)? {
+            return Ok(code);
+        }
+    }
+
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
     if wants_trace && !wanted.has_trace() && !is_interrupted() {
         // Traces are recorded only on demand, so repeat the run with tracing. Determinism makes it the same run.
@@ -196,6 +197,8 @@ fn finish(
     let is_text = arguments.format == OutputFormat::Human;
     let searches = is_text && !arguments.no_why && matches!(run.verdict, Verdict::Refuted(_));
     if searches {
+        note_refutation(|| "the run itself. `--no-why` prints its report without any repeat.".to_owned());
+
         // From here on, an interrupt only ends the repeats.
         wait_at_next_interrupt();
     }

@@ -2,8 +2,10 @@
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
+use std::time::Duration;
 
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
@@ -77,6 +79,9 @@ pub(super) fn duration(text: &str) -> Result<Span, String> {
 /// The default limit on the number of runs for shrinking.
 const BUDGET: u64 = 2_000;
 
+/// The time between two lines of progress outside a terminal.
+const LINES_APART: Duration = Duration::from_secs(15);
+
 pub(super) fn run(
     registry: &Registry,
     arguments: &ShrinkArguments,
@@ -99,11 +104,11 @@ pub(super) fn run(
         is_untested.set(is_inconclusive);
         explore::Failure::of_run(run).filter(|_| !is_inconclusive)
     };
-    let progress = progress(limit.is_none().then_some(runs));
-    let watch = |runs, size| show(&progress, runs, size);
+    let progress = Progress::new(limit.is_none().then_some(runs));
+    let watch = |runs, size| progress.show(runs, size);
     let shrinking = Shrinking { judge: &judge, is_over: &is_over, watch: &watch, ..Shrinking::new(registry, runs) };
     let outcome = shrinking.shrink_pinned(&scenario, seed, &arguments.pins);
-    progress.finish_and_clear();
+    progress.bar.finish_and_clear();
     let is_interrupted = interrupted().load(Ordering::Relaxed);
     if let (Err(ShrinkError::Run(RunError::Cancelled)), true) = (&outcome, is_interrupted) {
         output.hint(&format!("interrupted before the first run of {name} ended: nothing was written"));
@@ -138,26 +143,43 @@ pub(super) fn run(
 
 /// Shrinks a run within the default budget, or until the user interrupts.
 pub(super) fn with_progress(registry: &Registry, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
-    let progress = progress(Some(BUDGET));
-    let watch = |runs, size| show(&progress, runs, size);
+    let progress = Progress::new(Some(BUDGET));
+    let watch = |runs, size| progress.show(runs, size);
     let is_over = || interrupted().load(Ordering::Relaxed);
 
     let outcome =
         Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, BUDGET) }.shrink(scenario, seed);
-    progress.finish_and_clear();
+    progress.bar.finish_and_clear();
     outcome
 }
 
-/// The progress bar of shrinking; `runs` is the limit on runs, if there is one.
-fn progress(runs: Option<u64>) -> ProgressBar {
-    let of = if runs.is_some() { "{bar:40} {pos} of at most {len} runs" } else { "{spinner} {pos} runs" };
-    let style = ProgressStyle::with_template(&format!("{of}, {{per_sec}}; {{msg}}")).expect("the template is right");
-    runs.map_or_else(ProgressBar::new_spinner, ProgressBar::new).with_style(style)
+/// Shows how far shrinking has come: as a bar in a terminal, and otherwise as a line now and then.
+struct Progress {
+    bar: ProgressBar,
+    next_line: Cell<Duration>,
 }
 
-fn show(progress: &ProgressBar, runs: u64, size: Size) {
-    progress.set_position(runs);
-    progress.set_message(format!("left: {size}"));
+impl Progress {
+    /// `runs` is the limit on runs, if there is one.
+    fn new(runs: Option<u64>) -> Self {
+        let of = if runs.is_some() { "{bar:40} {pos} of at most {len} runs" } else { "{spinner} {pos} runs" };
+        let style =
+            ProgressStyle::with_template(&format!("{of}, {{per_sec}}; {{msg}}")).expect("the template is right");
+        let bar = runs.map_or_else(ProgressBar::new_spinner, ProgressBar::new).with_style(style);
+        Self { bar, next_line: Cell::new(LINES_APART) }
+    }
+
+    fn show(&self, runs: u64, size: Size) {
+        self.bar.set_position(runs);
+        self.bar.set_message(format!("left: {size}"));
+
+        let elapsed = self.bar.elapsed();
+        if self.bar.is_hidden() && elapsed >= self.next_line.get() {
+            self.next_line.set(elapsed + LINES_APART);
+            let limit = self.bar.length().map(|limit| format!(" of at most {limit}")).unwrap_or_default();
+            _ = writeln!(std::io::stderr(), "shrinking: {runs}{limit} runs; left: {size}");
+        }
+    }
 }
 
 /// A group of runs with the same failure, and the shrunk run of its lowest seed.

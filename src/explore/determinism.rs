@@ -5,10 +5,10 @@
 use std::hash::{Hash, Hasher};
 
 use partita_check::{Check, Verdict};
-use partita_host::{Census, End};
+use partita_host::{Ambient, Census, End};
 use partita_kernel::{StableHasher, Time, Trace, stable_hash};
 use partita_load::{History, Operation, Outcome};
-use partita_scenario::{Run, RunError, RunOptions, Scenario};
+use partita_scenario::{DivergenceClues, Run, RunError, RunOptions, Scenario};
 
 use super::quiet::quietly;
 
@@ -30,20 +30,34 @@ pub struct Difference {
 /// If the scenario cannot be run.
 pub fn check_determinism(scenario: &Scenario, seed: u64) -> Result<(Run, Run, Option<Difference>), RunError> {
     let options = RunOptions { seed, keep_trace: true };
-    // The second run is quiet, so that a panic is printed only once.
-    let (first, second) = (scenario.run(options)?, quietly(|| scenario.run(options))?);
-    let mut what = Fingerprint::of(&first).differences(&Fingerprint::of(&second));
+    let mut first = scenario.run(options)?;
+    let expected = Fingerprint::of(&first);
 
-    if what.is_empty() {
-        let untraced = quietly(|| scenario.measure(seed))?;
-        if untraced.digest().value() != first.digest().value() {
+    // The other runs are quiet, so that a panic is printed only once.
+    let mut second = quietly(|| scenario.run(options))?;
+    let mut what = expected.differences(&Fingerprint::of(&second));
+    if what.is_empty() && quietly(|| scenario.measure(seed))?.digest().value() != expected.digest {
+        // A counter in a static may matter only once it has another digit. The trace is to blame only if the next run agrees again.
+        second = quietly(|| scenario.run(options))?;
+        what = expected.differences(&Fingerprint::of(&second));
+        if what.is_empty() {
             what.push("digest, if only one of them keeps a trace");
         }
     }
+    if what.is_empty() {
+        return Ok((first, second, None));
+    }
 
     let event = first_difference(&first.trace, &second.trace);
-    let difference = (!what.is_empty()).then_some(Difference { what, event });
-    Ok((first, second, difference))
+    first.note_divergence(clues(scenario, seed, [&expected, &Fingerprint::of(&second)]));
+    Ok((first, second, Some(Difference { what, event })))
+}
+
+fn clues(scenario: &Scenario, seed: u64, [one, other]: [&Fingerprint; 2]) -> DivergenceClues {
+    DivergenceClues {
+        refusal: one.refusal.clone().xor(other.refusal.clone()),
+        statics: Ambient::statics_changed_by(|| _ = quietly(|| scenario.measure(seed))),
+    }
 }
 
 /// Runs a scenario twice without a trace, and holds only one run at a time. The runs have causes and notes if they are `explained`.
@@ -58,17 +72,42 @@ pub fn recheck(
 ) -> Result<(Run, Option<(Run, Difference)>), RunError> {
     let first = Fingerprint::of(&scenario.run_for_recheck(seed, explained, false)?);
     let mut second = quietly(|| scenario.run_for_recheck(seed, explained, true))?;
-    let what = first.differences(&Fingerprint::of(&second));
-    if what.is_empty() {
+    let repeat = Fingerprint::of(&second);
+    if first.differences(&repeat).is_empty() {
         // The repeat may have formatted its records, but it has kept none.
         second.trace.replace_records(Trace::counting());
         return Ok((second, None));
     }
 
-    // A rare difference may not show again, and counts nevertheless.
     drop(second);
-    let (one, other, difference) = quietly(|| check_determinism(scenario, seed))?;
-    Ok((one, Some((other, difference.unwrap_or(Difference { what, event: None })))))
+    let (one, other, difference) = describe(scenario, seed, [&first, &repeat])?;
+    Ok((one, Some((other, difference))))
+}
+
+/// Repeats a run without its optional records. If the repeat differs, it returns two runs with traces, and the difference.
+///
+/// # Errors
+/// If the scenario cannot be run.
+pub fn repeat_once(scenario: &Scenario, run: &Run) -> Result<Option<(Run, Run, Difference)>, RunError> {
+    let repeat = quietly(|| scenario.run_for_recheck(run.seed, false, true))?;
+
+    // The explanations of checks depend on the records.
+    let [first, repeat] =
+        [run, &repeat].map(|run| Fingerprint { verdict: (run.verdict, Vec::new()), ..Fingerprint::of(run) });
+    if first.differences(&repeat).is_empty() {
+        return Ok(None);
+    }
+    describe(scenario, run.seed, [&first, &repeat]).map(Some)
+}
+
+/// Makes two more runs with traces, after two runs have differed. A rare difference may not show again, and counts nevertheless.
+fn describe(scenario: &Scenario, seed: u64, seen: [&Fingerprint; 2]) -> Result<(Run, Run, Difference), RunError> {
+    let (mut one, other, difference) = quietly(|| check_determinism(scenario, seed))?;
+    if difference.is_none() {
+        one.note_divergence(clues(scenario, seed, seen));
+    }
+    let difference = difference.unwrap_or_else(|| Difference { what: seen[0].differences(seen[1]), event: None });
+    Ok((one, other, difference))
 }
 
 /// The parts of a run that its repeat has to match. The large ones are hashed.
@@ -79,6 +118,8 @@ struct Fingerprint {
     metrics: (u64, Census),
     final_state: u64,
     end: (Option<End>, Time),
+    /// The sentence on the code that could not be simulated.
+    refusal: Option<String>,
 }
 
 impl Fingerprint {
@@ -92,6 +133,12 @@ impl Fingerprint {
             metrics: (stable_hash(&(counts, metrics.latencies())), run.census.clone()),
             final_state: run.final_state,
             end: (run.ended_early.clone(), run.simulated),
+            refusal: match &run.ended_early {
+                Some(End::Unsupported { node, explanation, .. }) => {
+                    Some(format!("{} {explanation}", run.name(*node)))
+                }
+                _ => None,
+            },
         }
     }
 

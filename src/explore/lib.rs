@@ -8,6 +8,8 @@ mod coverage;
 mod crash_points;
 mod detail;
 mod determinism;
+#[doc(hidden)]
+pub mod endless_code;
 mod exhaustive;
 mod figures;
 mod hunt;
@@ -38,9 +40,9 @@ pub use coverage::{Coverage, Plateau, Sight};
 pub use crash_points::crash_points_and_rest;
 pub use crash_points::{CrashPoint, CrashPoints, CrashPointsError, crash_points};
 pub use detail::{Asked, Bucket, Detail, WithinRun};
-#[doc(hidden)]
-pub use determinism::recheck;
 pub use determinism::{Difference, check_determinism, first_difference};
+#[doc(hidden)]
+pub use determinism::{recheck, repeat_once};
 pub use exhaustive::{DeviationLevel, Exhaustive, Exploration, ExploreError, Extent, FoundFailure};
 pub use figures::{FigureMean, figure_means};
 pub use latencies::{Counts, Latencies, histogram_log};

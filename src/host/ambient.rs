@@ -16,7 +16,11 @@ const LEAP: u64 = 1_000_000_000;
 /// Calls a run, given its seed, on a fresh thread.
 type Isolation = fn(u64, &mut (dyn FnMut() + Send));
 
+/// Calls a run, and returns the names of the statics that it has changed.
+type StaticsWatch = fn(&mut dyn FnMut()) -> Vec<String>;
+
 static ISOLATION: OnceLock<Isolation> = OnceLock::new();
+static STATICS_WATCH: OnceLock<StaticsWatch> = OnceLock::new();
 
 // Allocators read clocks too, so none of these allocates or has a destructor.
 thread_local! {
@@ -55,6 +59,16 @@ impl Ambient {
     /// Passes all later runs of this process through `isolation`.
     pub fn enable(isolation: Isolation) {
         ISOLATION.get_or_init(|| isolation);
+    }
+
+    /// Sets the function behind [`Self::statics_changed_by`].
+    pub fn watch_statics_with(watch: StaticsWatch) {
+        STATICS_WATCH.get_or_init(|| watch);
+    }
+
+    /// Returns the names of the statics of users and their libraries that a run changes. If nothing can watch them, it makes no run.
+    pub fn statics_changed_by(mut run: impl FnMut()) -> Vec<String> {
+        STATICS_WATCH.get().map(|watch| watch(&mut run)).unwrap_or_default()
     }
 
     /// Whether runs are isolated.

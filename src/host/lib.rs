@@ -113,7 +113,8 @@ pub use network::message_log::{Passage, SentMessage};
 pub use network::priorities::PrioritySettings;
 #[doc(hidden)]
 pub use network::tcp::{
-    Keepalive, Payload, RETRANSMISSIONS, Receipt, ResendTimer, Segment, SegmentContent, TcpSettings, TcpStack,
+    FirstWindow, FutileSegment, Keepalive, Payload, RETRANSMISSIONS, Receipt, ResendTimer, Segment, SegmentContent,
+    TcpSettings, TcpStack,
 };
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
@@ -137,7 +138,7 @@ pub use service::Birth;
 pub use simulation::{Limits, Simulation, Step};
 pub use switches::SwitchId;
 #[doc(hidden)]
-pub use tasks::{Remark, TaskPoint};
+pub use tasks::{Remark, RemarkKind, TaskPoint};
 pub use telemetry::accounts::{GuardAccount, StateTime};
 #[doc(hidden)]
 pub use telemetry::measures::{CACHE_HITS, CACHE_MISSES, CacheCorrections, CallCounts};

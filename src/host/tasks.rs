@@ -2,6 +2,7 @@
 
 use partita_kernel::Time;
 
+use crate::core::Core;
 use crate::internals::Internals;
 use crate::telemetry::excerpt::RecordSink;
 use crate::{NodeId, Simulation};
@@ -45,8 +46,22 @@ pub struct Remark {
     pub node: NodeId,
     /// A sentence without its subject, which is the node.
     pub predicate: String,
-    /// Whether a long story leaves it out first.
-    pub is_minor: bool,
+    /// Its part in a story.
+    pub kind: RemarkKind,
+}
+
+/// How much a remark matters to a story.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum RemarkKind {
+    /// A step that a story keeps as long as it can.
+    Major,
+    /// A task is stalled or preempted. A story folds a long series of these.
+    Reordering,
+    /// A step that a long story leaves out first.
+    Minor,
+    /// A line of a log, which is minor too. A story leaves out those of the start-up.
+    Log,
 }
 
 impl Internals<'_> {
@@ -57,17 +72,17 @@ impl Internals<'_> {
     }
 
     /// Adds a [`Remark`].
-    pub fn remark(&mut self, predicate: String, is_minor: bool) {
-        if self.keeps_remarks() && matches!(self.core.sink, RecordSink::Trace) {
-            let records_before = self.core.trace.records().len();
-            self.core.remarks.push(Remark {
-                at: self.core.now(),
-                records_before,
-                node: self.me,
-                predicate,
-                is_minor,
-            });
+    pub fn remark(&mut self, predicate: String, kind: RemarkKind) {
+        if let Some(records_before) = self.core.next_kept_record() {
+            self.core.remarks.push(Remark { at: self.core.now(), records_before, node: self.me, predicate, kind });
         }
+    }
+}
+
+impl Core {
+    /// Returns the index of the next record, if the run keeps its whole trace.
+    pub(crate) fn next_kept_record(&self) -> Option<usize> {
+        (self.trace.is_keeping() && matches!(self.sink, RecordSink::Trace)).then(|| self.trace.records().len())
     }
 }
 

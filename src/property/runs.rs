@@ -2,7 +2,7 @@
 
 use crate::explore::{quietly, recheck};
 use crate::host::End;
-use crate::report::{CAUSES_OF_NONDETERMINISM, TraceFile, difference, failed_story};
+use crate::report::{TraceFile, causes_of_nondeterminism, difference, failed_story};
 use crate::scenario::{Run, RunError, RunOptions, Scenario};
 
 /// Repeats a run with its trace, without printing its panics again.
@@ -34,9 +34,10 @@ fn play_twice(scenario: &Scenario, seed: u64) -> Result<Run, String> {
     let trace = |run: &Run| TraceFile::of(&scenario.title, run);
     let parts = trace(&run).zip(trace(&second)).and_then(|(one, other)| difference(&one, &other));
     Err(format!(
-        "Two runs of seed {seed} of {:?} differ in {}.\n{}\n{CAUSES_OF_NONDETERMINISM}",
+        "Two runs of seed {seed} of {:?} differ in {}.\n{}\n{}",
         scenario.title,
         found.what.join(", "),
-        parts.unwrap_or_default()
+        parts.unwrap_or_default(),
+        causes_of_nondeterminism(&run)
     ))
 }

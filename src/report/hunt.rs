@@ -67,7 +67,8 @@ impl HuntReport<'_> {
             ));
         }
 
-        lines.push(("tested with", exposure_in_words(exposure)));
+        lines.push(("tested with", exposure_in_words(exposure, self.scenario.shows_leaders())));
+        lines.extend(self.scenario.hidden_failovers().into_iter().map(|sentence| ("failover", sentence)));
         if exposure.walks > 0 {
             lines.push((
                 "walks",
@@ -121,12 +122,14 @@ impl HuntReport<'_> {
     }
 }
 
-fn exposure_in_words(Exposure { faults, answered_under_faults, leader_changes, restarts, .. }: Exposure) -> String {
+fn exposure_in_words(exposure: Exposure, shows_leaders: bool) -> String {
+    let Exposure { faults, answered_under_faults, leader_changes, restarts, .. } = exposure;
+    let leaders =
+        if shows_leaders { format!("{} of leader, ", counted(leader_changes, "change")) } else { String::new() };
     format!(
-        "{}, {} answered during them, {} of leader, {}",
+        "{}, {} answered during them, {leaders}{}",
         counted(faults, "fault"),
         counted(answered_under_faults, "operation"),
-        counted(leader_changes, "change"),
         counted(restarts, "restart")
     )
 }

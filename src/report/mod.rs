@@ -76,7 +76,7 @@ pub(crate) use hunt::HuntReport;
 pub use json::document;
 pub use many::{PointSummary, SummarySubject};
 pub use means::figures_table;
-pub(crate) use nondeterminism::CAUSES_OF_NONDETERMINISM;
+pub(crate) use nondeterminism::causes_of_nondeterminism;
 #[cfg(feature = "cli")]
 pub(crate) use page::RecordedPage;
 pub use page::page;

@@ -1,7 +1,13 @@
 //! The advice at the end of every report on two runs that should be equal.
 
+use crate::host::Ambient;
+use crate::scenario::{DivergenceClues, Run};
+
+/// The largest number of statics that a report names.
+const NAMED_STATICS: usize = 8;
+
 /// The usual causes of nondeterminism, each with its remedy.
-pub(crate) const CAUSES_OF_NONDETERMINISM: &str = "\
+const USUAL_CAUSES: &str = "\
 A node, or a library in it, uses something outside its context. The usual causes:
   thread_rng, OsRng, Uuid::new_v4     seed the library with cx.random_seed(), or override what it draws
   iterating a HashMap or HashSet      use a BTreeMap or a fixed hasher, or sort the library's output
@@ -10,3 +16,33 @@ A node, or a library in it, uses something outside its context. The usual causes
   an address in a Debug output        print an id instead
   a side effect of Debug or a log     remove it; building a HashMap is one, because it changes the order of all later ones
 On Linux, the package partita-std puts the first three under the seed: call partita_std::enable().";
+
+/// The causes that remain under `partita-std`.
+const CAUSES_UNDER_HOOKS: &str = "\
+A node, or a library in it, uses something that the seed does not decide. The usual causes:
+  a static                            create the value in the node, or in the main function of a program
+  the id of a thread                  seed the library when the node starts; for the crate fastrand, call fastrand::seed
+  an address, as a key or in a text   use an id instead
+  a side effect of Debug or a log     remove it; building a HashMap is one, because it changes the order of all later ones";
+
+/// Returns the likely causes for which another run of the same seed has differed from this one.
+pub(crate) fn causes_of_nondeterminism(run: &Run) -> String {
+    let DivergenceClues { refusal, statics } = &run.details().divergence;
+    if let Some(refusal) = refusal {
+        return format!(
+            "Only one of the runs was refused, as happens if a library tries something once and keeps the result in a static:\n  {refusal}"
+        );
+    }
+
+    let usual = if Ambient::is_enabled() { CAUSES_UNDER_HOOKS } else { USUAL_CAUSES };
+    if statics.is_empty() {
+        return usual.to_owned();
+    }
+
+    let names: String = statics.iter().take(NAMED_STATICS).map(|name| format!("  {name}\n")).collect();
+    format!(
+        "Each run changes these statics, so the next one starts from another state:\n{names}\
+         If such a static is in a dependency, make it a `thread_local!` in a copy of that crate, and name the copy under\n\
+         [patch.crates-io] in Cargo.toml. Each run has a fresh thread.\n\n{usual}"
+    )
+}

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Exchange, NodeId, NotDone, Remark, Reply, Tag, Value};
+use crate::host::{Exchange, NodeId, NotDone, RemarkKind, Reply, Tag, Value};
 use crate::kernel::{Arrange, Time};
 use crate::scenario::Run;
 
@@ -12,8 +12,17 @@ use super::visible::visible;
 const MOST: usize = 60;
 const MOST_REMARKS: usize = 30;
 
+/// More of the minor remarks, such as the log of an election, would bury the other steps.
+const MOST_MINOR_REMARKS: usize = 10;
+
 /// Remarks after the climax are mostly those of background tasks.
 const LATE_REMARKS: usize = 2;
+
+/// More equal remarks of one node than this are one step.
+const MOST_REPEATS: usize = 3;
+
+/// So are more stalls and preemptions than this. They are then the background of the run, and not the few that make a race.
+const MOST_REORDERINGS: usize = 12;
 
 /// The longest note that a story shows in full, in characters.
 const LONGEST_NOTE: usize = 200;
@@ -29,13 +38,11 @@ pub(super) fn protocol_steps(run: &Run, climax: Time) -> (Vec<(Time, String)>, u
     steps.extend(calls(run));
     steps.arrange_by_key(|step| step.at);
 
-    let all_remarks = &run.details().remarks;
-    let end = all_remarks.partition_point(|remark| remark.at <= climax) + LATE_REMARKS;
-    let relevant = all_remarks.get(..end).unwrap_or(all_remarks);
-    let total = steps.len() + relevant.len();
-
-    let major = around(remarks(run, relevant, false), climax, MOST_REMARKS);
-    let minor = around(remarks(run, relevant, true), climax, MOST_REMARKS - major.len());
+    let (major, minor): (Vec<_>, Vec<_>) = remarks(run, climax).into_iter().partition(|(is_major, _)| *is_major);
+    let total = steps.len() + major.len() + minor.len();
+    let major = around(major.into_iter().map(|(_, step)| step).collect(), climax, MOST_REMARKS);
+    let room = MOST_MINOR_REMARKS.min(MOST_REMARKS - major.len());
+    let minor = around(minor.into_iter().map(|(_, step)| step).collect(), climax, room);
     let mut shown: Vec<_> = [around(steps, climax, MOST), major, minor].into_iter().flatten().collect();
     shown.arrange_by_key(|step| (step.at, step.order));
 
@@ -61,15 +68,43 @@ fn around(steps: Vec<InnerStep>, climax: Time, most: usize) -> Vec<InnerStep> {
     steps.into_iter().skip(first).take(most).collect()
 }
 
-fn remarks(run: &Run, remarks: &[Remark], is_minor: bool) -> Vec<InnerStep> {
-    let remarks = remarks.iter().enumerate().filter(|(_, remark)| remark.is_minor == is_minor);
-    remarks
-        .map(|(number, remark)| InnerStep {
-            at: remark.at,
-            order: (remark.records_before, number),
-            says: format!("{} {}", run.name(remark.node), one_line(&remark.predicate)),
-        })
-        .collect()
+/// Returns the remarks from the end of the start-up until just after the climax, each with whether it is major.
+fn remarks(run: &Run, climax: Time) -> Vec<(bool, InnerStep)> {
+    let all = &run.details().remarks;
+    let end = all.partition_point(|remark| remark.at <= climax) + LATE_REMARKS;
+    let start_up = first_stimulus(run).filter(|&first| first < climax);
+    let mut relevant: Vec<_> = all.iter().enumerate().take(end).collect();
+    relevant.retain(|(_, remark)| remark.kind != RemarkKind::Log || Some(remark.at) > start_up);
+
+    let mut series = BTreeMap::<_, Vec<_>>::new();
+    for (number, remark) in relevant {
+        let text = if remark.kind == RemarkKind::Reordering { None } else { Some(&remark.predicate) };
+        series.entry((remark.node, text)).or_default().push((number, remark));
+    }
+
+    let mut steps = Vec::new();
+    for ((node, text), remarks) in series {
+        let is_folded = remarks.len() > if text.is_some() { MOST_REPEATS } else { MOST_REORDERINGS };
+        let times = format!("{} times until {}", remarks.len(), remarks[remarks.len() - 1].1.at);
+
+        for &(number, remark) in if is_folded { &remarks[..1] } else { &remarks[..] } {
+            let says = match text {
+                _ if !is_folded => format!("{} {}", run.name(node), one_line(&remark.predicate)),
+                Some(text) => format!("{} {} ({times})", run.name(node), one_line(text)),
+                None => format!("{} stalls or preempts a task {times}", run.name(node)),
+            };
+            let step = InnerStep { at: remark.at, order: (remark.records_before, number), says };
+            steps.push((matches!(remark.kind, RemarkKind::Major | RemarkKind::Reordering), step));
+        }
+    }
+    steps.arrange_by_key(|(_, step)| step.order);
+    steps
+}
+
+/// Returns the start of the first operation or fault. Until then, the system only starts up.
+pub(super) fn first_stimulus(run: &Run) -> Option<Time> {
+    let starts = run.history().operations.iter().map(|operation| operation.invoked);
+    starts.chain(run.faults.iter().filter_map(|fault| fault.start)).min()
 }
 
 /// A note that a node has made one or more times in a row.

@@ -67,7 +67,12 @@ pub use {
         turning_points::{Turn, TurnEvent},
     },
     model::guarantee::Guarantee,
-    pipeline::{details::TraceWindow, records::WantedRecords, replay::WholeFailure, upgrades::UpgradedDesign},
+    pipeline::{
+        details::{DivergenceClues, TraceWindow},
+        records::WantedRecords,
+        replay::WholeFailure,
+        upgrades::UpgradedDesign,
+    },
 };
 
 /// The earlier name of [`TreeValue`].

@@ -46,6 +46,7 @@ use crate::run::ending::FollowedWork;
 use crate::run::epilogue::{ActiveEpilogue, event_budget};
 use crate::run::error::RunError;
 use crate::run::open_work::WorkKind;
+use crate::run::repeated_reads::RepeatedReads;
 
 /// How much of a [`Run`] is filled in.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -218,6 +219,7 @@ impl Scenario {
                     self.run_probe(probe, options)
                 })?;
             scenario.warnings = self.warnings.clone();
+            scenario.refusal_in_probe.clone_from(&profile.refusal);
             drawn = Some((scenario, values.into_iter().fold(recipe, |recipe, values| format!("{recipe} {values}"))));
         }
 
@@ -262,6 +264,8 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
             frozen: &run.frozen,
             lost_machines: &run.lost_machines,
             awaited_services: &|state| questions.awaited_services(state),
+            unconfirmed_objects: &|state| questions.unconfirmed_objects(state),
+            repeated_reads: RepeatedReads::new(run.seed),
             is_simulating,
         };
 
@@ -291,6 +295,10 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
 /// Observes, judges and explains a run that has been driven to its end.
 fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_simulating: fn(bool)) -> Run {
     let footprint = active.simulation.footprint();
+    let ended_early = match ended_early {
+        Some(End::Unsupported { .. } | End::Cancelled) => ended_early,
+        _ => active.scenario.refusal_in_probe.clone().or(ended_early),
+    };
     let is_draining = ended_early.is_none() && active.life_cycles.open_grace(&active.simulation).is_some();
     let mut finished = FinishedRun::new(active, ended_early, footprint);
     let has_work = is_draining || !finished.ending.open_work.is_empty() && !finished.scenario.is_probe();
@@ -313,7 +321,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     // In a healthy run nothing is open, and the checks go on with the evidence that has shown this.
     let services = ServiceEvidence::of_all(&finished);
     let is_final = finished.ended_early.is_some()
-        || !has_work && OpenQuestions::new(&finished, &services).awaited_services(&finished.ending.sealed).is_empty();
+        || !has_work && OpenQuestions::new(&finished, &services).are_answered_in(&finished.ending.sealed);
     let has_skipped_epilogue = finished.scenario.skips_epilogue && !is_final;
     let services = if is_final {
         finished.simulation.forget_keys();
@@ -382,6 +390,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         turns,
         untested_replicas,
         remarks: finished.simulation.take_remarks(),
+        futile_segments: finished.simulation.take_futile_segments(),
+        divergence: Default::default(),
         waiting_tasks,
         only_reorders_tasks: finished.scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
         exposure,

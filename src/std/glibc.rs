@@ -1,15 +1,20 @@
-//! Four functions of glibc, which answer from the run or else forward. The only other unsafe code is in `net/glibc/`.
+//! Four functions of glibc, which answer from the run or else forward. All other unsafe code is in `glibc/` and `net/glibc/`.
 //!
 //! The linker prefers a program's own definition to that of a shared library. Allocators and locks call these functions, so they neither
 //! allocate nor lock.
 
+mod futures_select;
+
 use std::ffi::{CStr, c_int, c_long, c_uint, c_void};
+use std::ops::Range;
+use std::os::unix::fs::FileExt;
 use std::sync::atomic::{AtomicPtr, Ordering};
 
 use libc::{clockid_t, timespec};
 use partita::host::Ambient;
 
 use crate::run_thread::{entropy, is_in_run};
+pub(crate) use futures_select::seed_futures_select;
 
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
@@ -35,6 +40,13 @@ pub(crate) fn original(cache: &AtomicPtr<c_void>, name: &CStr) -> *mut c_void {
         cache.store(address, Ordering::Relaxed);
     }
     address
+}
+
+/// Returns a copy of some memory of this process. The kernel makes it, so those bytes may be uninitialised, or change meanwhile.
+pub(crate) fn copy_of_memory(addresses: &Range<usize>) -> Option<Vec<u8>> {
+    let mut bytes = vec![0; addresses.len()];
+    std::fs::File::open("/proc/self/mem").ok()?.read_exact_at(&mut bytes, addresses.start as u64).ok()?;
+    Some(bytes)
 }
 
 fn original_clock_gettime() -> ClockGettime {

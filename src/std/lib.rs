@@ -9,13 +9,19 @@
     not(target_feature = "crt-static")
 ))]
 mod glibc;
+#[cfg(not(all(
+    target_os = "linux",
+    target_env = "gnu",
+    target_pointer_width = "64",
+    any(target_arch = "x86_64", target_arch = "aarch64"),
+    not(target_feature = "crt-static")
+)))]
+#[path = "glibc/absent.rs"]
+mod glibc;
 #[cfg(feature = "net")]
 #[doc(hidden)]
 pub mod net;
 mod run_thread;
-
-#[cfg(all(feature = "net", not(all(target_os = "linux", target_env = "gnu"))))]
-compile_error!("the feature `net` needs Linux with glibc: run these tests in such a container");
 
 use std::env::consts::{ARCH, OS};
 use std::hash::{BuildHasher, RandomState};
@@ -36,6 +42,9 @@ pub fn enable() {
     static UNCONTROLLED: OnceLock<Option<&str>> = OnceLock::new();
 
     Ambient::enable(run_thread::isolate);
+    #[cfg(feature = "net")]
+    Ambient::watch_statics_with(net::statics_changed_by);
+
     if let Some(source) = UNCONTROLLED.get_or_init(uncontrolled_source) {
         panic!(
             "partita-std cannot control {source} in this program, which was built for {OS} on {ARCH}. It needs Linux on x86_64 or \

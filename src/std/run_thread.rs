@@ -8,6 +8,8 @@ use std::panic::resume_unwind;
 use partita::explore::quietly;
 use partita::kernel::stable_hash;
 
+use crate::glibc::seed_futures_select;
+
 /// The usual stack of a main thread.
 const STACK_BYTES: usize = 8 << 20;
 
@@ -23,15 +25,29 @@ thread_local! {
 
 /// Calls a run on a fresh thread, and waits for it.
 pub(crate) fn isolate(seed: u64, run: &mut (dyn FnMut() + Send)) {
+    #[cfg(feature = "net")]
+    let (watchdog, leash) = crate::net::Watchdog::new(seed);
+
     std::thread::scope(|scope| {
         let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, || {
+            #[cfg(feature = "net")]
+            let _until_end = leash.attach_to_this_thread();
             quietly(|| {
-                SEED.set(Some(seed));
+                adopt_seed(seed);
                 run();
             });
         });
-        thread.expect("the system allows one more thread").join().unwrap_or_else(|panic| resume_unwind(panic));
+        let thread = thread.expect("the system allows one more thread");
+
+        #[cfg(feature = "net")]
+        watchdog.watch();
+        thread.join().unwrap_or_else(|panic| resume_unwind(panic));
     });
+}
+
+fn adopt_seed(seed: u64) {
+    seed_futures_select(stable_hash(&(seed, "futures::select!")));
+    SEED.set(Some(seed));
 }
 
 /// Whether this is the thread of a run.
@@ -58,5 +74,5 @@ pub(crate) fn entropy(length: usize) -> Option<impl Iterator<Item = u8>> {
 pub(crate) fn seed_for_other_thread() -> impl FnOnce() + Send {
     // Libraries hardly ask for this length, so their requests shift no seed.
     let seed = entropy(7).into_iter().flatten().fold(0, |seed, byte| seed << 8 | u64::from(byte));
-    move || SEED.set(Some(seed))
+    move || adopt_seed(seed)
 }

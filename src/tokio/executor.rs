@@ -292,7 +292,7 @@ mod unstable {
 
     pub(super) fn configure(builder: &mut Builder, seed: [u8; 8], hooks: &Arc<Hooks>) -> Result<(), Stop> {
         builder.rng_seed(RngSeed::from_bytes(&seed));
-        if !hooks.stops_at_panic {
+        if !hooks.is_of_program {
             builder.unhandled_panic(UnhandledPanic::ShutdownRuntime);
         }
 

@@ -20,7 +20,7 @@ use crate::output::{Output, span};
 use crate::process::Process;
 use crate::schedule::Preemptions;
 use crate::system::{SPLIT, System};
-use crate::tasks::spawn_main;
+use crate::tasks::{Origin, spawn_own};
 
 /// A replica that runs an async program. Return it from [`Protocol::node`](partita::store::Protocol::node).
 ///
@@ -69,7 +69,7 @@ impl<M: Message + Send> AsyncNode<M> {
     where
         F: Future<Output = ()> + Send + 'static,
     {
-        let main: Main<M> = Box::new(move |host, inbox| spawn_main(main(host, inbox)));
+        let main: Main<M> = Box::new(move |host, inbox| spawn_own(Origin::Main, main(host, inbox)));
         Self { tick: Span::from_millis(1), state: NoClone::new(ProcessState::New(main, None)) }
     }
 

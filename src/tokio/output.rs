@@ -66,8 +66,8 @@ impl<M: Message + Send> Shared<M> {
     pub(crate) fn with_remarks(&self) -> MutexGuard<'_, Queues<M>> {
         let mut queues = self.queues();
         if self.keeps_remarks {
-            for journal::Entry { predicate, is_minor } in journal::take() {
-                queues.outputs.push(Output::Act(Box::new(move |cx| cx.internals().remark(predicate, is_minor))));
+            for journal::Entry { predicate, kind } in journal::take() {
+                queues.outputs.push(Output::Act(Box::new(move |cx| cx.internals().remark(predicate, kind))));
             }
         }
         queues

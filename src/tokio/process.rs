@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 
-use partita::host::{ComputationId, Context, Message, SpanId, TaskPoint};
+use partita::host::{ComputationId, Context, Message, RemarkKind, SpanId, TaskPoint};
 use partita::kernel::Span;
 use partita::store::WriteAheadLog;
 use tokio::runtime::Handle;
@@ -121,7 +121,7 @@ impl<M: Message + Send> Process<M> {
 
     fn carry_out(&mut self, output: Output<M>, cx: &mut Context<'_, AsyncNode<M>>) {
         if let Some(predicate) = self.narrator.as_mut().and_then(|narrator| narrator.output(&output)) {
-            cx.internals().remark(predicate, false);
+            cx.internals().remark(predicate, RemarkKind::Major);
         }
 
         // These run code of the program: a closure, or the destructor of the value that they replace.

@@ -7,6 +7,27 @@ use std::task::Waker;
 use partita::kernel::Span;
 use tokio::runtime::Builder;
 
+#[cfg(feature = "net")]
+pub(crate) use partita_std::net::{UsedSocket, note_polled_task, take_short_read, take_used_socket};
+
+#[cfg(not(feature = "net"))]
+pub(crate) use without_sockets::*;
+
+#[cfg(not(feature = "net"))]
+mod without_sockets {
+    pub(crate) type UsedSocket = std::convert::Infallible;
+
+    pub(crate) const fn take_used_socket() -> Option<UsedSocket> {
+        None
+    }
+
+    pub(crate) const fn take_short_read() -> Option<[usize; 2]> {
+        None
+    }
+
+    pub(crate) const fn note_polled_task(_: Option<&std::panic::Location<'_>>) {}
+}
+
 /// The name of the point that splits reads, writes and segments.
 pub(crate) const SPLIT: &str = "sockets.split";
 

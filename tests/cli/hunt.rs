@@ -118,8 +118,8 @@ fn a_hunt_takes_the_newest_edition_unless_the_file_or_a_flag_names_one() {
     let folder = folder("hunt-editions");
     let hunt = format!("hunt db.json {REPAIR} --seeds 0..2");
 
-    folder.check(&hunt, 0, "--edition 3 --seeds 2..20", "");
-    folder.check(&format!(r#"{hunt} --set /swarm="deep""#), 0, "--edition 1 --seeds", "--edition 3");
+    folder.check(&hunt, 0, "--edition 4 --seeds 2..20", "");
+    folder.check(&format!(r#"{hunt} --set /swarm="deep""#), 0, "--edition 1 --seeds", "--edition 4");
     assert_eq!(folder.document(&format!(r#"{hunt} --set /swarm="deep" --edition 2"#), 0)["edition"], 2);
 
     folder.check(&format!("{hunt} --edition 4"), 2, "", "1..=3");

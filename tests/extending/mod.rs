@@ -1,6 +1,7 @@
 //! Users' own kinds, models, expectations and invariants, and wrapped libraries.
 
 mod expectation;
+mod hidden_objects;
 mod kind;
 mod library;
 mod model;

@@ -103,12 +103,15 @@ fn edition_3_keeps_its_walks() {
         let mut file: Value =
             serde_json::from_str(&text_of(format!("examples/safeguards/plain/{name}.json"))).unwrap();
         file["services"]["store"][kind]["without"] = json!([safeguard]);
-        file["swarm"] = json!({ "level": "deep", "edition": 3 });
 
-        let scenario = support::read(&file);
-        for (seed, stored) in (0..).zip(digests) {
-            let digest = format!("{:016x}", scenario.measure(seed).unwrap().digest().value());
-            assert_eq!(digest, expected_digest(stored), "{name}, seed {seed}");
+        // Edition 4 differs only for users' kinds.
+        for edition in [3, 4] {
+            file["swarm"] = json!({ "level": "deep", "edition": edition });
+            let scenario = support::read(&file);
+            for (seed, stored) in (0..).zip(digests) {
+                let digest = format!("{:016x}", scenario.measure(seed).unwrap().digest().value());
+                assert_eq!(digest, expected_digest(stored), "{name}, edition {edition}, seed {seed}");
+            }
         }
     }
 }

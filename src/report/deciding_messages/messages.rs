@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{CallId, NodeId, Segment, Tag};
+use crate::host::{CallId, FutileSegment, NodeId, Segment, Tag};
 use crate::kernel::{Span, Time};
 use crate::report::fault_words::named_messages;
 use crate::report::protocol_steps::climax;
@@ -26,9 +26,15 @@ pub(super) struct PeerMessage<'a> {
 }
 
 impl<'a> PeerMessage<'a> {
-    /// Whether it is a part of a handshake or an acknowledgement of TCP, and nothing has happened to it.
+    pub(super) fn is_segment(&self) -> bool {
+        Segment::is_kind(self.kind)
+    }
+
+    /// Whether it is a part of a handshake that nothing has happened to, or an acknowledgement of TCP. The next one replaces that.
     fn is_routine_segment(&self) -> bool {
-        Segment::ROUTINE_KINDS.contains(&self.kind) && !self.is_lost && !self.is_named_by_fault
+        let is_routine = Segment::ACKNOWLEDGEMENT_KINDS.contains(&self.kind)
+            || Segment::HANDSHAKE_KINDS.contains(&self.kind) && !self.is_lost;
+        is_routine && !self.is_named_by_fault
     }
 
     /// Returns a key that the copies of one broadcast share.
@@ -38,7 +44,8 @@ impl<'a> PeerMessage<'a> {
 
     /// Returns its content without numbers. That tells an append with entries from a heartbeat, and a refusal from a grant.
     pub(super) fn form(&self) -> (&'a str, String) {
-        (self.kind, self.content.chars().filter(|character| !character.is_ascii_digit()).collect())
+        let radix = if self.is_segment() { 16 } else { 10 };
+        (self.kind, self.content.chars().filter(|character| !character.is_digit(radix)).collect())
     }
 }
 
@@ -55,7 +62,14 @@ impl<'a> Messages<'a> {
         let mut by_record = BTreeMap::new();
         for mut message in (0..run.trace.records().len()).filter_map(|record| peer_message(run, record)) {
             message.is_named_by_fault = named.contains(&(Some(message.cause as u64), message.to, message.kind));
-            if !message.is_routine_segment() {
+            let futility = run.details().futile_segments.get(&message.record);
+            message.is_lost |= futility == Some(&FutileSegment::Ignored);
+
+            // The host drops a SYN that it refuses, so that one has arrived.
+            if message.is_segment() && by_record.get(&message.cause).is_some_and(|it: &PeerMessage<'_>| it.is_lost) {
+                by_record.remove(&message.cause);
+            }
+            if !message.is_routine_segment() && futility != Some(&FutileSegment::Repeated) {
                 by_record.insert(message.record, message);
             }
         }

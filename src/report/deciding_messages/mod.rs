@@ -3,6 +3,8 @@
 mod messages;
 mod selection;
 
+use std::collections::BTreeMap;
+
 use crate::check::finding::Text;
 use crate::check::{Check, Class};
 use crate::host::NodeId;
@@ -50,21 +52,46 @@ pub(super) fn message_lines(run: &Run, steps: &[Time]) -> Vec<MessageLine> {
         }
     }
 
-    let line = |group: Vec<&PeerMessage<'_>>| {
+    let mut lines = Vec::new();
+    for (group, repeated_until) in without_repeated_segments(&groups, step_of) {
         let shown = group.iter().find(|it| !it.is_lost && it.from != it.to).unwrap_or(&group[0]);
-        MessageLine {
-            at: group[0].at,
-            order: group[0].record,
-            record: shown.record,
-            says: sentence(run, &group, late),
+        let repeats = repeated_until.map(|last| format!(", and more like it until {last}")).unwrap_or_default();
+        let says = sentence(run, group, late) + &repeats;
+        lines.push(MessageLine { at: group[0].at, order: group[0].record, record: shown.record, says });
+    }
+
+    if !selected.is_empty() {
+        let answers = selection::answers(run, check);
+        lines.extend(answers.filter_map(|(record, operation)| answer_line(run, record, operation)));
+    }
+    lines
+}
+
+/// Folds the similar segments on a link within one step, such as resends and heartbeats, into the first. Each remaining group comes
+/// with the time of the last one that it stands for. The last segment that arrives stays, because the next step may follow from it.
+fn without_repeated_segments<'g, 'm>(
+    groups: &'g [Vec<&'m PeerMessage<'m>>],
+    step_of: impl Fn(&PeerMessage<'_>) -> usize,
+) -> impl Iterator<Item = (&'g [&'m PeerMessage<'m>], Option<Time>)> {
+    let mut series = BTreeMap::<_, Vec<usize>>::new();
+    for (place, group) in groups.iter().enumerate() {
+        let first = group[0];
+        if first.is_segment() && !first.is_named_by_fault {
+            let form = if first.is_lost { None } else { Some(first.form()) };
+            series.entry((step_of(first), first.from, first.to, form)).or_default().push(place);
         }
-    };
-    let answers = selection::answers(run, check).filter(|_| !selected.is_empty());
-    groups
-        .into_iter()
-        .map(line)
-        .chain(answers.filter_map(|(record, operation)| answer_line(run, record, operation)))
-        .collect()
+    }
+
+    let mut kept: Vec<_> = groups.iter().map(|group| Some((group.as_slice(), None))).collect();
+    for places in series.into_values() {
+        let first = &groups[places[0]];
+        let end = if first[0].is_lost { places.len() } else { places.len() - 1 };
+        if end > 1 {
+            kept[places[0]] = Some((first, Some(groups[places[end - 1]][0].at)));
+            places[1..end].iter().for_each(|&place| kept[place] = None);
+        }
+    }
+    kept.into_iter().flatten()
 }
 
 /// Marks the instant at which a replica has decided an answer. The messages that arrive while it travels have no part in it.
@@ -145,6 +172,7 @@ fn sentence(run: &Run, group: &[&PeerMessage<'_>], late: Span) -> String {
 fn content(message: &PeerMessage<'_>) -> String {
     let letters = |text: &str| text.chars().filter(|it| it.is_alphanumeric()).collect::<String>().to_lowercase();
     let shown = one_line(message.content);
-    let is_implied = message.kind == "message" || letters(&shown).contains(&letters(message.kind));
+    let is_implied =
+        message.kind == "message" || message.is_segment() || letters(&shown).contains(&letters(message.kind));
     if is_implied { shown } else { format!("{} {shown}", one_line(message.kind)) }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::{Check, Class, LEADER};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Time};
-use crate::report::protocol_steps::climax;
+use crate::report::protocol_steps::{climax, first_stimulus};
 use crate::scenario::Run;
 
 use super::messages::{Messages, PeerMessage};
@@ -19,6 +19,9 @@ const CAUSES_OF_ROLE: usize = 2;
 
 /// A form of message with more distinct sendings than this is routine.
 const RARE: usize = 16;
+
+/// A segment that crosses a link more often than this with the same label is a heartbeat, or its answer.
+const MOST_EQUAL_SEGMENTS: usize = 3;
 
 /// The operations of a witness whose answers are followed back.
 const MOST_ANSWERS: usize = 4;
@@ -39,8 +42,7 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
         selection.take(causes.into_iter().filter(is_direct));
     }
 
-    let starts = run.history().operations.iter().map(|operation| operation.invoked);
-    let begin = starts.chain(run.faults.iter().filter_map(|fault| fault.start)).min().unwrap_or(Time::ZERO);
+    let begin = first_stimulus(run).unwrap_or(Time::ZERO);
     let relevant: Vec<_> = messages.all().filter(is_direct).filter(|it| (begin..=horizon).contains(&it.at)).collect();
     if check.verdict.class() == Some(Class::Liveness) {
         let last = first_of_each(relevant.iter().rev().copied(), |it| (it.from, it.form()));
@@ -51,7 +53,7 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
         selection.take(messages.causes_of(record, CAUSES_OF_ROLE).into_iter().filter(is_direct));
     }
 
-    selection.take(rare_forms(&relevant).into_iter().flatten());
+    selection.take(rare_forms(&without_heartbeats(&relevant)).into_iter().flatten());
     selection.take(first_after_silence(&relevant).into_iter().rev());
 
     let chosen = messages.all().filter(|it| it.at <= horizon && selection.sendings.contains(&it.sending()));
@@ -127,6 +129,20 @@ fn first_after_silence<'a>(messages: &[&'a PeerMessage<'a>]) -> Vec<&'a PeerMess
         }
     }
     first
+}
+
+/// Keeps only the first of each series of equal segments. Their forms are too few to tell routine from news.
+fn without_heartbeats<'a>(messages: &[&'a PeerMessage<'a>]) -> Vec<&'a PeerMessage<'a>> {
+    let key = |message: &PeerMessage<'a>| (message.from, message.to, message.content, message.is_lost);
+    let mut series = BTreeMap::<_, Vec<usize>>::new();
+    for segment in messages.iter().filter(|message| message.is_segment()) {
+        series.entry(key(segment)).or_default().push(segment.record);
+    }
+
+    let is_news = |message: &&PeerMessage<'a>| {
+        series.get(&key(message)).is_none_or(|all| all.len() <= MOST_EQUAL_SEGMENTS || all[0] == message.record)
+    };
+    messages.iter().copied().filter(is_news).collect()
 }
 
 /// Returns the messages of each rare form, the rarest first. A form is also rare if most of its messages only repeat earlier ones.

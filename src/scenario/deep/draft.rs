@@ -248,6 +248,7 @@ impl<'a> Draft<'a> {
             redelivery: scales::redelivery(self.base),
             has_tolerated_fault,
             is_probe: false,
+            tests_default_checks: false,
             only_reorders_tasks: self.only_reorders_tasks,
             walked: self.walked,
         });

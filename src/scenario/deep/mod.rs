@@ -5,7 +5,7 @@
 //! and what a probe has observed. A recipe is written as a scenario file and read again, so its run is a run like any other.
 //!
 //! Stored seeds must keep their runs. So edition 2 changes no draw of edition 1: its [dimensions](Dimension) have their own dice.
-//! Edition 3 makes some [walks] first, and runs the recipe only if none of them fails.
+//! Edition 3 makes some [walks] first, and runs the recipe only if none of them fails. Edition 4 differs only in its probe.
 
 mod conditions;
 mod dice;
@@ -33,7 +33,7 @@ use partita_kernel::Span;
 use serde_json::Value;
 
 use crate::format::chaos::{CHAOS, subject};
-use crate::model::deep::{DeepSearch, Dimension, NEWEST_EDITION, SystemProfile};
+use crate::model::deep::{DeepSearch, Dimension, HiddenFailover, NEWEST_EDITION, SystemProfile};
 use crate::model::faults::Chaos;
 use crate::model::registry::Registry;
 use crate::model::scenario::Scenario;
@@ -123,6 +123,29 @@ impl Scenario {
     pub fn unjudged_checks(&self) -> Vec<String> {
         let profile = self.deep.as_ref().and_then(|search| search.profile.get());
         profile.map(|profile| hypothesis::unjudged_checks(self, profile)).unwrap_or_default()
+    }
+
+    /// Returns a sentence for each failover that the probe has measured from the answers to clients, or has waited for in vain.
+    #[must_use]
+    pub fn hidden_failovers(&self) -> Vec<String> {
+        let Some(profile) = self.deep.as_ref().and_then(|search| search.profile.get()) else { return Vec::new() };
+        let sentences = profile.hidden_failovers.iter().map(|HiddenFailover { replica, length, has_ended }| {
+            if *has_ended {
+                return format!("without {replica}, the other replicas served after {length}");
+            }
+            format!(
+                "none: without {replica}, no other replica served for {length}. If a failover takes longer, shorten its timers or \
+                 set the `time_factor` of a deep swarm"
+            )
+        });
+        sentences.collect()
+    }
+
+    /// Whether its runs show all changes of leader. A user's kind may have leaders without declaring them.
+    #[must_use]
+    pub fn shows_leaders(&self) -> bool {
+        let profile = self.deep.as_ref().and_then(|search| search.profile.get());
+        !self.has_own_kinds || profile.is_some_and(|profile| !profile.services_with_leader.is_empty())
     }
 
     /// Returns the names of the expectations that its deep search does not judge, or `None` if it has no such search.

@@ -1,9 +1,13 @@
 //! The probe: a few short runs that find the time scales of a system, its events, and the changes of load that it takes.
 
+mod hidden_failover;
 mod liveness;
 mod recovery;
 mod runs;
 
+use std::cell::OnceCell;
+
+use partita_host::End;
 use partita_kernel::Span;
 
 use crate::deep::scales;
@@ -24,6 +28,15 @@ pub(crate) fn profile<'s>(
         return Ok(profile);
     }
 
+    let refusal = OnceCell::new();
+    let run = &|scenario, options| {
+        let result: ProbeResult = run(scenario, options)?;
+        if let Some(end @ End::Unsupported { .. }) = &result.run.ended_early {
+            refusal.get_or_init(|| end.clone());
+        }
+        Ok(result)
+    };
+
     let extremes = scenario.varied.as_ref().map(|varied| varied.extremes()).unwrap_or_default();
     let probes: Vec<_> = [scenario].into_iter().chain(&extremes).map(|base| Probe { base, search, run }).collect();
     let mut profile = SystemProfile {
@@ -39,6 +52,9 @@ pub(crate) fn profile<'s>(
     }
     if search.has(Dimension::Leaderless) {
         recovery::observe(&probes[0], &mut profile)?;
+    }
+    if search.is_since_fourth_edition() {
+        hidden_failover::observe(&probes[0], &mut profile)?;
     }
     profile.other_scales = scales::distinct(std::mem::take(&mut profile.other_scales), profile.hop);
 
@@ -61,5 +77,6 @@ pub(crate) fn profile<'s>(
 
     let untestable = probes[0].untestable_defaults(&profile)?;
     profile.untestable.extend(untestable);
+    profile.refusal = refusal.get().cloned();
     Ok(search.profile.get_or_init(|| profile))
 }

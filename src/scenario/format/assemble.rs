@@ -211,6 +211,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         varied: None,
         deep: None,
         deep_run: None,
+        refusal_in_probe: None,
         points,
         cancelled: None,
         cleared_faults: Default::default(),

@@ -155,3 +155,12 @@ pub(super) fn sufficient_settle(run: &FinishedRun<'_>) -> Text {
 pub(super) fn shown_in_epilogue() -> Text {
     text!("This showed only in the epilogue, after the run had ended.")
 }
+
+/// Says for how long the repeated reads have waited for a write. A store that hides its objects may still have it in a queue.
+pub(super) fn never_read(waited: Span) -> Text {
+    text!(
+        "No read returned it in the {} after its acknowledgement. If the system may need longer to apply a write, set a `settle` of \
+         that length.",
+        Span::from_secs(waited.as_nanos() / 1_000_000_000)
+    )
+}

@@ -27,7 +27,8 @@ impl StateCheck<'_, '_> {
         let hides_objects = self.survey(Moment::Last).replicas.is_none();
         match self.expectation {
             Expectation::Queue(_) => self.judge_absences(),
-            _ if hides_objects => self.without_objects(),
+            &Expectation::Doubled { at_most } if hides_objects => self.judge_duplicates_in_reads(at_most),
+            _ if hides_objects => self.without_objects("Implement `Node::observe`."),
             Expectation::Convergence => self.judge_convergence(),
             &Expectation::Doubled { at_most } => self.judge_duplicates(at_most),
             _ => self.judge_absences(),
@@ -63,11 +64,29 @@ impl StateCheck<'_, '_> {
         of_leaders.filter(Finding::is_refuted).unwrap_or_else(|| self.check(survey.replicas.as_ref()))
     }
 
-    fn without_objects(&self) -> Finding {
+    fn without_objects(&self, advice: &'static str) -> Finding {
         let explanation = self.service.scenario.without_store(self.service.place()).unwrap_or_else(|| {
-            text!("The replicas do not show their objects, and nothing shows their final state. Implement `Node::observe`.")
+            text!("The replicas do not show their objects, and nothing shows their final state. {}", advice)
         });
         Tally::of_population(&self.check(None)).finding(Verdict::Inconclusive, 0, "unknown", explanation)
+    }
+
+    /// Any read can show a duplicate, but only the final reads can show that there is none.
+    fn judge_duplicates_in_reads(&self, limit: u64) -> Finding {
+        let Some(with_duplicates) = self.service.reads_with_duplicates(self.store) else {
+            return self.without_objects("Implement `Node::observe`.");
+        };
+        let reads = Moment::OF_STATES.into_iter().filter_map(|moment| self.survey(moment).reads.as_ref());
+        let answers = reads.map(|reads| reads.answers.clone()).chain([with_duplicates]);
+
+        let seen = self.check(Some(&LiveReplicas::of_stores(answers.collect())));
+        match &self.survey(Moment::Last).reads {
+            _ if seen.is_refuted() => seen,
+            _ if self.service.run.ending.is_cut_short => self.cut_short(&seen),
+            None => self.without_objects("Set \"final_reads\"."),
+            Some(reads) if reads.answers.is_empty() => self.without_objects("No final read was answered."),
+            Some(_) => self.with_pending_repeats(seen, limit),
+        }
     }
 
     /// A duplicate counts whenever a replica has shown it.

@@ -73,12 +73,16 @@ impl LossStory {
             (Loss::Missing, Some(surveyed)) => {
                 let at_first = evidence.writes_in(surveyed, evidence.survey(surveyed, Moment::Settled));
                 let is_later = !at_first.contains(&(write, Presence::Missing));
+                let last = evidence.survey(surveyed, Moment::Last);
+                let may_come_later = last.reads.is_some() && !evidence.was_ever_read(write);
+                let waited = last.at.since(evidence.history().operations[write].completed);
                 text!(
                     "Of {}, the first to be lost: {}",
                     Text::count(writes.all, "acknowledged write"),
                     links[0].words
                 )
                 .then(is_later.then(endings::shown_in_epilogue))
+                .then(may_come_later.then(|| endings::never_read(waited)))
             }
             _ => text!("The first lost write: {}", links[0].words),
         };

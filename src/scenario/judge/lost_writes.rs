@@ -15,6 +15,7 @@ use crate::model::object_scopes::is_acknowledged_write;
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::ledger::{Doubt, Fate, LedgerEntry, Uncertainty};
 use crate::observe::route_state::Destination;
+use crate::run::ending::Moment;
 
 /// The writes of a phase that share a fate. Replicas that wait are not told apart.
 struct FateCount {
@@ -287,6 +288,14 @@ impl<'e, 'a> LossCheck<'e, 'a> {
         }
 
         let all: u64 = self.counts.values().map(|fate| fate.count).sum();
+        if part.stores().iter().any(|it| it.store == store && part.survey(it, Moment::Last).reads.is_some()) {
+            return text!(
+                "The replicas do not show their objects, and no final read was answered for {} of {}.",
+                count,
+                Text::count(all, "acknowledged write")
+            );
+        }
+
         let is_program = store.is_some_and(|it| part.scenario.services[it.0].what.declaration().is_program());
         let advice = if is_program { "Set" } else { "Implement `Node::observe`, or set" };
         text!(

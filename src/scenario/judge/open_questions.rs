@@ -18,6 +18,7 @@ use crate::observe::route_state::{Destination, RouteState};
 use crate::observe::survey::{StoreEvidence, Survey};
 use crate::observe::write_ids::{WriteIds, is_opaque};
 use crate::run::ending::Moment;
+use crate::run::repeated_reads::ObjectsToRead;
 use crate::run::system_state::SystemState;
 
 const LOST_WRITES: Expectation = Expectation::LostWrites { at_most: 0 };
@@ -87,6 +88,24 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
                 self.watched.push(WatchedScope { evidence, expectations: expectations.clone() });
             }
         }
+    }
+
+    /// Whether a state can be judged without an epilogue.
+    pub(crate) fn are_answered_in(&self, state: &SystemState) -> bool {
+        self.awaited_services(state).is_empty() && self.unconfirmed_objects(state).is_empty()
+    }
+
+    /// Returns the objects whose final reads have to be repeated.
+    pub(crate) fn unconfirmed_objects(&self, state: &SystemState) -> ObjectsToRead {
+        let mut objects = ObjectsToRead::new();
+        for WatchedScope { evidence, .. } in &self.watched {
+            for store in evidence.stores() {
+                if evidence.survey(store, Moment::Sealed).reads.is_some() {
+                    evidence.add_unconfirmed_objects(store, &evidence.survey_in(store, state), &mut objects);
+                }
+            }
+        }
+        objects
     }
 
     /// Returns the services that have to act before a state can be judged.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use partita_host::{Cue, Sign};
+use partita_host::{Cue, End, Sign};
 use partita_kernel::Span;
 use serde_json::Value;
 
@@ -11,7 +11,7 @@ use crate::model::faults::Chaos;
 use crate::model::registry::Registry;
 
 /// A seed keeps its run for good within an edition, so any change of the draws or of the probe needs a new one.
-pub(crate) const NEWEST_EDITION: u32 = 3;
+pub(crate) const NEWEST_EDITION: u32 = 4;
 
 /// A part of the search that edition 2 has added. Each has its own random stream, so that it can be measured by leaving it out.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -98,6 +98,11 @@ impl DeepSearch {
         self.scope.edition >= Some(3)
     }
 
+    /// Whether its probe waits for the failover of a kind that declares no leader.
+    pub(crate) fn is_since_fourth_edition(&self) -> bool {
+        self.scope.edition >= Some(4)
+    }
+
     pub(crate) fn has(&self, dimension: Dimension) -> bool {
         !self.is_first_edition() && self.left_out != Some(dimension)
     }
@@ -112,6 +117,8 @@ pub(crate) struct DeepRun {
     pub(crate) redelivery: Span,
     pub(crate) has_tolerated_fault: bool,
     pub(crate) is_probe: bool,
+    /// Whether it is the run of the probe that only finds out which default checks can be tested.
+    pub(crate) tests_default_checks: bool,
     /// Whether the run has the file's own load, faults and hypothesis.
     pub(crate) only_reorders_tasks: bool,
     pub(crate) walked: Walked,
@@ -156,6 +163,17 @@ pub(crate) struct SystemProfile {
     /// The time limit of `liveness` among the default expectations, if the probe has met it.
     pub(crate) liveness_within: Option<Span>,
     pub(crate) minorities: Minorities,
+    pub(crate) hidden_failovers: Vec<HiddenFailover>,
+    /// The first end of a run at code that cannot be simulated.
+    pub(crate) refusal: Option<End>,
+}
+
+/// The time for which a service without a declared leader served no write, after one of its replicas was taken out.
+pub(crate) struct HiddenFailover {
+    pub(crate) replica: String,
+    pub(crate) length: Span,
+    /// Whether the other replicas served in the end. Otherwise the length is that of the longest outage.
+    pub(crate) has_ended: bool,
 }
 
 /// Whether a minority of each service may stay down until the end of a run.

@@ -132,6 +132,8 @@ pub struct Scenario {
     pub(crate) deep: Option<Arc<DeepSearch>>,
     /// Present if a deep search has drawn this scenario.
     pub(crate) deep_run: Option<DeepRun>,
+    /// The code that the probe of that search could not simulate. A library may try a thread only once, and fail quietly ever after.
+    pub(crate) refusal_in_probe: Option<partita_host::End>,
     /// The points of `Context::maybe` that are switched on.
     pub(crate) points: Vec<Switch>,
     /// A flag that cancels the scenario's runs when it is set.
@@ -434,6 +436,12 @@ impl Scenario {
     /// and the losses that later writes hide.
     pub(crate) fn is_probe(&self) -> bool {
         self.deep_run.is_some_and(|deep| deep.is_probe)
+    }
+
+    /// Whether final reads stand in for the objects that a store does not show. The draws of stored seeds follow from the verdicts of
+    /// a probe, so that judges as it always has.
+    pub(crate) fn judges_by_final_reads(&self) -> bool {
+        self.deep_run.is_none_or(|deep| !deep.is_probe || deep.tests_default_checks)
     }
 
     /// Whether a search for weaknesses has something to review: a generated load on services, or objectives that a hunt sets aside.

@@ -1,12 +1,14 @@
 //! The evidence on one store behind a service: the writes that had to reach it, and its surveys at the end of the run.
 
 use std::cell::OnceCell;
+use std::collections::BTreeMap;
 
 use partita_check::LiveReplicas;
+use partita_host::Key;
 use partita_kernel::Time;
 use partita_load::History;
 
-use crate::model::indices::StoreIndex;
+use crate::model::indices::{ServiceIndex, StoreIndex};
 use crate::observe::route_state::{Destination, RouteState};
 use crate::run::ending::Moment;
 
@@ -30,6 +32,8 @@ pub(crate) struct Survey {
     pub(crate) replicas: Option<LiveReplicas>,
     /// The replicas without those that an undisputed leader overrules; `None` if there are no such replicas.
     pub(crate) of_leaders: Option<LiveReplicas>,
+    /// The evidence in place of hidden objects, if the run has made final reads.
+    pub(crate) reads: Option<LastReads>,
     pub(crate) route: RouteState,
     /// Each acknowledged write that had to reach the store, by its index in the service's history.
     pub(crate) writes: OnceCell<Vec<(usize, Presence)>>,
@@ -40,6 +44,38 @@ impl Survey {
     pub(crate) fn readable(&self) -> Option<&LiveReplicas> {
         self.of_leaders.as_ref().or(self.replicas.as_ref())
     }
+
+    /// Returns the readable replicas, or else the answers of the last reads.
+    pub(crate) fn contents(&self) -> Option<&LiveReplicas> {
+        self.readable().or(self.reads.as_ref().map(|reads| &reads.answers))
+    }
+
+    /// Whether it shows an object as that was at its time, and not only as some read has found it before the epilogue.
+    pub(crate) fn is_current_for(&self, key: Option<Key>) -> bool {
+        let object = self.reads.as_ref().zip(key).and_then(|(reads, key)| reads.objects.get(&key));
+        self.replicas.is_some() || object.is_some_and(|object| object.is_repeated)
+    }
+}
+
+/// The final reads of a store that hides its objects, or their latest repeats.
+pub(crate) struct LastReads {
+    /// The answers, as if each came from a replica.
+    pub(crate) answers: LiveReplicas,
+    pub(crate) objects: BTreeMap<Key, ReadObject>,
+}
+
+impl LastReads {
+    /// Whether an object was asked for in vain.
+    pub(crate) fn has_no_answer_for(&self, key: Key) -> bool {
+        self.objects.contains_key(&key) && !self.answers.shows(key)
+    }
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct ReadObject {
+    /// The service that was asked.
+    pub(crate) through: ServiceIndex,
+    pub(crate) is_repeated: bool,
 }
 
 /// What a survey shows of a write.
@@ -51,7 +87,7 @@ pub(crate) enum Presence {
     Missing,
     /// No replica of its object is alive.
     Down,
-    /// The replicas hide their objects, and nobody has read this one since the write.
+    /// The replicas hide their objects, and nobody has read this one since the write, or its last reads were not answered.
     Unread,
     /// No state can show the write, as for a counter with additions of both signs.
     Undecidable,

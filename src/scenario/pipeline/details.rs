@@ -78,6 +78,10 @@ pub struct RunDetails {
     pub outside_the_core: Vec<NodeId>,
     /// The remarks of async nodes, if the run kept its trace.
     pub remarks: Vec<partita_host::Remark>,
+    /// The segments that have brought their processes nothing, by their records.
+    pub futile_segments: BTreeMap<usize, partita_host::FutileSegment>,
+    /// The likely causes, if another run of the same seed has differed.
+    pub divergence: DivergenceClues,
     /// The unfinished tasks of each async node at the end, if the run kept its trace.
     pub waiting_tasks: Vec<(NodeId, String)>,
     /// Whether the deep search has changed nothing but the order of tasks, so that all expectations apply.
@@ -123,6 +127,8 @@ static NO_DETAILS: RunDetails = RunDetails {
     first_violation: None,
     outside_the_core: Vec::new(),
     remarks: Vec::new(),
+    futile_segments: BTreeMap::new(),
+    divergence: DivergenceClues { refusal: None, statics: Vec::new() },
     waiting_tasks: Vec::new(),
     only_reorders_tasks: false,
     turns: BTreeMap::new(),
@@ -130,6 +136,16 @@ static NO_DETAILS: RunDetails = RunDetails {
     muted: BTreeSet::new(),
     permanent: BTreeSet::new(),
 };
+
+/// What may have made two runs of one seed differ.
+#[derive(Debug, Default)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct DivergenceClues {
+    /// The sentence on code that could not be simulated, if only one of the runs has met it.
+    pub refusal: Option<String>,
+    /// The statics that a further run has changed.
+    pub statics: Vec<String>,
+}
 
 /// The time that the excerpt of a trace covers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -238,6 +254,11 @@ impl Run {
     pub fn note_missing_record(&mut self, note: String) {
         self.details_mut().missing_records.push(note.clone());
         self.notes.push(note);
+    }
+
+    #[doc(hidden)]
+    pub fn note_divergence(&mut self, clues: DivergenceClues) {
+        self.details_mut().divergence = clues;
     }
 
     pub(super) fn details_mut(&mut self) -> &mut RunDetails {

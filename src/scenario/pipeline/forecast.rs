@@ -23,7 +23,10 @@ impl Scenario {
 
         let load = ExpectedLoad::new(scenario, &scenario.plan);
         let least = MemoryForecast::of_operations(scenario, load.least());
-        if load.is_known() && load.least().saturating_mul(COSTLY_OPERATION) < LONG.min(least.limit) {
+        let is_small = load.is_known() && load.least().saturating_mul(COSTLY_OPERATION) < LONG.min(least.limit);
+
+        // A pilot of a program would leave its traces in statics, and might be the only run that is refused.
+        if is_small || !scenario.programs().is_empty() {
             return least;
         }
 

@@ -2,7 +2,7 @@
 //!
 //! The first part runs with the faults as `heal` left them. It follows the [open work](OpenWork), with which all figures end, and then
 //! waits for whatever a check still needs. If that is not enough, the faults end too, and the second part follows: a wiped disk, for
-//! example, shows nothing at all while its machine is down.
+//! example, shows nothing at all while its machine is down. Each part ends with the [repeated reads](RepeatedReads), if any are needed.
 //!
 //! Async nodes cannot be cloned, so the nodes move on, and the sealed run keeps their last reports.
 
@@ -20,6 +20,7 @@ use crate::run::life_cycles::LifeCycles;
 use crate::run::open_work::OpenWork;
 use crate::run::prober::PROBES;
 use crate::run::recovery::thaw;
+use crate::run::repeated_reads::{ObjectsToRead, ROUNDS, RepeatedReads};
 use crate::run::replica_set::SCALE;
 use crate::run::system_state::SystemState;
 
@@ -60,6 +61,9 @@ pub(crate) struct ActiveEpilogue<'a> {
     pub(crate) frozen: &'a [NodeId],
     pub(crate) lost_machines: &'a NodeSet,
     pub(crate) awaited_services: AwaitedServices<'a>,
+    /// Returns the objects whose last reads were not answered, or lack an acknowledged write.
+    pub(crate) unconfirmed_objects: &'a dyn Fn(&SystemState) -> ObjectsToRead,
+    pub(crate) repeated_reads: RepeatedReads,
     /// Is called on entering and on leaving the code in which a panic refutes the run.
     pub(crate) is_simulating: fn(bool),
 }
@@ -141,12 +145,20 @@ impl ActiveEpilogue<'_> {
         }
         let spans = self.simulation.take_spans();
 
+        let mut is_confirmed = true;
+        if ended_early.is_none() && !self.objects_to_read().is_empty() {
+            self.seal(&mut work);
+            ended_early = self.repeat_final_reads().err();
+            continued = Some(self.state());
+            is_confirmed = self.objects_to_read().is_empty();
+        }
+
         let mut healed = None;
-        if may_heal && ended_early.is_none() && !awaited.is_empty() {
+        if may_heal && ended_early.is_none() && !(awaited.is_empty() && is_confirmed) {
             self.seal(&mut work);
             self.heal();
-            let part = self.run_part(awaited, None);
-            (healed, ended_early) = (Some(part.state), part.ended_early);
+            ended_early = self.run_part(awaited, None).ended_early.or_else(|| self.repeat_final_reads().err());
+            healed = Some(self.state());
         }
 
         (Epilogue { simulation: self.simulation, work, continued, healed, stable_after, ended_early }, spans)
@@ -320,7 +332,38 @@ impl ActiveEpilogue<'_> {
     }
 
     fn state(&self) -> SystemState {
-        SystemState::of(self.scenario, &self.simulation, self.lost_machines)
+        let mut state = SystemState::of(self.scenario, &self.simulation, self.lost_machines);
+        state.repeated_answers.clone_from(&self.repeated_reads.answers);
+        state
+    }
+
+    fn objects_to_read(&self) -> ObjectsToRead {
+        if self.scenario.final_reads { (self.unconfirmed_objects)(&self.state()) } else { ObjectsToRead::new() }
+    }
+
+    /// Reads the unconfirmed objects in rounds, until none is left or the last round is over.
+    fn repeat_final_reads(&mut self) -> Result<(), End> {
+        let start = self.simulation.now();
+        let last_round = start + ROUNDS[ROUNDS.len() - 1];
+
+        for round in ROUNDS.map(|time| start + time) {
+            // Reads that time out may outlast several rounds.
+            if round < self.simulation.now() && round < last_round {
+                continue;
+            }
+
+            for objects in self.objects_to_read() {
+                let at = round.max(self.simulation.now());
+                let Some(deadline) = self.repeated_reads.begin(self.scenario, &mut self.simulation, objects, at)
+                else {
+                    continue;
+                };
+                let ended_early = self.advance_to(deadline);
+                self.repeated_reads.finish(self.simulation.now());
+                ended_early.map_or(Ok(()), Err)?;
+            }
+        }
+        Ok(())
     }
 
     /// Extends the waits that are known so far by those that the awaited services have now.
@@ -353,7 +396,7 @@ impl ActiveEpilogue<'_> {
         }
     }
 
-    /// Processes all events up to an instant. Returns the reason if the simulation cannot go on.
+    /// Processes all events up to an instant, or until the repeated reads have ended. Returns the reason if the simulation cannot go on.
     fn advance_to(&mut self, until: Time) -> Option<End> {
         loop {
             (self.is_simulating)(true);
@@ -369,8 +412,13 @@ impl ActiveEpilogue<'_> {
                     self.life_cycles.scale(self.scenario, simulation, false)
                 }
                 Step::Token { class: class::CHECK, token: PROBES } => self.life_cycles.probe(simulation),
-                // The history is sealed, so the clients take no part.
-                Step::Token { class: class::CHECK | class::CLIENT, .. } | Step::Answer { .. } | Step::Ran => {}
+                // The history is sealed, so the clients of the run take no part.
+                step @ (Step::Token { class: class::CLIENT, .. } | Step::Answer { .. }) => {
+                    if self.repeated_reads.follow(simulation, step) {
+                        return None;
+                    }
+                }
+                Step::Token { class: class::CHECK, .. } | Step::Ran => {}
                 Step::Token { class, .. } => {
                     self.injector.token(simulation, class);
                     self.life_cycles.notice_starts(simulation);

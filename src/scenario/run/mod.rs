@@ -17,6 +17,7 @@ pub(crate) mod probe_queue;
 pub(crate) mod prober;
 pub(crate) mod reach;
 pub(crate) mod recovery;
+pub(crate) mod repeated_reads;
 pub(crate) mod replica_set;
 pub(crate) mod replicas;
 pub(crate) mod scaling;

@@ -26,6 +26,11 @@ const READS_AT_ONCE: u64 = 16;
 const FIRST_LOAD: u32 = 2;
 const LOADS: u32 = 6;
 
+/// Returns the number of the load that follows this many loads of final reads. Late answers to the one before are not taken for its own.
+pub(super) const fn number_of_load(earlier_loads: usize) -> u32 {
+    FIRST_LOAD + earlier_loads as u32 % LOADS
+}
+
 /// The state of a run while it settles. The replicas are compared periodically by direct inspection, which creates no event and
 /// leaves no trace.
 #[derive(Clone)]
@@ -136,7 +141,7 @@ impl Settling {
         let of_service = |&service: &usize| {
             let client = scenario.clients.iter().find(|it| it.service == service && simulation.is_up(it.node))?;
             let keys = requested_keys(load, |client| scenario.service_of(client) == Some(service));
-            reader(scenario, (client, service), keys, (simulation, at))
+            reader(scenario, (client, service), keys, (simulation, at), 0)
         };
         let clients = scenario.called().iter().filter_map(of_service).collect();
         self.start_reads(scenario, (seed, FIRST_LOAD), clients, simulation)
@@ -162,11 +167,8 @@ impl Settling {
             let mut keys = self.requested.get_or_insert_with(|| requested_keys(load, |_| true)).clone();
             keys.extend(live_entries(scenario, store, simulation).into_iter().flatten().map(|(key, ..)| key));
             let at = start_of_reads(scenario, simulation);
-            let clients = reader(scenario, (client, store), keys, (simulation, at)).into_iter().collect();
-            // Each store gets a new load number, so that late answers from the previous store are not mistaken for answers from
-            // this one.
-            let number = FIRST_LOAD + self.earlier_reads.len() as u32 % LOADS;
-            if self.start_reads(scenario, (seed, number), clients, simulation) {
+            let clients = reader(scenario, (client, store), keys, (simulation, at), 0).into_iter().collect();
+            if self.start_reads(scenario, (seed, number_of_load(self.earlier_reads.len())), clients, simulation) {
                 return true;
             }
         }
@@ -269,7 +271,7 @@ fn show_the_same(nodes: &[NodeId], simulation: &Simulation) -> bool {
 }
 
 /// How many operations a script has.
-fn scripted(workload: &Workload) -> usize {
+pub(super) fn scripted(workload: &Workload) -> usize {
     if let Workload::Scripted(operations) = workload { operations.len() } else { 0 }
 }
 
@@ -287,12 +289,14 @@ fn requested_keys(load: &Load, is_meant: impl Fn(u32) -> bool) -> BTreeSet<Key> 
 }
 
 /// Returns a client that reads these keys through every listed replica of a service, with the node and the timeouts of `client`.
-/// Each read requires an answer from all replicas that hold the object, if the service supports that.
-fn reader(
+/// Each read requires an answer from all replicas that hold the object, if the service supports that. Each `round` has sessions of its
+/// own, so that no store takes a repeated read for a retry.
+pub(super) fn reader(
     scenario: &Scenario,
     (client, service): (&ClientSpec, usize),
     keys: BTreeSet<Key>,
     (simulation, at): (&Simulation, Time),
+    round: u64,
 ) -> Option<(NodeId, ClientSettings)> {
     let targets: Vec<_> = simulation.replicas(&scenario.services[service].name).collect();
     let listed = targets.iter().filter(|&&replica| simulation.client_directory().is_listed(replica));
@@ -305,7 +309,7 @@ fn reader(
         let answers = u32::try_from(holders.len()).ok();
         for replica in 0..replicas {
             // Session s first asks replica s modulo the number of replicas.
-            let session = u32::try_from(turn % READS_AT_ONCE).ok()? * replicas + replica;
+            let session = u32::try_from(round * READS_AT_ONCE + turn % READS_AT_ONCE).ok()? * replicas + replica;
             let (number, request) = (operations.len() as u64, Request::Read { key });
             operations.push(ScriptedOperation { number, session: Some(session), at, request, answers, asks: None });
         }

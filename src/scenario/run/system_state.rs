@@ -12,6 +12,7 @@ use partita_store::{GROUP_MEMBER, LEASE_HOLDER};
 use crate::model::indices::ServiceIndex;
 use crate::model::object_scopes::is_write;
 use crate::model::scenario::Scenario;
+use crate::run::repeated_reads::RepeatedAnswers;
 
 /// The key, version and value of each object on a replica.
 pub(crate) type Entries = Vec<(Key, u64, Value)>;
@@ -23,6 +24,7 @@ pub(crate) struct SystemState {
     services: Vec<Vec<ReplicaState>>,
     /// The services with a replica that is not [at rest](ReplicaState::is_at_rest). A healthy system has none.
     pub(crate) unsettled: Vec<ServiceIndex>,
+    pub(crate) repeated_answers: RepeatedAnswers,
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -83,7 +85,12 @@ impl SystemState {
         let running = simulation.running_nodes();
         let epochs: BTreeMap<_, _> = simulation.roles().iter().map(|taken| (taken.node, taken.epoch)).collect();
         let mut in_progress = requests_in_progress(simulation);
-        let mut state = Self { at: simulation.now(), services: Vec::new(), unsettled: Vec::new() };
+        let mut state = Self {
+            at: simulation.now(),
+            services: Vec::new(),
+            unsettled: Vec::new(),
+            repeated_answers: BTreeMap::new(),
+        };
 
         for service in scenario.service_indices() {
             let nodes = simulation.replicas(&scenario.service(service).name);

@@ -72,6 +72,7 @@ impl BlockingThread {
             adopt_seed();
         })));
         drop(self.wait_while(|phase| matches!(phase, Phase::Released(_) | Phase::Working)));
+        self.machine.turns.begin(self.machine.name);
         true
     }
 

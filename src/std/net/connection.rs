@@ -7,12 +7,13 @@ use std::ffi::c_int;
 use libc::{
     EAGAIN, ECONNREFUSED, ECONNRESET, ENOTCONN, EPIPE, EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLRDHUP, ETIMEDOUT,
 };
-use partita::host::{Payload, Receipt, ResendTimer, SegmentContent, TcpSettings};
+use partita::host::{FirstWindow, FutileSegment, Payload, Receipt, ResendTimer, SegmentContent, TcpSettings};
 use partita::kernel::{Span, Time};
 
 use super::Errno;
 
-/// The bytes that a machine keeps for a process that does not read, and for a peer that does not acknowledge.
+/// The bytes that a machine keeps for a process that does not read, and for a peer that does not acknowledge, unless the process
+/// sets other sizes.
 const WINDOW: u64 = 256 << 10;
 const SEND_BUFFER: usize = 1 << 20;
 
@@ -33,11 +34,13 @@ pub(super) enum State {
     Failed,
 }
 
-/// The timers that a program can set with socket options.
+/// The timers and sizes that a program can set with socket options.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Timeouts {
+pub(super) struct Settings {
     pub(super) unacknowledged: Option<Span>,
     pub(super) keepalive: Option<Keepalive>,
+    pub(super) window: Option<u64>,
+    pub(super) send_buffer: Option<usize>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -87,6 +90,7 @@ impl Sender {
 struct Receiver {
     unread: VecDeque<u8>,
     received: u64,
+    window: u64,
     /// The segments behind a gap, by their start and end.
     early: BTreeMap<(u64, u64), (Payload, bool)>,
     advertised_limit: u64,
@@ -97,8 +101,10 @@ struct Receiver {
 }
 
 impl Receiver {
+    /// A smaller buffer takes back nothing that was announced.
     fn limit(&self) -> u64 {
-        self.received - u64::from(self.has_ended) - self.unread.len() as u64 + WINDOW
+        let consumed = self.received - u64::from(self.has_ended) - self.unread.len() as u64;
+        self.advertised_limit.max(consumed + self.window)
     }
 
     fn receipt(&mut self, now: Time) -> Receipt {
@@ -117,14 +123,14 @@ impl Receiver {
 #[derive(Debug, Default)]
 pub(super) struct Connection {
     pub(super) state: State,
-    pub(super) timeouts: Timeouts,
+    settings: Settings,
     /// The error that the next call reports.
     pub(super) error: Option<Errno>,
     /// Whether epoll has an edge to report.
     pub(super) has_edge: bool,
     /// Whether its process has closed it.
     pub(super) is_orphan: bool,
-    /// The default for `timeouts.unacknowledged`.
+    /// The default for `settings.unacknowledged`.
     reconnect_after: Span,
     handshake: Handshake,
     sender: Sender,
@@ -140,10 +146,22 @@ pub(super) struct Connection {
 
 /// The calls of the process.
 impl Connection {
-    pub(super) fn new(state: State, timeouts: Timeouts, reconnect_after: Span) -> Self {
-        let sender = Sender { limit: WINDOW, ..Sender::default() };
-        let receiver = Receiver { advertised_limit: WINDOW, ..Receiver::default() };
-        Self { state, timeouts, reconnect_after, sender, receiver, ..Self::default() }
+    pub(super) fn new(state: State, settings: Settings, reconnect_after: Span) -> Self {
+        let window = settings.window.unwrap_or(WINDOW);
+        let receiver = Receiver { window, advertised_limit: window, ..Receiver::default() };
+        Self { state, settings, reconnect_after, receiver, ..Self::default() }
+    }
+
+    pub(super) fn change_settings(&mut self, settings: Settings) {
+        let window = settings.window.unwrap_or(WINDOW);
+        self.receiver.owes_receipt |= window > self.receiver.window && self.state == State::Open;
+        self.receiver.window = window;
+        self.has_edge |= self.sender.is_blocked && settings.send_buffer != self.settings.send_buffer;
+        self.settings = settings;
+    }
+
+    pub(super) fn first_window(&self) -> FirstWindow {
+        FirstWindow(self.settings.window.map(|_| self.receiver.advertised_limit))
     }
 
     pub(super) fn unread(&self) -> usize {
@@ -152,7 +170,7 @@ impl Connection {
 
     /// Returns the number of bytes that a write can take.
     pub(super) fn room(&self) -> usize {
-        SEND_BUFFER - self.sender.buffer.len()
+        self.settings.send_buffer.unwrap_or(SEND_BUFFER).saturating_sub(self.sender.buffer.len())
     }
 
     /// Whether it has failed, or both directions have ended.
@@ -173,7 +191,7 @@ impl Connection {
         let bytes = receiver.unread.make_contiguous()[..length].to_vec();
         if !peeks {
             receiver.unread.drain(..length);
-            receiver.owes_receipt |= receiver.limit() >= receiver.advertised_limit + WINDOW / 4;
+            receiver.owes_receipt |= receiver.limit() >= receiver.advertised_limit + receiver.window / 4;
         }
         Ok(bytes)
     }
@@ -254,7 +272,8 @@ impl Connection {
             (SegmentContent::Silence, _) => self.is_deaf = true,
             (_, State::Failed) => self.owed_reset = Some(SegmentContent::Reset),
             (SegmentContent::Connect { .. }, _) => self.repeat_handshake(),
-            (SegmentContent::Accept, _) => {
+            (SegmentContent::Accept(FirstWindow(window)), _) => {
+                self.sender.limit = self.sender.limit.max(window.unwrap_or(WINDOW));
                 self.open(now);
                 self.receiver.owes_receipt = true;
             }
@@ -268,6 +287,17 @@ impl Connection {
                 self.receiver.echo = Some(receipt.sent_at);
                 self.take_bytes(position, payload, is_last);
             }
+        }
+    }
+
+    pub(super) fn futility_of(&self, content: &SegmentContent) -> Option<FutileSegment> {
+        match content {
+            _ if self.is_deaf => Some(FutileSegment::Ignored),
+            SegmentContent::Bytes { position, payload, is_last, .. } => {
+                let end = position + payload.0.len() as u64 + u64::from(*is_last);
+                (end <= self.receiver.received).then_some(FutileSegment::Repeated)
+            }
+            _ => None,
         }
     }
 
@@ -321,7 +351,7 @@ impl Connection {
             }
 
             // A peer that answers the probes of its closed window may block its writer for ever.
-            if sender.acknowledged == sender.limit && self.timeouts.unacknowledged.is_none() {
+            if sender.acknowledged == sender.limit && self.settings.unacknowledged.is_none() {
                 outstanding.since = outstanding.timer.next_event();
             }
         }
@@ -397,7 +427,7 @@ impl Connection {
 
     /// Returns the times of the next retransmission or probe, and of giving up.
     fn deadlines(&self) -> [Time; 2] {
-        let Timeouts { unacknowledged, keepalive } = self.timeouts;
+        let Settings { unacknowledged, keepalive, .. } = self.settings;
         match (self.state, self.sender.outstanding, keepalive) {
             (State::Failed, ..) => [Time::MAX; 2],
             (State::Connecting | State::Accepting, ..) => {

@@ -7,12 +7,16 @@
 
 mod blocking;
 mod connection;
+mod epoll;
 mod glibc;
 mod names;
 mod options;
 mod refusal;
 mod sockets;
 mod stack;
+mod symbols;
+mod used_socket;
+mod watchdog;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
@@ -20,15 +24,20 @@ use std::ffi::{CStr, CString, c_int};
 use std::mem::ManuallyDrop;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use partita::host::{Directory, NodeId, Segment, TcpStack};
+use partita::host::{Directory, FutileSegment, NodeId, Segment, TcpStack};
 use partita::kernel::{Span, Time};
 
 pub use blocking::BlockingThread;
+pub use glibc::note_polled_task;
 pub(crate) use glibc::watch_futex;
 pub use names::KnownService;
-use refusal::Refusal;
+use refusal::{Refusal, RefusedCall};
 use sockets::Descriptors;
 use stack::Stack;
+pub(crate) use symbols::statics_changed_by;
+pub use used_socket::{UsedSocket, take_short_read, take_used_socket};
+use watchdog::Turns;
+pub(crate) use watchdog::Watchdog;
 
 type Errno = c_int;
 
@@ -70,7 +79,7 @@ struct Process {
     environment: Vec<(Vec<u8>, Option<&'static CStr>)>,
     /// The timeout of the last `epoll_wait`, if it would have slept.
     wanted_sleep: Option<Span>,
-    refusal: Option<Refusal>,
+    refusal: Option<RefusedCall>,
 }
 
 impl Process {
@@ -82,22 +91,33 @@ impl Process {
 impl Kernel {
     /// Ends the run as inconclusive, whatever the program does with the error.
     fn refuse<T>(&mut self, refusal: Refusal) -> Result<T, Errno> {
-        self.process.refusal.get_or_insert(refusal);
+        // The destructors that run after a crash fail as a matter of course.
+        let is_alive = self.process.is_alive;
+        let capture = || is_alive.then(|| Box::new(glibc::CallStack::capture()));
+        self.process.refusal.get_or_insert_with(|| RefusedCall { refusal, stack: capture() });
         Err(libc::EACCES)
     }
 }
 
 /// The machine of one replica. It outlives its processes.
 #[derive(Debug)]
-pub struct Machine(Mutex<Kernel>);
+pub struct Machine {
+    name: &'static CStr,
+    kernel: Mutex<Kernel>,
+    turns: Arc<Turns>,
+}
 
 impl Machine {
-    pub fn new(me: NodeId, seed: u64) -> Self {
-        Self(Mutex::new(Kernel { stack: Stack::new(me, seed), process: Process::default() }))
+    pub fn new(me: NodeId, name: &str, seed: u64) -> Self {
+        Self {
+            name: interned(&CString::new(name).unwrap_or_default()),
+            kernel: Mutex::new(Kernel { stack: Stack::new(me, seed), process: Process::default() }),
+            turns: Turns::of_this_run(),
+        }
     }
 
     fn kernel(&self) -> MutexGuard<'_, Kernel> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.kernel.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Begins a process. The first of `services` is its own.
@@ -106,7 +126,9 @@ impl Machine {
             .into_iter()
             .map(|(name, value)| (name.into_bytes(), CString::new(value).ok().as_deref().map(interned)))
             .collect();
-        let refusal = glibc::filter_this_thread().err().map(Refusal::NoFilter);
+        let refusal = glibc::filter_this_thread()
+            .err()
+            .map(|error| RefusedCall { refusal: Refusal::NoFilter(error), stack: None });
 
         let mut kernel = self.kernel();
         kernel.stack.names.services = services;
@@ -115,16 +137,21 @@ impl Machine {
 
     /// Lets this thread run the code of the process. The first stay is for building its runtime.
     pub fn enter(self: &Arc<Self>) {
+        self.turns.begin(self.name);
         ENTERED.set(Some(ManuallyDrop::new(Arc::clone(self))));
     }
 
     /// Returns the explanation of the first thing that the process did and that cannot be simulated.
     pub fn leave(&self) -> Option<String> {
         drop(ENTERED.take().map(ManuallyDrop::into_inner));
+        self.turns.end();
+
         let process = &mut self.kernel().process;
         process.has_runtime = true;
-        process.refusal = process.refusal.take().or(glibc::take_trapped_call());
-        process.refusal.as_ref().map(Refusal::to_string)
+        if let Some(trapped) = glibc::take_trapped_call() {
+            process.refusal.get_or_insert(trapped);
+        }
+        process.refusal.as_ref().map(RefusedCall::to_string)
     }
 
     pub fn set_splitting(&self, is_on: bool) {
@@ -149,6 +176,10 @@ impl Machine {
 impl TcpStack for Machine {
     fn receive(&self, from: NodeId, segment: Segment, now: Time) -> bool {
         self.advance(now, |stack| stack.receive(from, segment))
+    }
+
+    fn futility_of(&self, segment: &Segment) -> Option<FutileSegment> {
+        self.kernel().stack.futility_of(segment)
     }
 
     fn expire(&self, now: Time) -> bool {

@@ -3,6 +3,26 @@
 use std::fmt;
 use std::net::SocketAddr;
 
+use super::glibc::CallStack;
+use super::symbols;
+
+/// A refusal, and the functions that have led to it.
+#[derive(Debug)]
+pub(super) struct RefusedCall {
+    pub(super) refusal: Refusal,
+    pub(super) stack: Option<Box<CallStack>>,
+}
+
+impl fmt::Display for RefusedCall {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.refusal)?;
+        match self.stack.as_deref().and_then(symbols::callers) {
+            Some(callers) => write!(f, " The call came from {callers}."),
+            None => Ok(()),
+        }
+    }
+}
+
 #[derive(Debug)]
 pub(super) enum Refusal {
     UnknownName(String),

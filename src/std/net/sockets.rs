@@ -6,15 +6,15 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::ops::Range;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use libc::{
-    EADDRINUSE, EAGAIN, EALREADY, EINPROGRESS, EINVAL, EISCONN, ENOTCONN, EPIPE, EPOLLERR, EPOLLHUP, EPOLLIN,
-};
+use libc::{EADDRINUSE, EAGAIN, EALREADY, EINPROGRESS, EINVAL, EISCONN, ENOTCONN, EPIPE};
 
 use super::connection::State;
+use super::epoll::Epoll;
 use super::names::address_of;
 use super::options::{ONLY_IPV6, OptionName, Options, SHARES_PORT};
 use super::refusal::Refusal;
 use super::stack::{EndId, Endpoint, Listener};
+use super::used_socket::{UsedSocket, note_short_read, note_use};
 use super::{Errno, Kernel};
 
 /// Simulated descriptors lie far above real ones, so Linux cannot mistake one for a file.
@@ -24,7 +24,7 @@ const EPHEMERAL_PORTS: Range<u16> = 32_768..61_000;
 const LONGEST_BACKLOG: usize = 4_096;
 
 /// No two processes share a number, not even in different runs. That reveals a socket or a waker in a static.
-fn new_descriptor() -> c_int {
+pub(super) fn new_descriptor() -> c_int {
     static OPENED: AtomicU32 = AtomicU32::new(0);
     FIRST_DESCRIPTOR + (OPENED.fetch_add(1, Ordering::Relaxed) % FIRST_DESCRIPTOR as u32) as c_int
 }
@@ -34,10 +34,11 @@ pub(super) struct Socket {
     pub(super) is_nonblocking: bool,
     is_ipv6: bool,
     bound: Option<SocketAddr>,
-    endpoint: Option<Endpoint>,
+    pub(super) endpoint: Option<Endpoint>,
     options: Options,
     /// The unread bytes that the process knows of. A read of these is never split.
     peeked: usize,
+    description: Option<UsedSocket>,
 }
 
 impl Socket {
@@ -61,10 +62,7 @@ impl Socket {
 #[derive(Debug, Default)]
 pub(super) struct Descriptors {
     sockets: BTreeMap<c_int, Socket>,
-    /// The epoll instance of the runtime, its copy, and its waker.
-    of_runtime: Vec<c_int>,
-    /// The interests and the token of each registered socket.
-    watched: BTreeMap<Endpoint, (u32, u64)>,
+    pub(super) epoll: Epoll,
 }
 
 impl Kernel {
@@ -79,13 +77,23 @@ impl Kernel {
         if let Some(Endpoint::Stream(id)) = self.socket(fd)?.endpoint { Ok(id) } else { Err(otherwise) }
     }
 
+    fn note_use(&mut self, fd: c_int) {
+        if let Some(Socket { endpoint: Some(endpoint), description, .. }) =
+            self.process.descriptors.sockets.get_mut(&fd)
+        {
+            note_use(&self.stack, *endpoint, description);
+        }
+    }
+
     fn add(&mut self, socket: Socket) -> c_int {
         let fd = new_descriptor();
         self.process.descriptors.sockets.insert(fd, socket);
         fd
     }
 
-    fn refuse_blocking<T>(&mut self, fd: c_int, result: Result<T, Errno>) -> Result<T, Errno> {
+    /// Ends a call for which a task may have to wait.
+    fn finish_call<T>(&mut self, fd: c_int, result: Result<T, Errno>) -> Result<T, Errno> {
+        self.note_use(fd);
         if matches!(result, Err(EAGAIN | EINPROGRESS)) && !self.socket(fd)?.is_nonblocking {
             return self.refuse(Refusal::BlockingSocket);
         }
@@ -176,9 +184,10 @@ impl Kernel {
             waiting: VecDeque::new(),
             backlog,
             takes_ipv4: socket.takes_ipv4(),
-            timeouts: socket.options.timeouts(),
+            settings: socket.options.settings(),
         };
         self.stack.listeners.entry(address).or_insert(listener).backlog = backlog;
+        self.note_use(fd);
         Ok(())
     }
 
@@ -186,12 +195,17 @@ impl Kernel {
         let listener = self.socket(fd)?.clone();
         let Some(Endpoint::Listener(address)) = listener.endpoint else { return Err(EINVAL) };
         let next = self.stack.listeners.get_mut(&address).and_then(|it| it.waiting.pop_front());
-        let id = self.refuse_blocking(fd, next.ok_or(EAGAIN))?;
+        let id = self.finish_call(fd, next.ok_or(EAGAIN))?;
 
         let end = &self.stack.ends[&id];
         let peer = listener.in_own_family(end.peer);
-        let socket =
-            Socket { is_nonblocking, bound: Some(end.local), endpoint: Some(Endpoint::Stream(id)), ..listener };
+        let socket = Socket {
+            is_nonblocking,
+            bound: Some(end.local),
+            endpoint: Some(Endpoint::Stream(id)),
+            description: None,
+            ..listener
+        };
         Ok((self.add(socket), peer))
     }
 
@@ -215,14 +229,14 @@ impl Kernel {
             local.set_ip(if peer.ip() == localhost { localhost } else { address_of(self.stack.names.me) });
         }
 
-        let timeouts = self.socket(fd)?.options.timeouts();
-        let Some(id) = self.stack.connect(local, peer, timeouts) else {
+        let settings = self.socket(fd)?.options.settings();
+        let Some(id) = self.stack.connect(local, peer, settings) else {
             return self.refuse(Refusal::UnknownAddress(peer));
         };
         let socket = self.socket(fd)?;
         socket.bound = Some(local);
         socket.endpoint = Some(Endpoint::Stream(id));
-        self.refuse_blocking(fd, Err(EINPROGRESS))
+        self.finish_call(fd, Err(EINPROGRESS))
     }
 
     pub(super) fn local_address(&mut self, fd: c_int) -> Result<SocketAddr, Errno> {
@@ -270,9 +284,12 @@ impl Kernel {
         let peeked = self.socket(fd)?.peeked;
         let length = self.split(id, available).max(peeked.min(available));
         self.socket(fd)?.peeked = if peeks { peeked.max(length) } else { peeked.saturating_sub(length) };
+        if length < available {
+            note_short_read(length, available);
+        }
 
         let result = self.stack.change(id, |connection| connection.read(length, peeks));
-        self.refuse_blocking(fd, result)
+        self.finish_call(fd, result)
     }
 
     pub(super) fn write(&mut self, fd: c_int, bytes: &[u8], flags: c_int) -> Result<usize, Errno> {
@@ -287,7 +304,7 @@ impl Kernel {
         let id = self.stream(fd, EPIPE)?;
         let length = self.split(id, bytes.len());
         let result = self.stack.change(id, |connection| connection.write(&bytes[..length]));
-        self.refuse_blocking(fd, result)
+        self.finish_call(fd, result)
     }
 
     fn check_flags(&mut self, flags: c_int) -> Result<(), Errno> {
@@ -307,7 +324,7 @@ impl Kernel {
 
     pub(super) fn close(&mut self, fd: c_int) {
         if let Some(Socket { endpoint: Some(endpoint), options, .. }) = self.process.descriptors.sockets.remove(&fd) {
-            self.process.descriptors.watched.remove(&endpoint);
+            self.process.descriptors.epoll.forget(endpoint);
             self.stack.close(endpoint, options.resets_on_close());
         }
     }
@@ -339,69 +356,14 @@ impl Kernel {
             return Err(EINVAL);
         }
 
-        let timeouts = socket.options.timeouts();
+        let settings = socket.options.settings();
         match socket.endpoint {
-            Some(Endpoint::Stream(id)) => self.stack.change(id, |connection| connection.timeouts = timeouts),
+            Some(Endpoint::Stream(id)) => self.stack.change(id, |connection| connection.change_settings(settings)),
             Some(Endpoint::Listener(address)) => {
-                _ = self.stack.listeners.entry(address).and_modify(|it| it.timeouts = timeouts)
+                _ = self.stack.listeners.entry(address).and_modify(|it| it.settings = settings)
             }
             None => {}
         }
         Ok(())
-    }
-}
-
-/// The epoll instance of the runtime. It is always edge-triggered, as mio uses it.
-impl Kernel {
-    /// Opens a descriptor for the runtime that is being built. At any other time, the call is refused.
-    pub(super) fn open_for_runtime(&mut self, otherwise: Refusal) -> Result<c_int, Errno> {
-        if self.process.has_runtime {
-            return self.refuse(otherwise);
-        }
-        let fd = new_descriptor();
-        self.process.descriptors.of_runtime.push(fd);
-        Ok(fd)
-    }
-
-    fn check_runtime(&mut self, fd: c_int) -> Result<(), Errno> {
-        if self.process.descriptors.of_runtime.contains(&fd) { Ok(()) } else { self.refuse(Refusal::SharedState) }
-    }
-
-    /// Registers a socket with its interests and its token, or removes it.
-    pub(super) fn watch(&mut self, epoll: c_int, fd: c_int, event: Option<(u32, u64)>) -> Result<(), Errno> {
-        // The runtime registers its waker, and a real pipe for signals. Both stay silent.
-        if !self.process.has_runtime {
-            return Ok(());
-        }
-        self.check_runtime(epoll)?;
-        if fd < FIRST_DESCRIPTOR {
-            return self.refuse(Refusal::RealDescriptor);
-        }
-
-        let Some(endpoint) = self.socket(fd)?.endpoint else {
-            return self.refuse(Refusal::Unimplemented("epoll before `connect` or `listen`".to_owned()));
-        };
-        self.process.descriptors.watched.remove(&endpoint);
-        self.process.descriptors.watched.extend(event.map(|event| (endpoint, event)));
-        self.stack.edges.push_back(endpoint);
-        Ok(())
-    }
-
-    /// Returns the flags and the token of the next event. A token is an address, so the order must not depend on it.
-    pub(super) fn next_event(&mut self) -> Option<(u32, u64)> {
-        loop {
-            let endpoint = self.stack.edges.pop_front()?;
-            let Some(&(interests, token)) = self.process.descriptors.watched.get(&endpoint) else { continue };
-            let readiness = match endpoint {
-                Endpoint::Listener(address) if self.stack.listeners[&address].waiting.is_empty() => 0,
-                Endpoint::Listener(_) => EPOLLIN,
-                Endpoint::Stream(id) => self.stack.ends[&id].connection.readiness(),
-            };
-
-            let flags = readiness as u32 & (interests | (EPOLLERR | EPOLLHUP) as u32);
-            if flags != 0 {
-                return Some((flags, token));
-            }
-        }
     }
 }

@@ -5,17 +5,17 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::SocketAddr;
 
-use partita::host::{Directory, NodeId, Segment, SegmentContent};
+use partita::host::{Directory, FutileSegment, NodeId, Segment, SegmentContent};
 use partita::kernel::{Draw, Span, SplitMix64, Time, stable_hash};
 
-use super::connection::{Connection, State, Timeouts};
+use super::connection::{Connection, Settings, State};
 use super::names::{Names, address_of};
 
 /// One end of a connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) struct EndId {
-    connection: u64,
-    is_server: bool,
+    pub(super) connection: u64,
+    pub(super) is_server: bool,
 }
 
 /// The part of the stack behind a socket.
@@ -50,6 +50,10 @@ impl End {
     const fn new(connection: Connection, [local, peer]: [SocketAddr; 2], route: Route) -> Self {
         Self { connection, local, peer, route, untried: Vec::new(), stands_in_for: None, deadline: Time::MAX }
     }
+
+    pub(super) const fn remote_peer(&self) -> Option<NodeId> {
+        if let Route::Remote(node) = self.route { Some(node) } else { None }
+    }
 }
 
 #[derive(Debug)]
@@ -57,7 +61,7 @@ pub(super) struct Listener {
     pub(super) waiting: VecDeque<EndId>,
     pub(super) backlog: usize,
     pub(super) takes_ipv4: bool,
-    pub(super) timeouts: Timeouts,
+    pub(super) settings: Settings,
 }
 
 /// Shortens reads, writes and segments while the point `sockets.split` is taken.
@@ -124,7 +128,7 @@ impl Stack {
     }
 
     /// Begins a handshake. Returns `None` for an address outside the scenario.
-    pub(super) fn connect(&mut self, local: SocketAddr, peer: SocketAddr, timeouts: Timeouts) -> Option<EndId> {
+    pub(super) fn connect(&mut self, local: SocketAddr, peer: SocketAddr, settings: Settings) -> Option<EndId> {
         let (route, untried, reconnect_after) = if self.names.is_own(peer.ip()) {
             (Route::Local, Vec::new(), Span::MAX)
         } else {
@@ -134,7 +138,7 @@ impl Stack {
 
         self.dialled += 1;
         let id = EndId { connection: u64::from(self.names.me.0) << 32 | self.dialled, is_server: false };
-        let connection = Connection::new(State::Connecting, timeouts, reconnect_after);
+        let connection = Connection::new(State::Connecting, settings, reconnect_after);
         self.ends.insert(id, End { untried, ..End::new(connection, [local, peer], route) });
         self.change(id, |_| ());
         Some(id)
@@ -210,7 +214,7 @@ impl Stack {
         let content = if !end.connection.take_handshake(self.now) {
             end.connection.next_segment(self.now, |length| self.splitter.split(length))?
         } else if id.is_server {
-            SegmentContent::Accept
+            SegmentContent::Accept(end.connection.first_window())
         } else {
             let has_stand_in = self.listeners.contains_key(&end.peer);
             SegmentContent::Connect { from_port: end.local.port(), to_port: end.peer.port(), has_stand_in }
@@ -238,6 +242,11 @@ impl Stack {
         self.deliver_loopback();
     }
 
+    pub(super) fn futility_of(&self, segment: &Segment) -> Option<FutileSegment> {
+        let id = EndId { connection: segment.connection, is_server: !segment.is_from_server };
+        self.ends.get(&id)?.connection.futility_of(&segment.content)
+    }
+
     /// Closes the connections of a stand-in whose modelled replica has died.
     fn hang_up(&mut self, replica: NodeId, died_at: Time) {
         let clients = self
@@ -255,7 +264,7 @@ impl Stack {
         let id = EndId { connection: segment.connection, is_server: !segment.is_from_server };
 
         // The handshake for a stand-in may have moved on to another replica before this one answers.
-        if segment.content == SegmentContent::Accept
+        if let SegmentContent::Accept(_) = segment.content
             && let Some(end) = self.ends.get_mut(&id)
             && end.route != Route::Local
             && self.listeners.contains_key(&end.peer)
@@ -273,7 +282,7 @@ impl Stack {
                 end.route = Route::Undecided;
                 end.connection.repeat_handshake();
             }
-            (SegmentContent::Accept, State::Connecting, Route::Remote(replica))
+            (SegmentContent::Accept(_), State::Connecting, Route::Remote(replica))
                 if self.listeners.contains_key(&end.peer) =>
             {
                 end.route = Route::Local;
@@ -319,7 +328,7 @@ impl Stack {
         // Linux queues one connection more than the backlog, and ignores a SYN beyond that.
         if listener.waiting.len() <= listener.backlog {
             let mut connection =
-                Connection::new(State::Accepting, listener.timeouts, self.names.services[0].reconnect_after);
+                Connection::new(State::Accepting, listener.settings, self.names.services[0].reconnect_after);
             connection.is_orphan = true;
             self.ends.insert(id, End::new(connection, [local, peer], from));
             self.note_change(id);

@@ -14,7 +14,8 @@ use tokio::net::TcpListener;
 use super::machine::MachineSystem;
 use super::{Program, Question};
 use crate::system::SPLIT;
-use crate::{AsyncNode, Host, Inbox, Input};
+use crate::tasks::{Origin, spawn_own};
+use crate::{AsyncNode, Host, Inbox, Input, journal};
 
 pub(super) struct ProgramKind {
     program: Arc<Program>,
@@ -116,12 +117,12 @@ async fn run(program: Arc<Program>, host: Host<Infallible>, inbox: Inbox<Infalli
             .unwrap_or_else(|error| panic!("the stand-in for {service}:{port} cannot listen: {error}"));
         let serving = serve(listener, host.clone());
         let service = service.clone();
-        tokio::spawn(async move {
+        spawn_own(Origin::StandIn, async move {
             let result = serving.await;
             panic!("the stand-in for {service:?} has to serve for ever, but returned {result}");
         });
     }
-    tokio::spawn(answer_requests(Arc::clone(&program), inbox));
+    spawn_own(Origin::Dispatcher, answer_requests(Arc::clone(&program), inbox));
 
     let result = (program.main)().await;
     host.with_context(move |cx| cx.exit(&format!("its main function returned {result}"))).await;
@@ -137,13 +138,25 @@ async fn answer_requests(program: Arc<Program>, mut inbox: Inbox<Infallible>) {
     let Some(ask) = program.client.as_ref().map(|start| start()) else { return };
 
     while let Some(Input::Request(request, caller)) = inbox.recv().await {
-        let reply = ask(Question { request, terms: caller.terms.clone(), endpoint: caller.endpoint });
+        let described = caller.host.shared.keeps_remarks.then(|| request.to_string());
+        let mut reply = ask(Question { request, terms: caller.terms.clone(), endpoint: caller.endpoint });
         let time_left = caller.time_left.map_or(Duration::MAX, |span| Duration::from_nanos(span.as_nanos()));
-        tokio::spawn(async move {
-            match tokio::time::timeout(time_left, reply).await {
+
+        spawn_own(Origin::Ask, async move {
+            match tokio::time::timeout(time_left, &mut reply).await {
                 Ok(reply) => caller.reply(reply),
-                Err(_) => caller.unanswered.complete(),
+                Err(_) => {
+                    caller.unanswered.complete();
+                    described.into_iter().for_each(remark_on_cancellation);
+                }
             }
         });
     }
+}
+
+/// A client that is dropped in the middle of an exchange may leave the answer to its next user.
+fn remark_on_cancellation(request: String) {
+    let socket = journal::author().and_then(|task| task.socket);
+    let place = socket.map(|socket| format!(", after it has used {socket}")).unwrap_or_default();
+    journal::add(format!("cancels `ask` because the caller has given up{place}: {request}"));
 }

@@ -29,11 +29,12 @@ impl MachineSystem {
     ) -> Self {
         let me = cx.me();
         let seed = u64::from_le_bytes(cx.random_seed());
-        let machine = cx.internals().tcp_stack(|| Machine::new(me, seed));
+        let name = cx.name_of(me).to_owned();
+        let machine = cx.internals().tcp_stack(|| Machine::new(me, &name, seed));
 
         let own = cx.internals().service_name().to_owned();
         let services = [own].into_iter().chain(needed).filter_map(|name| known_service(name, cx)).collect();
-        environment.insert(0, ("HOSTNAME".to_owned(), cx.name_of(me).to_owned()));
+        environment.insert(0, ("HOSTNAME".to_owned(), name));
         machine.start_process(services, environment);
 
         Self { blocking: Arc::new(BlockingThread::new(Arc::clone(&machine))), machine, sleeper: Arc::default() }

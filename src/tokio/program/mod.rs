@@ -62,7 +62,13 @@ pub struct Program {
     tolerance: Option<Tolerance>,
 }
 
-fn with_printed_result(future: impl Future<Output: Debug> + Send + 'static) -> BoxFuture<String> {
+/// Keeps the compiler from inlining a user's async function into a wrapper, so that call stacks have its name.
+fn with_own_symbol<T>(future: impl Future<Output = T> + Send + 'static) -> BoxFuture<T> {
+    std::hint::black_box(Box::pin(future))
+}
+
+fn with_printed_result(future: impl Future<Output: Debug + 'static> + Send + 'static) -> BoxFuture<String> {
+    let future = with_own_symbol(future);
     Box::pin(async move { format!("{:?}", future.await) })
 }
 
@@ -101,7 +107,7 @@ impl Program {
             let ask = Arc::clone(&ask);
             let client = client();
             Box::new(move |question| {
-                let reply = ask(client.clone(), question);
+                let reply = with_own_symbol(ask(client.clone(), question));
                 Box::pin(async move { reply.await.unwrap_or_else(|error| Reply::Unknown(error.to_string())) })
             })
         };

@@ -22,7 +22,7 @@ use crate::core::Core;
 pub use keepalive::Keepalive;
 use keepalive::PingedConnection;
 use reconnection::Reconnection;
-pub use segment::{Payload, Receipt, Segment, SegmentContent};
+pub use segment::{FirstWindow, FutileSegment, Payload, Receipt, Segment, SegmentContent};
 pub use stacks::TcpStack;
 pub use stall::ResendTimer;
 use stall::Stall;

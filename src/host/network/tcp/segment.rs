@@ -13,6 +13,9 @@ const HEADER_BYTES: u32 = 52;
 /// A label quotes at most this many characters of a payload.
 const QUOTED: usize = 60;
 
+/// A label shows the bytes of a binary payload up to this length.
+const SHOWN_BYTES: usize = 32;
+
 /// One packet of a connection. Positions count the bytes of one direction, and the end of the stream counts as one more.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(clippy::exhaustive_structs, reason = "hidden from users")]
@@ -32,7 +35,7 @@ pub enum SegmentContent {
         to_port: u16,
         has_stand_in: bool,
     },
-    Accept,
+    Accept(FirstWindow),
     Refuse,
     Reset,
     /// The reset from a socket that was closed after it had sent the bytes up to this position.
@@ -50,6 +53,29 @@ pub enum SegmentContent {
     Acknowledge(Receipt),
     /// A keepalive or a probe of a closed window, which the peer's machine acknowledges.
     Probe(Receipt),
+}
+
+/// The window that a server announces, if it has set the size of its buffer. The usual one is no part of the digest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
+pub struct FirstWindow(pub Option<u64>);
+
+impl Hash for FirstWindow {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if let Some(window) = self.0 {
+            state.write_u64(window);
+        }
+    }
+}
+
+/// The reason why a segment that has reached a machine brings its process nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
+pub enum FutileSegment {
+    /// The machine already has its bytes.
+    Repeated,
+    /// A fault has left its connection half open.
+    Ignored,
 }
 
 /// What the sender of a segment has received so far.
@@ -78,29 +104,71 @@ impl Hash for Payload {
 }
 
 impl Payload {
-    /// Quotes the start of a text, and gives the length of anything else.
+    /// Quotes the start of a text or all bytes of a short payload, and gives its length.
     fn summary(&self) -> String {
         let length = self.0.len();
-        let is_text = |byte: &&u8| byte.is_ascii_graphic() || byte.is_ascii_whitespace();
-        let text: String = self.0.iter().take(QUOTED).take_while(is_text).map(|&byte| char::from(byte)).collect();
+        let text = leading_text(&self.0);
         if text.len() < length.min(QUOTED / 4) {
-            return format!("{length} B");
+            return self.binary_summary();
         }
 
-        // The first line of HTTP says enough, but Redis has a line for each word.
-        let shown = text.lines().next().filter(|line| line.contains(' ')).unwrap_or(&text);
-        format!("`{}` ({length} B)", Vec::from_iter(shown.split_whitespace()).join(" "))
+        // The headers of HTTP say little, but Redis has a line for each word.
+        let Some(first_line) = text.lines().next().filter(|line| line.contains(' ')) else {
+            return format!("`{}` ({length} B)", single_line(&text));
+        };
+        let end_of_headers = self.0.windows(4).position(|bytes| bytes == b"\r\n\r\n");
+        let body = end_of_headers.map(|end| single_line(&leading_text(&self.0[end + 4..]))).unwrap_or_default();
+        let separator = if body.is_empty() { "" } else { " ... " };
+        format!("`{}{separator}{body}` ({length} B)", single_line(first_line))
+    }
+
+    /// Many protocols put a few binary bytes before a text. Random bytes are printable only three times in eight.
+    fn binary_summary(&self) -> String {
+        let length = self.0.len();
+        let start = &self.0[..length.min(QUOTED)];
+        let printable = start.iter().filter(|&&byte| byte.is_ascii_graphic() || byte == b' ').count();
+
+        if printable * 2 >= start.len() && (length <= SHOWN_BYTES || printable * 4 >= start.len() * 3) {
+            format!("`{}` ({length} B)", start.escape_ascii())
+        } else if length <= SHOWN_BYTES {
+            format!("hex {}", hexadecimal(start))
+        } else {
+            format!("{length} B")
+        }
     }
 }
 
+fn leading_text(bytes: &[u8]) -> String {
+    let text = bytes.iter().take(QUOTED).take_while(|byte| byte.is_ascii_graphic() || byte.is_ascii_whitespace());
+    text.map(|&byte| char::from(byte)).collect()
+}
+
+fn single_line(text: &str) -> String {
+    Vec::from_iter(text.split_whitespace()).join(" ")
+}
+
+/// Returns the digits of some bytes, in groups of eight bytes.
+fn hexadecimal(bytes: &[u8]) -> String {
+    let groups = bytes.chunks(8).map(|group| group.iter().map(|byte| format!("{byte:02x}")).collect::<String>());
+    Vec::from_iter(groups).join(" ")
+}
+
 impl Segment {
-    /// The kinds that a story leaves out if they arrive.
-    pub const ROUTINE_KINDS: [&str; 4] = ["tcp_connect", "tcp_accept", "tcp_ack", "tcp_probe"];
+    pub const HANDSHAKE_KINDS: [&str; 2] = ["tcp_connect", "tcp_accept"];
+    pub const ACKNOWLEDGEMENT_KINDS: [&str; 2] = ["tcp_ack", "tcp_probe"];
+
+    /// Whether this is the kind of a segment. Its label then says all that the kind would.
+    #[must_use]
+    pub fn is_kind(kind: &str) -> bool {
+        Self::HANDSHAKE_KINDS.contains(&kind)
+            || Self::ACKNOWLEDGEMENT_KINDS.contains(&kind)
+            || ["tcp_refusal", "tcp_reset", "tcp_silence", "tcp_data", "tcp_close"].contains(&kind)
+    }
 
     pub(crate) fn kind(&self) -> &'static str {
         match &self.content {
             SegmentContent::Connect { .. } => "tcp_connect",
-            SegmentContent::Accept => "tcp_accept",
+            SegmentContent::Accept(_) => "tcp_accept",
             SegmentContent::Refuse => "tcp_refusal",
             SegmentContent::Reset | SegmentContent::Abort(_) => "tcp_reset",
             SegmentContent::Silence => "tcp_silence",
@@ -123,10 +191,10 @@ impl Segment {
         let said = match &self.content {
             SegmentContent::Hangup(_) => return format!("{}\tFIN on all connections", self.kind()),
             SegmentContent::Connect { to_port, .. } => &format!("SYN to port {to_port}"),
-            SegmentContent::Accept => "SYN-ACK",
+            SegmentContent::Accept(_) => "SYN-ACK",
             SegmentContent::Refuse => "a refusal",
             SegmentContent::Reset | SegmentContent::Abort(_) => "RST",
-            SegmentContent::Silence => "silence",
+            SegmentContent::Silence => "the answer is lost, and nothing more will arrive",
             SegmentContent::Bytes { payload, .. } if payload.0.is_empty() => "FIN",
             SegmentContent::Bytes { payload, is_last: true, .. } => &format!("{} and FIN", payload.summary()),
             SegmentContent::Bytes { payload, .. } => &payload.summary(),
@@ -140,5 +208,20 @@ impl Segment {
     #[must_use]
     pub const fn reply(&self, content: SegmentContent) -> Self {
         Self { connection: self.connection, is_from_server: !self.is_from_server, content }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_summary_shows_the_readable_part() {
+        let check = |bytes: &[u8], expected: &str| assert_eq!(Payload(bytes.into()).summary(), expected);
+        check(b"PUT /k HTTP/1.1\r\nhost: a\r\n\r\n42", "`PUT /k HTTP/1.1 ... 42` (30 B)");
+        check(b"*1\r\n$4\r\nPING\r\n", "`*1 $4 PING` (14 B)");
+        check(b"\0\x05GET 0", "`\\x00\\x05GET 0` (7 B)");
+        check(&[0, 0, 0, 0, 0, 0, 0, 28, 255], "hex 000000000000001c ff");
+        check(&[7; 100], "100 B");
     }
 }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use partita_kernel::{EventId, Span, Time, stable_hash};
 
-use super::segment::{Segment, SegmentContent};
+use super::segment::{FirstWindow, FutileSegment, Segment, SegmentContent};
 use crate::calls::call_packet::CallPacket;
 use crate::core::{Core, NO_RECORD};
 use crate::event::{Body, Event, Outgoing, Packet, Task, class};
@@ -25,6 +25,9 @@ use crate::{ConnectionFault, Directory, DropCause, End, NodeId, Simulation};
 pub trait TcpStack: Any + Debug + Send + Sync {
     /// Takes in a segment. Returns whether the process has to be woken.
     fn receive(&self, from: NodeId, segment: Segment, now: Time) -> bool;
+
+    /// Tells whether the process would get nothing from a segment that is about to arrive.
+    fn futility_of(&self, segment: &Segment) -> Option<FutileSegment>;
 
     /// Fires the timers that are due. Returns whether the process has to be woken.
     fn expire(&self, now: Time) -> bool;
@@ -44,6 +47,8 @@ pub(super) struct Stacks {
     hosted: BTreeMap<NodeId, HostedStack>,
     /// The replicas that have accepted a connection for a stand-in, each with its client.
     stand_ins: BTreeSet<(NodeId, NodeId)>,
+    /// The futile segments by the records of their arrivals, if the run keeps its trace.
+    futile: BTreeMap<usize, FutileSegment>,
 }
 
 #[derive(Clone, Debug)]
@@ -159,6 +164,12 @@ impl Core {
 }
 
 impl Simulation {
+    /// Takes the segments that have brought their processes nothing, by the records of their arrivals.
+    #[doc(hidden)]
+    pub fn take_futile_segments(&mut self) -> BTreeMap<usize, FutileSegment> {
+        std::mem::take(&mut self.core.tcp.stacks.futile)
+    }
+
     #[inline(never)]
     pub(crate) fn arrive_segment(&mut self, packet: Packet, slot: u32) {
         let Packet { from, to, .. } = packet;
@@ -182,6 +193,11 @@ impl Simulation {
         };
         core.break_stream(&packet, &mut segment);
         core.census.delivered += 1;
+        if let Some(record) = core.next_kept_record()
+            && let Some(futility) = core.stack_of(to).and_then(|stack| stack.futility_of(&segment))
+        {
+            core.tcp.stacks.futile.insert(record, futility);
+        }
         core.record(Tag::Deliver, (to, from, packet.number, stable_hash(&segment)), packet.cause, || segment.label());
         if core.lookouts.are_for_messages() && core.lookouts.are_for_kind(segment.kind()) {
             core.show(to, SeenSign::Message(segment.kind()));
@@ -193,7 +209,7 @@ impl Simulation {
         match (&segment.content, self.core.stack_of(to)) {
             (SegmentContent::Connect { has_stand_in: true, .. }, _) => {
                 self.core.tcp.stacks.stand_ins.insert((to, from));
-                self.core.send_segment(to, from, segment.reply(SegmentContent::Accept));
+                self.core.send_segment(to, from, segment.reply(SegmentContent::Accept(FirstWindow(None))));
             }
             (_, Some(stack)) => {
                 let wakes = stack.receive(from, segment, self.now());

@@ -130,7 +130,9 @@ impl Probe<'_> {
 
         let mut draft = self.healthy_draft(profile, light_load(profile));
         draft.file["hypothesis"] = json!({ "always": defaults });
-        let run = self.run_draft(draft)?.run;
+        let mut scenario = draft.into_scenario()?;
+        scenario.deep_run.iter_mut().for_each(|deep| deep.tests_default_checks = true);
+        let run = (self.run)(scenario, RunOptions { seed: SEED, keep_trace: false })?.run;
         if run.ended_early.is_some() {
             return Ok(Vec::new());
         }
@@ -245,7 +247,11 @@ impl Probe<'_> {
 
 /// Returns the family and the settings of a tolerated fault that takes a replica of a service out: its `leader`, or any `one`.
 pub(super) fn outage_of(service: &ServiceSpec, selector: &str) -> Option<(&'static str, Value)> {
-    let replica = json!({ selector: { "of": service.name } });
+    outage_at(service, json!({ selector: { "of": service.name } }))
+}
+
+/// As [`outage_of`], for any selector of one replica.
+pub(super) fn outage_at(service: &ServiceSpec, replica: Value) -> Option<(&'static str, Value)> {
     let tolerance = service.what.tolerates();
     let may_crash = tolerance.crashes == Crashes::All
         || tolerance.crashes == Crashes::Minority && service.regular_group_size() > 2;

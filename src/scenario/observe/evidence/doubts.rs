@@ -83,7 +83,9 @@ impl ServiceEvidence<'_> {
         let reads = operations
             .iter()
             .filter(|it| it.request.is_read() && it.invoked > crash && matches!(it.outcome, Outcome::Ok(_)));
-        let read: BTreeSet<_> = reads.map(|read| read.request.key()).collect();
+        let repeated = state.repeated_answers.iter().filter(|(_, values)| !values.is_empty());
+        let read: BTreeSet<_> =
+            reads.map(|read| read.request.key()).chain(repeated.map(|(&(_, key), _)| Some(key))).collect();
 
         let earlier = self.acknowledged_writes().filter(|&write| operations[write].completed <= crash);
         earlier.filter(|&write| !read.contains(&operations[write].request.key())).collect()

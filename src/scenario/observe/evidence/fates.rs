@@ -43,7 +43,7 @@ impl ServiceEvidence<'_> {
 
     /// Whether a survey lacks a write whose loss is not proven.
     pub(crate) fn has_unexplained_gap(&self, store: &StoreEvidence, survey: &Survey) -> bool {
-        // If the last read decides, more time changes nothing.
+        // Only another read could show a change.
         if survey.replicas.is_none() {
             return false;
         }
@@ -128,9 +128,10 @@ impl ServiceEvidence<'_> {
         }
 
         let last = self.survey(store, Moment::Last);
+        let key = self.history().operations[facts.write].request.key();
         match eventual {
-            // The last read of a store that hides its objects came before the epilogue, so it cannot show a late write.
-            Fate::Lost(loss) if loss != Loss::Missing || last.replicas.is_some() => eventual,
+            // A read from before the epilogue cannot show a late write.
+            Fate::Lost(loss) if loss != Loss::Missing || last.is_current_for(key) => eventual,
             Fate::Unserved(_) => eventual,
             _ if self.scenario.heal != Heal::Nothing => Fate::Late,
             // If nothing heals, a backlog is no violation. But the write must have arrived later, or still be queued.
@@ -181,8 +182,10 @@ impl ServiceEvidence<'_> {
                     false => self.unless_excused(facts.write, survey, Loss::NeverSent),
                 }
             }
-            // The last read of a store that hides its objects came before the epilogue, so it cannot show a write that came later.
-            Presence::Missing if survey.replicas.is_none() && self.has_arrived_in_epilogue(store, facts.write) => {
+            // A read from before the epilogue cannot show a write that came later.
+            Presence::Missing
+                if !survey.is_current_for(request.key()) && self.has_arrived_in_epilogue(store, facts.write) =>
+            {
                 Fate::Unknown(Uncertainty::Unread)
             }
             Presence::Missing => self.unless_excused(facts.write, survey, Loss::Missing),

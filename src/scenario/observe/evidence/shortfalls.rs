@@ -55,7 +55,7 @@ impl ServiceEvidence<'_> {
         let fates: BTreeMap<_, _> = entries.map(|entry| (entry.write, entry.fate)).collect();
         let proven = self.proven_losses(store);
         let no_replicas = LiveReplicas::default();
-        let replicas = self.survey(store, Moment::Last).readable().unwrap_or(&no_replicas);
+        let replicas = self.survey(store, Moment::Last).contents().unwrap_or(&no_replicas);
 
         let mut uncertain = Vec::new();
         for shortfall in

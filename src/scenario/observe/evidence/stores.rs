@@ -206,9 +206,11 @@ impl ServiceEvidence<'_> {
         let stores = &store.destination.stores;
         let overruled: NodeSet =
             stores.iter().flat_map(|&store| overruled_replicas(self.scenario, store, state)).collect();
+        let replicas = self.replicas_in(stores, state, &NodeSet::default());
         Survey {
             at: state.at,
-            replicas: self.replicas_in(stores, state, &NodeSet::default()),
+            reads: if replicas.is_none() { self.last_reads(store, state) } else { None },
+            replicas,
             of_leaders: if overruled.is_empty() { None } else { self.replicas_in(stores, state, &overruled) },
             route: RouteState::new(self.scenario, &self.ids, state, &store.destination),
             writes: OnceCell::new(),
@@ -246,7 +248,7 @@ impl ServiceEvidence<'_> {
     fn compare_writes(&self, store: &StoreEvidence, survey: &Survey) -> Vec<(usize, Presence)> {
         let history = self.history_at(store);
         let no_replicas = LiveReplicas::default();
-        let replicas = survey.readable().unwrap_or(&no_replicas);
+        let replicas = survey.contents().unwrap_or(&no_replicas);
         let compared = lost_writes_at(history, replicas, &|_| true, &self.suspects(store, survey), &|_| false);
 
         let without_evidence = if survey.replicas.is_some() { Presence::Undecidable } else { Presence::Unread };
@@ -266,6 +268,10 @@ impl ServiceEvidence<'_> {
                 Some(_) if may_be_down && survey.route.has_lost_all_holders(self.scenario, &write.request) => {
                     Presence::Down
                 }
+                Some(key) if survey.reads.as_ref().is_some_and(|reads| reads.has_no_answer_for(key)) => {
+                    Presence::Unread
+                }
+                Some(key) if by_operation[index] == Presence::Unread && replicas.shows(key) => Presence::Undecidable,
                 Some(_) => by_operation[index],
             };
             writes.push((index, presence));

@@ -10,7 +10,8 @@ use std::mem::offset_of;
 
 use libc::{BPF_ABS, BPF_JEQ, BPF_JGE, BPF_JMP, BPF_LD, BPF_RET, BPF_W, seccomp_data, sock_filter};
 
-use crate::net::refusal::Refusal;
+use super::CallStack;
+use crate::net::refusal::{Refusal, RefusedCall};
 use crate::net::sockets::FIRST_DESCRIPTOR;
 
 /// The reasons for a trap, which the handler gets as `si_errno`.
@@ -65,6 +66,7 @@ thread_local! {
     static IS_FILTERED: Cell<bool> = const { Cell::new(false) };
     /// The reason for the first trap that has not been reported yet, or 0.
     static TRAPPED: Cell<u32> = const { Cell::new(0) };
+    static TRAPPED_AT: Cell<Option<CallStack>> = const { Cell::new(None) };
 }
 
 fn instructions() -> Vec<sock_filter> {
@@ -97,6 +99,7 @@ fn instructions() -> Vec<sock_filter> {
 unsafe extern "C" fn note_trap(_: c_int, info: &libc::siginfo_t, context: *mut libc::ucontext_t) {
     if TRAPPED.get() == 0 {
         TRAPPED.set(info.si_errno as u32);
+        TRAPPED_AT.set(Some(CallStack::capture()));
     }
 
     // SAFETY: The context has the registers with which the thread resumes, and nothing else uses it meanwhile.
@@ -136,11 +139,12 @@ pub(crate) fn filter_this_thread() -> io::Result<()> {
     Ok(())
 }
 
-pub(in crate::net) fn take_trapped_call() -> Option<Refusal> {
-    match TRAPPED.take() {
-        SOCKET => Some(Refusal::RawSocketCall),
-        FILE => Some(Refusal::FileChange),
-        SLEEP => Some(Refusal::Sleep),
-        _ => None,
-    }
+pub(in crate::net) fn take_trapped_call() -> Option<RefusedCall> {
+    let refusal = match TRAPPED.take() {
+        SOCKET => Refusal::RawSocketCall,
+        FILE => Refusal::FileChange,
+        SLEEP => Refusal::Sleep,
+        _ => return None,
+    };
+    Some(RefusedCall { refusal, stack: TRAPPED_AT.take().map(Box::new) })
 }

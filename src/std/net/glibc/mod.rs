@@ -22,6 +22,7 @@ macro_rules! replace {
 }
 
 mod filter;
+mod inspection;
 mod memory;
 mod process;
 mod sockets;
@@ -32,6 +33,8 @@ use super::refusal::Refusal;
 use super::sockets::FIRST_DESCRIPTOR;
 use super::{Errno, Kernel, with_kernel};
 pub(super) use filter::{filter_this_thread, take_trapped_call};
+pub use inspection::note_polled_task;
+pub(super) use inspection::{CallStack, Thread, addresses_of_statics};
 pub(crate) use process::watch_futex;
 
 const fn symbol(name: &str) -> &CStr {

@@ -1,4 +1,4 @@
-//! The functions of names, the environment, signals, threads and processes.
+//! The functions of names, the user, the environment, signals, threads and processes.
 
 use std::ffi::{CStr, c_char, c_int, c_void};
 use std::io::Write;
@@ -7,7 +7,7 @@ use std::ptr::{null, null_mut};
 
 use libc::addrinfo;
 
-use super::memory::{In, Out, Text, encode_address};
+use super::memory::{Buffer, In, Out, Text, encode_address};
 use super::{answer, is_in_program, refuse};
 use crate::net::refusal::Refusal;
 use crate::net::{Kernel, blocking, interned, with_kernel};
@@ -80,6 +80,19 @@ fn assign(name: &Text, value: Option<&CStr>, overwrites: bool) -> c_int {
     })
 }
 
+/// Returns the user of every program, whose home does not exist.
+const fn fixed_user(id: libc::uid_t) -> libc::passwd {
+    libc::passwd {
+        pw_name: c"partita".as_ptr().cast_mut(),
+        pw_passwd: c"x".as_ptr().cast_mut(),
+        pw_uid: id,
+        pw_gid: id,
+        pw_gecos: c"".as_ptr().cast_mut(),
+        pw_dir: c"/nonexistent".as_ptr().cast_mut(),
+        pw_shell: c"/bin/sh".as_ptr().cast_mut(),
+    }
+}
+
 /// Refuses a call that returns its error instead of setting `errno`.
 fn refuse_with_code(refusal: Refusal) -> c_int {
     refuse(refusal);
@@ -108,7 +121,7 @@ replace! {
     fn getaddrinfo(name: Text, service: Text, hints: In<addrinfo>, out: Out<Opaque>) -> c_int, if is_in_program() => {
         match with_kernel(|kernel| resolve(kernel, &name, &service, hints.get())).unwrap_or(Err(libc::EAI_FAIL)) {
             Ok(found) => {
-                out.fill(1, &[Box::into_raw(found).cast()]);
+                out.put(Box::into_raw(found).cast());
                 0
             }
             Err(code) => code,
@@ -123,10 +136,21 @@ replace! {
     }
 
     fn gethostname(out: Out<u8>, capacity: usize) -> c_int, if is_in_program() => {
+        // SAFETY: The caller passes a pointer with its length.
+        let out = unsafe { Buffer::new(out, capacity) };
         answer(|kernel| {
             let name = kernel.process.environment[0].1.ok_or(libc::EINVAL)?.to_bytes_with_nul();
-            if out.fill(capacity, name) == name.len() { Ok(0) } else { Err(libc::ENAMETOOLONG) }
+            if out.fill(name) == name.len() { Ok(0) } else { Err(libc::ENAMETOOLONG) }
         })
+    }
+
+    // glibc would ask a daemon for the user, but only in the first run of a process.
+    fn getpwuid_r(user: libc::uid_t, out: *mut libc::passwd, texts: Opaque, capacity: usize, found: Out<*mut libc::passwd>) -> c_int,
+    if is_in_program() => {
+        // SAFETY: The caller passes a pointer to a writable `passwd`.
+        unsafe { out.write(fixed_user(user)) };
+        found.put(out);
+        0
     }
 
     fn getenv(name: Text) -> *const c_char, if is_in_program() => {

@@ -5,23 +5,30 @@ use std::ffi::{c_int, c_uint, c_ulong, c_void};
 use libc::{epoll_event, pollfd, socklen_t};
 use partita::kernel::Span;
 
-use super::memory::{Buffer, In, MessageHeader, Out, decode_address, put_address};
+use super::memory::{Buffer, In, MessageHeader, Out, SizedOut, decode_address};
 use super::{answer, is_in_program, is_simulated, refuse};
+use crate::net::epoll::revoke_token;
 use crate::net::refusal::Refusal;
 use crate::net::with_kernel;
+use crate::run_thread::is_in_run;
 
-fn accept_with(fd: c_int, out: &Out<u8>, length: Option<&mut socklen_t>, flags: c_int) -> c_int {
+/// Whether a node writes to the standard output. That gets the results of the command, so the bytes go to the standard error instead.
+fn is_print(fd: c_int) -> bool {
+    fd == libc::STDOUT_FILENO && is_in_run()
+}
+
+fn accept_with(fd: c_int, out: SizedOut<'_>, flags: c_int) -> c_int {
     answer(|kernel| {
         let (accepted, peer) = kernel.accept(fd, flags & libc::SOCK_NONBLOCK != 0)?;
-        put_address(peer, out, length);
+        out.put_address(peer);
         Ok(accepted)
     })
 }
 
 fn receive_into(fd: c_int, buffers: &[Buffer<Out<u8>>], flags: c_int) -> isize {
     answer(|kernel| {
-        let bytes = kernel.read(fd, buffers.iter().map(|buffer| buffer.length).sum(), flags)?;
-        Ok(buffers.iter().fold(0, |done, buffer| done + buffer.start.fill(buffer.length, &bytes[done..])) as isize)
+        let bytes = kernel.read(fd, buffers.iter().map(Buffer::length).sum(), flags)?;
+        Ok(buffers.iter().fold(0, |done, buffer| done + buffer.fill(&bytes[done..])) as isize)
     })
 }
 
@@ -39,7 +46,8 @@ fn send_gathered(fd: c_int, buffers: &[Buffer<In<u8>>], flags: c_int) -> isize {
         let most = kernel.room(fd) + 1;
         let mut bytes = Vec::new();
         for buffer in buffers {
-            bytes.extend_from_slice(buffer.start.slice(buffer.length.min(most - bytes.len())));
+            let offered = buffer.values();
+            bytes.extend_from_slice(&offered[..offered.len().min(most - bytes.len())]);
         }
         Ok(kernel.write(fd, &bytes, flags)? as isize)
     })
@@ -64,11 +72,15 @@ replace! {
     }
 
     fn bind(fd: c_int, address: In<u8>, length: socklen_t) -> c_int, if is_simulated(fd) => {
-        answer(|kernel| kernel.bind(fd, decode_address(address.slice(length as usize))?).map(|_| 0))
+        // SAFETY: The caller passes a pointer with its length.
+        let address = unsafe { Buffer::new(address, length as usize) };
+        answer(|kernel| kernel.bind(fd, decode_address(address.values())?).map(|_| 0))
     }
 
     fn connect(fd: c_int, address: In<u8>, length: socklen_t) -> c_int, if is_simulated(fd) => {
-        answer(|kernel| kernel.connect(fd, decode_address(address.slice(length as usize))?).map(|()| 0))
+        // SAFETY: The caller passes a pointer with its length.
+        let address = unsafe { Buffer::new(address, length as usize) };
+        answer(|kernel| kernel.connect(fd, decode_address(address.values())?).map(|()| 0))
     }
 
     fn listen(fd: c_int, backlog: c_int) -> c_int, if is_simulated(fd) => {
@@ -76,70 +88,92 @@ replace! {
     }
 
     fn accept(fd: c_int, out: Out<u8>, length: Option<&mut socklen_t>) -> c_int, if is_simulated(fd) => {
-        accept_with(fd, &out, length, 0)
+        // SAFETY: The caller passes a pointer with its length.
+        accept_with(fd, unsafe { SizedOut::new(out, length) }, 0)
     }
 
     fn accept4(fd: c_int, out: Out<u8>, length: Option<&mut socklen_t>, flags: c_int) -> c_int, if is_simulated(fd) => {
-        accept_with(fd, &out, length, flags)
+        // SAFETY: The caller passes a pointer with its length.
+        accept_with(fd, unsafe { SizedOut::new(out, length) }, flags)
     }
 
     fn getsockname(fd: c_int, out: Out<u8>, length: Option<&mut socklen_t>) -> c_int, if is_simulated(fd) => {
+        // SAFETY: The caller passes a pointer with its length.
+        let out = unsafe { SizedOut::new(out, length) };
         answer(|kernel| {
-            put_address(kernel.local_address(fd)?, &out, length);
+            out.put_address(kernel.local_address(fd)?);
             Ok(0)
         })
     }
 
     fn getpeername(fd: c_int, out: Out<u8>, length: Option<&mut socklen_t>) -> c_int, if is_simulated(fd) => {
+        // SAFETY: The caller passes a pointer with its length.
+        let out = unsafe { SizedOut::new(out, length) };
         answer(|kernel| {
-            put_address(kernel.peer_address(fd)?, &out, length);
+            out.put_address(kernel.peer_address(fd)?);
             Ok(0)
         })
     }
 
     fn setsockopt(fd: c_int, level: c_int, name: c_int, value: In<u8>, length: socklen_t) -> c_int, if is_simulated(fd) => {
-        let numbers = value.slice(length as usize).as_chunks().0.iter().map(|&bytes| c_int::from_ne_bytes(bytes));
+        // SAFETY: The caller passes a pointer with its length.
+        let value = unsafe { Buffer::new(value, length as usize) };
+        let numbers = value.values().as_chunks().0.iter().map(|&bytes| c_int::from_ne_bytes(bytes));
         answer(|kernel| kernel.set_option(fd, (level, name), numbers.collect()).map(|()| 0))
     }
 
     fn getsockopt(fd: c_int, level: c_int, name: c_int, out: Out<u8>, length: Option<&mut socklen_t>) -> c_int,
     if is_simulated(fd) => {
+        // SAFETY: The caller passes a pointer with its length.
+        let out = unsafe { SizedOut::new(out, length) };
         answer(|kernel| {
             let bytes: Vec<u8> = kernel.option(fd, (level, name))?.into_iter().flat_map(c_int::to_ne_bytes).collect();
-            let length = length.ok_or(libc::EFAULT)?;
-            *length = out.fill(*length as usize, &bytes) as socklen_t;
-            Ok(0)
+            out.put_option(&bytes).map(|()| 0)
         })
     }
 
     fn read(fd: c_int, start: Out<u8>, length: usize) -> isize, if is_simulated(fd) => {
-        if length == 0 { 0 } else { receive_into(fd, &[Buffer { start, length }], 0) }
+        // SAFETY: The caller passes a pointer with its length.
+        if length == 0 { 0 } else { receive_into(fd, &[unsafe { Buffer::new(start, length) }], 0) }
     }
 
     fn recv(fd: c_int, start: Out<u8>, length: usize, flags: c_int) -> isize, if is_simulated(fd) => {
-        receive_into(fd, &[Buffer { start, length }], flags)
+        // SAFETY: The caller passes a pointer with its length.
+        receive_into(fd, &[unsafe { Buffer::new(start, length) }], flags)
     }
 
     fn readv(fd: c_int, buffers: In<Buffer<Out<u8>>>, count: c_int) -> isize, if is_simulated(fd) => {
         let Ok(count) = usize::try_from(count) else { return answer(|_| Err(libc::EINVAL)) };
-        receive_into(fd, buffers.slice(count), 0)
+        // SAFETY: The caller passes a pointer with its length.
+        receive_into(fd, unsafe { Buffer::new(buffers, count) }.values(), 0)
     }
 
-    fn write(fd: c_int, start: In<u8>, length: usize) -> isize, if is_simulated(fd) => {
-        send_bytes(fd, start.slice(length), 0)
+    fn write(fd: c_int, start: In<u8>, length: usize) -> isize, if is_simulated(fd) || is_print(fd) => {
+        if is_print(fd) {
+            // SAFETY: The other arguments are the caller's.
+            return unsafe { write(libc::STDERR_FILENO, start, length) };
+        }
+        // SAFETY: The caller passes a pointer with its length.
+        send_bytes(fd, unsafe { Buffer::new(start, length) }.values(), 0)
     }
 
     fn send(fd: c_int, start: In<u8>, length: usize, flags: c_int) -> isize, if is_simulated(fd) => {
-        send_bytes(fd, start.slice(length), flags)
+        // SAFETY: The caller passes a pointer with its length.
+        send_bytes(fd, unsafe { Buffer::new(start, length) }.values(), flags)
     }
 
-    fn writev(fd: c_int, buffers: In<Buffer<In<u8>>>, count: c_int) -> isize, if is_simulated(fd) => {
+    fn writev(fd: c_int, buffers: In<Buffer<In<u8>>>, count: c_int) -> isize, if is_simulated(fd) || is_print(fd) => {
+        if is_print(fd) {
+            // SAFETY: The other arguments are the caller's.
+            return unsafe { writev(libc::STDERR_FILENO, buffers, count) };
+        }
         let Ok(count) = usize::try_from(count) else { return answer(|_| Err(libc::EINVAL)) };
-        send_gathered(fd, buffers.slice(count), 0)
+        // SAFETY: The caller passes a pointer with its length.
+        send_gathered(fd, unsafe { Buffer::new(buffers, count) }.values(), 0)
     }
 
     fn sendmsg(fd: c_int, header: In<MessageHeader>, flags: c_int) -> isize, if is_simulated(fd) => {
-        send_gathered(fd, header.get().map_or(&[], |header| header.buffers.slice(header.count)), flags)
+        send_gathered(fd, header.get().map_or(&[], |header| header.buffers.values()), flags)
     }
 
     fn shutdown(fd: c_int, how: c_int) -> c_int, if is_simulated(fd) => {
@@ -186,7 +220,8 @@ replace! {
     }
 
     fn poll(all: In<pollfd>, count: libc::nfds_t, timeout: c_int) -> c_int,
-    if is_in_program() && all.slice(count as usize).iter().any(|polled| is_simulated(polled.fd)) => {
+    // SAFETY: The caller passes a pointer with its length.
+    if is_in_program() && unsafe { Buffer::new(all, count as usize) }.values().iter().any(|it| is_simulated(it.fd)) => {
         refuse(Refusal::BlockingSocket)
     }
 
@@ -200,18 +235,23 @@ replace! {
 
     fn epoll_ctl(epoll: c_int, action: c_int, fd: c_int, event: In<epoll_event>) -> c_int, if is_simulated(epoll) => {
         let event = if action == libc::EPOLL_CTL_DEL { None } else { event.get().map(|it| (it.events, it.u64)) };
+        if event.is_none() {
+            revoke_token(fd);
+        }
         answer(|kernel| kernel.watch(epoll, fd, event).map(|()| 0))
     }
 
     fn epoll_wait(epoll: c_int, out: Out<epoll_event>, most: c_int, millis: c_int) -> c_int, if is_simulated(epoll) => {
         answer(|kernel| {
             let most = usize::try_from(most).ok().filter(|&most| most > 0).ok_or(libc::EINVAL)?;
+            // SAFETY: The caller passes a pointer with its length.
+            let out = unsafe { Buffer::new(out, most) };
             let ready = std::iter::from_fn(|| kernel.next_event()).take(most);
             let events: Vec<_> = ready.map(|(events, u64)| epoll_event { events, u64 }).collect();
 
             let timeout = u64::try_from(millis).map_or(Span::MAX, Span::from_millis);
             kernel.process.wanted_sleep = (events.is_empty() && millis != 0).then_some(timeout);
-            Ok(out.fill(most, &events) as c_int)
+            Ok(out.fill(&events) as c_int)
         })
     }
 }

@@ -100,3 +100,62 @@ fn socket_calls_have_the_results_of_linux() {
         assert!(simulated.iter().flatten().any(|line| line.ends_with(&error)), "no call gave {error}");
     }
 }
+
+/// Returns the sizes of both buffers as a socket reports them, and the bytes that it can write to a peer that never reads.
+fn capacity_with_buffers_of(size: usize, settle: fn()) -> ([usize; 2], usize) {
+    let [listener, writer] = [open(), open()];
+    for socket in [&listener, &writer] {
+        socket.set_send_buffer_size(size).and_then(|()| socket.set_recv_buffer_size(size)).unwrap();
+    }
+    listener.bind(&SocketAddr::from(([127, 0, 0, 1], 0)).into()).and_then(|()| listener.listen(1)).unwrap();
+    _ = writer.connect(&listener.local_addr().unwrap());
+
+    let mut written = 0;
+    for _ in 0..5 {
+        settle();
+        written += std::iter::from_fn(|| writer.send(&[0; 4_096]).ok()).sum::<usize>();
+    }
+    ([writer.send_buffer_size().unwrap(), writer.recv_buffer_size().unwrap()], written)
+}
+
+/// Linux counts its own records against a buffer, and their size depends on its version. So the capacities only have to be close.
+#[test]
+fn buffers_have_the_sizes_that_a_program_sets() {
+    for size in [8 << 10, 16 << 10, 64 << 10] {
+        let (sizes, written) =
+            result_of(move || async move { capacity_with_buffers_of(size, || ()) }, alone, json!({}));
+        let (real_sizes, real) = capacity_with_buffers_of(size, || std::thread::sleep(Duration::from_millis(60)));
+        assert_eq!(sizes, real_sizes);
+        assert!((real / 2..=real * 2).contains(&written), "{size}: {written} against {real}");
+    }
+}
+
+#[test]
+fn two_writers_with_small_buffers_block_each_other() {
+    use tokio::io::AsyncWriteExt;
+
+    let socket = |size: Option<u32>| {
+        let socket = tokio::net::TcpSocket::new_v4().unwrap();
+        size.into_iter()
+            .for_each(|size| socket.set_send_buffer_size(size).and(socket.set_recv_buffer_size(size)).unwrap());
+        socket
+    };
+    let finishes = |size: Option<u32>| {
+        let main = move || async move {
+            let listener = socket(size);
+            listener.bind(([0, 0, 0, 0], 80).into()).unwrap();
+            let listener = listener.listen(1).unwrap();
+            until(10).await;
+
+            let other = if std::env::var("HOSTNAME").unwrap() == "app-0" { "app-1:80" } else { "app-0:80" };
+            let address = tokio::net::lookup_host(other).await.unwrap().next().unwrap();
+            let mut stream = socket(size).connect(address).await.unwrap();
+            let _unread = listener.accept().await.unwrap();
+            let result = tokio::time::timeout(Duration::from_secs(2), stream.write_all(&vec![0; 200_000])).await;
+            until(5_000).await;
+            result.is_ok()
+        };
+        result_of(main, alone, json!({ "services": { "app": { "app": { "replicas": 2 } } } }))
+    };
+    assert_eq!([finishes(None), finishes(Some(16 << 10))], [true, false]);
+}

@@ -7,9 +7,13 @@
 )]
 
 mod api_375d3784;
+mod commands;
+mod hunts;
 mod linux;
+mod planted;
 mod processes;
 mod refusals;
+mod stories;
 mod streams;
 
 use std::sync::{Arc, Mutex};
@@ -68,6 +72,21 @@ fn result_of<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
     let run = run(&extend(app), parts, 1);
     assert_eq!(run.ended_early, None);
     results.lock().unwrap().pop().expect("the program has finished")
+}
+
+fn saved(name: &str, file: &Json) -> String {
+    let path = format!("{}/programs-{name}.json", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(&path, file.to_string()).unwrap();
+    path
+}
+
+/// Runs a command on a file, and returns its exit code and its report without line breaks.
+fn command(registry: &Registry, name: &str, file: &Json, words: &[&str]) -> (u8, String) {
+    let path = saved(name, file);
+    let words = [&["partita"], words, &[&path]].concat().into_iter().map(Into::into);
+    let mut report = Vec::new();
+    let code = partita::cli::run_with(registry, words, &mut report, &mut std::io::sink(), false);
+    (code, Vec::from_iter(String::from_utf8(report).unwrap().split('\n').map(str::trim)).join(" "))
 }
 
 fn alone(app: Program) -> Registry {

@@ -147,3 +147,43 @@ impl Drop for SendsWhenDropped {
         _ = self.0.send(());
     }
 }
+
+#[test]
+fn a_process_has_a_fixed_user() {
+    assert_eq!(result_of(async || std::env::home_dir(), alone, json!({})), Some("/nonexistent".into()));
+}
+
+#[test]
+fn run_starts_a_program_twice() {
+    let starts = Arc::new(Mutex::new(0));
+    let shared = Arc::clone(&starts);
+    let registry = alone(program(move || {
+        *shared.lock().unwrap() += 1;
+        async {}
+    }));
+    assert_eq!(command(&registry, "twice", &file(json!({})), &["run"]).0, 0);
+    assert_eq!(*starts.lock().unwrap(), 2);
+}
+
+#[test]
+fn the_choices_of_futures_select_follow_from_the_seed() {
+    use futures_util::future::ready;
+
+    let choices = Arc::new(Mutex::new(Vec::new()));
+    let shared = Arc::clone(&choices);
+    let registry = alone(program(move || {
+        let shared = Arc::clone(&shared);
+        async move {
+            let mut bits = 0_u64;
+            for _ in 0..64 {
+                bits = bits << 1 | futures_util::select! { () = ready(()) => 0, () = ready(()) => 1 };
+            }
+            shared.lock().unwrap().push(bits);
+        }
+    }));
+
+    [1, 2, 1].into_iter().for_each(|seed| _ = run(&registry, json!({}), seed));
+    let [first, other, repeat] = choices.lock().unwrap()[..] else { panic!("there are three runs") };
+    assert!(first == repeat && first != other, "{first:x} {other:x} {repeat:x}");
+    assert!((16..=48).contains(&first.count_ones()), "both branches are taken: {first:x}");
+}

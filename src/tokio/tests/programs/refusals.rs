@@ -102,10 +102,43 @@ fn a_counter_in_a_static_does_not_hold() {
     let count = async |(), _| Ok(Reply::Ok(Value::Int(COUNTER.fetch_add(1, Ordering::Relaxed))));
     let registry = alone(program(async || ()).asked_by(|| (), count));
 
-    let path = concat!(env!("CARGO_TARGET_TMPDIR"), "/static-counter.json");
-    std::fs::write(path, file(json!({})).to_string()).unwrap();
-    for command in ["run", "weaknesses"] {
-        let words = ["partita", command, path].map(Into::into);
-        assert_eq!(partita::cli::run_with(&registry, words, &mut Vec::new(), &mut Vec::new(), false), 4, "{command}");
+    for name in ["run", "weaknesses"] {
+        let (code, report) = command(&registry, "static-counter", &file(json!({})), &[name]);
+        assert_eq!(code, 4, "{name}");
+        assert!(
+            report.contains("state: programs::refusals::a_counter_in_a_static_does_not_hold::COUNTER If"),
+            "{report}"
+        );
+    }
+}
+
+#[inline(never)]
+fn start_helper_thread() {
+    std::hint::black_box(std::thread::Builder::new().spawn(|| ()).is_ok());
+}
+
+#[inline(never)]
+fn take_a_nap() {
+    std::thread::sleep(Duration::from_millis(1));
+    std::hint::black_box(());
+}
+
+#[test]
+fn a_refusal_names_the_function_and_the_task_that_caused_it() {
+    check("came from `programs::refusals::start_helper_thread`", async || start_helper_thread());
+    check("came from `programs::refusals::take_a_nap`", async || take_a_nap());
+    check(&format!("refusals.rs:{}.", line!()), async || _ = tokio::spawn(async { take_a_nap() }).await);
+}
+
+#[test]
+fn a_thread_that_only_the_first_run_tries_is_named() {
+    for (name, expected) in [("run", 3), ("weaknesses", 4)] {
+        let helper = Arc::new(std::sync::Once::new());
+        let registry = alone(program(move || {
+            let helper = Arc::clone(&helper);
+            async move { helper.call_once(start_helper_thread) }
+        }));
+        let (code, report) = command(&registry, "thread-once", &file(json!({})), &[name]);
+        assert!(code == expected && report.contains("start_helper_thread"), "{name}: {report}");
     }
 }

@@ -1,0 +1,93 @@
+//! The final reads that the epilogue repeats, because a store that hides its objects has not shown a write yet.
+//!
+//! Such a store cannot say that it is still recovering, or that a job is still queued. So an absence counts only once it has lasted.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use partita_host::{Key, NodeId, Simulation, Step, Value, class};
+use partita_kernel::{Span, Time};
+use partita_load::{Load, Outcome};
+
+use crate::model::indices::ServiceIndex;
+use crate::model::scenario::Scenario;
+use crate::run::clients::later_load;
+use crate::run::settling::{number_of_load, reader, scripted};
+
+/// The times of the rounds after the first look. The last one is made even if the others have taken longer.
+pub(crate) const ROUNDS: [Span; 7] = [
+    Span::ZERO,
+    Span::from_secs(1),
+    Span::from_secs(3),
+    Span::from_secs(7),
+    Span::from_secs(15),
+    Span::from_secs(30),
+    Span::from_secs(60),
+];
+
+/// Some objects, by the service through which the final reads have asked for them.
+pub(crate) type ObjectsToRead = BTreeMap<ServiceIndex, BTreeSet<Key>>;
+
+/// For each object that was read again through a service, the values of the latest round. There are none if no read was answered.
+pub(crate) type RepeatedAnswers = BTreeMap<(ServiceIndex, Key), Vec<Value>>;
+
+pub(crate) struct RepeatedReads {
+    seed: u64,
+    loads: usize,
+    open: Option<OpenReads>,
+    pub(super) answers: RepeatedAnswers,
+}
+
+/// The reads of one round through one service.
+struct OpenReads {
+    service: ServiceIndex,
+    load: Load,
+    total: usize,
+}
+
+impl RepeatedReads {
+    pub(crate) const fn new(seed: u64) -> Self {
+        Self { seed, loads: 0, open: None, answers: BTreeMap::new() }
+    }
+
+    /// Begins to read some objects at an instant. Returns the time by which the reads have ended, unless no client can make them.
+    pub(super) fn begin(
+        &mut self,
+        scenario: &Scenario,
+        simulation: &mut Simulation,
+        (service, keys): (ServiceIndex, BTreeSet<Key>),
+        at: Time,
+    ) -> Option<Time> {
+        self.answers.extend(keys.iter().map(|&key| ((service, key), Vec::new())));
+        self.loads += 1;
+
+        let mut clients = scenario.clients.iter().filter(|client| simulation.is_up(client.node));
+        let client = clients.find(|client| client.service == service.0 || scenario.has_unsafe_reads())?;
+        let reader: (NodeId, _) = reader(scenario, (client, service.0), keys, (simulation, at), self.loads as u64)?;
+        let total = scripted(&reader.1.workload);
+
+        let load = later_load(scenario, number_of_load(self.loads), vec![reader], Vec::new(), self.seed, simulation)?;
+        self.open = Some(OpenReads { service, load, total });
+        Some(at + scenario.longest_timeout().times(2 * total as u64))
+    }
+
+    /// Lets the open reads react to a step. Returns whether the last of them has ended.
+    pub(super) fn follow(&mut self, simulation: &mut Simulation, step: Step) -> bool {
+        let Some(OpenReads { load, total, .. }) = &mut self.open else { return false };
+        match step {
+            Step::Token { class: class::CLIENT, .. } => load.wake(simulation),
+            Step::Answer { client, tag, result, seen, .. } => load.answer(simulation, client, tag, result, seen),
+            _ => {}
+        }
+        load.ended() == *total
+    }
+
+    /// Gives up the reads that are still open, and notes the answers of the others.
+    pub(super) fn finish(&mut self, now: Time) {
+        let Some(OpenReads { service, load, .. }) = self.open.take() else { return };
+        for read in load.finish(now).history.operations {
+            if let (Some(key), false, Outcome::Ok(value)) = (read.request.key(), read.is_degraded(), read.outcome) {
+                self.answers.entry((service, key)).or_default().push(value);
+            }
+        }
+    }
+}

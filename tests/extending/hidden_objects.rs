@@ -1,0 +1,214 @@
+//! `lost_writes` and `doubled` of a store that shows no objects, which are judged from its final reads.
+
+use std::collections::BTreeMap;
+
+use partita::check::{Class, Verdict};
+use partita::prelude::*;
+use partita::scenario::{Run, RunOptions, Scenario};
+use serde_json::{Value as Json, json};
+
+const REFUTED: Verdict = Verdict::Refuted(Class::Safety);
+
+/// A job queue that acknowledges each append at once. Only the third one has any of these faults.
+#[derive(Clone, Copy, Default)]
+struct Faults {
+    delay: Span,
+    is_lost: bool,
+    is_doubled: bool,
+    /// It answers no read before this many seconds after its start.
+    mute_seconds: u64,
+    shows_objects: bool,
+}
+
+#[derive(Clone)]
+struct Jobs {
+    faults: Faults,
+    appends: u64,
+    delayed: Option<(Key, i64)>,
+    logs: BTreeMap<Key, Vec<i64>>,
+}
+
+#[derive(Clone, Debug, Hash)]
+enum NoMessage {}
+
+impl Message for NoMessage {
+    fn kind(&self) -> &'static str {
+        match *self {}
+    }
+}
+
+impl Node for Jobs {
+    type Message = NoMessage;
+    type Timer = ();
+
+    fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
+        match *request {
+            Request::Read { .. } if cx.monotonic_now() < Span::from_secs(self.faults.mute_seconds).as_nanos() => {}
+            Request::Read { key } => {
+                cx.reply(id, Reply::Ok(self.logs.get(&key).cloned().map_or(Value::Nil, Value::List)))
+            }
+            Request::Append { key, element } => {
+                self.appends += 1;
+                if self.appends == 3 {
+                    self.delayed = Some((key, element));
+                    cx.set_timer((), self.faults.delay);
+                } else {
+                    self.logs.entry(key).or_default().push(element);
+                }
+                cx.reply(id, Reply::Ok(Value::Nil));
+            }
+            _ => cx.reply(id, Reply::NotDone(NotDone::Unsupported)),
+        }
+    }
+
+    fn receive(&mut self, _: NodeId, _: &NoMessage, _: &mut Context<'_, Self>) {}
+
+    fn timer(&mut self, (): (), _: &mut Context<'_, Self>) {
+        let Some((key, element)) = self.delayed.take() else { return };
+        let copies = if self.faults.is_lost { 0 } else { 1 + usize::from(self.faults.is_doubled) };
+        self.logs.entry(key).or_default().extend(vec![element; copies]);
+    }
+
+    fn observe(&self, view: &mut View) {
+        if !self.faults.shows_objects {
+            return view.hides_objects();
+        }
+        self.logs.iter().for_each(|(&key, log)| view.entry(key, 1, Value::List(log.clone())));
+    }
+}
+
+impl Protocol for Faults {
+    type Node = Jobs;
+
+    fn node(&self, _: Birth) -> Jobs {
+        Jobs { faults: *self, appends: 0, delayed: None, logs: BTreeMap::new() }
+    }
+}
+
+fn run_under(faults: Faults, changes: Json, seed: u64) -> Run {
+    let mut file = json!({
+        "version": 1, "title": "Jobs", "duration": "1s", "final_reads": true,
+        "services": { "jobs": { "jobs": {} } },
+        "clients": {
+            "app": { "calls": "jobs", "arrivals": { "constant": "10/s" }, "operations": { "append": 1 }, "keys": { "uniform": { "count": 3 } } }
+        },
+        "hypothesis": { "always": ["lost_writes", "doubled"] }
+    });
+    file.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+
+    let registry = Registry::standard().with("jobs", "A job queue.", 1..=1, move |_| Some(faults));
+    let scenario = Scenario::parse("jobs", file.to_string().as_bytes(), &registry);
+    scenario.unwrap_or_else(|problems| panic!("{problems}")).run(RunOptions { seed, keep_trace: false }).unwrap()
+}
+
+fn run(faults: Faults, changes: Json) -> Run {
+    run_under(faults, changes, 1)
+}
+
+fn verdicts(run: &Run) -> [Verdict; 2] {
+    [run.checks[0].verdict, run.checks[1].verdict]
+}
+
+fn late_by(seconds: u64) -> Faults {
+    Faults { delay: Span::from_secs(seconds), ..Faults::default() }
+}
+
+#[test]
+fn final_reads_decide_both_checks() {
+    let sound = Faults::default();
+    assert_eq!(verdicts(&run(sound, json!({}))), [Verdict::Holds; 2]);
+    assert_eq!(verdicts(&run(Faults { is_lost: true, ..sound }, json!({}))), [REFUTED, Verdict::Holds]);
+    assert_eq!(verdicts(&run(Faults { is_doubled: true, ..sound }, json!({}))), [Verdict::Holds, REFUTED]);
+}
+
+#[test]
+fn a_write_that_shows_within_a_minute_is_kept_and_the_repeats_stay_out_of_the_history() {
+    let late = run(late_by(50), json!({}));
+    assert_eq!(verdicts(&late), [Verdict::Holds; 2]);
+
+    // Both stores do the same until the end of the run.
+    let lost = run(Faults { is_lost: true, ..late_by(50) }, json!({}));
+    assert_eq!(lost.verdict, REFUTED);
+    assert_eq!(late.digest().value(), lost.digest().value());
+    assert_eq!((late.final_reads, late.history().operations.len()), (3, 10 + 3));
+
+    assert_eq!(verdicts(&run(Faults { is_doubled: true, ..late_by(50) }, json!({}))), [Verdict::Holds, REFUTED]);
+}
+
+#[test]
+fn a_later_write_is_lost_unless_the_named_setting_waits_for_it() {
+    let impatient = run(late_by(600), json!({}));
+    let explanation = &impatient.checks[0].explanation;
+    assert_eq!(impatient.verdict, REFUTED);
+
+    // The append is made at 0.2 s or 0.3 s, the run settles twice for a second, and the reads are repeated for a minute.
+    assert!(
+        explanation.contains("No read returned it in the 62s after") && explanation.contains("`settle`"),
+        "{explanation}"
+    );
+    assert_eq!(run(late_by(600), json!({ "settle": "10m" })).verdict, Verdict::Holds);
+}
+
+#[test]
+fn an_unanswered_read_is_repeated_and_never_taken_for_an_absence() {
+    let mute_for = |mute_seconds, is_lost| run(Faults { mute_seconds, is_lost, ..Faults::default() }, json!({}));
+    assert_eq!(verdicts(&mute_for(40, false)), [Verdict::Holds; 2]);
+    assert_eq!(mute_for(40, true).verdict, REFUTED);
+
+    let unanswered = mute_for(1_000, true);
+    assert_eq!(verdicts(&unanswered), [Verdict::Inconclusive; 2]);
+    assert!(unanswered.checks[0].explanation.contains("no final read was answered"), "{:?}", unanswered.checks);
+}
+
+#[test]
+fn without_final_reads_only_a_duplicate_that_was_read_decides() {
+    let changes = json!({
+        "final_reads": false,
+        "clients": { "app": { "calls": "jobs", "arrivals": { "constant": "50/s" }, "operations": { "append": 1, "read": 1 } } }
+    });
+    assert_eq!(run(Faults { is_doubled: true, ..Faults::default() }, changes.clone()).checks[1].verdict, REFUTED);
+
+    let sound = &run(Faults::default(), changes).checks[1];
+    assert!(sound.verdict == Verdict::Inconclusive && sound.explanation.contains("final_reads"), "{sound:?}");
+}
+
+#[test]
+fn a_store_that_is_out_of_reach_until_the_faults_end_has_lost_nothing() {
+    let cut =
+        json!({ "heal": "nothing", "faults": [{ "partition": { "groups": [["jobs-0"], "rest"], "at": "800ms" } }] });
+    assert_eq!(run(Faults::default(), cut.clone()).checks[0].verdict.class(), None);
+    assert_eq!(run(Faults { is_lost: true, ..Faults::default() }, cut).checks[0].verdict, REFUTED);
+}
+
+/// The twin that shows its objects is the independent judge. Its crashes lose data, and the retries of its clients double some.
+#[test]
+fn hiding_the_objects_changes_no_verdict_under_faults() {
+    let mut seen = Vec::new();
+    for seed in 0..24 {
+        let faults = [
+            json!({ "restart": { "where": ["jobs-0"], "at": "450ms", "after": "10ms" } }),
+            json!({ "loss": { "links": { "of": ["jobs-0"] }, "share": "20%", "at": "0s", "for": "1s" }, "may_miss": true }),
+            json!({ "pause": { "where": ["jobs-0"], "at": "450ms", "for": "50ms" }, "may_miss": true }),
+        ];
+        let changes = json!({
+            "faults": [faults[seed as usize % 3]],
+            "clients": {
+                "app": {
+                    "calls": "jobs", "arrivals": { "poisson": "30/s" }, "operations": { "append": 3, "read": 1 },
+                    "attempts": 3, "attempt_timeout": "100ms", "resend_writes": true
+                }
+            }
+        });
+
+        let [hidden, shown] = [false, true].map(|shows_objects| {
+            verdicts(&run_under(Faults { shows_objects, ..Faults::default() }, changes.clone(), seed))
+        });
+        assert_eq!(hidden, shown, "seed {seed}");
+        seen.push(shown);
+    }
+    assert!(
+        [[REFUTED, Verdict::Holds], [Verdict::Holds, REFUTED], [Verdict::Holds; 2]]
+            .iter()
+            .all(|it| seen.contains(it))
+    );
+}
