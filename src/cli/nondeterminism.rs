@@ -38,7 +38,8 @@ pub(super) fn report(
         OutputFormat::Json => {
             let mut document = document(name, one);
             document["changes"] = json!(changes);
-            document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts, "statics": one.details().divergence.statics });
+            document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts });
+            document["difference"]["statics"] = json!(one.details().divergence.statics);
             output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {

@@ -104,7 +104,7 @@ pub(super) fn run(
         is_untested.set(is_inconclusive);
         explore::Failure::of_run(run).filter(|_| !is_inconclusive)
     };
-    let progress = Progress::new(limit.is_none().then_some(runs));
+    let progress = Progress::new(&scenario, limit.is_none().then_some(runs));
     let watch = |runs, size| progress.show(runs, size);
     let shrinking = Shrinking { judge: &judge, is_over: &is_over, watch: &watch, ..Shrinking::new(registry, runs) };
     let outcome = shrinking.shrink_pinned(&scenario, seed, &arguments.pins);
@@ -143,7 +143,7 @@ pub(super) fn run(
 
 /// Shrinks a run within the default budget, or until the user interrupts.
 pub(super) fn with_progress(registry: &Registry, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
-    let progress = Progress::new(Some(BUDGET));
+    let progress = Progress::new(scenario, Some(BUDGET));
     let watch = |runs, size| progress.show(runs, size);
     let is_over = || interrupted().load(Ordering::Relaxed);
 
@@ -153,20 +153,22 @@ pub(super) fn with_progress(registry: &Registry, scenario: &Scenario, seed: u64)
     outcome
 }
 
-/// Shows how far shrinking has come: as a bar in a terminal, and otherwise as a line now and then.
+/// Shows how far shrinking has come, as a bar in a terminal.
 struct Progress {
     bar: ProgressBar,
+    /// Whether a line now and then takes the place of the bar. The code of a user may need minutes.
+    prints_lines: bool,
     next_line: Cell<Duration>,
 }
 
 impl Progress {
     /// `runs` is the limit on runs, if there is one.
-    fn new(runs: Option<u64>) -> Self {
+    fn new(scenario: &Scenario, runs: Option<u64>) -> Self {
         let of = if runs.is_some() { "{bar:40} {pos} of at most {len} runs" } else { "{spinner} {pos} runs" };
         let style =
             ProgressStyle::with_template(&format!("{of}, {{per_sec}}; {{msg}}")).expect("the template is right");
         let bar = runs.map_or_else(ProgressBar::new_spinner, ProgressBar::new).with_style(style);
-        Self { bar, next_line: Cell::new(LINES_APART) }
+        Self { prints_lines: bar.is_hidden() && scenario.may_run_own_code(), bar, next_line: Cell::new(LINES_APART) }
     }
 
     fn show(&self, runs: u64, size: Size) {
@@ -174,7 +176,7 @@ impl Progress {
         self.bar.set_message(format!("left: {size}"));
 
         let elapsed = self.bar.elapsed();
-        if self.bar.is_hidden() && elapsed >= self.next_line.get() {
+        if self.prints_lines && elapsed >= self.next_line.get() {
             self.next_line.set(elapsed + LINES_APART);
             let limit = self.bar.length().map(|limit| format!(" of at most {limit}")).unwrap_or_default();
             _ = writeln!(std::io::stderr(), "shrinking: {runs}{limit} runs; left: {size}");

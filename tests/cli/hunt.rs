@@ -122,7 +122,7 @@ fn a_hunt_takes_the_newest_edition_unless_the_file_or_a_flag_names_one() {
     folder.check(&format!(r#"{hunt} --set /swarm="deep""#), 0, "--edition 1 --seeds", "--edition 4");
     assert_eq!(folder.document(&format!(r#"{hunt} --set /swarm="deep" --edition 2"#), 0)["edition"], 2);
 
-    folder.check(&format!("{hunt} --edition 4"), 2, "", "1..=3");
+    folder.check(&format!("{hunt} --edition 5"), 2, "", "1..=4");
     folder.check(&format!(r#"{hunt} --set /swarm={{"level":"harsh","edition":2}}"#), 2, "", "only the deep search");
 }
 

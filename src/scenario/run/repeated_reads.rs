@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_host::{Key, NodeId, Simulation, Step, Value, class};
+use partita_host::{Key, Simulation, Step, class};
 use partita_kernel::{Span, Time};
 use partita_load::{Load, Outcome};
 
@@ -12,6 +12,7 @@ use crate::model::indices::ServiceIndex;
 use crate::model::scenario::Scenario;
 use crate::run::clients::later_load;
 use crate::run::settling::{number_of_load, reader, scripted};
+use crate::run::system_state::RepeatedAnswers;
 
 /// The times of the rounds after the first look. The last one is made even if the others have taken longer.
 pub(crate) const ROUNDS: [Span; 7] = [
@@ -26,9 +27,6 @@ pub(crate) const ROUNDS: [Span; 7] = [
 
 /// Some objects, by the service through which the final reads have asked for them.
 pub(crate) type ObjectsToRead = BTreeMap<ServiceIndex, BTreeSet<Key>>;
-
-/// For each object that was read again through a service, the values of the latest round. There are none if no read was answered.
-pub(crate) type RepeatedAnswers = BTreeMap<(ServiceIndex, Key), Vec<Value>>;
 
 pub(crate) struct RepeatedReads {
     seed: u64,
@@ -62,7 +60,7 @@ impl RepeatedReads {
 
         let mut clients = scenario.clients.iter().filter(|client| simulation.is_up(client.node));
         let client = clients.find(|client| client.service == service.0 || scenario.has_unsafe_reads())?;
-        let reader: (NodeId, _) = reader(scenario, (client, service.0), keys, (simulation, at), self.loads as u64)?;
+        let reader = reader(scenario, (client, service.0), keys, (simulation, at), self.loads as u64)?;
         let total = scripted(&reader.1.workload);
 
         let load = later_load(scenario, number_of_load(self.loads), vec![reader], Vec::new(), self.seed, simulation)?;

@@ -12,10 +12,12 @@ use partita_store::{GROUP_MEMBER, LEASE_HOLDER};
 use crate::model::indices::ServiceIndex;
 use crate::model::object_scopes::is_write;
 use crate::model::scenario::Scenario;
-use crate::run::repeated_reads::RepeatedAnswers;
 
 /// The key, version and value of each object on a replica.
 pub(crate) type Entries = Vec<(Key, u64, Value)>;
+
+/// For each object that was read again through a service, the values of the latest round. There are none if no read was answered.
+pub(crate) type RepeatedAnswers = BTreeMap<(ServiceIndex, Key), Vec<Value>>;
 
 #[derive(Clone)]
 pub(crate) struct SystemState {

@@ -21,7 +21,7 @@ fn the_origin_changes_no_run_and_is_kept_by_shrink() {
     let origin = kept.as_object_mut().and_then(|it| it.shift_remove("found_in")).expect("an origin");
     assert_eq!(
         json!([origin["search"], origin["edition"], origin["design"]]),
-        json!(["hunt", 3, design("early-ack")])
+        json!(["hunt", 4, design("early-ack")])
     );
 
     folder.write("bare.json", kept.to_string());
