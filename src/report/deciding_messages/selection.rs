@@ -53,6 +53,10 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
         selection.take(messages.causes_of(record, CAUSES_OF_ROLE).into_iter().filter(is_direct));
     }
 
+    // Each attempt to connect has a connection of its own, so a long silence has no rare form.
+    let segments = relevant.iter().copied().filter(|message| message.is_segment()).collect();
+    selection.take(without_repeated_losses(segments).into_iter().filter(|it| it.is_lost).rev().take(LAST_MESSAGES));
+
     selection.take(rare_forms(&without_heartbeats(&relevant)).into_iter().flatten());
     selection.take(first_after_silence(&relevant).into_iter().rev());
 

@@ -2,7 +2,7 @@
 
 use partita::report::failed_story;
 
-use super::planted::{client_and_server, read};
+use super::planted::{client_and_server, read, standbys};
 use super::*;
 
 /// Returns the story of a client that keeps its connection after a cancellation.
@@ -95,4 +95,18 @@ fn a_read_that_is_cut_short_is_a_step() {
         story.contains("app-0 lets a read of the main task return only ") && story.contains(" of 5 bytes"),
         "{story}"
     );
+}
+
+#[test]
+fn the_first_of_many_attempts_to_connect_that_a_cut_has_lost_is_shown() {
+    let mut file = standbys(json!({ "FAILOVER_MS": "5000" }));
+    file["duration"] = json!("9s");
+    file["faults"] = json!([{ "partition": { "groups": [["kv-1"], ["kv-0", "kv-2"]], "at": "1s", "for": "6s" } }]);
+    file["clients"]["users"] = json!({ "calls": "kv", "operations": { "script": [
+        { "number": 0, "at": "2s", "session": 0, "write": { "key": 0, "value": 1 } },
+        { "number": 1, "at": "8s", "session": 1, "read": { "key": 0 } },
+    ] } });
+
+    let story = failed_story(&read(&file).run(RunOptions { seed: 1, keep_trace: true }).unwrap());
+    assert!(story.contains("kv-1 -> kv-0 (lost): ") && story.contains("reads nil"), "{story}");
 }
