@@ -62,7 +62,7 @@ const FAULTS = '{ partition } { crash } { restart } { pause }';
 
 /** What is replaced, what takes its place, and how the suggestions begin; with a full stop, there are no others. */
 const SUGGESTED = [
-    ['"seed": 42,', '"seed": 42, |', 'extends set settle final_reads ties scheduling heal'],
+    ['"seed": 42,', '"seed": 42, |', 'extends set settle settle_is_deadline final_reads ties scheduling heal'],
     ['"title": "A partition, and a store with a leader",', '|', 'title extends set settle'],
     ['"faults": [', '"faults": [|', FAULTS],
     ['"faults": [', '"faults": [{ | },', 'partition crash restart pause'],
