@@ -109,7 +109,7 @@ export const challenges = {
         const [, late] = /^(\d+) late$/.exec(await page.locator('[data-goal="kept"].unmet b').innerText());
         // 30 orders a second arrive during the ten seconds of the outage.
         assert.ok(Math.abs(late - 300) < 60, late);
-        const cause = 'The last attempt for one of them was sent to orders-0, which was down: the fault "outage" (crash).';
+        const cause = 'The first of them was an unfinished message. Its last attempt was sent to orders-0, which was down: the fault "outage" (crash).';
         assert.equal(await page.locator('.came').innerText(), `At the end, ${late} acknowledged writes had not reached the store yet. ${cause}`);
         await page.locator('.build .rail input').press('End');
         await page.locator('.build [data-at="/clients/shoppers"]').filter({ hasText: `${late} late`, hasNotText: 'lost' }).waitFor();
