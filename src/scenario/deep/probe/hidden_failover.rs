@@ -136,7 +136,7 @@ fn restless_clients(base: &Scenario, interval: Span, duration: Span) -> Value {
 }
 
 fn observation(operations: &[Operation], start: Time, end: Time) -> Observation {
-    // A replica may answer reads from its own memory, whoever leads.
+    // A replica may answer reads from its own memory, even without a leader.
     let has_writes = operations.iter().any(|it| !it.request.is_read());
     let telling = || operations.iter().filter(|it| !has_writes || !it.request.is_read());
     let answered = || telling().filter(|it| it.outcome.is_answered() && !it.is_degraded());
