@@ -74,6 +74,7 @@
 //! | 9 | `playground` | requests and replies of the page that runs scenarios itself (feature `playground`) |
 //! | 8 | [`report`], [`property`] | a finished run as text, JSON, CSV and traces; property tests |
 //! | 7 | [`explore`] | many runs: sweeps, comparisons, shrinking, exploration |
+//! | 7 | `process` | unmodified Linux programs as services (feature `processes`, which `cli` enables) |
 //! | 6 | [`scenario`] | the file, the registry of kinds, one run |
 //! | 6 | [`import`] | histories recorded by other tools |
 //! | 5 | [`mod@check`] | verdicts |
@@ -100,6 +101,10 @@ pub use {
     partita_host as host, partita_import as import, partita_kernel as kernel, partita_load as load,
     partita_scenario as scenario, partita_service as service, partita_store as store,
 };
+
+#[cfg(all(feature = "processes", target_os = "linux", target_arch = "x86_64"))]
+#[doc(inline)]
+pub use partita_process as process;
 
 #[cfg(feature = "proptest")]
 pub use property::{any_scenario, check};

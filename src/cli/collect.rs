@@ -83,7 +83,7 @@ pub(super) fn collect(
     let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &header.scenario,
-        changes: &header.changes,
+        changes: &output.summary_changes(&header.changes),
         confidence: arguments.confidence,
         wanted_width: arguments.precision.width,
         tells_figures: arguments.precision.figures,

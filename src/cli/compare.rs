@@ -120,7 +120,7 @@ pub(super) fn both(
             output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {
-            let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
+            let options: Vec<_> = output.options_with(changes);
             let onlooker =
                 Onlooker { program: &output.program, width: output.width, colour: output.colour, options: &options };
             let text = changed_beside(sides, [changes, changes_b], details, &onlooker);

@@ -52,6 +52,7 @@ pub(super) fn crashes(
     output: &mut Output<'_>,
 ) -> Result<u8, CommandError> {
     let (scenario, seed) = arguments.chosen.read(registry)?;
+    super::programs::refuse_search("crashes", &scenario)?;
     let is_interrupted = interrupted();
     let is_over = || is_interrupted.load(Ordering::Relaxed);
     let (request, mut caveats) = (arguments.request.as_deref(), Caveats::default());

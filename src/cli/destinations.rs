@@ -75,7 +75,10 @@ pub(super) fn check_all<'a>(
     let is_in_results = |target: &Path| {
         let name = folder.and_then(|folder| relative_name(&folder.path, target));
         folder.zip(name).is_some_and(|(ResultsFolder { layout, earlier, .. }, name)| {
-            layout.has(&name) || layout.subfolder() == Some(&name) || earlier.files.contains(&name) || reserves(&name)
+            layout.has(&name)
+                || layout.subfolders().contains(&name.as_str())
+                || earlier.files.contains(&name)
+                || reserves(&name)
         })
     };
     let mut flags = BTreeMap::<PathBuf, &str>::new();

@@ -59,6 +59,7 @@ pub(super) fn explore(
 ) -> Result<u8, CommandError> {
     let ExploreArguments { chosen, bound, budget, moved, .. } = arguments;
     let (scenario, seed) = chosen.read(registry)?;
+    super::programs::refuse_search("explore", &scenario)?;
     let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Exploration, false, output);
     let folder = arguments.out.as_ref().map(open).transpose()?;
     let name = &chosen.scenario;

@@ -176,9 +176,9 @@ pub(super) fn as_json(text: &str) -> serde_json::Value {
     serde_json::from_str(text).unwrap_or_else(|_| text.trim().into())
 }
 
-/// The digest of the run that a folder of results holds.
-pub(super) fn kept_digest(name: &str) -> Option<String> {
-    layout::first_value(&Path::new(name).join(MANIFEST))["result"]["digest"].as_str().map(str::to_owned)
+/// The manifest of a folder of results, or null.
+pub(super) fn kept_manifest(name: &str) -> serde_json::Value {
+    layout::first_value(&Path::new(name).join(MANIFEST))
 }
 
 /// Parses the file of a scenario or a course, with its bases. They count as inputs, so no output may overwrite them.

@@ -104,6 +104,7 @@ pub(super) fn hunt(
 ) -> Result<u8, CommandError> {
     let (document, scenario) =
         design::searched(registry, &arguments.scenario, &arguments.changes, arguments.design, output)?;
+    super::programs::refuse_search("hunt", &scenario)?;
     let upgrades = scenario
         .upgraded_designs(&document, registry)
         .map_err(|says| CommandError::usage(format!("error: {says}")))?;

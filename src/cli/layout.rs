@@ -24,6 +24,8 @@ pub(super) const HISTORY_EDN: &str = "history.edn";
 pub(super) const TRACE: &str = "trace.bin";
 /// The folder with the histories of an application's data checks: `SERVICE@STORES.jsonl` and `.edn`.
 pub(super) const OBJECTS: &str = "objects";
+/// The folder with the logs of real processes: `SERVICE-NUMBER.log`.
+pub(super) const LOGS: &str = "logs";
 
 /// The journal of a finished sweep.
 pub(super) const ROWS: &str = "rows.jsonl";
@@ -54,7 +56,7 @@ const DOCUMENTS: [&str; 5] = [MANIFEST, COMPARISON, TOLERANCE, EXPLORATION, FIND
 
 /// The set of files that one command may write into its folder. Names are relative to the folder, with `/` as the separator.
 pub(super) enum Layout {
-    Run { services: Vec<String> },
+    Run { services: Vec<String>, has_logs: bool },
     Sweep { points: usize, has_series: bool, has_requests: bool },
     Comparison,
     Tolerance,
@@ -65,8 +67,10 @@ pub(super) enum Layout {
 impl Layout {
     /// Returns the layout of a run of this resolved scenario.
     pub(super) fn of_run(scenario: &Value) -> Self {
+        let services = || scenario["services"].as_object().into_iter().flatten();
         Self::Run {
-            services: scenario["services"].as_object().into_iter().flat_map(|it| it.keys().cloned()).collect(),
+            services: services().map(|(name, _)| name.clone()).collect(),
+            has_logs: services().any(|(_, service)| service["process"]["program"].is_string()),
         }
     }
 
@@ -95,9 +99,11 @@ impl Layout {
     pub(super) fn has(&self, name: &str) -> bool {
         let within = |folder: &str| name.strip_prefix(folder)?.strip_prefix('/');
         match self {
-            Self::Run { services } => {
+            Self::Run { services, has_logs } => {
                 let service = within(OBJECTS)
                     .and_then(|file| file.strip_suffix(".jsonl").or(file.strip_suffix(".edn"))?.split_once('@'));
+                let log = within(LOGS).and_then(|file| file.strip_suffix(".log")?.rsplit_once('-'));
+                let service = service.or(log.filter(|(_, replica)| *has_logs && replica.parse::<u32>().is_ok()));
                 [MANIFEST, RESOLVED, HISTORY, HISTORY_EDN, RESULTS, TRACE, TIMING].contains(&name)
                     || service.is_some_and(|(service, _)| services.iter().any(|known| known == service))
             }
@@ -121,18 +127,19 @@ impl Layout {
         }
     }
 
-    /// Returns the subfolder that has some of the files.
-    pub(super) const fn subfolder(&self) -> Option<&'static str> {
+    /// Returns the subfolders that have some of the files.
+    pub(super) const fn subfolders(&self) -> &'static [&'static str] {
         match self {
-            Self::Run { .. } => Some(OBJECTS),
-            Self::Sweep { points: 2.., .. } => Some(GRID),
-            _ => None,
+            Self::Run { has_logs: true, .. } => &[OBJECTS, LOGS],
+            Self::Run { .. } => &[OBJECTS],
+            Self::Sweep { points: 2.., .. } => &[GRID],
+            _ => &[],
         }
     }
 
     /// Returns the entries of a folder that have the name of one of the files.
     pub(super) fn found_in(&self, folder: &Path) -> BTreeSet<String> {
-        let inner = self.subfolder().into_iter().flat_map(|inner| entries_below(folder, inner));
+        let inner = self.subfolders().iter().flat_map(|inner| entries_below(folder, inner));
         entries(folder).chain(inner).filter(|name| self.has(name)).collect()
     }
 }

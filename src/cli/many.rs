@@ -139,7 +139,7 @@ pub(super) fn stopped(
         SweepError::Nondeterministic(discord) => {
             let Discord { point, runs: [one, other], difference, .. } = &**discord;
             let (name, changes) = origin(*point);
-            let again = nondeterminism::again(&output.program, &name, one.seed, &changes);
+            let again = nondeterminism::again(output, &name, one.seed, &changes);
             let divergent = DivergentRuns { name: &name, changes: &changes, runs: [one, other], found: difference };
             Ok(nondeterminism::report(divergent, Some(&again), format, output))
         }
@@ -158,8 +158,7 @@ pub(super) fn warn_of_omissions<'r>(
         let Some(first) = marked.clone().next() else { return };
 
         let ((name, changes), seed) = (origin(first.point), first.seed.to_string());
-        let changes = changes.iter().flat_map(|change| ["--set", change]);
-        let words = [&output.program, "run", &name, "--seed", &seed].into_iter().chain(changes);
+        let words = [&output.program, "run", &name, "--seed", &seed].into_iter().chain(output.options_with(&changes));
         let command = words.map(shell_word).collect::<Vec<_>>().join(" ");
 
         let sentence = sentence(marked.count() as u64, rows.clone().count() as u64);

@@ -42,6 +42,7 @@ mod overview;
 mod paired;
 mod plan;
 mod plot;
+mod programs;
 mod progress;
 mod protection;
 mod rates;
@@ -101,6 +102,9 @@ struct Arguments {
     /// When to use colours.
     #[arg(long, global = true, default_value = "auto", value_name = "WHEN")]
     color: ColorChoice,
+    /// Lets services of the kind `process` run the scripts in this folder.
+    #[arg(long, global = true, value_name = "DIR")]
+    programs: Option<String>,
 }
 
 /// Returns the text of `--version`. Builds with the same revision give every scenario and seed the same results.
@@ -202,14 +206,15 @@ fn run_on(
     let parsed = definition(&program).try_get_matches_from(arguments);
     let mut output = Output::new(program, stdout, stderr, terminal);
     let outcome = match parsed.and_then(|found| Arguments::from_arg_matches(&found)) {
-        Ok(Arguments { command, color }) => {
+        Ok(Arguments { command, color, programs }) => {
             output.colour = match color {
                 ColorChoice::Auto => terminal.colour,
                 ColorChoice::Always => true,
                 ColorChoice::Never => false,
             };
             inputs::start_command();
-            dispatch(registry, command, &mut output).inspect(|_| output.explain_stdin())
+            output.programs = programs;
+            dispatch_with_programs(registry, command, &mut output).inspect(|_| output.explain_stdin())
         }
         Err(error) if error.use_stderr() => Err(CommandError::usage(usage(error, &output.program))),
         Err(help) => {
@@ -234,6 +239,17 @@ fn usage(mut error: clap::Error, program: &str) -> String {
 fn program(path: Option<&OsString>) -> String {
     let stem = path.and_then(|path| Path::new(path).file_stem());
     stem.map_or_else(|| "partita".to_owned(), |stem| stem.to_string_lossy().into_owned())
+}
+
+fn dispatch_with_programs(
+    registry: &Registry,
+    command: Command,
+    output: &mut Output<'_>,
+) -> Result<u8, CommandError> {
+    match &output.programs {
+        Some(folder) => dispatch(&programs::allow(folder, registry)?, command, output),
+        None => dispatch(registry, command, output),
+    }
 }
 
 fn dispatch(registry: &Registry, command: Command, output: &mut Output<'_>) -> Result<u8, CommandError> {

@@ -93,9 +93,10 @@ pub(super) fn repeat_programs(
 }
 
 /// Returns the command that repeats both runs and compares them.
-pub(super) fn again(program: &str, name: &str, seed: u64, changes: &[String]) -> String {
+pub(super) fn again(output: &Output<'_>, name: &str, seed: u64, changes: &[String]) -> String {
     let seed = seed.to_string();
-    let changes = changes.iter().flat_map(|change| ["--set", change]);
-    let words = [program, "run", name, "--seed", &seed].into_iter().chain(changes).chain(["--check-determinism"]);
+    let options = output.options_with(changes);
+    let words =
+        [&output.program, "run", name, "--seed", &seed].into_iter().chain(options).chain(["--check-determinism"]);
     words.map(shell_word).collect::<Vec<_>>().join(" ")
 }

@@ -35,6 +35,8 @@ pub(super) enum OutputFormat {
 /// results that were not written.
 pub(super) struct Output<'a> {
     pub(super) program: String,
+    /// The value of `--programs`, which suggested commands have to repeat.
+    pub(super) programs: Option<String>,
     stdout: &'a mut dyn Write,
     stderr: &'a mut dyn Write,
     pub(super) colour: bool,
@@ -121,7 +123,18 @@ impl<'a> Output<'a> {
         Terminal { colour, width, is_interactive }: Terminal,
     ) -> Self {
         let (suggests_stdin, stdout_error, file_errors) = (false, None, Vec::new());
-        Self { program, stdout, stderr, colour, width, is_interactive, suggests_stdin, stdout_error, file_errors }
+        Self {
+            program,
+            programs: None,
+            stdout,
+            stderr,
+            colour,
+            width,
+            is_interactive,
+            suggests_stdin,
+            stdout_error,
+            file_errors,
+        }
     }
 
     /// Prints a result. Control characters are escaped as in a JSON string, because a terminal would interpret them.
@@ -163,6 +176,17 @@ impl<'a> Output<'a> {
     /// prevents neither the other outputs nor the report.
     pub(super) fn written<T>(&mut self, result: Result<T, CommandError>) -> Option<T> {
         result.map_err(|error| self.file_errors.push(error)).ok()
+    }
+
+    /// Returns the `changes` of a [`SummarySubject`](crate::report::SummarySubject), whose commands also need `--programs`.
+    pub(super) fn summary_changes(&self, changes: &[String]) -> Vec<String> {
+        self.programs.iter().map(|folder| format!("--programs={folder}")).chain(changes.iter().cloned()).collect()
+    }
+
+    /// Returns the options that make a suggested command read a scenario as this one has, with these values of `--set`.
+    pub(super) fn options_with<'o>(&'o self, changes: &'o [String]) -> Vec<&'o str> {
+        let programs = self.programs.iter().flat_map(|folder| ["--programs", folder]);
+        programs.chain(changes.iter().flat_map(|change| ["--set", change])).collect()
     }
 
     /// Prints a hint, a warning or progress. Write errors are ignored.

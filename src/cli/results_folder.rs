@@ -66,7 +66,7 @@ impl ResultsFolder {
             folder.earlier.files.extend(found.iter().cloned());
         }
         found.union(&folder.earlier.files).try_for_each(|name| folder.check_replaceable(name, keeps_scenario))?;
-        folder.layout.subfolder().map_or(Ok(()), |name| folder.check_subfolder(name))?;
+        folder.layout.subfolders().iter().try_for_each(|name| folder.check_subfolder(name))?;
         writing::probe(&path.join(folder.layout.document()))?;
         Ok(folder)
     }

@@ -24,11 +24,12 @@ use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};
 use super::files::{self, Chosen};
 use super::inputs;
 use super::journal;
-use super::layout::{HISTORY, HISTORY_EDN, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
+use super::layout::{HISTORY, HISTORY_EDN, LOGS, Layout, MANIFEST, OBJECTS, RESOLVED, RESULTS, TIMING, TRACE};
 use super::memory;
 use super::nondeterminism::{self, DivergentRuns};
 use super::output::{CommandError, Output, OutputFormat};
 use super::paired::Compared;
+use super::programs;
 use super::progress::{how_far, watched, watched_search};
 use super::results_folder::{ResultsFolder, Staging};
 use super::timed::quietly;
@@ -51,7 +52,7 @@ pub(super) struct RunArguments {
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
     /// The folder for results: scenario.json (resolved), manifest.json, history.jsonl, history.edn, results.csv, timing.json, and
-    /// trace.bin if the run is refuted, or with --trace, --report or --check-determinism.
+    /// trace.bin if the run is refuted, or with --trace, --report or --check-determinism. Real processes add logs/NODE.log.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
     /// Writes the trace: binary (for `partita trace` and `diff`), jsonl, chrome (for Perfetto too), otlp, shiviz, or dot
@@ -129,6 +130,9 @@ pub(super) fn run(
     if !arguments.check_determinism && !is_interrupted() {
         let origin = (arguments.chosen.scenario.as_str(), &arguments.chosen.changes[..]);
         if let Some(code) = nondeterminism::repeat_programs((&scenario, &run), origin, arguments.format, output)? {
+            // The run has happened, although no other will be the same.
+            run.verdict = Verdict::Nondeterministic;
+            files.write(&run, Some(elapsed), false, output);
             return Ok(code);
         }
     }
@@ -189,11 +193,7 @@ fn finish(
     output: &mut Output<'_>,
 ) -> u8 {
     let RunFiles { scenario, arguments, .. } = files;
-    let digest = format!("{:016x}", run.digest().value());
-    if let Some(kept) = files::kept_digest(&arguments.chosen.scenario).filter(|kept| *kept != digest) {
-        let name = &arguments.chosen.scenario;
-        output.hint(&format!("the run stored in {name} had a different digest: {kept}"));
-    }
+    compare_with_stored_run(&arguments.chosen.scenario, run, output);
     let is_text = arguments.format == OutputFormat::Human;
     let searches = is_text && !arguments.no_why && matches!(run.verdict, Verdict::Refuted(_));
     if searches {
@@ -210,7 +210,7 @@ fn finish(
                 if searches { watched_search(scenario, run, registry) } else { (Vec::new(), None) };
             let run = explained.as_ref().unwrap_or(run);
             let is_interrupted = searches && interrupted().load(Ordering::Relaxed);
-            let options: Vec<_> = arguments.chosen.changes.iter().flat_map(|change| ["--set", change]).collect();
+            let options: Vec<_> = output.options_with(&arguments.chosen.changes);
             let audience = Audience {
                 program: &output.program,
                 scenario: &arguments.chosen.scenario,
@@ -233,6 +233,18 @@ fn finish(
         }
     }
     run.verdict.exit_code()
+}
+
+/// Says so if the scenario comes from a folder of results whose run was another one.
+fn compare_with_stored_run(name: &str, run: &Run, output: &mut Output<'_>) {
+    let manifest = files::kept_manifest(name);
+    let digest = format!("{:016x}", run.digest().value());
+    if let Some(kept) = manifest["result"]["digest"].as_str().filter(|kept| *kept != digest) {
+        output.hint(&format!("the run stored in {name} had a different digest: {kept}"));
+    }
+    if let Some(changes) = programs::changes_since(&manifest, run) {
+        output.hint(&changes);
+    }
 }
 
 /// The checked outputs of a run.
@@ -358,7 +370,10 @@ fn stage_results(
     if let Some(bytes) = trace_file(name, run) {
         staging.write(TRACE, bytes)?;
     }
-    let manifest = json!({
+    for (node, log) in &run.details().processes.logs {
+        staging.write(&format!("{LOGS}/{node}.log"), log)?;
+    }
+    let mut manifest = json!({
         "version": 1,
         "partita": env!("CARGO_PKG_VERSION"),
         "scenario": name,
@@ -366,6 +381,9 @@ fn stage_results(
         "scenario_file_hash": checksum(&resolved),
         "result": document(name, run),
     });
+    if scenario.has_processes() {
+        manifest["processes"] = programs::environment(run).into();
+    }
     staging.write(MANIFEST, format!("{manifest:#}\n"))?;
     let seconds = elapsed.map(|elapsed| elapsed.as_secs_f64());
     let timing = json!({

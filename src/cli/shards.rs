@@ -143,7 +143,7 @@ impl Contradiction {
                 output.say(&format!("{document:#}\n"));
             }
             OutputFormat::Human => {
-                let again = nondeterminism::again(&output.program, &header.scenario, first.seed, &changes);
+                let again = nondeterminism::again(output, &header.scenario, first.seed, &changes);
                 let [digest, another] = digests;
                 output.say(&format!(
                     "NONDETERMINISTIC\n\nThe run of seed {} is not the same in two folders:\n  {}: {}, digest {digest}\n  {}: {}, \

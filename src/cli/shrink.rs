@@ -133,7 +133,8 @@ pub(super) fn run(
     let kept = Origin::of_shrunk(&document, &scenario, seed).written_into(&shrunk.scenario);
     backups::write_failure(&arguments.out, &kept, output)?;
     let out = files::operand(&arguments.out.display().to_string());
-    output.say(&format!("again:    {} run {}\n", shell_word(&output.program), shell_word(&out)));
+    let again = [&output.program, "run", &out].into_iter().chain(output.options_with(&[]));
+    output.say(&format!("again:    {}\n", again.map(shell_word).collect::<Vec<_>>().join(" ")));
     if is_interrupted {
         output.hint(&format!("interrupted: the result so far is in {out}; shrink that file to continue"));
         return Ok(INTERRUPTED);
@@ -253,13 +254,15 @@ pub(super) fn lowest_of_groups(
 
 impl Reduced {
     /// Describes the size of the shrunk scenario, and the command that runs it.
-    pub(super) fn story(&self, program: &str) -> String {
+    pub(super) fn story(&self, output: &Output<'_>) -> String {
         let Self { group: FailureGroup { failure, lowest_seed, .. }, shrunk, file, .. } = self;
+        let file = files::operand(&file.display().to_string());
+        let command = [&output.program, "run", &file].into_iter().chain(output.options_with(&[]));
         format!(
-            "shrunk: {failure}, seed {lowest_seed}: {} left of {}\n    {program} run {}\n",
+            "shrunk: {failure}, seed {lowest_seed}: {} left of {}\n    {}\n",
             shrunk.after,
             shrunk.before,
-            shell_word(&files::operand(&file.display().to_string()))
+            command.map(shell_word).collect::<Vec<_>>().join(" ")
         )
     }
 

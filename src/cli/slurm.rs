@@ -177,7 +177,7 @@ impl<'a> JobArrays<'a> {
         let runs = self.plan.sweep.runs().div_ceil(self.plan.shards);
         let options = self.options.with(self.cost.limits(runs, self.parallel_runs, attempt));
         let throttle = self.options.throttle.map_or_else(String::new, |limit| format!("%{limit}"));
-        let (logs, script) = self.logs_and_script().map_err(PollError::Fatal)?;
+        let (logs, script) = self.logs_and_script(output.programs.as_deref()).map_err(PollError::Fatal)?;
         let defaults = [format!("--output={logs}/%a.log"), "--open-mode=append".to_owned()];
         let fixed = [
             format!("--job-name={}", self.name),
@@ -204,12 +204,16 @@ impl<'a> JobArrays<'a> {
     }
 
     /// Returns the folder of the logs in the notation of `--output`, and the command of a task.
-    fn logs_and_script(&self) -> Result<(String, String), CommandError> {
+    fn logs_and_script(&self, programs: Option<&str>) -> Result<(String, String), CommandError> {
         let program =
             std::env::current_exe().map_err(|error| CommandError::io("find", Path::new("this program"), &error))?;
         let [program, folder] = [absolute(&program)?, absolute(&self.plan.folder)?].map(|path| shell_word(&path));
         writing::create_folder(&self.plan.shards_folder())?;
-        let script = format!("exec {program} shard {folder} \"$SLURM_ARRAY_TASK_ID\" --jobs {}", self.parallel_runs);
+        let mut script =
+            format!("exec {program} shard {folder} \"$SLURM_ARRAY_TASK_ID\" --jobs {}", self.parallel_runs);
+        if let Some(programs) = programs {
+            script += &format!(" --programs {}", shell_word(&absolute(Path::new(programs))?));
+        }
         Ok((absolute(&self.plan.shards_folder())?.replace('%', "%%"), script))
     }
 

@@ -62,6 +62,7 @@ pub(super) fn suite(
     let settings = runs::SuiteSettings {
         program: &program,
         changes: &arguments.changes,
+        options: &Vec::from_iter(output.options_with(&arguments.changes).into_iter().map(str::to_owned)),
         seeds: arguments.seeds.clone(),
         jobs: arguments.jobs.count(),
         width: output.width,

@@ -188,7 +188,7 @@ pub(super) fn sweep(
     let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &header.scenario,
-        changes: &header.changes,
+        changes: &output.summary_changes(&header.changes),
         confidence: effort.confidence,
         wanted_width: arguments.precision.width,
         tells_figures: arguments.precision.figures,
@@ -379,7 +379,7 @@ pub(super) fn report(
             output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {
-            let shrunk: String = shrunk.iter().map(|reduced| reduced.story(subject.program)).collect();
+            let shrunk: String = shrunk.iter().map(|reduced| reduced.story(output)).collect();
             let coverage = coverage_story(&coverage, lists_coverage);
             output.say(&(sweep_text(subject, &points, header.only_measures, &header.plotted) + &coverage + &shrunk));
         }

@@ -130,7 +130,7 @@ fn show(
     let subject = SummarySubject {
         program: &output.program.clone(),
         scenario: &arguments.scenario,
-        changes: &arguments.changes,
+        changes: &output.summary_changes(&arguments.changes),
         confidence: arguments.effort.confidence,
         wanted_width: many::WANTED_WIDTH,
         tells_figures: false,

@@ -70,6 +70,7 @@ pub(super) fn weaknesses(
 ) -> Result<u8, CommandError> {
     let Chosen { scenario: name, changes, .. } = &arguments.chosen;
     let (document, scenario) = design::searched(registry, name, changes, arguments.design, output)?;
+    super::programs::refuse_search("weaknesses", &scenario)?;
     output.warn(&scenario.warnings);
 
     let folder =

@@ -59,6 +59,7 @@ pub(super) fn why(
 ) -> Result<u8, CommandError> {
     let Chosen { scenario: name, seed, changes } = &arguments.chosen;
     let (document, scenario) = files::with_document(registry, name, changes, &[])?;
+    super::programs::refuse_search("why", &scenario)?;
     let (run, _) = memory::run_within_limit(&scenario, seed.unwrap_or(scenario.seed), WantedRecords::CAUSES, output)?;
     memory::tell_missing_records(&run, output);
     let interrupted = wait_at_next_interrupt();

@@ -155,7 +155,7 @@ impl Core {
                 "read the clock more than {MOST_READINGS} times without waiting for anything. Simulated time stands still while \
                  code runs, so replace that loop with a timer or a sleep."
             );
-            self.ended.get_or_insert(End::Unsupported { node, explanation });
+            self.ended.get_or_insert(End::Unsupported { node, explanation, summary: None });
         }
     }
 }

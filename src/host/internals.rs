@@ -18,6 +18,11 @@ impl Internals<'_> {
         self.core.part(self.me).incarnation
     }
 
+    /// Returns the time of the simulation, which no clock fault changes.
+    pub fn true_time(&self) -> partita_kernel::Time {
+        self.core.now()
+    }
+
     /// Returns the name of this node's service.
     pub fn service_name(&self) -> &str {
         let own = self.core.services.iter().find(|&(_, &(first, count))| (first..first + count).contains(&self.me.0));

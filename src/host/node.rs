@@ -68,6 +68,10 @@ pub trait Node: Clone + 'static {
     #[doc(hidden)]
     const HAS_TASKS: bool = false;
 
+    /// Whether the node has sockets, whose events [`Self::handle_ready_sockets`] handles.
+    #[doc(hidden)]
+    const HAS_SOCKETS: bool = Self::HAS_TASKS;
+
     /// Called once after every start and restart, before anything else. By default the node is ready at once.
     fn start(&mut self, cx: &mut Context<'_, Self>) {
         cx.ready();

@@ -260,7 +260,7 @@ impl<N: Node> ErasedService for ReplicaGroup<N> {
     }
 
     fn sockets(&mut self, core: &mut Core, node: NodeId) {
-        if N::HAS_TASKS {
+        if N::HAS_SOCKETS {
             self.run(core, node, Node::handle_ready_sockets);
         }
     }

@@ -50,6 +50,11 @@ pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
+/// Whether a run had real processes, which the searches cannot use.
+pub(super) fn has_processes(run: &Run) -> bool {
+    !run.details().processes.logs.is_empty()
+}
+
 /// The command that looks for the causes and remedies of a refuted run.
 pub(super) fn why_line(audience: &Audience<'_>, seed: Option<u64>) -> String {
     format!("why:      {}\n", typed(audience, "why", seed))

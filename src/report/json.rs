@@ -162,6 +162,7 @@ fn ended(end: Option<&End>) -> &'static str {
         Some(End::MemorySpent) => "memory_limit_reached",
         Some(End::Cancelled) => "interrupted",
         Some(End::Unsupported { .. }) => "unsupported_code",
+        Some(End::FatalSignal { .. }) => "fatal_signal",
         Some(_) => "numbers_exhausted",
     }
 }

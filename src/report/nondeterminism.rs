@@ -3,6 +3,8 @@
 use crate::host::Ambient;
 use crate::scenario::{DivergenceClues, Run};
 
+use super::audience::has_processes;
+
 /// The largest number of statics that a report names.
 const NAMED_STATICS: usize = 8;
 
@@ -25,8 +27,20 @@ A node, or a library in it, uses something that the seed does not decide. The us
   an address, as a key or in a text   use an id instead
   a side effect of Debug or a log     remove it; building a HashMap is one, because it changes the order of all later ones";
 
+/// The causes in real processes.
+const CAUSES_IN_PROCESSES: &str = "\
+A process has seen something that the seed does not decide. The usual causes:
+  a file of the host has changed      keep scripts, packages and caches unchanged while Partita runs
+  the instruction rdrand              Partita hides it only on processors with `cpuid_fault` in /proc/cpuinfo
+  a loop that waits for a thread      it has to make a system call, or keep its registers unchanged
+With --out, the history and the logs of the first run are kept.";
+
 /// Returns the likely causes for which another run of the same seed has differed from this one.
 pub(crate) fn causes_of_nondeterminism(run: &Run) -> String {
+    if has_processes(run) {
+        return CAUSES_IN_PROCESSES.to_owned();
+    }
+
     let DivergenceClues { refusal, statics } = &run.details().divergence;
     if let Some(refusal) = refusal {
         return format!(

@@ -104,11 +104,16 @@ fn failure(text: &mut String, subject: SummarySubject<'_>, values: &[(String, St
     );
 }
 
+/// Returns the words of a command for one of the changes of a subject. The command line also passes whole options in that list.
+pub(super) fn option_of(change: &str) -> Vec<&str> {
+    if change.starts_with("--") { vec![change] } else { vec!["--set", change] }
+}
+
 /// The command that repeats the shortest run of a kind of failure.
 pub(super) fn again(subject: SummarySubject<'_>, values: &[(String, String)], group: &FailureGroup) -> String {
-    let changes = subject.changes.iter().cloned();
-    let set = changes.chain(values.iter().map(|(pointer, value)| format!("{pointer}={value}")));
-    let set: String = set.map(|change| format!(" --set {}", shell_word(&change))).collect();
+    let values: Vec<_> = values.iter().map(|(pointer, value)| format!("{pointer}={value}")).collect();
+    let options = subject.changes.iter().chain(&values).flat_map(|change| option_of(change));
+    let set: String = options.map(|word| format!(" {}", shell_word(word))).collect();
     let [program, scenario] = [subject.program, subject.scenario].map(shell_word);
     format!("{program} run {scenario}{set} --seed {}", group.shortest_seed)
 }

@@ -58,7 +58,7 @@ pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult)
             counted(point.summary.runs, "run")
         );
         let (seed, set) = (group.lowest_seed.to_string(), format!("{}={}", tolerance.pointer, point.value));
-        let changes = subject.changes.iter().chain([&set]).flat_map(|change| ["--set", change]);
+        let changes = subject.changes.iter().chain([&set]).flat_map(|change| super::sweep::option_of(change));
         let words = [subject.program, "run", subject.scenario, "--seed", &seed].into_iter().chain(changes);
         let _ = writeln!(text, "look:  {}", words.map(shell_word).collect::<Vec<_>>().join(" "));
     }

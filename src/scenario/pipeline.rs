@@ -7,6 +7,7 @@ mod forecast;
 pub(crate) mod records;
 pub(crate) mod replay;
 mod replica_loads;
+mod scripts;
 mod snapshots;
 pub(crate) mod upgrades;
 
@@ -186,6 +187,11 @@ impl Scenario {
     }
 
     fn profile<'s>(&self, search: &'s DeepSearch) -> Result<&'s SystemProfile, RunError> {
+        if self.has_processes() {
+            return Err(RunError::Processes(
+                "a hunt cannot use real processes: write the faults, and use `sweep`".to_owned(),
+            ));
+        }
         deep::profile(self, search, &|probe, options| self.run_probe(probe, options))
     }
 
@@ -337,6 +343,15 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         ServiceEvidence::of_all(&finished)
     };
 
+    let scripts = scripts::wanted_scripts(finished.scenario);
+    let services = if scripts.is_empty() || finished.ended_early.is_some() {
+        services
+    } else {
+        drop(services);
+        scripts::run_scripts(&mut finished, &scripts);
+        ServiceEvidence::of_all(&finished)
+    };
+
     let run = &finished;
     run.measure(&services);
     let explainer = Explainer::new(run, &BTreeSet::new());
@@ -387,6 +402,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let turns = turns.map(|(fault, turns)| (fault.id.clone(), turns.to_vec())).gather();
     let backlogs = backlogs(&finished);
     finished.recording.attach(RunDetails {
+        processes: finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default(),
         turns,
         untested_replicas,
         remarks: finished.simulation.take_remarks(),

@@ -1,9 +1,12 @@
 //! The description of a configured service, from which warnings, the call graph and explanations are derived.
 
+use std::sync::Arc;
+
 use partita_host::ReadPreference;
 use partita_kernel::Span;
 
 use crate::QueueOrder;
+use crate::external::ExternalService;
 use crate::health::HealthChecks;
 use crate::onward::CallPlan;
 use crate::protocol::{Dependency, Protocol};
@@ -65,6 +68,7 @@ pub struct Declaration {
     election_timeout: Option<Span>,
     first_leader: Option<u32>,
     is_program: bool,
+    external: Option<Arc<dyn ExternalService>>,
     endpoints: Vec<String>,
     side_calls: SideCalls,
     has_fences: bool,
@@ -465,6 +469,16 @@ impl Declaration {
     #[must_use]
     pub fn program(self) -> Self {
         Self { is_program: true, ..self }
+    }
+
+    /// Declares that its replicas are unmodified processes, which run outside Partita's own.
+    #[must_use]
+    pub fn with_external(self, service: Arc<dyn ExternalService>) -> Self {
+        Self { external: Some(service), ..self.program() }
+    }
+
+    pub fn external(&self) -> Option<&dyn ExternalService> {
+        self.external.as_deref()
     }
 
     pub const fn is_program(&self) -> bool {

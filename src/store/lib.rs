@@ -8,6 +8,7 @@ mod destroyed;
 mod detailed;
 #[cfg(test)]
 mod disk_trials;
+mod external;
 mod fences;
 mod grants;
 #[cfg(test)]
@@ -30,6 +31,8 @@ mod transactional;
 pub use declaration::Declaration;
 #[doc(hidden)]
 pub use declaration::{GroupSource, SideCalls};
+#[doc(hidden)]
+pub use external::{BootRequest, ExternalRecords, ExternalRun, ExternalService, ScriptResult, ScriptRun};
 #[doc(hidden)]
 pub use fences::FenceRules;
 #[doc(hidden)]

@@ -20,6 +20,8 @@ use super::case::{CaseStatus, CaseVerdict, SuiteCase};
 pub(super) struct SuiteSettings<'a> {
     pub(super) program: &'a str,
     pub(super) changes: &'a [String],
+    /// The options that a suggested command repeats.
+    pub(super) options: &'a [String],
     /// `None`: each scenario runs under its own seed.
     pub(super) seeds: Option<Range<u64>>,
     pub(super) jobs: usize,
@@ -175,8 +177,8 @@ fn explain(
     seed: u64,
     settings: &SuiteSettings<'_>,
 ) -> String {
-    let SuiteSettings { program, changes, width, .. } = *settings;
-    let options: Vec<_> = changes.iter().flat_map(|change| ["--set", change]).collect();
+    let SuiteSettings { program, options, width, .. } = *settings;
+    let options: Vec<_> = options.iter().map(String::as_str).collect();
     let audience = Audience { program, scenario: &names[index], width, colour: false, options: &options };
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: false }));
     let mut text = String::new();

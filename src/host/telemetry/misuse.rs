@@ -106,11 +106,36 @@ impl Internals<'_> {
 
     /// Ends the run with [`End::Unsupported`] when the handler returns.
     pub fn end_as_unsupported(&mut self, explanation: String) {
-        self.core.ended.get_or_insert(End::Unsupported { node: self.me, explanation });
+        self.core.ended.get_or_insert(End::Unsupported { node: self.me, explanation, summary: None });
+    }
+
+    /// Ends the run when the handler returns, because a real process has failed.
+    pub fn end_run(&mut self, end: End) {
+        self.core.ended.get_or_insert(end);
+    }
+}
+
+#[doc(hidden)]
+impl End {
+    /// Returns the end of a run that real processes cannot continue. Both texts follow the node's name.
+    #[must_use]
+    pub const fn unsupported(node: NodeId, summary: Option<&'static str>, explanation: String) -> Self {
+        Self::Unsupported { node, explanation, summary }
+    }
+
+    #[must_use]
+    pub const fn fatal_signal(node: NodeId, signal: String, log: String) -> Self {
+        Self::FatalSignal { node, signal, log }
     }
 }
 
 impl Simulation {
+    /// Ends the run before its next event.
+    #[doc(hidden)]
+    pub fn end_run(&mut self, end: End) {
+        self.core.ended.get_or_insert(end);
+    }
+
     /// Sets whether the host records misuse of its API by nodes. Call this before the first step.
     #[doc(hidden)]
     pub fn keep_misuse(&mut self, is_kept: bool) {

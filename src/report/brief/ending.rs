@@ -63,7 +63,11 @@ pub(super) fn verdict_lines(
         return Part::whole(text);
     }
     let look = look_line(audience, seed, label);
-    let forms = if let Verdict::Refuted(_) = run.verdict {
+    let forms = if scenario.has_processes() {
+        let logs =
+            format!("logs:     {} --out {}\n", typed(audience, "run", seed), shell_word(&format!("results{label}")));
+        vec![format!("{text}{look}{logs}")]
+    } else if let Verdict::Refuted(_) = run.verdict {
         let (why, shrink) = (why_line(audience, seed), shrink_line(audience, seed, label));
         vec![format!("{text}{why}{look}{shrink}"), format!("{text}{why}{look}"), text + &why]
     } else {

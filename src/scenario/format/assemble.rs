@@ -20,6 +20,7 @@ use crate::format::{extends, faults, nemesis, parameters, points, tcp};
 use crate::lint::fencing::check_fences;
 use crate::lint::flow::Flow;
 use crate::lint::operations::{check_comparisons, check_requests};
+use crate::lint::processes;
 use crate::lint::{shards, warnings};
 use crate::model::client::WrittenClient;
 use crate::model::holders::holders;
@@ -232,6 +233,12 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         crate::lint::schedules::check_starts(&mut scenario, &places, problems);
         shards::check_routing(&scenario, &places, problems);
         shards::check_expectations(&scenario, problems);
+        if scenario.has_processes() {
+            processes::check_services(&scenario, written_services.iter().map(|it| &it.0), problems);
+            processes::check_faults(&scenario, written.breaks.faults.iter().map(|fault| &fault.place), problems);
+            processes::check_nemeses(&scenario, written.breaks.nemeses.iter().map(|(name, _)| &name.place), problems);
+        }
+        processes::check_scripts(&scenario, problems);
         scenario.object_scopes = scenario.find_object_scopes();
         crate::lint::faults::warn(&mut scenario, written.breaks.faults.iter().map(|fault| &fault.place));
         warnings::without_batch(&mut scenario, written_clients.iter().map(|(name, _)| name));

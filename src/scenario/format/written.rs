@@ -31,8 +31,8 @@ use crate::model::registry::{Registry, Services};
 use crate::model::scenario::SETTLE_IS_DEADLINE;
 use crate::model::service::{OperatingRules, WrittenService};
 use crate::reader::input::{
-    Fields, Part, Role, Shape, Spanned, Tuning, boolean, count, duration, list, map, name, object, one_of,
-    positive_duration, size, text,
+    Fields, Kind, Part, Role, Shape, Spanned, Tuning, anything, boolean, count, duration, list, map, name, object,
+    one_of, positive_duration, size, text,
 };
 
 /// The version of the format.
@@ -81,11 +81,26 @@ pub(crate) fn file(registry: &Registry) -> Shape<WrittenFile> {
     object(move |fields| read(fields, &registry))
 }
 
+/// Reads the kind of a service. A file alone cannot start processes, so that kind exists only after the user has agreed.
+fn kind_of_service<T: 'static>(fields: &mut Fields<'_>, kinds: &[Kind<T>]) -> Option<T> {
+    const PROCESS: &str = "process";
+    if !fields.has(PROCESS) || kinds.iter().any(|kind| kind.name == PROCESS) {
+        return fields.kind_among("service", kinds);
+    }
+
+    fields.maybe(PROCESS, "Real processes.", anything());
+    fields.refuse(
+        PROCESS,
+        "this service starts real processes, so the command needs `--programs DIR`. That flag runs the scripts in the folder DIR",
+    );
+    None
+}
+
 fn read(fields: &mut Fields<'_>, registry: &Registry) -> Option<WrittenFile> {
     let kinds = registry.kinds();
     let of_services = kinds.clone();
     let service = object(move |fields| {
-        let what = fields.kind_among("service", &of_services);
+        let what = kind_of_service(fields, &of_services);
         let host =
             fields.optional("host", "The machines of its replicas, all alike.", machine().part(Part::Host), empty());
         let team =

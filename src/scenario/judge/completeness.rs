@@ -33,10 +33,13 @@ pub(crate) fn interruption(run: &FinishedRun<'_>) -> Option<Finding> {
             "the run was interrupted",
             text!("The run was interrupted at {} of {}.", simulation.now(), scenario.duration),
         ),
-        End::Unsupported { node, explanation, .. } => {
+        End::Unsupported { node, explanation, summary, .. } => {
             let node = Text::node(simulation.name(*node));
             let says = text!("The run ended at {}, because {} {}", simulation.now(), node, Text::prose(explanation));
-            Finding::inconclusive(text!("the code of {} cannot be simulated", node), says)
+            match summary {
+                Some(summary) => Finding::inconclusive(text!("{} {}", node, Text::prose(*summary)), says),
+                None => Finding::inconclusive(text!("the code of {} cannot be simulated", node), says),
+            }
         }
         _ => return None,
     };
@@ -71,7 +74,8 @@ pub(crate) fn panic_in_observe(run: &FinishedRun<'_>) -> Option<Finding> {
 /// Returns the findings on an early end, on untested rollouts, and on the faults, nemeses and points that had no effect.
 pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
     let FinishedRun { scenario, simulation, faults, ended_early, .. } = run;
-    let in_epilogue = end_of_epilogue(run).filter(|end| matches!(end, End::Panic { .. } | End::EndlessLoop { .. }));
+    let in_epilogue = end_of_epilogue(run)
+        .filter(|end| matches!(end, End::Panic { .. } | End::FatalSignal { .. } | End::EndlessLoop { .. }));
     let mut findings: Vec<_> = ended_early.iter().chain(in_epilogue).map(|end| early_end(end, run)).collect();
     if let Some(deep) = scenario.deep_run {
         findings.extend(vacuous_search(scenario, deep));
@@ -176,6 +180,12 @@ fn early_end(end: &End, run: &FinishedRun<'_>) -> Finding {
             let says = text!("At {}, {} panicked {}: {}.", simulation.now(), node, when, panic);
             let finding = Finding::refuted(Class::Crash, text!("{} panicked", node), says);
             ("no_panic", finding.with_anomaly(kind_of_panic(message)))
+        }
+        End::FatalSignal { node, signal, log, .. } => {
+            let node = Text::node(simulation.name(*node));
+            let death = text!("a process of {} died of {}", node, Text::prose(signal));
+            let says = text!("At {}, {}. {}", simulation.now(), &death, Text::prose(log));
+            ("no_panic", Finding::refuted(Class::Crash, death, says).with_anomaly(signal))
         }
         End::EndlessLoop { at } => {
             let says = text!(

@@ -11,6 +11,7 @@ use crate::judge::deadlines::{in_each_window, with_missed_deadline};
 use crate::judge::later_evidence::unfollowed_faults;
 use crate::judge::lead::{Judged, Lead, ServiceFinding, Symptom};
 use crate::judge::load::judge_load;
+use crate::judge::scripts::judge_script;
 use crate::judge::served::{Demand, demand_of};
 use crate::judge::unfinished_work::account_for_unfinished_work;
 use crate::judge::{accounts, completeness, observations};
@@ -52,6 +53,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
             JudgedBy::Stores(comparison) => {
                 judged.push(Comparison::new(run, &clause, comparison).judge(&clause));
             }
+            JudgedBy::Script(name) => judged.push(judge_script(run, &clause, &name.value).into()),
             JudgedBy::Observations(judge) => judged
                 .push(in_each_window(run, &clause, |windows| observations::assess(run, &clause, &**judge, windows))),
         }

@@ -18,6 +18,7 @@ pub(crate) mod lost_writes;
 pub(crate) mod message_waits;
 pub(crate) mod observations;
 pub(crate) mod open_questions;
+pub(crate) mod scripts;
 pub(crate) mod served;
 pub(crate) mod service;
 mod stale_copies;

@@ -6,6 +6,7 @@ pub(crate) mod flow;
 pub(crate) mod groups;
 pub(crate) mod guard_remarks;
 pub(crate) mod operations;
+pub(crate) mod processes;
 pub(crate) mod replica_reads;
 pub(crate) mod schedules;
 pub(crate) mod shards;

@@ -143,6 +143,8 @@ pub(crate) enum JudgedBy {
     Observations(Arc<dyn Judge>),
     /// The final states of several stores.
     Stores(StoreComparison),
+    /// The output of the check of this name, from the folder of a program.
+    Script(Spanned<String>),
 }
 
 /// An expectation that compares stores.
@@ -224,7 +226,7 @@ impl JudgedBy {
         match self {
             Self::EachService(expectation) => reads_epilogue(expectation),
             // The observations include the figure `lost_writes`.
-            Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) => true,
+            Self::Stores(_) | Self::Observations(_) | Self::AgainstStore(..) | Self::Script(_) => true,
             Self::Callers(expectation) => {
                 matches!(
                     expectation,
@@ -239,6 +241,7 @@ impl fmt::Debug for JudgedBy {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::EachService(it) | Self::AgainstStore(it, _) | Self::Callers(it) => it.fmt(f),
+            Self::Script(name) => name.fmt(f),
             Self::Stores(comparison) => comparison.fmt(f),
             Self::Observations(judge) => f.write_str(&judge.expected()),
         }

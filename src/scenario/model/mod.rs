@@ -27,6 +27,7 @@ pub(crate) mod paths;
 pub(crate) mod points;
 pub(crate) mod policies;
 pub(crate) mod probes;
+pub(crate) mod processes;
 pub(crate) mod read_preferences;
 pub(crate) mod registry;
 pub(crate) mod required_stores;

@@ -220,6 +220,11 @@ impl Registry {
         self
     }
 
+    pub(crate) fn with_described(mut self, expectation: Kind<Descriptor>) -> Self {
+        self.expectations.insert(expectation.name.clone(), expectation);
+        self
+    }
+
     pub(crate) fn add<S: 'static>(
         self,
         name: &str,

@@ -1,12 +1,14 @@
 //! A finished run, as the checks and the explanations read it.
 
 use std::cell::OnceCell;
+use std::sync::Arc;
 
 use partita_check::{Figure, Interval, Metrics, Phase, Recovery, Windows};
 use partita_fault::{FaultReport, Injector};
 use partita_host::{End, Footprint, MisuseLog, NodeId, NodeSet, Simulation, SpanTrees};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Recording};
+use partita_store::{ExternalRun, ScriptRun};
 
 use crate::model::hypothesis::Hypothesis;
 use crate::model::memory::ExpectedLoad;
@@ -62,6 +64,9 @@ pub(crate) struct FinishedRun<'a> {
     /// The targets of permanent crashes.
     pub(crate) lost_machines: NodeSet,
     pub(crate) ending: Ending,
+    pub(crate) processes: Option<Arc<dyn ExternalRun>>,
+    /// The results of the checks from the folders of programs.
+    pub(crate) scripts: Vec<ScriptRun>,
     pub(crate) reach: Reach,
     pub(crate) life_cycles: LifeCycles,
     /// The results of the probes for liveness, if the hypothesis asked for them.
@@ -123,6 +128,8 @@ impl<'a> FinishedRun<'a> {
             unavailable_by_design: reach.unavailable_by_design(scenario, &recording, now),
             batches: batches::progress(scenario, &recording, now),
             figures: OnceCell::new(),
+            processes: active.processes,
+            scripts: Vec::new(),
             seed: active.seed,
             draws: active.draws,
             settle: active.settle,

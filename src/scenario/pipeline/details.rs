@@ -10,6 +10,7 @@ use partita_fault::{FaultReport, Stage};
 use partita_host::{NodeId, ReplicaLoad, SpanTrees};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation};
+use partita_store::ExternalRecords;
 use serde_json::Value;
 
 use crate::explain::call_profiles::CallProfile;
@@ -21,6 +22,8 @@ use crate::observe::outcome::Run;
 /// The results of a run that only Partita's own reports and searches read.
 #[derive(Debug)]
 pub struct RunDetails {
+    /// The logs and the executables of real processes.
+    pub processes: ExternalRecords,
     /// Each check, paired with the finding from which it was rendered.
     pub(crate) findings: Vec<(Check, ExplainedFinding)>,
     /// The phase of each expectation, and the number of its checks. One without `of` has a check for each service that it concerns.
@@ -98,6 +101,7 @@ pub struct RunDetails {
 
 /// The details of a run whose recording a user has built.
 static NO_DETAILS: RunDetails = RunDetails {
+    processes: ExternalRecords { logs: Vec::new(), environment: Vec::new() },
     findings: Vec::new(),
     expectations: Vec::new(),
     audit: Vec::new(),

@@ -7,7 +7,7 @@ use partita_fault::Injector;
 use partita_host::{End, NodeId, NodeSet, Simulation, Step, class};
 use partita_kernel::{Span, Streams, Time};
 use partita_load::Load;
-use partita_store::Crashes;
+use partita_store::{Crashes, ExternalRun};
 
 use crate::format::chaos::{CHAOS, DrawnChaos};
 use crate::format::nemesis;
@@ -91,6 +91,7 @@ pub(crate) struct ActiveRun<'a> {
     pub(crate) frozen: Vec<NodeId>,
     pub(crate) life_cycles: LifeCycles,
     pub(crate) expected: ExpectedLoad,
+    pub(crate) processes: Option<Arc<dyn ExternalRun>>,
 }
 
 /// The random choices that the seed made before the run started.
@@ -171,6 +172,7 @@ impl<'a> ActiveRun<'a> {
             generated.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
+        scenario.check_faults_on_processes(&plan.faults)?;
         for rollout in rollouts.values_mut() {
             let has_spares =
                 |it: &&ServiceSpec| simulation.replicas(&it.name).last() == rollout.spares.last().copied();
@@ -217,6 +219,7 @@ impl<'a> ActiveRun<'a> {
         load.schedule(&mut simulation);
         let life_cycles = LifeCycles::begin(scenario, &drained, seed, &mut simulation);
         let reach = Reach::new(&simulation, scenario);
+        let processes = scenario.boot_processes(seed, &mut simulation)?;
         Ok(Self {
             scenario,
             seed,
@@ -235,6 +238,7 @@ impl<'a> ActiveRun<'a> {
             frozen: Vec::new(),
             life_cycles,
             expected,
+            processes,
         })
     }
 

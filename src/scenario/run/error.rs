@@ -21,6 +21,8 @@ pub enum RunError {
     Cancelled,
     /// An exploration needs a copy of the run, but cloning a node has panicked with this message.
     NotCloneable(String),
+    /// The real processes of the scenario cannot be run; the string says why.
+    Processes(String),
 }
 
 impl fmt::Display for RunError {
@@ -29,7 +31,7 @@ impl fmt::Display for RunError {
             Self::Build(error) => error.fmt(f),
             Self::Load(error) => error.fmt(f),
             Self::Plan(error) => error.fmt(f),
-            Self::Drawn(says) => f.write_str(says),
+            Self::Drawn(says) | Self::Processes(says) => f.write_str(says),
             Self::Cancelled => f.write_str("it was cancelled before its end"),
             Self::NotCloneable(message) => {
                 write!(f, "exploration clones the nodes, but {message}; use `sweep` to try many seeds instead")

@@ -15,6 +15,7 @@ mod listings;
 pub(crate) mod open_work;
 pub(crate) mod probe_queue;
 pub(crate) mod prober;
+pub(crate) mod processes;
 pub(crate) mod reach;
 pub(crate) mod recovery;
 pub(crate) mod repeated_reads;

@@ -5,10 +5,10 @@ use std::ffi::c_int;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use libc::{EPOLLERR, EPOLLHUP, EPOLLIN};
+use partita_tcp::stack::Endpoint;
 
 use super::refusal::Refusal;
 use super::sockets::{FIRST_DESCRIPTOR, new_descriptor};
-use super::stack::Endpoint;
 use super::{Errno, Kernel};
 
 #[derive(Debug, Default)]

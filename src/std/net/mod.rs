@@ -6,40 +6,35 @@
 #![allow(missing_docs, reason = "hidden from users")]
 
 mod blocking;
-mod connection;
 mod epoll;
 mod glibc;
-mod names;
-mod options;
 mod refusal;
 mod sockets;
-mod stack;
 mod symbols;
 mod used_socket;
 mod watchdog;
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
-use std::ffi::{CStr, CString, c_int};
+use std::ffi::{CStr, CString};
 use std::mem::ManuallyDrop;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use partita::host::{Directory, FutileSegment, NodeId, Segment, TcpStack};
 use partita::kernel::{Span, Time};
+use partita_tcp::Errno;
+use partita_tcp::stack::Stack;
 
 pub use blocking::BlockingThread;
 pub use glibc::note_polled_task;
 pub(crate) use glibc::watch_futex;
-pub use names::KnownService;
+pub use partita_tcp::names::{KnownService, RECONNECT_AFTER};
 use refusal::{Refusal, RefusedCall};
 use sockets::Descriptors;
-use stack::Stack;
 pub(crate) use symbols::statics_changed_by;
 pub use used_socket::{UsedSocket, take_short_read, take_used_socket};
 use watchdog::Turns;
 pub(crate) use watchdog::Watchdog;
-
-type Errno = c_int;
 
 thread_local! {
     /// Allocators call `getenv`, so this has no destructor.
@@ -189,10 +184,10 @@ impl TcpStack for Machine {
     fn transmit(&self, now: Time, directory: &Directory, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
         let stack = &mut self.kernel().stack;
         stack.now = now;
-        stack.transmit(directory, send)
+        stack.transmit(&|replica| directory.is_listed(replica), send)
     }
 
-    fn end_process(&self, is_silent: bool) {
+    fn end_process(&self, is_silent: bool, _: Time) {
         let mut kernel = self.kernel();
         kernel.process.is_alive = false;
         kernel.close_all();

@@ -7,13 +7,13 @@ use std::ops::Range;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use libc::{EADDRINUSE, EAGAIN, EALREADY, EINPROGRESS, EINVAL, EISCONN, ENOTCONN, EPIPE};
+use partita_tcp::connection::State;
+use partita_tcp::names::address_of;
+use partita_tcp::options::{ONLY_IPV6, OptionName, Options, SHARES_PORT};
+use partita_tcp::stack::{EndId, Endpoint, Listener};
 
-use super::connection::State;
 use super::epoll::Epoll;
-use super::names::address_of;
-use super::options::{ONLY_IPV6, OptionName, Options, SHARES_PORT};
 use super::refusal::Refusal;
-use super::stack::{EndId, Endpoint, Listener};
 use super::used_socket::{UsedSocket, note_short_read, note_use};
 use super::{Errno, Kernel};
 

@@ -4,9 +4,10 @@ use std::cell::Cell;
 use std::ffi::{CStr, CString};
 use std::fmt;
 
-use super::connection::State;
+use partita_tcp::connection::State;
+use partita_tcp::stack::{Endpoint, Stack};
+
 use super::interned;
-use super::stack::{Endpoint, Stack};
 
 thread_local! {
     static USED: Cell<Option<UsedSocket>> = const { Cell::new(None) };

@@ -6,13 +6,10 @@ use std::time::Duration;
 
 use partita::host::{Context, Node, NodeId};
 use partita::kernel::Span;
-use partita_std::net::{BlockingThread, KnownService, Machine};
+use partita_std::net::{BlockingThread, KnownService, Machine, RECONNECT_AFTER};
 use tokio::runtime::Builder;
 
 use crate::system::System;
-
-/// The default of `tcp.reconnect_after`. Streams retransmit also in a scenario without `tcp`.
-const RECONNECT_AFTER: Span = Span::from_secs(900);
 
 pub(super) struct MachineSystem {
     machine: Arc<Machine>,

@@ -53,6 +53,12 @@ pub enum SegmentContent {
     Acknowledge(Receipt),
     /// A keepalive or a probe of a closed window, which the peer's machine acknowledges.
     Probe(Receipt),
+    /// A packet of UDP, which belongs to no connection.
+    Datagram {
+        from_port: u16,
+        to_port: u16,
+        payload: Payload,
+    },
 }
 
 /// The window that a server announces, if it has set the size of its buffer. The usual one is no part of the digest.
@@ -162,7 +168,7 @@ impl Segment {
     pub fn is_kind(kind: &str) -> bool {
         Self::HANDSHAKE_KINDS.contains(&kind)
             || Self::ACKNOWLEDGEMENT_KINDS.contains(&kind)
-            || ["tcp_refusal", "tcp_reset", "tcp_silence", "tcp_data", "tcp_close"].contains(&kind)
+            || ["tcp_refusal", "tcp_reset", "tcp_silence", "tcp_data", "tcp_close", "udp"].contains(&kind)
     }
 
     pub(crate) fn kind(&self) -> &'static str {
@@ -176,11 +182,15 @@ impl Segment {
             SegmentContent::Bytes { .. } | SegmentContent::Hangup(_) => "tcp_close",
             SegmentContent::Acknowledge(_) => "tcp_ack",
             SegmentContent::Probe(_) => "tcp_probe",
+            SegmentContent::Datagram { .. } => "udp",
         }
     }
 
     pub(super) fn payload_bytes(&self) -> usize {
-        if let SegmentContent::Bytes { payload, .. } = &self.content { payload.0.len() } else { 0 }
+        match &self.content {
+            SegmentContent::Bytes { payload, .. } | SegmentContent::Datagram { payload, .. } => payload.0.len(),
+            _ => 0,
+        }
     }
 
     pub(crate) fn size_bytes(&self) -> u32 {
@@ -190,6 +200,9 @@ impl Segment {
     pub(crate) fn label(&self) -> String {
         let said = match &self.content {
             SegmentContent::Hangup(_) => return format!("{}\tFIN on all connections", self.kind()),
+            SegmentContent::Datagram { to_port, payload, .. } => {
+                return format!("{}\t{} to port {to_port}", self.kind(), payload.summary());
+            }
             SegmentContent::Connect { to_port, .. } => &format!("SYN to port {to_port}"),
             SegmentContent::Accept(_) => "SYN-ACK",
             SegmentContent::Refuse => "a refusal",

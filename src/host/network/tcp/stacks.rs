@@ -1,7 +1,7 @@
 //! The TCP stacks of the machines that run real programs.
 //!
 //! The host owns a stack, so it works while its process is paused and after that has died. Segments are ordinary packets, which every
-//! fault of the network may lose, delay and reorder. The stack repairs that, and `partita-std` implements it.
+//! fault of the network may lose, delay and reorder. The stack repairs that, and `partita-tcp` implements it.
 
 use std::any::Any;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,7 +36,7 @@ pub trait TcpStack: Any + Debug + Send + Sync {
     fn transmit(&self, now: Time, directory: &Directory, send: &mut dyn FnMut(NodeId, Segment)) -> Time;
 
     /// Closes the sockets of a process that has died. A silent machine forgets its connections instead.
-    fn end_process(&self, is_silent: bool);
+    fn end_process(&self, is_silent: bool, now: Time);
 
     /// Makes all retransmissions due.
     fn end_backoffs(&self, now: Time);
@@ -114,7 +114,7 @@ impl Core {
     pub(crate) fn close_streams(&mut self, node: NodeId) {
         let is_silent = self.is_silent(node);
         if let Some(stack) = self.stack_of(node) {
-            stack.end_process(is_silent);
+            stack.end_process(is_silent, self.now());
             self.send_segments(node);
         }
 
@@ -164,6 +164,26 @@ impl Core {
 }
 
 impl Simulation {
+    /// Gives a machine a stack that already has connections, before the first event.
+    #[doc(hidden)]
+    pub fn install_tcp_stack(&mut self, node: NodeId, stack: Arc<dyn TcpStack>) {
+        self.core.tcp.stacks.hosted.insert(node, HostedStack { stack, timer: None });
+    }
+
+    /// Lets a node that is up look at its sockets, as after a segment.
+    #[doc(hidden)]
+    pub fn wake_sockets(&mut self, node: NodeId) {
+        self.core.record(Tag::Timer, (node, node, 0, 0), NO_RECORD, || "TcpTimer".to_owned());
+        self.follow_stack(node, true);
+    }
+
+    /// Returns the `reconnect_after` of a replica, if its service has `tcp`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn reconnect_after_of(&self, server: NodeId) -> Option<Span> {
+        Some(self.core.tcp_of(server)?.reconnect_after)
+    }
+
     /// Takes the segments that have brought their processes nothing, by the records of their arrivals.
     #[doc(hidden)]
     pub fn take_futile_segments(&mut self) -> BTreeMap<usize, FutileSegment> {
@@ -217,11 +237,11 @@ impl Simulation {
             }
             (SegmentContent::Connect { to_port, .. }, None) => {
                 let explanation = format!(
-                    "connected to port {to_port} of {}, which is a model and has no sockets. Add a `Program::stand_in` for that service \
-                     and port.",
+                    "connected to port {to_port} of {}, which is a model and has no sockets. Run that service as a `process`, or add a \
+                     `Program::stand_in` for its port.",
                     self.name(to)
                 );
-                self.core.ended.get_or_insert(End::Unsupported { node: from, explanation });
+                self.core.ended.get_or_insert(End::Unsupported { node: from, explanation, summary: None });
             }
             (_, None) => {}
         }

@@ -6,6 +6,7 @@ mod agreement;
 mod completion;
 mod figure;
 mod lag;
+mod script;
 mod standard;
 
 pub(crate) use standard::{busy, in_role, standard};

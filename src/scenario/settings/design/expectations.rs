@@ -113,7 +113,7 @@ fn rules_out(scenario: &Scenario, store: usize, needed: Promise) -> bool {
 fn concern(written: &Value, clause: &Clause) -> Concern {
     let expectation = match &clause.what.judged_by {
         JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) | JudgedBy::Callers(it) => it,
-        JudgedBy::Stores(_) => return Concern::Data,
+        JudgedBy::Stores(_) | JudgedBy::Script(_) => return Concern::Data,
         JudgedBy::Observations(_) => return concern_of_observations(written, clause),
     };
 

@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 use std::ffi::c_int;
 
 use libc::{IPPROTO_IP, IPPROTO_IPV6, IPPROTO_TCP, SOL_SOCKET};
-use partita::kernel::Span;
+use partita_kernel::Span;
 
-use super::connection::{Keepalive, Settings};
+use crate::connection::{Keepalive, Settings};
 
 /// A level, and a name at that level.
-pub(super) type OptionName = (c_int, c_int);
+pub type OptionName = (c_int, c_int);
 
-pub(super) const ONLY_IPV6: OptionName = (IPPROTO_IPV6, libc::IPV6_V6ONLY);
-pub(super) const SHARES_PORT: OptionName = (SOL_SOCKET, libc::SO_REUSEPORT);
+pub const ONLY_IPV6: OptionName = (IPPROTO_IPV6, libc::IPV6_V6ONLY);
+pub const SHARES_PORT: OptionName = (SOL_SOCKET, libc::SO_REUSEPORT);
 const LINGER: OptionName = (SOL_SOCKET, libc::SO_LINGER);
 const SEND_BUFFER: OptionName = (SOL_SOCKET, libc::SO_SNDBUF);
 const RECEIVE_BUFFER: OptionName = (SOL_SOCKET, libc::SO_RCVBUF);
@@ -48,17 +48,17 @@ const DEFAULTS: [(OptionName, &[c_int]); 16] = [
 ];
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Options(BTreeMap<OptionName, Vec<c_int>>);
+pub struct Options(BTreeMap<OptionName, Vec<c_int>>);
 
 impl Options {
     /// Returns `None` for an unknown option.
-    pub(super) fn get(&self, name: OptionName) -> Option<&[c_int]> {
+    pub fn get(&self, name: OptionName) -> Option<&[c_int]> {
         let (_, default) = DEFAULTS.iter().find(|(known, _)| *known == name)?;
         Some(self.0.get(&name).map_or(default, Vec::as_slice))
     }
 
     /// Sets a known option, and returns whether Linux accepts the value.
-    pub(super) fn set(&mut self, name: OptionName, mut value: Vec<c_int>) -> bool {
+    pub fn set(&mut self, name: OptionName, mut value: Vec<c_int>) -> bool {
         let range = match name {
             KEEPALIVE_IDLE | KEEPALIVE_INTERVAL => 1..=32_767,
             KEEPALIVE_PROBES => 1..=127,
@@ -78,15 +78,15 @@ impl Options {
         is_valid
     }
 
-    pub(super) fn number(&self, name: OptionName) -> u64 {
+    pub fn number(&self, name: OptionName) -> u64 {
         self.get(name).map_or(0, |value| value[0].unsigned_abs().into())
     }
 
-    pub(super) fn resets_on_close(&self) -> bool {
+    pub fn resets_on_close(&self) -> bool {
         matches!(self.get(LINGER), Some(&[is_on, 0, ..]) if is_on != 0)
     }
 
-    pub(super) fn settings(&self) -> Settings {
+    pub fn settings(&self) -> Settings {
         let keepalive = (self.number(KEEPALIVE) > 0).then(|| Keepalive {
             idle: Span::from_secs(self.number(KEEPALIVE_IDLE)),
             interval: Span::from_secs(self.number(KEEPALIVE_INTERVAL)),

@@ -5,28 +5,28 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::SocketAddr;
 
-use partita::host::{Directory, FutileSegment, NodeId, Segment, SegmentContent};
-use partita::kernel::{Draw, Span, SplitMix64, Time, stable_hash};
+use partita_host::{FutileSegment, NodeId, Segment, SegmentContent};
+use partita_kernel::{Draw, Span, SplitMix64, Time, stable_hash};
 
-use super::connection::{Connection, Settings, State};
-use super::names::{Names, address_of};
+use crate::connection::{Connection, Settings, State};
+use crate::names::{Names, address_of};
 
 /// One end of a connection.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) struct EndId {
-    pub(super) connection: u64,
-    pub(super) is_server: bool,
+pub struct EndId {
+    pub connection: u64,
+    pub is_server: bool,
 }
 
 /// The part of the stack behind a socket.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub(super) enum Endpoint {
+pub enum Endpoint {
     Listener(SocketAddr),
     Stream(EndId),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Route {
+pub enum Route {
     /// The replica is chosen when the first segment leaves.
     Undecided,
     Local,
@@ -34,10 +34,10 @@ pub(super) enum Route {
 }
 
 #[derive(Debug)]
-pub(super) struct End {
-    pub(super) connection: Connection,
-    pub(super) local: SocketAddr,
-    pub(super) peer: SocketAddr,
+pub struct End {
+    pub connection: Connection,
+    pub local: SocketAddr,
+    pub peer: SocketAddr,
     route: Route,
     /// The replicas to try after a refusal.
     untried: Vec<NodeId>,
@@ -51,28 +51,28 @@ impl End {
         Self { connection, local, peer, route, untried: Vec::new(), stands_in_for: None, deadline: Time::MAX }
     }
 
-    pub(super) const fn remote_peer(&self) -> Option<NodeId> {
+    pub const fn remote_peer(&self) -> Option<NodeId> {
         if let Route::Remote(node) = self.route { Some(node) } else { None }
     }
 }
 
 #[derive(Debug)]
-pub(super) struct Listener {
-    pub(super) waiting: VecDeque<EndId>,
-    pub(super) backlog: usize,
-    pub(super) takes_ipv4: bool,
-    pub(super) settings: Settings,
+pub struct Listener {
+    pub waiting: VecDeque<EndId>,
+    pub backlog: usize,
+    pub takes_ipv4: bool,
+    pub settings: Settings,
 }
 
 /// Shortens reads, writes and segments while the point `sockets.split` is taken.
 #[derive(Debug)]
-pub(super) struct Splitter {
-    pub(super) is_on: bool,
+pub struct Splitter {
+    pub is_on: bool,
     draws: SplitMix64,
 }
 
 impl Splitter {
-    pub(super) fn split(&mut self, length: usize) -> usize {
+    pub fn split(&mut self, length: usize) -> usize {
         if !self.is_on || length < 2 {
             return length;
         }
@@ -84,17 +84,17 @@ impl Splitter {
 }
 
 #[derive(Debug)]
-pub(super) struct Stack {
-    pub(super) names: Names,
-    pub(super) listeners: BTreeMap<SocketAddr, Listener>,
-    pub(super) ends: BTreeMap<EndId, End>,
+pub struct Stack {
+    pub names: Names,
+    pub listeners: BTreeMap<SocketAddr, Listener>,
+    pub ends: BTreeMap<EndId, End>,
     /// The edges for epoll, in the order of their causes.
-    pub(super) edges: VecDeque<Endpoint>,
-    pub(super) splitter: Splitter,
+    pub edges: VecDeque<Endpoint>,
+    pub splitter: Splitter,
     /// The time of the host's latest call.
-    pub(super) now: Time,
+    pub now: Time,
     /// A new process goes on with the next port, because a peer may still have a connection from an earlier one.
-    pub(super) ports_used: u16,
+    pub ports_used: u16,
     seed: u64,
     dialled: u64,
     /// The connections that were ever accepted. Real sequence numbers keep a late SYN from opening one of them again.
@@ -108,7 +108,7 @@ pub(super) struct Stack {
 
 /// The calls of the process.
 impl Stack {
-    pub(super) fn new(me: NodeId, seed: u64) -> Self {
+    pub fn new(me: NodeId, seed: u64) -> Self {
         Self {
             names: Names { me, services: Vec::new() },
             listeners: BTreeMap::new(),
@@ -128,7 +128,7 @@ impl Stack {
     }
 
     /// Begins a handshake. Returns `None` for an address outside the scenario.
-    pub(super) fn connect(&mut self, local: SocketAddr, peer: SocketAddr, settings: Settings) -> Option<EndId> {
+    pub fn connect(&mut self, local: SocketAddr, peer: SocketAddr, settings: Settings) -> Option<EndId> {
         let (route, untried, reconnect_after) = if self.names.is_own(peer.ip()) {
             (Route::Local, Vec::new(), Span::MAX)
         } else {
@@ -145,14 +145,14 @@ impl Stack {
     }
 
     /// Changes a connection, and delivers the segments that this causes within the machine.
-    pub(super) fn change<T>(&mut self, id: EndId, act: impl FnOnce(&mut Connection) -> T) -> T {
+    pub fn change<T>(&mut self, id: EndId, act: impl FnOnce(&mut Connection) -> T) -> T {
         let result = act(&mut self.ends.get_mut(&id).expect("only orphans are removed").connection);
         self.note_change(id);
         self.deliver_loopback();
         result
     }
 
-    pub(super) fn close(&mut self, endpoint: Endpoint, aborts: bool) {
+    pub fn close(&mut self, endpoint: Endpoint, aborts: bool) {
         match endpoint {
             Endpoint::Listener(address) => {
                 for id in self.listeners.remove(&address).into_iter().flat_map(|listener| listener.waiting) {
@@ -234,7 +234,7 @@ impl Stack {
 
 /// The calls of the host.
 impl Stack {
-    pub(super) fn receive(&mut self, from: NodeId, segment: Segment) {
+    pub fn receive(&mut self, from: NodeId, segment: Segment) {
         if let SegmentContent::Hangup(died_at) = segment.content {
             return self.hang_up(from, died_at);
         }
@@ -242,7 +242,7 @@ impl Stack {
         self.deliver_loopback();
     }
 
-    pub(super) fn futility_of(&self, segment: &Segment) -> Option<FutileSegment> {
+    pub fn futility_of(&self, segment: &Segment) -> Option<FutileSegment> {
         let id = EndId { connection: segment.connection, is_server: !segment.is_from_server };
         self.ends.get(&id)?.connection.futility_of(&segment.content)
     }
@@ -315,6 +315,7 @@ impl Stack {
                 | SegmentContent::Refuse
                 | SegmentContent::Abort(_)
                 | SegmentContent::Silence
+                | SegmentContent::Datagram { .. }
                 | SegmentContent::Hangup(_),
                 _,
             ) => return,
@@ -356,7 +357,7 @@ impl Stack {
         self.edges.push_back(Endpoint::Listener(address));
     }
 
-    pub(super) fn expire(&mut self) {
+    pub fn expire(&mut self) {
         while let Some(&(deadline, id)) = self.timers.first()
             && deadline <= self.now
         {
@@ -378,13 +379,13 @@ impl Stack {
         }
     }
 
-    pub(super) fn transmit(&mut self, directory: &Directory, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
+    pub fn transmit(&mut self, is_listed: &dyn Fn(NodeId) -> bool, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
         while let Some(id) = self.unflushed.pop_first() {
             if let Some(end) = self.ends.get_mut(&id)
                 && end.route == Route::Undecided
             {
-                if end.untried.iter().any(|&replica| directory.is_listed(replica)) {
-                    end.untried.retain(|&replica| directory.is_listed(replica));
+                if end.untried.iter().any(|&replica| is_listed(replica)) {
+                    end.untried.retain(|&replica| is_listed(replica));
                 }
                 let place = stable_hash(&(self.seed, id.connection)) % end.untried.len() as u64;
                 end.route = Route::Remote(end.untried.remove(place as usize));
@@ -396,14 +397,14 @@ impl Stack {
         self.timers.first().map_or(Time::MAX, |&(deadline, _)| deadline)
     }
 
-    pub(super) fn end_backoffs(&mut self) {
+    pub fn end_backoffs(&mut self) {
         for (&id, end) in self.ends.iter_mut().filter(|(_, end)| end.route != Route::Local) {
             end.connection.end_backoff();
             self.unflushed.insert(id);
         }
     }
 
-    pub(super) fn lose_power(&mut self) {
+    pub fn lose_power(&mut self) {
         self.ends.clear();
         self.timers.clear();
         self.outgoing.clear();

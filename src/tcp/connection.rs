@@ -7,10 +7,10 @@ use std::ffi::c_int;
 use libc::{
     EAGAIN, ECONNREFUSED, ECONNRESET, ENOTCONN, EPIPE, EPOLLERR, EPOLLHUP, EPOLLIN, EPOLLOUT, EPOLLRDHUP, ETIMEDOUT,
 };
-use partita::host::{FirstWindow, FutileSegment, Payload, Receipt, ResendTimer, SegmentContent, TcpSettings};
-use partita::kernel::{Span, Time};
+use partita_host::{FirstWindow, FutileSegment, Payload, Receipt, ResendTimer, SegmentContent, TcpSettings};
+use partita_kernel::{Span, Time};
 
-use super::Errno;
+use crate::Errno;
 
 /// The bytes that a machine keeps for a process that does not read, and for a peer that does not acknowledge, unless the process
 /// sets other sizes.
@@ -26,7 +26,7 @@ const HANDSHAKE_SECONDS: u64 = 131;
 const ORPHAN_LIFE: Span = Span::from_secs(60);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(super) enum State {
+pub enum State {
     #[default]
     Connecting,
     Accepting,
@@ -36,18 +36,18 @@ pub(super) enum State {
 
 /// The timers and sizes that a program can set with socket options.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Settings {
-    pub(super) unacknowledged: Option<Span>,
-    pub(super) keepalive: Option<Keepalive>,
-    pub(super) window: Option<u64>,
-    pub(super) send_buffer: Option<usize>,
+pub struct Settings {
+    pub unacknowledged: Option<Span>,
+    pub keepalive: Option<Keepalive>,
+    pub window: Option<u64>,
+    pub send_buffer: Option<usize>,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Keepalive {
-    pub(super) idle: Span,
-    pub(super) interval: Span,
-    pub(super) probes: u64,
+pub struct Keepalive {
+    pub idle: Span,
+    pub interval: Span,
+    pub probes: u64,
 }
 
 #[derive(Debug, Default)]
@@ -121,15 +121,15 @@ impl Receiver {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Connection {
-    pub(super) state: State,
+pub struct Connection {
+    pub state: State,
     settings: Settings,
     /// The error that the next call reports.
-    pub(super) error: Option<Errno>,
+    pub error: Option<Errno>,
     /// Whether epoll has an edge to report.
-    pub(super) has_edge: bool,
+    pub has_edge: bool,
     /// Whether its process has closed it.
-    pub(super) is_orphan: bool,
+    pub is_orphan: bool,
     /// The default for `settings.unacknowledged`.
     reconnect_after: Span,
     handshake: Handshake,
@@ -139,6 +139,7 @@ pub(super) struct Connection {
     last_heard: Time,
     keepalives: u64,
     last_keepalive: Time,
+    has_opened: bool,
     is_deaf: bool,
     owes_resend: bool,
     owed_reset: Option<SegmentContent>,
@@ -146,13 +147,13 @@ pub(super) struct Connection {
 
 /// The calls of the process.
 impl Connection {
-    pub(super) fn new(state: State, settings: Settings, reconnect_after: Span) -> Self {
+    pub fn new(state: State, settings: Settings, reconnect_after: Span) -> Self {
         let window = settings.window.unwrap_or(WINDOW);
         let receiver = Receiver { window, advertised_limit: window, ..Receiver::default() };
         Self { state, settings, reconnect_after, receiver, ..Self::default() }
     }
 
-    pub(super) fn change_settings(&mut self, settings: Settings) {
+    pub fn change_settings(&mut self, settings: Settings) {
         let window = settings.window.unwrap_or(WINDOW);
         self.receiver.owes_receipt |= window > self.receiver.window && self.state == State::Open;
         self.receiver.window = window;
@@ -160,25 +161,30 @@ impl Connection {
         self.settings = settings;
     }
 
-    pub(super) fn first_window(&self) -> FirstWindow {
+    pub fn first_window(&self) -> FirstWindow {
         FirstWindow(self.settings.window.map(|_| self.receiver.advertised_limit))
     }
 
-    pub(super) fn unread(&self) -> usize {
+    /// Whether its handshake has ever succeeded.
+    pub const fn has_opened(&self) -> bool {
+        self.has_opened
+    }
+
+    pub fn unread(&self) -> usize {
         self.receiver.unread.len()
     }
 
     /// Returns the number of bytes that a write can take.
-    pub(super) fn room(&self) -> usize {
+    pub fn room(&self) -> usize {
         self.settings.send_buffer.unwrap_or(SEND_BUFFER).saturating_sub(self.sender.buffer.len())
     }
 
     /// Whether it has failed, or both directions have ended.
-    pub(super) fn is_closed(&self) -> bool {
+    pub fn is_closed(&self) -> bool {
         self.state == State::Failed || self.receiver.has_ended && self.sender.acknowledged > self.sender.written
     }
 
-    pub(super) fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
+    pub fn read(&mut self, most: usize, peeks: bool) -> Result<Vec<u8>, Errno> {
         let receiver = &mut self.receiver;
         if receiver.unread.is_empty() && !receiver.has_ended {
             self.error.take().map_or(Ok(()), Err)?;
@@ -196,7 +202,7 @@ impl Connection {
         Ok(bytes)
     }
 
-    pub(super) fn write(&mut self, bytes: &[u8]) -> Result<usize, Errno> {
+    pub fn write(&mut self, bytes: &[u8]) -> Result<usize, Errno> {
         if self.state == State::Failed || self.sender.is_shut {
             return Err(self.error.take().unwrap_or(EPIPE));
         }
@@ -212,7 +218,7 @@ impl Connection {
         Ok(length)
     }
 
-    pub(super) fn shut_down(&mut self, reads: bool, writes: bool) -> Result<(), Errno> {
+    pub fn shut_down(&mut self, reads: bool, writes: bool) -> Result<(), Errno> {
         if self.is_closed() {
             return Err(ENOTCONN);
         }
@@ -222,7 +228,7 @@ impl Connection {
         Ok(())
     }
 
-    pub(super) fn close(&mut self, aborts: bool) {
+    pub fn close(&mut self, aborts: bool) {
         self.is_orphan = true;
         if self.state != State::Open {
             self.state = State::Failed;
@@ -232,7 +238,7 @@ impl Connection {
     }
 
     /// Returns the flags of epoll.
-    pub(super) fn readiness(&self) -> c_int {
+    pub fn readiness(&self) -> c_int {
         let has_failed = self.state == State::Failed;
         let reads_ended = has_failed || self.receiver.has_ended || self.receiver.is_shut;
         let writes_ended = has_failed || self.sender.is_shut;
@@ -249,7 +255,7 @@ impl Connection {
 
 /// The segments of the peer.
 impl Connection {
-    pub(super) fn receive(&mut self, content: SegmentContent, now: Time) {
+    pub fn receive(&mut self, content: SegmentContent, now: Time) {
         if self.is_deaf {
             return;
         }
@@ -266,7 +272,11 @@ impl Connection {
                 self.fail(if self.receiver.has_ended { EPIPE } else { ECONNRESET });
             }
             (
-                SegmentContent::Refuse | SegmentContent::Reset | SegmentContent::Abort(_) | SegmentContent::Hangup(_),
+                SegmentContent::Refuse
+                | SegmentContent::Reset
+                | SegmentContent::Abort(_)
+                | SegmentContent::Hangup(_)
+                | SegmentContent::Datagram { .. },
                 _,
             ) => {}
             (SegmentContent::Silence, _) => self.is_deaf = true,
@@ -290,7 +300,7 @@ impl Connection {
         }
     }
 
-    pub(super) fn futility_of(&self, content: &SegmentContent) -> Option<FutileSegment> {
+    pub fn futility_of(&self, content: &SegmentContent) -> Option<FutileSegment> {
         match content {
             _ if self.is_deaf => Some(FutileSegment::Ignored),
             SegmentContent::Bytes { position, payload, is_last, .. } => {
@@ -301,13 +311,14 @@ impl Connection {
         }
     }
 
-    pub(super) const fn repeat_handshake(&mut self) {
+    pub const fn repeat_handshake(&mut self) {
         self.handshake.is_sent = false;
     }
 
     fn open(&mut self, now: Time) {
         if self.state != State::Open {
             self.state = State::Open;
+            self.has_opened = true;
             self.round_trip = now.since(self.handshake.sent_at);
             self.has_edge = true;
         }
@@ -383,7 +394,7 @@ impl Connection {
 /// Its own segments and timers.
 impl Connection {
     /// Returns whether a SYN or its answer is due, and notes that it is sent.
-    pub(super) fn take_handshake(&mut self, now: Time) -> bool {
+    pub fn take_handshake(&mut self, now: Time) -> bool {
         let is_due = matches!(self.state, State::Connecting | State::Accepting) && !self.handshake.is_sent;
         if is_due {
             self.handshake.is_sent = true;
@@ -393,7 +404,7 @@ impl Connection {
     }
 
     /// Returns the next segment to send. `split` may shorten it.
-    pub(super) fn next_segment(&mut self, now: Time, split: impl FnOnce(usize) -> usize) -> Option<SegmentContent> {
+    pub fn next_segment(&mut self, now: Time, split: impl FnOnce(usize) -> usize) -> Option<SegmentContent> {
         if self.state != State::Open {
             return self.owed_reset.take();
         }
@@ -452,13 +463,13 @@ impl Connection {
         }
     }
 
-    pub(super) fn next_deadline(&self) -> Time {
+    pub fn next_deadline(&self) -> Time {
         let [resend, give_up] = self.deadlines();
         resend.min(give_up)
     }
 
     /// Handles the [next deadline](Self::next_deadline).
-    pub(super) fn expire(&mut self, now: Time) {
+    pub fn expire(&mut self, now: Time) {
         let [_, give_up] = self.deadlines();
         if give_up <= now {
             self.fail(ETIMEDOUT);
@@ -477,7 +488,7 @@ impl Connection {
     }
 
     /// Resends at once whatever has timed out before.
-    pub(super) fn end_backoff(&mut self) {
+    pub fn end_backoff(&mut self) {
         if std::mem::take(&mut self.handshake.resends) > 0 {
             self.repeat_handshake();
         }

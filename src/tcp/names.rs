@@ -2,11 +2,14 @@
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
-use partita::host::NodeId;
-use partita::kernel::Span;
+use partita_host::NodeId;
+use partita_kernel::Span;
+
+/// The default of `tcp.reconnect_after`. Streams retransmit also in a scenario without `tcp`.
+pub const RECONNECT_AFTER: Span = Span::from_secs(900);
 
 /// A service that a program can reach.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct KnownService {
     pub name: String,
     /// Its replicas in ascending order, with their names.
@@ -15,12 +18,12 @@ pub struct KnownService {
 }
 
 impl KnownService {
-    pub(super) fn address(&self) -> IpAddr {
+    pub fn address(&self) -> IpAddr {
         numbered(Ipv4Addr::new(127, 128, 0, 1), self.replicas[0].0)
     }
 }
 
-pub(super) fn address_of(node: NodeId) -> IpAddr {
+pub fn address_of(node: NodeId) -> IpAddr {
     numbered(Ipv4Addr::new(127, 1, 0, 1), node)
 }
 
@@ -29,14 +32,14 @@ fn numbered(first: Ipv4Addr, node: NodeId) -> IpAddr {
 }
 
 #[derive(Debug)]
-pub(super) struct Names {
-    pub(super) me: NodeId,
+pub struct Names {
+    pub me: NodeId,
     /// The first is the service of this machine.
-    pub(super) services: Vec<KnownService>,
+    pub services: Vec<KnownService>,
 }
 
 impl Names {
-    pub(super) fn resolve(&self, name: &str) -> Option<IpAddr> {
+    pub fn resolve(&self, name: &str) -> Option<IpAddr> {
         let name = name.strip_suffix('.').unwrap_or(name).to_ascii_lowercase();
         if name == "localhost" {
             return Some(Ipv4Addr::LOCALHOST.into());
@@ -49,7 +52,7 @@ impl Names {
             .or(name.parse().ok())
     }
 
-    pub(super) fn is_own(&self, address: IpAddr) -> bool {
+    pub fn is_own(&self, address: IpAddr) -> bool {
         let is_localhost = match address {
             IpAddr::V4(address) => matches!(address.octets(), [127, 0, ..]),
             IpAddr::V6(address) => address.is_loopback(),
@@ -58,7 +61,7 @@ impl Names {
     }
 
     /// Whether a listener gets the connections to an address. A wildcard does not cover the addresses of stand-ins.
-    pub(super) fn covers(&self, listener: SocketAddr, takes_ipv4: bool, target: SocketAddr) -> bool {
+    pub fn covers(&self, listener: SocketAddr, takes_ipv4: bool, target: SocketAddr) -> bool {
         let has_family = if target.is_ipv4() { takes_ipv4 } else { listener.is_ipv6() };
         let is_own = self.is_own(target.ip()) || target.ip().is_unspecified();
         listener == target
@@ -66,7 +69,7 @@ impl Names {
     }
 
     /// Returns the service behind an address, and the replicas that the address may lead to.
-    pub(super) fn destination(&self, address: IpAddr) -> Option<(&KnownService, Vec<NodeId>)> {
+    pub fn destination(&self, address: IpAddr) -> Option<(&KnownService, Vec<NodeId>)> {
         self.services.iter().find_map(|service| {
             let all = service.replicas.iter().map(|&(node, _)| node);
             let reached: Vec<_> =

@@ -1,0 +1,198 @@
+//! All machines of one run: their start, their checks at the end, and their records.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+
+use partita_host::{End, Simulation, Step};
+use partita_kernel::Span;
+use partita_store::{BootRequest, ExternalRecords, ExternalRun, ScriptResult, ScriptRun};
+use partita_tcp::names::{KnownService, RECONNECT_AFTER};
+use partita_tracer::protocol::{Command, DATA_FOLDER, Exit, PROGRAMS_FOLDER};
+
+use crate::boot::{Names, boot, start_machines};
+use crate::folder::ProgramsFolder;
+use crate::lock;
+use crate::log::Source;
+use crate::machine::{Machine, Replica, Service, describe_exit};
+use crate::node::HostedMachine;
+
+/// The path does not come from the user's shell, so that a run repeats in any terminal and in CI.
+const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+const MOST_MACHINES: usize = 50;
+
+const LONGEST_CHECK: Span = Span::from_secs(60);
+
+/// The end of a check is noticed within this time.
+const CHECK_STEP: Span = Span::from_millis(10);
+
+pub(crate) struct Cluster {
+    folder: Arc<ProgramsFolder>,
+    machines: Vec<Arc<HostedMachine>>,
+}
+
+/// Sets up and boots the machines, and gives them to the simulation.
+pub(crate) fn start(
+    services: &[(&str, Arc<Service>)],
+    request: &BootRequest<'_>,
+    simulation: &mut Simulation,
+) -> Result<Cluster, String> {
+    let names = names_of(simulation);
+    let replicas: Vec<_> =
+        services.iter().flat_map(|(name, service)| replicas_of(name, service, simulation)).collect();
+    if replicas.len() > MOST_MACHINES {
+        return Err(format!(
+            "a run may have {MOST_MACHINES} replicas with real processes, but this one has {}",
+            replicas.len()
+        ));
+    }
+
+    let mut machines = start_machines(&replicas, &names, request.seed)?;
+    let failure = match fill_data_folders(&mut machines, &names, request)? {
+        None => boot(&mut machines, request.cancelled).err(),
+        failure => failure,
+    };
+    if let Some(end) = failure {
+        simulation.end_run(end);
+    }
+
+    let mut cluster = Cluster { folder: Arc::clone(&services[0].1.folder), machines: Vec::new() };
+    for machine in machines {
+        let node = machine.replica.node;
+        let endpoints = request.endpoints.iter().map(ToString::to_string).collect();
+        let hosted = Arc::new(HostedMachine { machine: Mutex::new(machine), endpoints });
+        simulation.install_tcp_stack(node, hosted.clone());
+        cluster.machines.push(hosted);
+    }
+    Ok(cluster)
+}
+
+fn names_of(simulation: &Simulation) -> Names {
+    let mut services = Vec::new();
+    for name in simulation.service_names() {
+        let replicas: Vec<_> =
+            simulation.replicas(name).map(|node| (node, simulation.name(node).to_owned())).collect();
+        if let Some(&(first, _)) = replicas.first() {
+            let reconnect_after = simulation.reconnect_after_of(first).unwrap_or(RECONNECT_AFTER);
+            services.push(KnownService { name: name.to_owned(), replicas, reconnect_after });
+        }
+    }
+    Names { services }
+}
+
+fn replicas_of(service_name: &str, service: &Arc<Service>, simulation: &Simulation) -> Vec<Replica> {
+    let all_names: Vec<_> = simulation.replicas(service_name).map(|node| simulation.name(node)).collect();
+    let mut replicas = Vec::new();
+    for (index, node) in simulation.replicas(service_name).enumerate() {
+        let name = all_names[index].to_owned();
+        let mut environment = vec![
+            format!("HOSTNAME={name}"),
+            format!("REPLICA={index}"),
+            format!("REPLICAS={}", all_names.join(" ")),
+            format!("PROGRAMS={PROGRAMS_FOLDER}"),
+            format!("PATH={PATH}"),
+            format!("HOME={DATA_FOLDER}"),
+        ];
+        environment.extend(service.settings.iter().map(|(name, value)| format!("SETTING_{name}={value}")));
+        replicas.push(Replica {
+            node,
+            name,
+            service_name: service_name.to_owned(),
+            service: Arc::clone(service),
+            environment,
+        });
+    }
+    replicas
+}
+
+/// Gives each machine the result of its setup. Returns the end of the run if a setup has failed.
+fn fill_data_folders(
+    machines: &mut [Machine],
+    names: &Names,
+    request: &BootRequest<'_>,
+) -> Result<Option<End>, String> {
+    for machine in machines.iter_mut().filter(|machine| machine.replica.service.program.has_setup) {
+        let setup = machine.replica.service.folder.setups.get(&machine.replica, names, request.cancelled)?;
+        machine.log = setup.log.clone();
+        machine.executables.extend(setup.executables.iter().cloned());
+        match &setup.files {
+            Ok(files) => {
+                machine.tell_tracer(&Command::Unpack { machine: machine.replica.node.0, files: files.clone() })?
+            }
+            Err(end) => return Ok(Some(end.clone())),
+        };
+    }
+    Ok(None)
+}
+
+fn run_check(hosted: &HostedMachine, name: &str, simulation: &mut Simulation) -> ScriptResult {
+    let node = {
+        let mut machine = lock(&hosted.machine);
+        machine.violations.clear();
+        machine.check_exit = None;
+        machine.start_script(Source::Check, &format!("checks/{name}"));
+        machine.replica.node
+    };
+    simulation.wake_sockets(node);
+
+    let deadline = simulation.now() + LONGEST_CHECK;
+    let mut until = simulation.now() + CHECK_STEP;
+    loop {
+        let step = simulation.run_until(until);
+        let mut machine = lock(&hosted.machine);
+        let failure = match (machine.check_exit.take(), &step) {
+            (Some(Exit::Code(0)), _) => {
+                let quoted: Vec<_> = machine.violations.iter().map(|line| format!("| {line}")).collect();
+                return ScriptResult::Finished(quoted.join("\n"));
+            }
+            (Some(exit), _) => format!("{}. A check prints violations and exits with 0", describe_exit(&exit)),
+            (None, Some(Step::Ended(End::Unsupported { node, explanation, .. }))) => {
+                return ScriptResult::Failed(format!(
+                    "did not end, because {} {explanation}",
+                    simulation.name(*node)
+                ));
+            }
+            (None, Some(Step::Ended(End::Quiet)) | None) if until >= deadline => {
+                format!("did not end within {LONGEST_CHECK} of simulated time")
+            }
+            (None, Some(Step::Ended(End::Quiet)) | None) if machine.is_running => {
+                until = until + CHECK_STEP;
+                continue;
+            }
+            (None, Some(Step::Ended(_)) | None) => {
+                "was cut short, because its machine or the run has ended".to_owned()
+            }
+            (None, Some(_)) => continue,
+        };
+        machine.finish_lines();
+        return ScriptResult::Failed(format!("{failure}. {}", machine.log.quote(Source::Check)));
+    }
+}
+
+impl ExternalRun for Cluster {
+    fn run_script(&self, service: &str, name: &str, simulation: &mut Simulation) -> ScriptRun {
+        let mut replicas = Vec::new();
+        for hosted in &self.machines {
+            let machine = lock(&hosted.machine);
+            let node = machine.replica.node;
+            let is_wanted = machine.replica.service_name == service && machine.is_running;
+            drop(machine);
+            if is_wanted {
+                replicas.push((node, run_check(hosted, name, simulation)));
+            }
+        }
+        ScriptRun { service: service.to_owned(), name: name.to_owned(), replicas }
+    }
+
+    fn take_records(&self) -> ExternalRecords {
+        let mut logs = Vec::new();
+        let mut executables = BTreeSet::new();
+        for hosted in &self.machines {
+            let mut machine = lock(&hosted.machine);
+            machine.finish_lines();
+            logs.push((machine.replica.name.clone(), std::mem::take(&mut machine.log).to_text(machine.boot)));
+            executables.append(&mut machine.executables);
+        }
+        ExternalRecords { logs, environment: self.folder.fingerprints.describe(&self.folder.absolute, &executables) }
+    }
+}

@@ -1,0 +1,131 @@
+//! The settings of the kind `process`, and what it declares about itself.
+
+use std::sync::Arc;
+
+use partita_host::{Birth, Simulation};
+use partita_scenario::input::{Fields, anything, list, service_name, text, titled};
+use partita_store::{
+    BootRequest, Crashes, Declaration, Dependency, ExternalRun, ExternalService, Protocol, Tolerance,
+};
+use serde_json::{Value, json};
+
+use crate::cluster;
+use crate::folder::ProgramsFolder;
+use crate::machine::Service;
+use crate::node::ProcessNode;
+
+const LONGEST_SETTING: usize = 1_000;
+
+#[derive(Clone, Debug)]
+pub(crate) struct ProcessKind(Arc<Service>);
+
+pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Option<ProcessKind> {
+    let name = fields.required("program", "The name of a subfolder of the folder of programs.", text());
+    let program = name.and_then(|name| folder.program(&name).map_err(|reason| fields.refuse("program", reason)).ok());
+
+    let needs = fields.optional(
+        "needs",
+        "The services that it calls. It starts once they are ready.",
+        list(service_name()),
+        json!([]),
+    );
+    let passes_on_to = fields.maybe(
+        "passes_on_to",
+        "The service at which the writes of its clients end up, if it has no data of its own.",
+        service_name(),
+    );
+    let settings = fields.optional(
+        "settings",
+        "Values for its scripts, which get the setting `NAME` in the variable `SETTING_NAME`.",
+        titled(anything().try_map(setting_value)),
+        json!({}),
+    );
+
+    let settings: Vec<_> = settings?.into_iter().map(|(name, value)| (name.value, value)).collect();
+    let is_variable =
+        |name: &str| name.len() <= LONGEST_SETTING && name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_');
+    if let Some((name, _)) = settings.iter().find(|(name, _)| !is_variable(name)) {
+        fields.refuse("settings", format!("the name {name:?} may have only letters, digits and `_`"));
+        return None;
+    }
+
+    let passes_on_to = passes_on_to?;
+    let mut needs = needs?;
+    needs.extend(passes_on_to.clone().filter(|store| !needs.contains(store)));
+    Some(ProcessKind(Arc::new(Service {
+        folder: Arc::clone(folder),
+        program: program?,
+        needs,
+        passes_on_to,
+        settings,
+    })))
+}
+
+/// Accepts only values that mean nothing to a shell, so that a scenario file cannot smuggle a command into a careless script.
+fn setting_value(value: Value) -> Result<String, String> {
+    let text = match value {
+        Value::String(text) => text,
+        Value::Number(_) | Value::Bool(_) => value.to_string(),
+        _ => return Err("a setting is a text, a number, true or false".to_owned()),
+    };
+    if text.len() > LONGEST_SETTING || !text.chars().all(|it| it.is_ascii_alphanumeric() || "_.:-".contains(it)) {
+        return Err(format!(
+            "a setting may have at most {LONGEST_SETTING} letters, digits and characters of `_.:-`; put anything else into the scripts"
+        ));
+    }
+    Ok(text)
+}
+
+impl Protocol for ProcessKind {
+    type Node = ProcessNode;
+
+    fn node(&self, _: Birth) -> ProcessNode {
+        ProcessNode::default()
+    }
+
+    fn declaration(&self) -> Declaration {
+        let declaration = Declaration::of(self).with_external(Arc::new(self.clone()));
+        if self.0.passes_on_to.is_some() { declaration.router() } else { declaration }
+    }
+
+    /// A random crash may drop unsynced data, which the tracer cannot do.
+    fn tolerates(&self) -> Tolerance {
+        Tolerance::asynchronous(Crashes::None)
+    }
+
+    /// Only the code knows the attempts and the timeouts of its calls.
+    fn calls(&self) -> Vec<Dependency> {
+        let dependency =
+            |service: &String| Dependency { service: service.clone(), attempts: 1, patience: None, attempt: None };
+        self.0.needs.iter().map(dependency).collect()
+    }
+
+    fn passes_on_to(&self) -> Option<String> {
+        self.0.passes_on_to.clone()
+    }
+}
+
+impl ExternalService for ProcessKind {
+    fn boot(&self, request: &BootRequest<'_>, simulation: &mut Simulation) -> Result<Arc<dyn ExternalRun>, String> {
+        let mut services = Vec::new();
+        for &(name, service) in &request.services {
+            let kind: &dyn std::any::Any = service;
+            let Self(service) = kind.downcast_ref().expect("there is one external kind");
+            services.push((name, Arc::clone(service)));
+        }
+        Ok(Arc::new(cluster::start(&services, request, simulation)?))
+    }
+
+    fn refuses_script(&self, name: &str) -> Option<String> {
+        self.0.folder.find_check(&self.0.program.name, name).err()
+    }
+
+    fn refuses_requests(&self) -> Option<String> {
+        (!self.0.program.has_client).then(|| {
+            format!(
+                "clients call this service, so it needs the script {}",
+                self.0.folder.show(&self.0.program.name, "client")
+            )
+        })
+    }
+}

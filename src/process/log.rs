@@ -1,0 +1,130 @@
+//! The log of a machine: the lines of its scripts, with simulated times.
+
+use std::collections::VecDeque;
+use std::fmt::Write;
+
+use partita_kernel::{Span, Time};
+
+/// A log drops its oldest lines beyond this size.
+const MOST_BYTES: usize = 16 << 20;
+
+/// The memory of a line besides its text.
+const LINE_BYTES: usize = 64;
+
+/// A message quotes this many lines, and this many characters of each.
+const QUOTED_LINES: usize = 10;
+const QUOTED_CHARACTERS: usize = 300;
+
+/// The writer of a line.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Source {
+    Setup,
+    Run,
+    Ready,
+    Client,
+    Check,
+    /// A request to the client, or its answer.
+    Exchange,
+    Partita,
+}
+
+impl Source {
+    pub(crate) const fn name(self) -> &'static str {
+        match self {
+            Self::Setup => "setup",
+            Self::Run => "run",
+            Self::Ready => "ready",
+            Self::Client | Self::Exchange => "client",
+            Self::Check => "check",
+            Self::Partita => "partita",
+        }
+    }
+}
+
+#[derive(Clone, Debug)]
+struct Line {
+    /// The time since the start of the boot.
+    at: Time,
+    source: Source,
+    text: String,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Log {
+    lines: VecDeque<Line>,
+    bytes: usize,
+    dropped: u64,
+}
+
+/// Returns bytes as a text that is safe to print on a terminal.
+pub(crate) fn printable(bytes: &[u8]) -> String {
+    let mut text = String::new();
+    for character in String::from_utf8_lossy(bytes.strip_suffix(b"\r").unwrap_or(bytes)).chars() {
+        if character.is_control() && character != '\t' {
+            text.extend(character.escape_default());
+        } else {
+            text.push(character);
+        }
+    }
+    text
+}
+
+pub(crate) fn shortened(line: &str) -> String {
+    match line.char_indices().nth(QUOTED_CHARACTERS) {
+        Some((end, _)) => format!("{}...", &line[..end]),
+        None => line.to_owned(),
+    }
+}
+
+impl Log {
+    pub(crate) fn add(&mut self, at: Time, source: Source, text: String) {
+        self.bytes += text.len() + LINE_BYTES;
+        self.lines.push_back(Line { at, source, text });
+        while self.bytes > MOST_BYTES
+            && let Some(oldest) = self.lines.pop_front()
+        {
+            self.bytes -= oldest.text.len() + LINE_BYTES;
+            self.dropped += 1;
+        }
+    }
+
+    /// Returns a sentence with the last lines of one script.
+    pub(crate) fn quote(&self, source: Source) -> String {
+        let own = self.lines.iter().filter(|line| line.source == source && !line.text.trim().is_empty());
+        let mut last: Vec<_> = own.rev().map(|line| line.text.as_str()).take(100 * QUOTED_LINES).collect();
+        last.dedup();
+        last.truncate(QUOTED_LINES);
+
+        if last.is_empty() {
+            return format!("`{}` has printed nothing.", source.name());
+        }
+        let quoted: String = last.iter().rev().map(|line| format!("\n| {}", shortened(line))).collect();
+        format!("The last lines of `{}` are:{quoted}", source.name())
+    }
+
+    /// Moves the lines of a setup before the boot.
+    pub(crate) fn into_prelude(mut self) -> Self {
+        self.lines.iter_mut().for_each(|line| line.at = Time::ZERO);
+        self
+    }
+
+    /// Returns all lines. The boot has taken `boot`, so its lines have negative times.
+    pub(crate) fn to_text(&self, boot: Span) -> String {
+        let mut text = String::new();
+        if self.dropped > 0 {
+            _ = writeln!(
+                text,
+                "The first {} lines were dropped, because a log keeps {} MiB.",
+                self.dropped,
+                MOST_BYTES >> 20
+            );
+        }
+        for line in &self.lines {
+            let sign = if line.at.as_nanos() < boot.as_nanos() { "-" } else { "" };
+            let micros = line.at.as_nanos().abs_diff(boot.as_nanos()) / 1_000;
+            let time = format!("{sign}{}.{:06}", micros / 1_000_000, micros % 1_000_000);
+            _ = writeln!(text, "{time:>11} {:<7} {}", line.source.name(), line.text);
+        }
+        text
+    }
+}

@@ -1,0 +1,350 @@
+//! Partita's side of one machine of the tracer: its jobs, their lines, and the slices in which it runs.
+//!
+//! A slice takes simulated time, so its outputs are held until its end. The boot and the node both drive a machine through
+//! [`Machine::advance`].
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+
+use partita_host::{NodeId, Reply, RequestId};
+use partita_kernel::{Span, Time, stable_hash};
+use partita_tracer::Tracer;
+use partita_tracer::protocol::{Clocks, Command, Exit, Input, JobId, Output, PROGRAMS_FOLDER, Response, Slice};
+
+use crate::client::{Conversation, Question};
+use crate::folder::{Program, ProgramsFolder};
+use crate::lock;
+use crate::log::{Log, Source, printable, shortened};
+use crate::sockets::Sockets;
+
+/// The monotonic time at the start of the boot. Some programs take a time near zero for "never".
+const UPTIME: Span = Span::from_secs(1_000);
+
+/// A longer line of a log is split, and a longer answer of a client is an error.
+const LONGEST_LINE: usize = 64 << 10;
+const LONGEST_ANSWER: usize = 16 << 20;
+
+/// A check may print this many violations. The others are only in the log.
+const MOST_VIOLATIONS: usize = 20;
+
+/// The settings of a service.
+#[derive(Debug)]
+pub(crate) struct Service {
+    pub(crate) folder: Arc<ProgramsFolder>,
+    pub(crate) program: Program,
+    pub(crate) needs: Vec<String>,
+    pub(crate) passes_on_to: Option<String>,
+    pub(crate) settings: Vec<(String, String)>,
+}
+
+/// The identity of a replica, and all that its scripts are told.
+#[derive(Clone, Debug)]
+pub(crate) struct Replica {
+    pub(crate) node: NodeId,
+    pub(crate) name: String,
+    pub(crate) service_name: String,
+    pub(crate) service: Arc<Service>,
+    pub(crate) environment: Vec<String>,
+}
+
+#[derive(Debug)]
+pub(crate) enum Event {
+    Answer(RequestId, Reply),
+    Ended(Source, Exit),
+    FatalSignal { signal: String, command: String },
+}
+
+/// The reason why a machine cannot go on. Both texts follow its name.
+#[derive(Clone, Debug)]
+pub(crate) struct Trouble {
+    /// Without a summary, its code cannot be simulated.
+    pub(crate) summary: Option<&'static str>,
+    pub(crate) explanation: String,
+}
+
+#[derive(Debug)]
+struct Job {
+    source: Source,
+    /// The unfinished lines of its standard output and of its standard error.
+    unfinished: [Vec<u8>; 2],
+}
+
+/// The times at which a machine has to be advanced again, on the host's clocks.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Wakeup {
+    pub(crate) monotonic: Option<u64>,
+    pub(crate) wall: Option<u64>,
+    /// The hash of the outputs that take effect at the monotonic time, if there are any.
+    pub(crate) checksum: Option<u64>,
+}
+
+#[derive(Debug)]
+pub(crate) struct Machine {
+    pub(crate) replica: Replica,
+    pub(crate) sockets: Sockets,
+    pub(crate) log: Log,
+    /// The length of the boot, once it is over. The machine's clocks and its stack stay ahead of the host's by that much.
+    pub(crate) boot: Span,
+    pub(crate) executables: BTreeSet<String>,
+    pub(crate) is_running: bool,
+    /// The lines that the latest check has printed, and its exit once it has ended.
+    pub(crate) violations: Vec<String>,
+    pub(crate) check_exit: Option<Exit>,
+    tracer: Arc<Mutex<Tracer>>,
+    conversation: Conversation,
+    jobs: BTreeMap<JobId, Job>,
+    started_jobs: JobId,
+    inputs: Vec<Input>,
+    /// The latest slice. Its outputs are taken at its end.
+    slice: Slice,
+    /// A hash of all outputs so far.
+    checksum: u64,
+}
+
+pub(crate) fn describe_exit(exit: &Exit) -> String {
+    match exit {
+        Exit::Code(code) => format!("exited with code {code}"),
+        Exit::Signal(signal) => format!("was killed by {signal}"),
+        Exit::NotStarted(reason) => {
+            format!("could not be started ({reason}; machines do not see the host's /tmp and /run)")
+        }
+    }
+}
+
+impl Machine {
+    pub(crate) fn new(
+        replica: Replica,
+        sockets: Sockets,
+        tracer: Arc<Mutex<Tracer>>,
+        conversation: Conversation,
+    ) -> Self {
+        Self {
+            replica,
+            sockets,
+            log: Log::default(),
+            boot: Span::ZERO,
+            executables: BTreeSet::new(),
+            is_running: false,
+            violations: Vec::new(),
+            check_exit: None,
+            tracer,
+            conversation,
+            jobs: BTreeMap::new(),
+            started_jobs: 0,
+            inputs: Vec::new(),
+            slice: Slice::default(),
+            checksum: 0,
+        }
+    }
+
+    pub(crate) fn tell_tracer(&self, command: &Command) -> Result<Response, String> {
+        lock(&self.tracer).ask(command)
+    }
+
+    pub(crate) const fn set_time(&mut self, now: Time) {
+        self.sockets.stack.now = Time::from_nanos(now.as_nanos() + self.boot.as_nanos());
+    }
+
+    pub(crate) fn note(&mut self, source: Source, text: String) {
+        self.log.add(self.sockets.stack.now, source, text);
+    }
+
+    /// Starts a script of the program in the next slice.
+    pub(crate) fn start_script(&mut self, source: Source, script: &str) {
+        self.started_jobs += 1;
+        self.jobs.insert(self.started_jobs, Job { source, unfinished: Default::default() });
+        self.inputs.push(Input::Start {
+            job: self.started_jobs,
+            executable: format!("{PROGRAMS_FOLDER}/{}/{script}", self.replica.service.program.name),
+            environment: self.replica.environment.clone(),
+            has_input: source == Source::Client,
+        });
+    }
+
+    pub(crate) fn start_server(&mut self) {
+        self.is_running = true;
+        self.start_script(Source::Run, "run");
+        if self.replica.service.program.has_client {
+            self.start_script(Source::Client, "client");
+        }
+    }
+
+    /// Passes a request to the client, and returns whether it has a form for it.
+    pub(crate) fn ask(&mut self, question: &Question<'_>) -> bool {
+        let Some((&job, _)) = self.jobs.iter().find(|(_, job)| job.source == Source::Client) else { return false };
+        let Some(line) = self.conversation.ask(question) else { return false };
+        self.note(Source::Exchange, format!("> {line}"));
+        self.inputs.push(Input::StandardInput { job, bytes: (line + "\n").into_bytes().into() });
+        true
+    }
+
+    /// Takes the outputs of a slice that has ended, and runs the next one if there is a reason to. `clocks` are the host's.
+    pub(crate) fn advance(&mut self, clocks: Clocks) -> Result<Vec<Event>, Trouble> {
+        let clocks =
+            Clocks { monotonic: clocks.monotonic + self.monotonic_lead(), wall: clocks.wall + self.boot.as_nanos() };
+        if !self.slice.outputs.is_empty() && clocks.monotonic < self.slice.end {
+            return Ok(Vec::new());
+        }
+
+        let mut events = Vec::new();
+        for output in std::mem::take(&mut self.slice.outputs) {
+            self.take_output(output, &mut events)?;
+        }
+        if let Some(action) = self.slice.refusal.take() {
+            self.finish_lines();
+            let explanation = format!("cannot go on: {action}. {}", self.log.quote(self.latest_source()));
+            return Err(Trouble { summary: None, explanation });
+        }
+
+        self.inputs.extend(self.sockets.take_inputs());
+        let is_due = self.slice.next_monotonic.is_some_and(|at| at <= clocks.monotonic)
+            || self.slice.next_wall.is_some_and(|at| at <= clocks.wall);
+        if is_due || !self.inputs.is_empty() {
+            self.run_slice(clocks)?;
+        }
+        Ok(events)
+    }
+
+    fn latest_source(&self) -> Source {
+        if self.is_running { Source::Run } else { Source::Setup }
+    }
+
+    const fn monotonic_lead(&self) -> u64 {
+        UPTIME.as_nanos() + self.boot.as_nanos()
+    }
+
+    fn run_slice(&mut self, clocks: Clocks) -> Result<(), Trouble> {
+        let command = Command::Run { machine: self.replica.node.0, clocks, inputs: std::mem::take(&mut self.inputs) };
+        match self.tell_tracer(&command) {
+            Ok(Response::Ran(slice)) => self.slice = slice,
+            Ok(other) => unreachable!("a run has a slice as its response, and not {other:?}"),
+            Err(reason) => return Err(Trouble { summary: None, explanation: format!("cannot go on: {reason}.") }),
+        }
+        if !self.slice.outputs.is_empty() {
+            self.checksum = stable_hash(&(self.checksum, &self.slice.outputs));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn wakeup(&self) -> Wakeup {
+        let on_host = |at: u64| at.saturating_sub(self.monotonic_lead());
+        if !self.slice.outputs.is_empty() || self.slice.refusal.is_some() || !self.inputs.is_empty() {
+            return Wakeup { monotonic: Some(on_host(self.slice.end)), wall: None, checksum: Some(self.checksum) };
+        }
+        Wakeup {
+            monotonic: self.slice.next_monotonic.map(on_host),
+            wall: self.slice.next_wall.map(|at| at.saturating_sub(self.boot.as_nanos())),
+            checksum: None,
+        }
+    }
+
+    fn take_output(&mut self, output: Output, events: &mut Vec<Event>) -> Result<(), Trouble> {
+        match output {
+            Output::Printed { job, is_error, bytes } => self.take_text(job, is_error, &bytes, events)?,
+            Output::Executed { path } => _ = self.executables.insert(path),
+            Output::FatalSignal { job, signal, command } => {
+                if self.jobs.get(&job).is_some_and(|job| job.source == Source::Run) {
+                    self.finish_lines();
+                    events.push(Event::FatalSignal { signal, command });
+                }
+            }
+            Output::Ended { job, exit } => {
+                self.finish_lines_of(job);
+                let Some(Job { source, .. }) = self.jobs.remove(&job) else { return Ok(()) };
+                if source == Source::Check {
+                    self.check_exit = Some(exit.clone());
+                }
+                events.push(Event::Ended(source, exit));
+            }
+            other => self.sockets.apply(other),
+        }
+        Ok(())
+    }
+
+    fn take_text(&mut self, id: JobId, is_error: bool, bytes: &[u8], events: &mut Vec<Event>) -> Result<(), Trouble> {
+        for piece in bytes.split_inclusive(|&byte| byte == b'\n') {
+            let Some(job) = self.jobs.get_mut(&id) else { return Ok(()) };
+            let is_answer = job.source == Source::Client && !is_error;
+            let unfinished = &mut job.unfinished[usize::from(is_error)];
+            unfinished.extend(piece);
+            if !piece.ends_with(b"\n") && unfinished.len() <= if is_answer { LONGEST_ANSWER } else { LONGEST_LINE } {
+                continue;
+            }
+
+            let line = std::mem::take(unfinished);
+            let source = job.source;
+            if !is_answer {
+                self.take_line(source, is_error, &line);
+            } else if !line.trim_ascii().is_empty() {
+                events.push(self.take_answer(line.trim_ascii())?);
+            }
+        }
+        Ok(())
+    }
+
+    fn take_line(&mut self, source: Source, is_error: bool, line: &[u8]) {
+        let text = printable(line.strip_suffix(b"\n").unwrap_or(line));
+        if source == Source::Check && !is_error && !text.trim().is_empty() && self.violations.len() < MOST_VIOLATIONS
+        {
+            self.violations.push(shortened(&text));
+        }
+        self.note(source, text);
+    }
+
+    fn take_answer(&mut self, line: &[u8]) -> Result<Event, Trouble> {
+        let text = printable(line);
+        self.note(Source::Exchange, format!("< {text}"));
+        match self.conversation.read_answer(line) {
+            Ok((id, reply)) => Ok(Event::Answer(id, reply)),
+            Err(flaw) => {
+                let explanation = format!(
+                    "got a line from its `client` that is no answer: {flaw}. The line is:\n| {}\n{}",
+                    shortened(&text),
+                    self.log.quote(Source::Client)
+                );
+                Err(Trouble { summary: Some("has a client that printed a malformed line"), explanation })
+            }
+        }
+    }
+
+    fn finish_lines_of(&mut self, id: JobId) {
+        let Some(job) = self.jobs.get_mut(&id) else { return };
+        let source = job.source;
+        for (line, is_error) in std::mem::take(&mut job.unfinished).into_iter().zip([false, true]) {
+            if !line.is_empty() {
+                self.take_line(source, is_error, &line);
+            }
+        }
+    }
+
+    /// Adds the lines that have no end yet to the log.
+    pub(crate) fn finish_lines(&mut self) {
+        Vec::from_iter(self.jobs.keys().copied()).into_iter().for_each(|job| self.finish_lines_of(job));
+    }
+
+    pub(crate) fn client_has_ended(&self, exit: &Exit) -> Trouble {
+        let explanation = format!(
+            "lost its `client`, which {}. A client starts together with its server, and has to outlive all errors. {}",
+            describe_exit(exit),
+            self.log.quote(Source::Client)
+        );
+        Trouble { summary: Some("has a client that ended"), explanation }
+    }
+
+    /// Kills all processes. The kernel still sends what they have written, unless the machine is silent.
+    pub(crate) fn kill(&mut self, is_silent: bool) {
+        for output in std::mem::take(&mut self.slice).outputs {
+            // An answer that nobody takes is lost with its client.
+            _ = self.take_output(output, &mut Vec::new());
+        }
+        self.finish_lines();
+        self.sockets.close_all(is_silent);
+
+        // A tracer that has failed says so again at the next slice.
+        _ = self.tell_tracer(&Command::Kill { machine: self.replica.node.0 });
+        self.conversation.forget_open_requests();
+        self.jobs.clear();
+        self.inputs.clear();
+        self.is_running = false;
+    }
+}

@@ -1,0 +1,201 @@
+//! A machine as a node of the simulation, and as the TCP stack that the host owns.
+
+use std::convert::Infallible;
+use std::sync::{Arc, Mutex};
+
+use partita_host::{
+    Context, Directory, End, EndpointId, FutileSegment, NoClone, Node, NodeId, NotDone, Reply, Request, RequestId,
+    Segment, TcpStack,
+};
+use partita_kernel::{Span, Time};
+use partita_tracer::protocol::{Clocks, Exit};
+
+use crate::client::Question;
+use crate::lock;
+use crate::log::Source;
+use crate::machine::{Event, Machine, Trouble, describe_exit};
+use crate::sockets::Sockets;
+
+/// A machine after its boot. It outlives the crashes of its node.
+#[derive(Debug)]
+pub(crate) struct HostedMachine {
+    pub(crate) machine: Mutex<Machine>,
+    pub(crate) endpoints: Vec<String>,
+}
+
+impl HostedMachine {
+    /// Lets the stack act, and returns whether that has given the processes their first pending event.
+    fn change_sockets(&self, now: Time, act: impl FnOnce(&mut Sockets)) -> bool {
+        let mut machine = lock(&self.machine);
+        machine.set_time(now);
+        let was_quiet = !machine.sockets.has_events();
+        act(&mut machine.sockets);
+        was_quiet && machine.sockets.has_events()
+    }
+}
+
+impl TcpStack for HostedMachine {
+    fn receive(&self, from: NodeId, segment: Segment, now: Time) -> bool {
+        if matches!(segment.content, partita_host::SegmentContent::Datagram { .. }) && !lock(&self.machine).is_running
+        {
+            return false;
+        }
+        self.change_sockets(now, |sockets| sockets.receive(from, segment))
+    }
+
+    fn futility_of(&self, segment: &Segment) -> Option<FutileSegment> {
+        lock(&self.machine).sockets.stack.futility_of(segment)
+    }
+
+    fn expire(&self, now: Time) -> bool {
+        self.change_sockets(now, |sockets| sockets.stack.expire())
+    }
+
+    fn transmit(&self, now: Time, directory: &Directory, send: &mut dyn FnMut(NodeId, Segment)) -> Time {
+        let mut machine = lock(&self.machine);
+        machine.set_time(now);
+        match machine.sockets.transmit(&|replica| directory.is_listed(replica), send) {
+            Time::MAX => Time::MAX,
+            due => Time::from_nanos(due.as_nanos().saturating_sub(machine.boot.as_nanos())),
+        }
+    }
+
+    fn end_process(&self, is_silent: bool, now: Time) {
+        let mut machine = lock(&self.machine);
+        machine.set_time(now);
+        let was_running = machine.is_running;
+        machine.kill(is_silent);
+        if was_running {
+            machine.note(Source::Partita, "all processes are killed".to_owned());
+        }
+    }
+
+    fn end_backoffs(&self, now: Time) {
+        self.change_sockets(now, |sockets| sockets.stack.end_backoffs());
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub(crate) enum Timer {
+    /// A slice ends. Its timer puts a hash of all bytes that the processes have written into the digest.
+    ProcessOutput {
+        checksum: u64,
+    },
+    ProcessTimer,
+    ProcessWallTimer,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct ProcessNode {
+    hosted: Option<NoClone<Arc<HostedMachine>>>,
+}
+
+impl Trouble {
+    pub(crate) fn into_end(self, node: NodeId) -> End {
+        End::unsupported(node, self.summary, self.explanation)
+    }
+}
+
+impl ProcessNode {
+    /// Changes the machine, lets it run, and passes on whatever it has done.
+    fn advance(
+        &self,
+        cx: &mut Context<'_, Self>,
+        change: impl FnOnce(&mut Machine, &HostedMachine, &mut Context<'_, Self>),
+    ) {
+        let Some(hosted) = &self.hosted else { return };
+        let mut machine = lock(&hosted.machine);
+        machine.set_time(cx.internals().true_time());
+        change(&mut machine, hosted, cx);
+
+        let clocks = Clocks { monotonic: cx.monotonic_now(), wall: cx.wall_now().nanos };
+        let result = machine
+            .advance(clocks)
+            .and_then(|events| events.into_iter().try_for_each(|it| follow(it, &mut machine, cx)));
+        if let Err(trouble) = result {
+            let end = trouble.into_end(cx.me());
+            return cx.internals().end_run(end);
+        }
+
+        let wakeup = machine.wakeup();
+        cx.cancel_timer(Timer::ProcessTimer);
+        cx.cancel_timer(Timer::ProcessWallTimer);
+        if let Some(at) = wakeup.monotonic {
+            let timer = wakeup.checksum.map_or(Timer::ProcessTimer, |checksum| Timer::ProcessOutput { checksum });
+            cx.set_timer(timer, Span::from_nanos(at.saturating_sub(clocks.monotonic)));
+        }
+        if let Some(at) = wakeup.wall {
+            cx.set_wall_timer(Timer::ProcessWallTimer, at);
+        }
+
+        drop(machine);
+        cx.internals().transmit_segments();
+    }
+}
+
+fn follow(event: Event, machine: &mut Machine, cx: &mut Context<'_, ProcessNode>) -> Result<(), Trouble> {
+    match event {
+        Event::Answer(id, reply) => cx.reply(id, reply),
+        Event::FatalSignal { signal, command } => {
+            let end =
+                End::fatal_signal(cx.me(), signal, format!("It ran `{command}`. {}", machine.log.quote(Source::Run)));
+            cx.internals().end_run(end);
+        }
+        Event::Ended(Source::Client, exit) => return Err(machine.client_has_ended(&exit)),
+        Event::Ended(Source::Run, exit @ Exit::NotStarted(_)) => {
+            let explanation = format!("cannot restart: its `run` {}.", describe_exit(&exit));
+            return Err(Trouble { summary: Some("did not start"), explanation });
+        }
+        Event::Ended(Source::Run, exit) => {
+            let reason = format!("its `run` {}", describe_exit(&exit));
+            cx.exit(&reason);
+            machine.note(Source::Partita, reason);
+        }
+        Event::Ended(..) => {}
+    }
+    Ok(())
+}
+
+impl Node for ProcessNode {
+    type Message = Infallible;
+    type Timer = Timer;
+
+    const HAS_SOCKETS: bool = true;
+
+    fn start(&mut self, cx: &mut Context<'_, Self>) {
+        let hosted = cx.internals().tcp_stack::<HostedMachine>(|| unreachable!("the boot has installed the machine"));
+        self.hosted = Some(NoClone::new(hosted));
+        cx.ready();
+        self.advance(cx, |machine, _, _| {
+            if !machine.is_running {
+                machine.note(Source::Partita, "the machine starts again".to_owned());
+                machine.start_server();
+            }
+        });
+    }
+
+    fn request(&mut self, id: RequestId, request: &Request, cx: &mut Context<'_, Self>) {
+        self.advance(cx, |machine, hosted, cx| {
+            let endpoint =
+                hosted.endpoints.iter().find(|name| cx.headers().endpoint() == Some(EndpointId::new(name)));
+            let question = Question {
+                id,
+                request,
+                time_left: cx.time_left(),
+                endpoint: endpoint.map(String::as_str),
+                idempotency: cx.terms().idempotency,
+            };
+            if !machine.ask(&question) {
+                cx.reply(id, Reply::NotDone(NotDone::Unsupported));
+            }
+        });
+    }
+
+    fn handle_ready_sockets(&mut self, cx: &mut Context<'_, Self>) {
+        self.advance(cx, |_, _, _| ());
+    }
+
+    fn timer(&mut self, _: Timer, cx: &mut Context<'_, Self>) {
+        self.advance(cx, |_, _, _| ());
+    }
+}

@@ -1,0 +1,86 @@
+//! Errors for whatever a file asks of unmodified processes, but the tracer cannot do.
+
+use partita_host::HostSettings;
+
+use crate::model::descriptor::JudgedBy;
+use crate::model::scenario::{Scenario, ServiceSpec};
+use crate::reader::input::Spanned;
+use crate::reader::problem::{Place, Problem, Problems, quoted};
+
+/// Checks the faults of a file, which are written at these places.
+pub(crate) fn check_faults<'p>(
+    scenario: &Scenario,
+    places: impl Iterator<Item = &'p Place>,
+    problems: &mut Problems,
+) {
+    for (fault, place) in scenario.plan.faults.iter().zip(places) {
+        if let Some(reason) = scenario.refusal_of_effect(&fault.what) {
+            problems.add(Problem::new(place, reason));
+        }
+    }
+}
+
+pub(crate) fn check_nemeses<'p>(
+    scenario: &Scenario,
+    places: impl Iterator<Item = &'p Place>,
+    problems: &mut Problems,
+) {
+    for (generator, place) in scenario.nemeses.iter().zip(places) {
+        if let Some(reason) = scenario.refusal_of_effect(&generator.nemesis.what) {
+            problems.add(Problem::new(place, reason));
+        }
+    }
+}
+
+pub(crate) fn check_services<'n>(
+    scenario: &Scenario,
+    names: impl Iterator<Item = &'n Spanned<String>>,
+    problems: &mut Problems,
+) {
+    for (service, name) in scenario.services.iter().zip(names) {
+        let Some(external) = service.what.declaration().external() else { continue };
+
+        if let Some(setting) = modelled_setting(service) {
+            let says = format!("{setting} cannot apply to the real processes of {}", quoted(&service.name));
+            problems.add(Problem::new(&name.place, says).help("remove that setting"));
+        }
+
+        let is_called = scenario.clients.iter().any(|client| scenario.services[client.service].name == service.name);
+        if is_called && let Some(reason) = external.refuses_requests() {
+            problems.add(Problem::new(&name.place, reason));
+        }
+    }
+}
+
+/// Names a setting of a service that only a model can follow.
+fn modelled_setting(service: &ServiceSpec) -> Option<&'static str> {
+    let host = &service.machine.host;
+    let default = HostSettings::default();
+
+    if service.what.shards().is_some() {
+        Some("\"shards\"")
+    } else if host.cpu != default.cpu || host.send_cpu != default.send_cpu || !service.machine.size.work.is_empty() {
+        Some("a cost in processor time")
+    } else if host.disk != default.disk || host.disk_capacity != default.disk_capacity {
+        Some("a model of a disk")
+    } else {
+        None
+    }
+}
+
+/// Checks that each expectation `script` names a service that has this check.
+pub(crate) fn check_scripts(scenario: &Scenario, problems: &mut Problems) {
+    for clause in scenario.hypothesis.clauses() {
+        let JudgedBy::Script(script) = &clause.what.judged_by else { continue };
+
+        let service =
+            scenario.services.iter().find(|it| clause.subject.as_ref().is_some_and(|of| of.value == it.name));
+        let refusal = match service.and_then(|service| service.what.declaration().external()) {
+            Some(external) => external.refuses_script(&script.value),
+            None => Some("a script needs \"of\", with the name of a service that runs real processes".to_owned()),
+        };
+        if let Some(reason) = refusal {
+            problems.add(Problem::new(&script.place, reason));
+        }
+    }
+}

@@ -1,0 +1,76 @@
+//! The services of a scenario that run unmodified processes, and the faults that cannot apply to them.
+
+use partita_fault::{Effect, NodeEffect, Selector, Which};
+use partita_host::CrashKeeps;
+use partita_store::ExternalService;
+
+use crate::model::scenario::Scenario;
+use crate::reader::problem::quoted;
+
+const UNCHANGED_SPEED_PPB: u64 = 1_000_000_000;
+
+impl Scenario {
+    pub(crate) fn external_services(&self) -> impl Iterator<Item = (&str, &dyn ExternalService)> {
+        self.services().filter_map(|(name, kind)| Some((name, kind.declaration().external()?)))
+    }
+
+    /// Whether a service runs unmodified processes.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_processes(&self) -> bool {
+        self.external_services().next().is_some()
+    }
+
+    /// Returns the reason why a fault cannot apply to the processes that it may hit.
+    pub(crate) fn refusal_of_effect(&self, effect: &Effect) -> Option<String> {
+        let (targets, effect) = match effect {
+            Effect::Nodes { whom, what } => (whom.clone(), *what),
+            Effect::Staged { stages, program } => (stages.targets(), program.effect()),
+            Effect::Partition { .. } | Effect::Links(_) => return None,
+        };
+        let (service, _) = self.external_services().find(|(name, _)| self.may_select(&targets, name))?;
+
+        let reason = if matches!(targets, Selector::Replicas { which: Which::Leader | Which::Followers, .. }) {
+            "Partita does not know their leader. Name the replicas instead"
+        } else {
+            obstacle_to(effect)?
+        };
+        Some(format!("this fault cannot apply to the real processes of {}: {reason}", quoted(service)))
+    }
+
+    fn may_select(&self, selector: &Selector, service: &str) -> bool {
+        match selector {
+            Selector::Replicas { of, .. } => of == service,
+            Selector::Nodes(nodes) => {
+                let homes = self.homes();
+                nodes.iter().any(|node| homes[node.0 as usize].service.as_deref() == Some(service))
+            }
+        }
+    }
+}
+
+fn obstacle_to(effect: NodeEffect) -> Option<&'static str> {
+    match effect {
+        NodeEffect::Crash(how) | NodeEffect::Restart { how, .. } if how.keeps == CrashKeeps::Everything => None,
+        NodeEffect::Crash(_) | NodeEffect::Restart { .. } => Some(
+            "their files keep all writes in a crash, so a missing sync would go unnoticed. \
+             Add \"disk_keeps\": \"everything\" to kill only the processes",
+        ),
+        NodeEffect::Slow { cpu_ppb: UNCHANGED_SPEED_PPB, disk_ppb: UNCHANGED_SPEED_PPB, .. } => None,
+        NodeEffect::Slow { .. } => Some("their computation takes no simulated time. Use pauses or latency instead"),
+        NodeEffect::Disk(_) => Some("their disks are not simulated"),
+        NodeEffect::ClockBound { .. } => Some("they read no bound on the error of their clocks"),
+        NodeEffect::Panic(_) | NodeEffect::MemoryLimit(_) => {
+            Some("only a model dies in this way. Use a crash instead")
+        }
+        NodeEffect::Settings { .. } | NodeEffect::Upgrade { .. } | NodeEffect::Switch { .. } => {
+            Some("their settings cannot change during a run")
+        }
+        NodeEffect::Pause
+        | NodeEffect::ClockOffset { .. }
+        | NodeEffect::ClockDrift(_)
+        | NodeEffect::ClockStep { .. }
+        | NodeEffect::ClockSyncLoss
+        | NodeEffect::Surge { .. } => None,
+    }
+}

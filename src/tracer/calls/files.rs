@@ -1,0 +1,114 @@
+//! The calls that open and change files.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::os::fd::OwnedFd;
+use std::os::unix::ffi::OsStrExt;
+use std::path::PathBuf;
+
+use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
+use syscalls::Sysno;
+
+use super::call::{Call, Outcome};
+use crate::failure::{Result, fail, forwarded, refuse};
+use crate::machine::Machine;
+use crate::sandbox::root::DISK_MEBIBYTES;
+
+/// Ends the run at a full disk, because the limit is Partita's, and the program must not be blamed for it.
+fn unless_disk_is_full(result: i64) -> Result<i64> {
+    if result == -i64::from(libc::ENOSPC) {
+        return refuse(format!("filled its machine's disk of {DISK_MEBIBYTES} MiB"));
+    }
+    Ok(result)
+}
+
+impl Machine {
+    pub(super) fn open_file(&mut self, call: &mut Call) -> Result<Outcome> {
+        let (path, flags) = match call.number {
+            Sysno::open => (call.arguments[0], call.int(1)),
+            Sysno::openat => (call.arguments[1], call.int(2)),
+            _ => (call.arguments[0], libc::O_CREAT | libc::O_TRUNC),
+        };
+
+        // Only a FIFO of the host can make it wait, and that would be a way out of the machine.
+        let Some(result) = self.attempt(call)? else { return fail(libc::EACCES) };
+        if unless_disk_is_full(result)? < 0 {
+            return Ok(Outcome::Answer(result));
+        }
+
+        let opened = self.descriptor(call, result as i32)?;
+        if opened.file_type() == libc::S_IFIFO && opened.metadata.st_dev != self.files.pipe_device {
+            self.inject(call.tracee, Sysno::close, &[result as u64])?;
+            return fail(libc::EACCES);
+        }
+        if opened.metadata.st_dev == self.files.proc_device {
+            return self.replace_proc_file(call, &opened, result, path, flags);
+        }
+        if flags & (libc::O_CREAT | libc::O_TRUNC) != 0 {
+            self.activity += 1;
+            self.stamp(&opened.copy, false)?;
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    /// Performs a call that changes the file of its first argument.
+    pub(super) fn change_open_file(&mut self, call: &mut Call) -> Result<Outcome> {
+        let file = self.descriptor(call, call.int(0))?;
+        let result = self.execute(call)?;
+        if file.metadata.st_dev == self.sandbox.device && unless_disk_is_full(result)? >= 0 {
+            self.activity += 1;
+            self.stamp(&file.copy, true)?;
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    pub(super) fn change_named_file(&mut self, call: &mut Call) -> Result<Outcome> {
+        let result = unless_disk_is_full(self.execute(call)?)?;
+        let (folder, path) = match call.number {
+            Sysno::fchmodat | Sysno::mkdirat | Sysno::futimesat | Sysno::utimensat => {
+                (call.int(0), call.arguments[1])
+            }
+            _ => (libc::AT_FDCWD, call.arguments[0]),
+        };
+
+        if result == 0
+            && let Ok(file) = self.find_file_at(call, folder, path, true)
+        {
+            self.activity += 1;
+            self.stamp(&file, true)?;
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    /// As [`Self::find_file`], for a path in the memory of the process. A null or empty path means the descriptor itself.
+    pub(super) fn find_file_at(&self, call: &Call, folder: i32, path: u64, follows_link: bool) -> Result<OwnedFd> {
+        let path = if path == 0 { Vec::new() } else { call.tracee.read_path(path)? };
+        if path.is_empty() && folder != libc::AT_FDCWD {
+            return Ok(self.descriptor(call, folder)?.copy);
+        }
+        self.find_file(call, folder, &path, follows_link)
+    }
+
+    /// Resolves a path as a process would, and returns a descriptor that only names the file.
+    pub fn find_file(&self, call: &Call, folder: i32, path: &[u8], follows_link: bool) -> Result<OwnedFd> {
+        let mut whole = PathBuf::new();
+        if !path.starts_with(b"/") {
+            let link = if folder == libc::AT_FDCWD { "cwd".to_owned() } else { format!("fd/{folder}") };
+            whole = forwarded(fs::read_link(format!("/proc/{}/{link}", call.tracee.0)))?;
+        }
+        whole.push(OsStr::from_bytes(path));
+
+        let flags = OFlag::O_PATH | OFlag::O_CLOEXEC | if follows_link { OFlag::empty() } else { OFlag::O_NOFOLLOW };
+        loop {
+            // A rename anywhere on the host can make a lookup with `..` ask for another try.
+            match openat2(
+                &self.sandbox.root,
+                &whole,
+                OpenHow::new().flags(flags).resolve(ResolveFlag::RESOLVE_IN_ROOT),
+            ) {
+                Err(nix::Error::EAGAIN) => {}
+                result => return forwarded(result),
+            }
+        }
+    }
+}

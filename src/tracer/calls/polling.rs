@@ -1,0 +1,142 @@
+//! The calls that wait in the kernel. The kernel never sees their timeouts, which count on the machine's clock instead.
+
+use syscalls::Sysno;
+
+use super::call::{Call, Outcome};
+use crate::failure::Result;
+use crate::machine::Machine;
+use crate::machine::clock::{Deadline, TimeFormat};
+use crate::machine::thread::Interest;
+
+/// A thread that finds nothing this often without a wait is slowed down, so that time passes.
+const FREE_EMPTY_POLLS: u64 = 8;
+const EMPTY_POLL_NANOS: u64 = 100_000;
+
+/// Returns the timeout of a call, the index of its argument, and the value of that for no timeout.
+fn timeout_of(call: &Call) -> Result<(Option<u64>, usize, u64)> {
+    let (index, format) = match call.number {
+        Sysno::poll => (2, None),
+        Sysno::epoll_wait | Sysno::epoll_pwait => (3, None),
+        Sysno::ppoll | Sysno::rt_sigtimedwait => (2, Some(TimeFormat::Timespec)),
+        Sysno::epoll_pwait2 | Sysno::semtimedop => (3, Some(TimeFormat::Timespec)),
+        Sysno::select => (4, Some(TimeFormat::Timeval)),
+        _ => (4, Some(TimeFormat::Timespec)),
+    };
+    match format {
+        Some(format) => Ok((format.read_timeout(call.tracee, call.arguments[index])?, index, 0)),
+        None => Ok((u64::try_from(call.int(index)).ok().map(|millis| millis * 1_000_000), index, u64::MAX)),
+    }
+}
+
+fn interest_of(call: &Call) -> Result<Interest> {
+    let mut descriptors = Vec::new();
+    match call.number {
+        Sysno::epoll_wait | Sysno::epoll_pwait | Sysno::epoll_pwait2 => descriptors.push((call.int(0), libc::POLLIN)),
+        Sysno::poll | Sysno::ppoll => {
+            for entry in call.tracee.read(call.arguments[0], call.int(1) as usize * 8)?.as_chunks::<8>().0 {
+                let entry = u64::from_le_bytes(*entry);
+                if entry as i32 >= 0 {
+                    descriptors.push((entry as i32, (entry >> 32) as i16));
+                }
+            }
+        }
+        Sysno::select | Sysno::pselect6 => {
+            for (address, events) in sets_of_select(call) {
+                let bits = call.tracee.read(address, bytes_of_set(call))?;
+                let members = (0..call.int(0)).filter(|&number| bits[number as usize / 8] & 1 << (number % 8) != 0);
+                descriptors.extend(members.map(|number| (number, events)));
+            }
+        }
+        Sysno::rt_sigtimedwait => return Ok(Interest::OnlySignals),
+        _ => return Ok(Interest::Anything),
+    }
+    Ok(Interest::Descriptors(descriptors))
+}
+
+fn sets_of_select(call: &Call) -> impl Iterator<Item = (u64, i16)> {
+    let sets = call.arguments[1..4].iter().copied().zip([libc::POLLIN, libc::POLLOUT, libc::POLLPRI]);
+    sets.filter(|&(address, _)| address != 0)
+}
+
+const fn bytes_of_set(call: &Call) -> usize {
+    (call.int(0) as usize).div_ceil(64) * 8
+}
+
+/// Whether a call changes the mask of signals for its duration.
+const fn has_signal_mask(call: &Call) -> bool {
+    match call.number {
+        Sysno::rt_sigsuspend => true,
+        Sysno::ppoll => call.arguments[3] != 0,
+        Sysno::epoll_pwait | Sysno::epoll_pwait2 => call.arguments[4] != 0,
+        Sysno::pselect6 => call.arguments[5] != 0,
+        _ => false,
+    }
+}
+
+impl Machine {
+    pub(super) fn wait_with_timeout(&mut self, call: &mut Call) -> Result<Outcome> {
+        let (timeout, index, no_timeout) = timeout_of(call)?;
+        let result_at_deadline =
+            if matches!(call.number, Sysno::rt_sigtimedwait | Sysno::semtimedop) { -libc::EAGAIN } else { 0 };
+        if timeout == Some(0) && call.deadline.is_none() {
+            return self.poll_once(call, result_at_deadline.into());
+        }
+
+        call.deadline.get_or_insert(timeout.map_or(Deadline::Never, |nanos| self.clock.after(nanos)));
+        call.replace_argument(index, no_timeout)?;
+        let Some(result) = self.attempt(call)? else {
+            return self.block(call, interest_of(call)?, result_at_deadline);
+        };
+
+        self.activity += u64::from(call.number == Sysno::semtimedop);
+        _ = self.report_time_left(call);
+        Ok(Outcome::Answer(result))
+    }
+
+    fn poll_once(&mut self, call: &mut Call, empty_result: i64) -> Result<Outcome> {
+        let result = self.execute(call)?;
+        let is_empty = result == empty_result;
+        self.activity += u64::from(call.number == Sysno::semtimedop);
+
+        // A mask of its own lets the call find a pending signal, whose handler has to run.
+        if super::call::is_restart_code(result) {
+            return Ok(Outcome::Answer(-i64::from(libc::EINTR)));
+        }
+
+        let thread = self.thread(call.tracee);
+        thread.empty_polls = if is_empty { thread.empty_polls + 1 } else { 0 };
+        if thread.empty_polls > FREE_EMPTY_POLLS {
+            return Ok(Outcome::AnswerAfter { result, nanos: EMPTY_POLL_NANOS });
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    /// Handles a call that may block, and has no timeout.
+    pub fn wait_for(&mut self, call: &mut Call, interest: Interest) -> Result<Outcome> {
+        let Some(result) = self.attempt(call)? else { return self.block(call, interest, 0) };
+        self.activity += u64::from(result >= 0);
+        Ok(Outcome::Answer(result))
+    }
+
+    fn block(&self, call: &Call, interest: Interest, result_at_deadline: i32) -> Result<Outcome> {
+        // The call may have unblocked a signal that was already pending.
+        if has_signal_mask(call) && Self::has_deliverable_signal(call.tracee) {
+            return Ok(Outcome::Answer(-i64::from(libc::EINTR)));
+        }
+        Ok(self.wait_in_kernel(interest, result_at_deadline))
+    }
+
+    /// Leaves the arguments of a call as the kernel would at its timeout.
+    pub fn report_timeout(&self, call: &Call) -> Result<()> {
+        if matches!(call.number, Sysno::select | Sysno::pselect6) {
+            for (address, _) in sets_of_select(call) {
+                call.tracee.write(address, &vec![0; bytes_of_set(call)])?;
+            }
+        }
+        if matches!(call.number, Sysno::nanosleep | Sysno::clock_nanosleep) {
+            Ok(())
+        } else {
+            self.report_time_left(call)
+        }
+    }
+}

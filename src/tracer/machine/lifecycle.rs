@@ -1,0 +1,219 @@
+//! The births and deaths of threads and processes, and the start of a new executable.
+
+use std::fs;
+
+use nix::sys::signal::Signal;
+use syscalls::Sysno;
+
+use super::Machine;
+use super::signals::signal_bit;
+use super::thread::{Process, State, Thread};
+use crate::failure::{Result, refuse};
+use crate::protocol::{Exit, JobId, Output};
+use crate::sys::tracee::Tracee;
+use crate::sys::{self, Pid};
+
+const MOST_THREADS: usize = 1_024;
+
+/// The signals that mean a bug in the process that dies of them.
+const FAULT_SIGNALS: [i32; 6] =
+    [libc::SIGSEGV, libc::SIGBUS, libc::SIGILL, libc::SIGFPE, libc::SIGABRT, libc::SIGTRAP];
+
+/// The code segment of 64-bit programs.
+const LONG_MODE: u64 = 0x33;
+
+const ARCH_SET_CPUID: u64 = 0x1012;
+
+fn signal_name(signal: i32) -> String {
+    Signal::try_from(signal).map_or_else(|_| format!("signal {signal}"), |signal| signal.to_string())
+}
+
+impl Machine {
+    pub fn process(&mut self, process: Pid) -> &mut Process {
+        self.processes.get_mut(&process).expect("only living processes are handled")
+    }
+
+    pub(super) fn add_process(&mut self, tracee: Tracee, job: JobId, command: String) -> Result<&mut Process> {
+        let process = Process {
+            job,
+            handle: sys::open_process(tracee.0)?,
+            command,
+            is_stopped: false,
+            waiting_parent: None,
+            foreign_signals: 0,
+            handles_segmentation_faults: false,
+            processor_nanos: 0,
+        };
+        self.threads.insert(tracee, Thread::new(tracee.0));
+        Ok(self.processes.entry(tracee.0).insert_entry(process).into_mut())
+    }
+
+    /// Takes in the thread or the process that a thread has just created.
+    pub(super) fn adopt_child(&mut self, parent: Tracee, is_vfork: bool) -> Result<()> {
+        let child = Tracee(parent.event_message()? as Pid);
+        self.next_stop(child, false)?;
+
+        let registers = parent.registers()?;
+        let process = self.thread(parent).process;
+        if registers.orig_rax == Sysno::clone.id() as u64 && registers.rdi & libc::CLONE_THREAD as u64 != 0 {
+            self.threads.insert(child, Thread::new(process));
+        } else {
+            let &mut Process { job, ref command, handles_segmentation_faults, .. } = self.process(process);
+            let command = command.clone();
+            let new = self.add_process(child, job, command)?;
+            new.handles_segmentation_faults = handles_segmentation_faults;
+            new.waiting_parent = is_vfork.then_some(parent);
+        }
+
+        if is_vfork {
+            self.thread(parent).state = State::Suspended;
+        }
+        if self.threads.len() > MOST_THREADS {
+            return refuse(format!("brought its machine to the limit of {MOST_THREADS} threads and processes"));
+        }
+        Ok(())
+    }
+
+    /// Prepares a process that has loaded a new executable, before its first instruction.
+    pub(super) fn finish_exec(&mut self, tracee: Tracee) -> Result<()> {
+        let pid = tracee.0;
+        self.threads.retain(|&other, thread| thread.process != pid || other == tracee);
+        self.timers.remove_posix_timers_of(pid);
+        self.release_parent(pid);
+        self.activity += 1;
+
+        let path = fs::read_link(format!("/proc/{pid}/exe"))?;
+        let process = self.process(pid);
+        process.command = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+        process.handles_segmentation_faults = false;
+        let path = path.to_string_lossy().into_owned();
+        if self.executables.insert(path.clone()) {
+            self.outputs.push(Output::Executed { path });
+        }
+
+        self.step(tracee)?;
+        let registers = tracee.registers()?;
+        if registers.cs != LONG_MODE {
+            return refuse("is a 32-bit program");
+        }
+        self.edit_auxiliary_vector(tracee, registers.rsp)?;
+
+        // Not every processor can trap `cpuid`. On the others, programs see the real features.
+        self.inject(tracee, Sysno::arch_prctl, &[ARCH_SET_CPUID, 0])?;
+        Ok(())
+    }
+
+    /// Hides the vDSO, so that clocks are system calls, and replaces the random bytes for stack protectors.
+    fn edit_auxiliary_vector(&mut self, tracee: Tracee, stack: u64) -> Result<()> {
+        let [argument_count] = tracee.read_words(stack)?;
+        let mut address = stack + 8 * (argument_count + 2);
+        while tracee.read_words(address)? != [0] {
+            address += 8;
+        }
+
+        address += 8;
+        loop {
+            match tracee.read_words(address)? {
+                [libc::AT_NULL, _] => return Ok(()),
+                [libc::AT_SYSINFO_EHDR, _] => tracee.write_words(address, &[libc::AT_IGNORE, 0])?,
+                [libc::AT_RANDOM, bytes] => tracee.write(bytes, &self.random_bytes(16))?,
+                _ => {}
+            }
+            address += 16;
+        }
+    }
+
+    fn release_parent(&mut self, process: Pid) {
+        let parent = self.process(process).waiting_parent.take();
+        if let Some(parent) = parent.and_then(|parent| self.threads.get_mut(&parent)) {
+            parent.state = State::Ready;
+        }
+    }
+
+    /// Removes a thread that has died, and its process unless it has exited alone.
+    pub(super) fn bury(&mut self, tracee: Tracee, status: i32) -> Result<()> {
+        let thread = self.threads.remove(&tracee).expect("it has just run");
+        if thread.is_exiting_alone {
+            self.release_last_thread(thread.process);
+        } else {
+            self.bury_process(thread.process, status)?;
+        }
+        self.bury_killed_processes()?;
+
+        // The kernel has changed the futexes for `pthread_join` and for robust mutexes, but cannot see the tracer's waiters.
+        self.wake_changed_futexes()?;
+        if thread.is_exiting_alone { Ok(()) } else { self.notice_all_signals() }
+    }
+
+    fn release_last_thread(&mut self, process: Pid) {
+        if self.threads.values().filter(|thread| thread.process == process).count() == 1
+            && matches!(self.thread(Tracee(process)).state, State::WaitingToExit)
+        {
+            self.thread(Tracee(process)).state = State::Ready;
+        }
+    }
+
+    /// Removes the processes that SIGKILL has hit. They die without a turn.
+    fn bury_killed_processes(&mut self) -> Result<()> {
+        while let Some(&process) = self.processes.keys().find(|&&process| Tracee(process).is_dying()) {
+            self.bury_process(process, libc::SIGKILL)?;
+        }
+        self.stops.reap_orphans();
+        Ok(())
+    }
+
+    /// Follows up on a SIGKILL that a process has sent to others.
+    pub fn note_kill(&mut self) -> Result<()> {
+        self.bury_killed_processes()?;
+        self.wake_changed_futexes()?;
+        self.notice_all_signals()
+    }
+
+    fn bury_process(&mut self, pid: Pid, mut status: i32) -> Result<()> {
+        let threads: Vec<_> = self.threads.iter().filter(|(_, it)| it.process == pid).map(|(&it, _)| it).collect();
+        for tracee in threads {
+            let own_status = self.await_death(tracee)?;
+            if tracee.0 == pid {
+                status = own_status;
+            }
+            self.threads.remove(&tracee);
+        }
+
+        self.release_parent(pid);
+        self.timers.remove_timers_of(pid);
+        self.activity += 1;
+        let process = self.processes.remove(&pid).expect("it had threads");
+
+        // Its last lines come before its end.
+        self.exchange_with_job(process.job)?;
+        let signal = libc::WTERMSIG(status);
+        if libc::WIFSIGNALED(status)
+            && FAULT_SIGNALS.contains(&signal)
+            && process.foreign_signals & signal_bit(signal) == 0
+        {
+            let fatal =
+                Output::FatalSignal { job: process.job, signal: signal_name(signal), command: process.command };
+            self.outputs.push(fatal);
+        }
+
+        if self.jobs.get(&process.job).is_some_and(|job| job.first_process == pid) {
+            let exit = if libc::WIFSIGNALED(status) {
+                Exit::Signal(signal_name(signal))
+            } else {
+                Exit::Code(libc::WEXITSTATUS(status))
+            };
+            self.outputs.push(Output::Ended { job: process.job, exit });
+        }
+        if self.processes.values().all(|other| other.job != process.job) {
+            self.jobs.remove(&process.job);
+        }
+        Ok(())
+    }
+
+    pub(super) fn kill_processes(&mut self) -> Result<()> {
+        for &process in self.processes.keys() {
+            sys::send_signal(process, libc::SIGKILL)?;
+        }
+        self.bury_killed_processes()
+    }
+}

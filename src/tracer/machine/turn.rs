@@ -1,0 +1,132 @@
+//! One turn of a thread: it runs until it waits, or until it has made as many system calls as the seed allows.
+
+use partita_kernel::Draw;
+
+use super::Machine;
+use super::clock::TICK_NANOS;
+use super::thread::{State, Thread};
+use crate::calls::call::{Call, Outcome};
+use crate::failure::{Failure, Result, refuse};
+use crate::sandbox::filter::FOREIGN_CALL;
+use crate::sys::tracee::{Tracee, Until};
+
+const MOST_CALLS_IN_TURN: u64 = 64;
+
+/// A thread that has made this many calls without a wait polls for something. It then sleeps after each turn, or a simulated second
+/// would take minutes.
+const CALLS_OF_BUSY_LOOP: u64 = 20_000;
+const BUSY_LOOP_SLEEP_NANOS: u64 = 500_000;
+
+/// The sleep of a thread that spins on memory, during which the thread that it waits for can run.
+const SPIN_SLEEP_NANOS: u64 = 1_000_000;
+
+impl Machine {
+    pub fn thread(&mut self, tracee: Tracee) -> &mut Thread {
+        self.threads.get_mut(&tracee).expect("only living threads are handled")
+    }
+
+    pub(super) fn run_turn(&mut self, tracee: Tracee) -> Result<()> {
+        self.clock.now += TICK_NANOS;
+        self.stops.note_progress();
+
+        let process = self.thread(tracee).process;
+        match self.run_calls(tracee) {
+            Err(Failure::Died(status)) => self.bury(tracee, status),
+            Err(Failure::Refused(action)) => refuse(format!("{} {action}", self.processes[&process].command)),
+            other => other,
+        }
+    }
+
+    fn run_calls(&mut self, tracee: Tracee) -> Result<()> {
+        let mut calls_left = 1 + self.schedule.below(MOST_CALLS_IN_TURN);
+        loop {
+            tracee.resume(Until::NextEvent, std::mem::take(&mut self.thread(tracee).signal))?;
+            let status = self.next_stop(tracee, true)?;
+
+            match status >> 16 {
+                libc::PTRACE_EVENT_SECCOMP => {
+                    self.note_call(tracee, &mut calls_left);
+                    let is_in_call = self.handle_call(tracee, calls_left == 0)?;
+                    if is_in_call {
+                        continue;
+                    }
+                }
+                libc::PTRACE_EVENT_CLONE | libc::PTRACE_EVENT_FORK | libc::PTRACE_EVENT_VFORK => {
+                    self.adopt_child(tracee, status >> 16 == libc::PTRACE_EVENT_VFORK)?;
+                }
+                libc::PTRACE_EVENT_EXEC => self.finish_exec(tracee)?,
+                libc::PTRACE_EVENT_STOP if libc::WSTOPSIG(status) != libc::SIGTRAP => {
+                    return self.stop_process(tracee);
+                }
+                libc::PTRACE_EVENT_STOP => {
+                    // The watchdog comes at any real time, so a look that finds nothing must leave no mark.
+                    if !(self.stops.take_interruption() && self.is_spinning(tracee)?) {
+                        continue;
+                    }
+                    self.thread(tracee).state = State::Delayed(self.clock.now + SPIN_SLEEP_NANOS);
+                }
+                _ if libc::WSTOPSIG(status) == libc::SIGSEGV && self.emulate_instruction(tracee)? => {
+                    self.note_call(tracee, &mut calls_left);
+                }
+                _ => {
+                    self.pass_signal(tracee, libc::WSTOPSIG(status))?;
+                    continue;
+                }
+            }
+
+            let now = self.clock.now;
+            let gives_way = calls_left == 0 || !self.urgent.is_empty();
+            let thread = self.thread(tracee);
+            if !matches!(thread.state, State::Ready) {
+                return Ok(());
+            }
+            if gives_way {
+                if thread.calls_since_wait > CALLS_OF_BUSY_LOOP {
+                    thread.state = State::Delayed(now + BUSY_LOOP_SLEEP_NANOS);
+                }
+                return Ok(());
+            }
+        }
+    }
+
+    fn note_call(&mut self, tracee: Tracee, calls_left: &mut u64) {
+        *calls_left = calls_left.saturating_sub(1);
+        self.thread(tracee).calls_since_wait += 1;
+        self.stops.note_progress();
+    }
+
+    /// Handles the system call at which a thread has stopped. Returns whether the kernel has yet to perform it, in which case the
+    /// turn cannot end here.
+    fn handle_call(&mut self, tracee: Tracee, is_last: bool) -> Result<bool> {
+        if tracee.event_message()? == u64::from(FOREIGN_CALL) {
+            return refuse("made a system call of another architecture");
+        }
+
+        let thread = self.thread(tracee);
+        let mut call = Call::at_stop(tracee, thread.process, thread.repeated_call.take().as_deref())?;
+        let outcome = match self.dispatch(&mut call) {
+            Err(Failure::Errno(errno)) => Outcome::Answer(-i64::from(errno)),
+            other => other?,
+        };
+
+        match outcome {
+            Outcome::Pass if is_last => {
+                let result = self.execute(&mut call)?;
+                call.answer(result)?;
+            }
+            Outcome::Pass | Outcome::Proceed => return Ok(true),
+            Outcome::Answer(result) => call.answer(result)?,
+            Outcome::AnswerAfter { result, nanos } => {
+                call.answer(result)?;
+                self.thread(tracee).state = State::Delayed(self.clock.now + nanos);
+            }
+            Outcome::Repeat => {
+                call.rewind()?;
+                self.thread(tracee).repeated_call = Some(Box::new(call));
+            }
+            Outcome::Wait { reason, result_at_deadline } => self.begin_wait(call, reason, result_at_deadline)?,
+            Outcome::WaitToExit => self.thread(tracee).state = State::WaitingToExit,
+        }
+        Ok(false)
+    }
+}

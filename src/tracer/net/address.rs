@@ -1,0 +1,86 @@
+//! Addresses of IPv4 in the memory of a process. All simulated ones are in 127.0.0.0/8.
+
+use std::net::{Ipv4Addr, SocketAddrV4};
+
+use syscalls::Sysno;
+
+use super::Network;
+use crate::calls::call::Call;
+use crate::failure::{Result, fail, refuse};
+use crate::sys::tracee::Tracee;
+
+const ADDRESS_BYTES: i32 = 16;
+
+pub const UNBOUND: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::UNSPECIFIED, 0);
+
+pub fn read_address(tracee: Tracee, address: u64, length: i32) -> Result<SocketAddrV4> {
+    if length < ADDRESS_BYTES {
+        return fail(libc::EINVAL);
+    }
+    let [word] = tracee.read_words(address)?;
+    if i32::from(word as u16) != libc::AF_INET {
+        return fail(libc::EAFNOSUPPORT);
+    }
+    Ok(SocketAddrV4::new(Ipv4Addr::from_bits(((word >> 32) as u32).swap_bytes()), ((word >> 16) as u16).swap_bytes()))
+}
+
+/// Writes an address and its length as `getsockname` does, unless the pointer is null.
+pub fn write_address(tracee: Tracee, place: u64, place_of_length: u64, address: SocketAddrV4) -> Result<()> {
+    if place == 0 {
+        return Ok(());
+    }
+    let family = (libc::AF_INET as u16).to_le_bytes();
+    let bytes = [&family[..], &address.port().to_be_bytes(), &address.ip().octets(), &[0; 8]].concat();
+    let room = tracee.read_int(place_of_length)?.clamp(0, ADDRESS_BYTES);
+    tracee.write(place, &bytes[..room as usize])?;
+    tracee.write_int(place_of_length, ADDRESS_BYTES)
+}
+
+/// Returns the pointer and the length of the address to which a call sends. `header` points to its `msghdr`, if it has one.
+pub fn destination_of(call: &Call, header: u64) -> Result<(u64, i32)> {
+    match call.number {
+        Sysno::sendto => Ok((call.arguments[4], call.int(5))),
+        Sysno::sendmsg | Sysno::sendmmsg => {
+            call.tracee.read_words(header).map(|[address, length]| (address, length as i32))
+        }
+        _ => Ok((0, 0)),
+    }
+}
+
+const fn is_localhost(address: Ipv4Addr) -> bool {
+    matches!(address.octets(), [127, 0, ..])
+}
+
+impl Network {
+    /// Returns the address that a `bind` stands for. The address of a service with several replicas means this one.
+    pub(super) fn bindable(&self, address: SocketAddrV4) -> Result<SocketAddrV4> {
+        let ip = *address.ip();
+        if ip.is_unspecified() || is_localhost(ip) || ip == self.address {
+            Ok(address)
+        } else if matches!(ip.octets(), [127, 128..=255, ..]) {
+            Ok(SocketAddrV4::new(self.address, address.port()))
+        } else {
+            fail(libc::EADDRNOTAVAIL)
+        }
+    }
+
+    /// Returns the source and the destination of the packets from a bound socket to a peer.
+    pub(super) fn route(&self, mut local: SocketAddrV4, mut peer: SocketAddrV4) -> Result<[SocketAddrV4; 2]> {
+        if peer.ip().is_unspecified() {
+            peer.set_ip(Ipv4Addr::LOCALHOST);
+        }
+        if peer.ip().is_multicast() || peer.ip().is_broadcast() {
+            return refuse("used multicast or broadcast");
+        }
+        if !peer.ip().is_loopback() {
+            return fail(libc::ENETUNREACH);
+        }
+
+        if local.ip().is_unspecified() {
+            local.set_ip(if is_localhost(*peer.ip()) { Ipv4Addr::LOCALHOST } else { self.address });
+        } else if is_localhost(*local.ip()) && !is_localhost(*peer.ip()) && *peer.ip() != self.address {
+            return fail(libc::EINVAL);
+        }
+        Ok([local, peer])
+    }
+}

@@ -1,0 +1,243 @@
+//! The messages between Partita and the tracer. Each command has one response.
+
+use std::io::{self, Read, Write};
+use std::net::SocketAddrV4;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+pub use serde_bytes::ByteBuf as Bytes;
+
+/// The working directory and the home of all jobs. It survives a crash.
+pub const DATA_FOLDER: &str = "/partita/data";
+
+/// The place at which machines see the folder of programs.
+pub const PROGRAMS_FOLDER: &str = "/partita/programs";
+
+pub type MachineId = u32;
+pub type JobId = u32;
+
+/// The number of a TCP connection. The tracer numbers the outgoing ones, and Partita the incoming ones.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub enum StreamId {
+    Outgoing(u64),
+    Incoming(u64),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Command {
+    /// Builds the file system. It is the first command.
+    Prepare {
+        programs: Bytes,
+        hosts: String,
+    },
+    AddMachine {
+        machine: MachineId,
+        name: String,
+        address: std::net::Ipv4Addr,
+        seed: u64,
+    },
+    /// Fills the data folder of a machine.
+    Unpack {
+        machine: MachineId,
+        files: Vec<PackedFile>,
+    },
+    Pack {
+        machine: MachineId,
+    },
+    /// Applies the inputs, and runs a machine until it is idle or its slice is over.
+    Run {
+        machine: MachineId,
+        clocks: Clocks,
+        inputs: Vec<Input>,
+    },
+    /// Kills all processes of a machine. Only its data folder stays.
+    Kill {
+        machine: MachineId,
+    },
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Response {
+    Done,
+    Packed(Vec<PackedFile>),
+    Ran(Slice),
+    /// The tracer itself cannot go on.
+    Failed(String),
+}
+
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+pub struct Clocks {
+    pub monotonic: u64,
+    pub wall: u64,
+}
+
+/// The result of running a machine. Its times are readings of that machine's clocks.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Slice {
+    /// The monotonic time at which the slice has ended, and at which its outputs take effect.
+    pub end: u64,
+    pub outputs: Vec<Output>,
+    pub next_monotonic: Option<u64>,
+    pub next_wall: Option<u64>,
+    /// The action of a process that cannot be simulated, as a sentence without its subject. The machine cannot go on.
+    pub refusal: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub enum Input {
+    Start {
+        job: JobId,
+        executable: String,
+        environment: Vec<String>,
+        has_input: bool,
+    },
+    StandardInput {
+        job: JobId,
+        bytes: Bytes,
+    },
+    Connected {
+        stream: StreamId,
+    },
+    Incoming {
+        stream: StreamId,
+        listener: SocketAddrV4,
+        local: SocketAddrV4,
+        peer: SocketAddrV4,
+    },
+    Received {
+        stream: StreamId,
+        bytes: Bytes,
+    },
+    EndOfStream {
+        stream: StreamId,
+    },
+    Failed {
+        stream: StreamId,
+        errno: i32,
+    },
+    /// Stops or resumes the flow of `Output::Sent`, because the stack's buffer is full or has room again.
+    HoldBack {
+        stream: StreamId,
+        is_held: bool,
+    },
+    Datagram {
+        from: SocketAddrV4,
+        to: SocketAddrV4,
+        bytes: Bytes,
+    },
+}
+
+#[derive(Debug, Hash, Serialize, Deserialize)]
+pub enum Output {
+    Printed {
+        job: JobId,
+        is_error: bool,
+        bytes: Bytes,
+    },
+    /// The first process of a job has ended.
+    Ended {
+        job: JobId,
+        exit: Exit,
+    },
+    /// Any process of a job has died of a signal that a fault of its own has raised.
+    FatalSignal {
+        job: JobId,
+        signal: String,
+        command: String,
+    },
+    /// A process has started this executable, for the first time on its machine.
+    Executed {
+        path: String,
+    },
+    Listen {
+        address: SocketAddrV4,
+        backlog: u32,
+        options: Vec<SocketOption>,
+    },
+    StopListening {
+        address: SocketAddrV4,
+    },
+    Accepted {
+        stream: StreamId,
+        options: Vec<SocketOption>,
+    },
+    Connect {
+        stream: StreamId,
+        local: SocketAddrV4,
+        peer: SocketAddrV4,
+        options: Vec<SocketOption>,
+    },
+    SetOption {
+        stream: StreamId,
+        option: SocketOption,
+    },
+    Sent {
+        stream: StreamId,
+        bytes: Bytes,
+    },
+    ShutDown {
+        stream: StreamId,
+    },
+    Closed {
+        stream: StreamId,
+        has_unread_bytes: bool,
+    },
+    /// Stops or resumes the flow of `Input::Received`, because the process does not read or reads again.
+    HoldBack {
+        stream: StreamId,
+        is_held: bool,
+    },
+    Datagram {
+        from: SocketAddrV4,
+        to: SocketAddrV4,
+        bytes: Bytes,
+    },
+}
+
+#[derive(Clone, Debug, Hash, Serialize, Deserialize)]
+pub struct SocketOption {
+    pub level: i32,
+    pub name: i32,
+    pub value: Vec<i32>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub enum Exit {
+    Code(i32),
+    Signal(String),
+    /// The executable could not be started, for this reason.
+    NotStarted(String),
+}
+
+/// An entry of a data folder. A folder comes before its entries.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct PackedFile {
+    pub path: Bytes,
+    pub mode: u32,
+    pub content: PackedContent,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub enum PackedContent {
+    Folder,
+    File(Bytes),
+    Link(Bytes),
+}
+
+pub(crate) fn send(pipe: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
+    const HEADER: usize = size_of::<u64>();
+    let mut frame =
+        postcard::to_extend(message, vec![0; HEADER]).map_err(|error| io::Error::other(error.to_string()))?;
+    let length = (frame.len() - HEADER) as u64;
+    frame[..HEADER].copy_from_slice(&length.to_le_bytes());
+    pipe.write_all(&frame)
+}
+
+pub(crate) fn receive<T: DeserializeOwned>(pipe: &mut impl Read) -> io::Result<T> {
+    let mut header = [0; size_of::<u64>()];
+    pipe.read_exact(&mut header)?;
+
+    let mut frame = Vec::new();
+    pipe.take(u64::from_le_bytes(header)).read_to_end(&mut frame)?;
+    postcard::from_bytes(&frame).map_err(|error| io::Error::other(error.to_string()))
+}

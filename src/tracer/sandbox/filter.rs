@@ -1,0 +1,59 @@
+//! The seccomp filter, which decides at which system calls a thread stops.
+
+use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_K, BPF_LD, BPF_RET, BPF_W, sock_filter};
+use syscalls::Sysno;
+
+/// The calls that reveal nothing of the real world, never block, and wake nobody. They run without a stop.
+#[rustfmt::skip]
+const UNWATCHED: [Sysno; 41] = {
+    use Sysno::*;
+    [
+        mmap, munmap, mprotect, brk, madvise, mremap, msync, membarrier,
+        rt_sigprocmask, rt_sigreturn, rt_sigpending, sigaltstack,
+        getpid, gettid, getppid, getuid, geteuid, getgid, getegid, getresuid, getresgid, getpgrp, uname, umask,
+        lseek, pread64, preadv, access, faccessat, faccessat2, readlink, readlinkat, getdents64, getcwd, dup, fadvise64,
+        arch_prctl, set_robust_list, set_tid_address, prlimit64, getrlimit,
+    ]
+};
+
+const X86_64: u32 = 0xc000_003e;
+
+/// The offsets of fields in `seccomp_data`.
+const NUMBER: u32 = 0;
+const ARCHITECTURE: u32 = 4;
+const FIRST_ARGUMENT: u32 = 16;
+
+/// The message of a stop at a call of another architecture, such as i386.
+pub const FOREIGN_CALL: u32 = 1;
+
+const fn load(offset: u32) -> sock_filter {
+    sock_filter { code: (BPF_LD | BPF_W | BPF_ABS) as u16, jt: 0, jf: 0, k: offset }
+}
+
+const fn skip_if_equal(value: u32, if_equal: u8, otherwise: u8) -> sock_filter {
+    sock_filter { code: (BPF_JMP | BPF_JEQ | BPF_K) as u16, jt: if_equal, jf: otherwise, k: value }
+}
+
+const fn finish(action: u32) -> sock_filter {
+    sock_filter { code: (BPF_RET | BPF_K) as u16, jt: 0, jf: 0, k: action }
+}
+
+pub fn instructions() -> Vec<sock_filter> {
+    let stop = finish(libc::SECCOMP_RET_TRACE);
+    let allow = finish(libc::SECCOMP_RET_ALLOW);
+
+    let mut program = vec![
+        load(ARCHITECTURE),
+        skip_if_equal(X86_64, 1, 0),
+        finish(libc::SECCOMP_RET_TRACE | FOREIGN_CALL),
+        load(NUMBER),
+    ];
+    for call in UNWATCHED {
+        program.extend([skip_if_equal(call.id() as u32, 0, 1), allow]);
+    }
+
+    // Only the action for SIGSEGV matters to the tracer, which uses that signal to emulate instructions.
+    program.extend([skip_if_equal(Sysno::rt_sigaction.id() as u32, 1, 0), stop]);
+    program.extend([load(FIRST_ARGUMENT), skip_if_equal(libc::SIGSEGV as u32, 0, 1), stop, allow]);
+    program
+}

@@ -1,0 +1,119 @@
+//! The isolation of processes from the host and from each other. It guards against accidents, and not against hostile code.
+
+pub mod archive;
+pub mod filter;
+pub mod launch;
+pub mod root;
+pub mod self_test;
+
+use std::fs::{self, File};
+use std::io;
+use std::os::fd::{AsRawFd, OwnedFd};
+use std::path::PathBuf;
+
+use nix::sched::{CloneFlags, setns, unshare};
+use nix::sys::prctl::set_pdeathsig;
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
+use nix::sys::signal::Signal;
+use nix::unistd::{getegid, geteuid};
+
+use crate::sys;
+
+/// The user and the group of all processes. Many servers refuse to run as root.
+pub const USER_ID: u32 = 1_000;
+
+/// The folders of a machine's disk that a crash empties, with the places at which they are mounted.
+const VOLATILE_FOLDERS: [(&str, &str); 4] =
+    [("tmp", "/tmp"), ("var-tmp", "/var/tmp"), ("run", "/run"), ("shm", "/dev/shm")];
+
+/// Adds the step that has failed, and the usual remedies, to an error of the start-up.
+fn missing_permission(step: &str, error: impl Into<io::Error>) -> io::Error {
+    io::Error::other(format!(
+        "real processes need private namespaces and ptrace on Linux 5.12 or later, but this computer refused to {step}: {}\n\
+         On Ubuntu 24.04, run `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0`.\n\
+         In Docker, start the container with `--privileged`.\n\
+         Elsewhere, check that `sysctl user.max_user_namespaces` is above 0 and `sysctl kernel.yama.ptrace_scope` is below 3.",
+        error.into()
+    ))
+}
+
+/// Continues as pid 1 of new namespaces. The original process only waits for that one.
+pub fn become_init() -> io::Result<()> {
+    let maps = [
+        ("setgroups", "deny".to_owned()),
+        ("uid_map", format!("{USER_ID} {} 1", geteuid())),
+        ("gid_map", format!("{USER_ID} {} 1", getegid())),
+    ];
+    let namespaces = CloneFlags::CLONE_NEWUSER | CloneFlags::CLONE_NEWPID | CloneFlags::CLONE_NEWNET;
+    unshare(namespaces).map_err(|error| missing_permission("create a user namespace", error))?;
+    for (file, content) in maps {
+        fs::write(format!("/proc/self/{file}"), content)
+            .map_err(|error| missing_permission("map the user", error))?;
+    }
+
+    if sys::fork()?.is_some() {
+        while sys::wait_for_any(0).is_err_and(|error| error.kind() == io::ErrorKind::Interrupted) {}
+        sys::exit(0);
+    }
+    set_pdeathsig(Signal::SIGKILL)?;
+
+    // The tracer holds one end of every simulated socket.
+    let (_, most_files) = getrlimit(Resource::RLIMIT_NOFILE)?;
+    Ok(setrlimit(Resource::RLIMIT_NOFILE, most_files, most_files)?)
+}
+
+/// The namespaces and the disk of one machine.
+#[derive(Debug)]
+pub struct Sandbox {
+    pub name: String,
+    /// The root folder, as the machine's processes see it.
+    pub root: OwnedFd,
+    /// The device number of the disk, which has all files that processes can change.
+    pub device: u64,
+    disk: File,
+    mounts: File,
+    network: File,
+    host_name: File,
+    ipc: File,
+}
+
+impl Sandbox {
+    /// Returns a path by which the tracer reaches the data folder.
+    pub fn data_folder(&self) -> PathBuf {
+        self.disk_folder("data")
+    }
+
+    fn disk_folder(&self, name: &str) -> PathBuf {
+        format!("/proc/self/fd/{}/{name}", self.disk.as_raw_fd()).into()
+    }
+
+    /// Lets the tracer create sockets in the machine's network.
+    pub fn enter_network(&self) -> io::Result<()> {
+        Ok(setns(&self.network, CloneFlags::CLONE_NEWNET)?)
+    }
+
+    fn enter(&self) -> io::Result<()> {
+        for namespace in [&self.network, &self.host_name, &self.ipc, &self.mounts] {
+            setns(namespace, CloneFlags::empty())?;
+        }
+        Ok(())
+    }
+
+    /// Removes whatever does not survive a crash.
+    pub fn forget_volatile_state(&mut self) -> io::Result<()> {
+        unshare(CloneFlags::CLONE_NEWIPC)?;
+        self.ipc = File::open("/proc/self/ns/ipc")?;
+
+        for (folder, _) in VOLATILE_FOLDERS {
+            for entry in fs::read_dir(self.disk_folder(folder))? {
+                let entry = entry?;
+                if entry.file_type()?.is_dir() {
+                    fs::remove_dir_all(entry.path())?;
+                } else {
+                    fs::remove_file(entry.path())?;
+                }
+            }
+        }
+        Ok(())
+    }
+}

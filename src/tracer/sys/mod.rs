@@ -1,0 +1,205 @@
+//! Safe wrappers for the interfaces of the kernel that `nix` lacks, or offers only without real-time signals.
+//!
+//! The tracer has one thread, and several of these functions rely on that.
+
+pub mod takeover;
+pub mod tracee;
+
+use std::ffi::CStr;
+use std::io;
+use std::os::fd::{AsRawFd, BorrowedFd, FromRawFd, OwnedFd};
+use std::ptr;
+
+use libc::{c_int, c_long};
+use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, sigaction};
+
+pub type Pid = i32;
+
+/// The real time between two looks of the watchdog.
+pub const WATCHDOG_PERIOD_MICROS: i64 = 50_000;
+
+fn checked(result: c_long) -> io::Result<c_long> {
+    if result < 0 { Err(io::Error::last_os_error()) } else { Ok(result) }
+}
+
+fn new_descriptor(result: c_long) -> io::Result<OwnedFd> {
+    let number = checked(result)? as c_int;
+    // SAFETY: the kernel has just created this descriptor, so nothing else owns it.
+    Ok(unsafe { OwnedFd::from_raw_fd(number) })
+}
+
+pub fn exit(code: i32) -> ! {
+    // SAFETY: it has no preconditions.
+    unsafe { libc::_exit(code) }
+}
+
+/// Returns the pid of the child in the parent, and `None` in the child.
+pub fn fork() -> io::Result<Option<Pid>> {
+    // SAFETY: the tracer has one thread, so the child inherits no held lock.
+    let pid = checked(unsafe { libc::fork() }.into())? as Pid;
+    Ok((pid != 0).then_some(pid))
+}
+
+/// Waits for any thread to stop or end, and returns it with its status. The watchdog interrupts the wait.
+pub fn wait_for_any(flags: c_int) -> io::Result<Option<(Pid, c_int)>> {
+    let mut status = 0;
+    // SAFETY: the pointer is valid for the call.
+    let pid = checked(unsafe { libc::waitpid(-1, &raw mut status, libc::__WALL | flags) }.into())? as Pid;
+    Ok((pid != 0).then_some((pid, status)))
+}
+
+/// Makes a signal interrupt the tracer's waits at regular intervals, and keeps a closed socket from killing it.
+pub fn start_watchdog() -> io::Result<()> {
+    extern "C" fn interrupt(_: c_int) {}
+
+    for (signal, handler) in
+        [(Signal::SIGALRM, SigHandler::Handler(interrupt)), (Signal::SIGPIPE, SigHandler::SigIgn)]
+    {
+        // SAFETY: the handler does nothing.
+        unsafe { sigaction(signal, &SigAction::new(handler, SaFlags::empty(), SigSet::empty())) }?;
+    }
+    SigSet::empty().thread_set_mask()?;
+
+    let period = libc::timeval { tv_sec: 0, tv_usec: WATCHDOG_PERIOD_MICROS };
+    let timer = libc::itimerval { it_interval: period, it_value: period };
+    // SAFETY: the pointers are valid or null.
+    checked(unsafe { libc::syscall(libc::SYS_setitimer, libc::ITIMER_REAL, &raw const timer, ptr::null::<u8>()) })?;
+    Ok(())
+}
+
+/// Gives all signals their default action, because `exec` keeps the ignored ones.
+pub fn reset_signals() {
+    let default_action = [0_u64; 4];
+    for signal in 1..=64 {
+        // SAFETY: the array has the size of the kernel's `sigaction`, and zero is `SIG_DFL`.
+        unsafe { libc::syscall(libc::SYS_rt_sigaction, signal, default_action.as_ptr(), ptr::null::<u8>(), 8) };
+    }
+}
+
+pub fn send_signal(process: Pid, signal: c_int) -> io::Result<()> {
+    // SAFETY: it takes no pointer.
+    checked(unsafe { libc::kill(process, signal) }.into()).map(drop)
+}
+
+/// Sends the signal of a POSIX timer to a process, or to one of its threads.
+pub fn send_timer_signal(process: Pid, thread: Option<Pid>, signal: c_int, timer: i32, value: u64) -> io::Result<()> {
+    let mut information = [0_i32; 32];
+    information[..8].copy_from_slice(&[signal, 0, libc::SI_TIMER, 0, timer, 0, value as i32, (value >> 32) as i32]);
+    let information = information.as_ptr();
+
+    let result = match thread {
+        // SAFETY: the array has the size of `siginfo_t`.
+        Some(thread) => unsafe { libc::syscall(libc::SYS_rt_tgsigqueueinfo, process, thread, signal, information) },
+        // SAFETY: as above.
+        None => unsafe { libc::syscall(libc::SYS_rt_sigqueueinfo, process, signal, information) },
+    };
+    checked(result).map(drop)
+}
+
+pub fn open_process(process: Pid) -> io::Result<OwnedFd> {
+    // SAFETY: it takes no pointer.
+    new_descriptor(unsafe { libc::syscall(libc::SYS_pidfd_open, process, 0) })
+}
+
+/// Returns a duplicate of a descriptor of another process.
+pub fn copy_descriptor(process: BorrowedFd<'_>, number: c_int) -> io::Result<OwnedFd> {
+    // SAFETY: it takes no pointer.
+    new_descriptor(unsafe { libc::syscall(libc::SYS_pidfd_getfd, process.as_raw_fd(), number, 0) })
+}
+
+/// Marks all descriptors except the standard ones to be closed at `exec`.
+pub fn close_others_at_exec() -> io::Result<()> {
+    // SAFETY: it closes nothing yet.
+    checked(unsafe { libc::syscall(libc::SYS_close_range, 3, u32::MAX, libc::CLOSE_RANGE_CLOEXEC) }).map(drop)
+}
+
+/// Returns the processor time of a process in nanoseconds.
+pub fn processor_time(process: Pid) -> u64 {
+    const SCHEDULER_CLOCK: c_int = 2;
+    let mut time = libc::timespec { tv_sec: 0, tv_nsec: 0 };
+    // SAFETY: the pointer is valid. The call bypasses glibc, whose clocks `partita-std` may have replaced.
+    unsafe { libc::syscall(libc::SYS_clock_gettime, !process << 3 | SCHEDULER_CLOCK, &raw mut time) };
+    time.tv_sec as u64 * 1_000_000_000 + time.tv_nsec as u64
+}
+
+pub fn real_seconds() -> i64 {
+    // SAFETY: a null pointer is allowed.
+    unsafe { libc::syscall(libc::SYS_time, ptr::null::<u8>()) }
+}
+
+/// Makes a mount read-only with all mounts below it, and takes the meaning from its devices and setuid bits.
+pub fn seal_mounts(path: &CStr) -> io::Result<()> {
+    let attributes = [libc::MOUNT_ATTR_RDONLY | libc::MOUNT_ATTR_NOSUID | libc::MOUNT_ATTR_NODEV, 0, 0, 0];
+    set_mount_attributes(path, libc::AT_RECURSIVE, attributes)
+}
+
+/// Makes one mount read-only.
+pub fn protect_mount(path: &CStr) -> io::Result<()> {
+    set_mount_attributes(path, 0, [libc::MOUNT_ATTR_RDONLY, 0, 0, 0])
+}
+
+fn set_mount_attributes(path: &CStr, flags: c_int, attributes: [u64; 4]) -> io::Result<()> {
+    let size = size_of_val(&attributes);
+    // SAFETY: the array has the layout of `mount_attr`.
+    let result = unsafe {
+        libc::syscall(libc::SYS_mount_setattr, libc::AT_FDCWD, path.as_ptr(), flags, attributes.as_ptr(), size)
+    };
+    checked(result).map(drop)
+}
+
+/// Starts the loopback interface of the network namespace of a socket.
+pub fn start_loopback(socket: BorrowedFd<'_>) -> io::Result<()> {
+    let mut request = [0_u8; size_of::<libc::ifreq>()];
+    request[..2].copy_from_slice(b"lo");
+    request[libc::IFNAMSIZ] = libc::IFF_UP as u8;
+    // SAFETY: the array has the layout of `ifreq`, with a name and flags.
+    checked(unsafe { libc::syscall(libc::SYS_ioctl, socket.as_raw_fd(), libc::SIOCSIFFLAGS, request.as_ptr()) })
+        .map(drop)
+}
+
+pub fn fix_addresses() -> io::Result<()> {
+    // SAFETY: it takes no pointer.
+    checked(unsafe { libc::personality(libc::ADDR_NO_RANDOMIZE as libc::c_ulong) }.into()).map(drop)
+}
+
+pub fn install_filter(instructions: &[libc::sock_filter]) -> io::Result<()> {
+    nix::sys::prctl::set_no_new_privs()?;
+    let program = libc::sock_fprog { len: instructions.len() as u16, filter: instructions.as_ptr().cast_mut() };
+
+    // Without this flag, older kernels slow the process down with defences against speculative execution.
+    let flags = libc::SECCOMP_FILTER_FLAG_SPEC_ALLOW;
+    // SAFETY: the program points to its instructions, which the kernel only reads.
+    checked(unsafe { libc::syscall(libc::SYS_seccomp, libc::SECCOMP_SET_MODE_FILTER, flags, &raw const program) })
+        .map(drop)
+}
+
+/// Copies bytes between two descriptors, from `offset` if there is one.
+pub fn send_file(to: BorrowedFd<'_>, from: BorrowedFd<'_>, offset: Option<&mut i64>, count: u64) -> io::Result<i64> {
+    // The watchdog's signal would shorten the copy at a real time.
+    let watchdog = SigSet::from(Signal::SIGALRM);
+    watchdog.thread_block()?;
+
+    let offset = offset.map_or(ptr::null_mut(), ptr::from_mut);
+    // SAFETY: the pointer is valid or null.
+    let result =
+        checked(unsafe { libc::syscall(libc::SYS_sendfile, to.as_raw_fd(), from.as_raw_fd(), offset, count) });
+    watchdog.thread_unblock()?;
+    result
+}
+
+/// Executes `cpuid`, and returns eax, ebx, ecx and edx.
+#[allow(unused_unsafe, reason = "older compilers need the block")]
+pub fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
+    // SAFETY: every x86-64 processor has this instruction.
+    let result = unsafe { std::arch::x86_64::__cpuid_count(leaf, subleaf) };
+    [result.eax, result.ebx, result.ecx, result.edx]
+}
+
+/// Ends the tracer if Partita has closed its pipe or died.
+pub fn exit_if_abandoned() {
+    let mut commands = libc::pollfd { fd: libc::STDIN_FILENO, events: 0, revents: 0 };
+    // SAFETY: the pointer is to one `pollfd`.
+    if unsafe { libc::poll(&raw mut commands, 1, 0) } > 0 {
+        exit(0);
+    }
+}

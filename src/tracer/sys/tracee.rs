@@ -1,0 +1,179 @@
+//! The registers and the memory of a stopped thread, and the requests of ptrace.
+
+use std::io::{self, IoSlice, IoSliceMut};
+use std::mem::MaybeUninit;
+
+use libc::c_int;
+pub use libc::user_regs_struct as Registers;
+use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
+
+use super::{Pid, checked};
+use crate::failure::{Result, fail};
+
+const PAGE_BYTES: u64 = 4_096;
+
+/// The requests that `libc` lacks on some targets.
+const GET_SIGNAL_MASK: u64 = 0x420a;
+const SET_SIGNAL_MASK: u64 = 0x420b;
+
+/// A traced thread.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct Tracee(pub Pid);
+
+/// The next stop at which a resumed thread returns to the tracer, besides those for the filter and for signals.
+#[derive(Clone, Copy)]
+pub enum Until {
+    NextEvent,
+    SystemCall,
+    NextInstruction,
+}
+
+impl Tracee {
+    /// # Safety
+    /// `address` and `data` must be valid for the request.
+    unsafe fn request(self, request: impl Into<i64>, address: u64, data: u64) -> io::Result<()> {
+        // SAFETY: the caller has promised that.
+        checked(unsafe { libc::syscall(libc::SYS_ptrace, request.into(), self.0, address, data) }).map(drop)
+    }
+
+    pub fn seize(self) -> io::Result<()> {
+        let options = libc::PTRACE_O_EXITKILL
+            | libc::PTRACE_O_TRACESYSGOOD
+            | libc::PTRACE_O_TRACESECCOMP
+            | libc::PTRACE_O_TRACECLONE
+            | libc::PTRACE_O_TRACEFORK
+            | libc::PTRACE_O_TRACEVFORK
+            | libc::PTRACE_O_TRACEEXEC;
+        // SAFETY: it takes no pointer.
+        unsafe { self.request(libc::PTRACE_SEIZE, 0, options as u64) }
+    }
+
+    /// Resumes the thread, and delivers a signal unless that is zero.
+    pub fn resume(self, until: Until, signal: c_int) -> io::Result<()> {
+        let request = match until {
+            Until::NextEvent => libc::PTRACE_CONT,
+            Until::SystemCall => libc::PTRACE_SYSCALL,
+            Until::NextInstruction => libc::PTRACE_SINGLESTEP,
+        };
+        // SAFETY: it takes no pointer.
+        unsafe { self.request(request, 0, signal as u64) }
+    }
+
+    /// Stops a running thread. A stopped thread then treats its next system call as if a signal were pending.
+    pub fn interrupt(self) -> io::Result<()> {
+        // SAFETY: it takes no pointer.
+        unsafe { self.request(libc::PTRACE_INTERRUPT, 0, 0) }
+    }
+
+    pub fn registers(self) -> io::Result<Registers> {
+        let mut registers = MaybeUninit::<Registers>::zeroed();
+        // SAFETY: the pointer has room for all registers.
+        unsafe { self.request(libc::PTRACE_GETREGS, 0, registers.as_mut_ptr() as u64) }?;
+        // SAFETY: any bytes are valid registers.
+        Ok(unsafe { registers.assume_init() })
+    }
+
+    pub fn set_registers(self, registers: &Registers) -> io::Result<()> {
+        // SAFETY: the kernel only reads the registers.
+        unsafe { self.request(libc::PTRACE_SETREGS, 0, std::ptr::from_ref(registers) as u64) }
+    }
+
+    /// Returns the pid of the new child after a `clone`.
+    pub fn event_message(self) -> io::Result<u64> {
+        let mut message = 0_u64;
+        // SAFETY: the pointer has room for one word.
+        unsafe { self.request(libc::PTRACE_GETEVENTMSG, 0, &raw mut message as u64) }?;
+        Ok(message)
+    }
+
+    /// Whether SIGKILL has taken the thread out of its stop.
+    pub fn is_dying(self) -> bool {
+        self.event_message().is_err()
+    }
+
+    /// Returns the `si_code` of the signal at which the thread has stopped. It is positive if the kernel has raised the signal.
+    pub fn signal_code(self) -> io::Result<c_int> {
+        let mut information = [0_i32; 32];
+        // SAFETY: the array has the size of `siginfo_t`.
+        unsafe { self.request(libc::PTRACE_GETSIGINFO, 0, information.as_mut_ptr() as u64) }?;
+        Ok(information[2])
+    }
+
+    /// Sets the mask of blocked signals, and returns the old one.
+    pub fn replace_signal_mask(self, mask: u64) -> io::Result<u64> {
+        let mut old = 0_u64;
+        // SAFETY: the pointer has room for the eight bytes.
+        unsafe { self.request(GET_SIGNAL_MASK as i64, 8, &raw mut old as u64) }?;
+        // SAFETY: the kernel only reads the mask.
+        unsafe { self.request(SET_SIGNAL_MASK as i64, 8, &raw const mask as u64) }?;
+        Ok(old)
+    }
+
+    /// Replaces a word of code, although its page is read-only.
+    pub fn patch_code(self, address: u64, word: u64) -> io::Result<()> {
+        // SAFETY: the address is in the other process.
+        unsafe { self.request(libc::PTRACE_POKETEXT, address, word) }
+    }
+
+    pub fn read(self, address: u64, length: usize) -> Result<Vec<u8>> {
+        let mut bytes = vec![0; length];
+        let remote = [RemoteIoVec { base: address as usize, len: length }];
+        match process_vm_readv(nix::unistd::Pid::from_raw(self.0), &mut [IoSliceMut::new(&mut bytes)], &remote) {
+            Ok(count) if count == length => Ok(bytes),
+            _ => fail(libc::EFAULT),
+        }
+    }
+
+    pub fn write(self, address: u64, bytes: &[u8]) -> Result<()> {
+        let remote = [RemoteIoVec { base: address as usize, len: bytes.len() }];
+        match process_vm_writev(nix::unistd::Pid::from_raw(self.0), &[IoSlice::new(bytes)], &remote) {
+            Ok(count) if count == bytes.len() => Ok(()),
+            _ => fail(libc::EFAULT),
+        }
+    }
+
+    pub fn read_words<const COUNT: usize>(self, address: u64) -> Result<[u64; COUNT]> {
+        let bytes = self.read(address, COUNT * 8)?;
+        Ok(std::array::from_fn(|index| u64::from_le_bytes(bytes.as_chunks().0[index])))
+    }
+
+    /// Writes words, unless the address is null, which many calls allow.
+    pub fn write_words(self, address: u64, words: &[u64]) -> Result<()> {
+        if address == 0 {
+            return Ok(());
+        }
+        self.write(address, &words.iter().flat_map(|word| word.to_le_bytes()).collect::<Vec<_>>())
+    }
+
+    pub fn read_int(self, address: u64) -> Result<i32> {
+        Ok(i32::from_le_bytes(self.read(address, 4)?.as_chunks().0[0]))
+    }
+
+    /// Writes an integer, unless the address is null.
+    pub fn write_int(self, address: u64, value: i32) -> Result<()> {
+        if address == 0 { Ok(()) } else { self.write(address, &value.to_le_bytes()) }
+    }
+
+    /// Reads a path without its final zero.
+    pub fn read_path(self, mut address: u64) -> Result<Vec<u8>> {
+        let mut path = Vec::new();
+        while path.len() < libc::PATH_MAX as usize {
+            let rest_of_page = self.read(address, (PAGE_BYTES - address % PAGE_BYTES) as usize)?;
+            if let Some(end) = rest_of_page.iter().position(|&byte| byte == 0) {
+                path.extend(&rest_of_page[..end]);
+                return Ok(path);
+            }
+            address += rest_of_page.len() as u64;
+            path.extend(rest_of_page);
+        }
+        fail(libc::ENAMETOOLONG)
+    }
+
+    /// Reads an array of `iovec` as addresses and lengths.
+    pub fn read_buffers(self, address: u64, count: u64) -> Result<Vec<[u64; 2]>> {
+        if count > libc::UIO_MAXIOV as u64 {
+            return fail(libc::EINVAL);
+        }
+        (0..count).map(|index| self.read_words(address + 16 * index)).collect()
+    }
+}
