@@ -61,7 +61,6 @@ pub(super) fn suite(
     let program = output.program.clone();
     let settings = runs::SuiteSettings {
         program: &program,
-        changes: &arguments.changes,
         options: &Vec::from_iter(output.options_with(&arguments.changes).into_iter().map(str::to_owned)),
         seeds: arguments.seeds.clone(),
         jobs: arguments.jobs.count(),

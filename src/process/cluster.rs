@@ -114,6 +114,7 @@ fn fill_data_folders(
     for machine in machines.iter_mut().filter(|machine| machine.replica.service.program.has_setup) {
         let setup = machine.replica.service.folder.setups.get(&machine.replica, names, request.cancelled)?;
         machine.log = setup.log.clone();
+        machine.checksum = setup.checksum;
         machine.executables.extend(setup.executables.iter().cloned());
         match &setup.files {
             Ok(files) => {

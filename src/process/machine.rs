@@ -98,7 +98,7 @@ pub(crate) struct Machine {
     /// The latest slice. Its outputs are taken at its end.
     slice: Slice,
     /// A hash of all outputs so far.
-    checksum: u64,
+    pub(crate) checksum: u64,
 }
 
 pub(crate) fn describe_exit(exit: &Exit) -> String {

@@ -166,7 +166,9 @@ impl Node for ProcessNode {
         let hosted = cx.internals().tcp_stack::<HostedMachine>(|| unreachable!("the boot has installed the machine"));
         self.hosted = Some(NoClone::new(hosted));
         cx.ready();
-        self.advance(cx, |machine, _, _| {
+        self.advance(cx, |machine, _, cx| {
+            // This puts the bytes of the boot into the digest.
+            cx.set_timer(Timer::ProcessOutput { checksum: machine.checksum }, Span::ZERO);
             if !machine.is_running {
                 machine.note(Source::Partita, "the machine starts again".to_owned());
                 machine.start_server();

@@ -26,6 +26,8 @@ pub(crate) struct Setup {
     pub(crate) files: Result<Vec<PackedFile>, End>,
     pub(crate) log: Log,
     pub(crate) executables: Vec<String>,
+    /// The hash of its outputs.
+    pub(crate) checksum: u64,
 }
 
 impl Setup {
@@ -86,7 +88,8 @@ fn run_setup(replica: &Replica, names: &Names, cancelled: Option<&'static Atomic
         },
         Err(end) => Err(end),
     };
-    Ok(Setup { files, log: machine.log.into_prelude(), executables: machine.executables.into_iter().collect() })
+    let executables = machine.executables.into_iter().collect();
+    Ok(Setup { files, log: machine.log.into_prelude(), executables, checksum: machine.checksum })
 }
 
 fn await_setup(machines: &mut [Machine], cancelled: Option<&'static AtomicBool>) -> Result<(), End> {

@@ -1,6 +1,6 @@
 //! The names and addresses of a scenario. All addresses are in 127.0.0.0/8, so none of them can be a real machine.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use core::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use partita_host::NodeId;
 use partita_kernel::Span;

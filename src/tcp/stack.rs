@@ -3,7 +3,7 @@
 //! A connection within the machine uses the same segments as any other, but they arrive before the call of the process returns.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::net::SocketAddr;
+use core::net::SocketAddr;
 
 use partita_host::{FutileSegment, NodeId, Segment, SegmentContent};
 use partita_kernel::{Draw, Span, SplitMix64, Time, stable_hash};

@@ -41,7 +41,9 @@ fn serve(responses: &mut File) -> io::Result<()> {
     while let Ok(command) = protocol::receive(&mut commands) {
         protocol::send(responses, &perform(command, &root, &mut machines)?)?;
     }
-    Ok(())
+
+    // The end of the tracer would kill them too, but then nobody would account for their processor time.
+    machines.into_values().try_for_each(|machine| machine.kill().map(drop))
 }
 
 fn perform(command: Command, root: &Root, machines: &mut BTreeMap<MachineId, Machine>) -> io::Result<Response> {

@@ -30,6 +30,7 @@ mod overwrite;
 mod page;
 mod paired;
 mod plot;
+mod processes;
 mod real_histories;
 mod recordings;
 mod repairs;

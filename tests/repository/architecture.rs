@@ -19,34 +19,37 @@ use crate::support;
 const LAYERS: [&[&str]; 10] = [
     &["kernel"],
     &["host"],
-    &["fault"],
+    &["fault", "tcp"],
     &["store", "call"],
     &["load", "service"],
     &["check"],
     &["scenario", "import"],
-    &["explore"],
+    &["explore", "process", "tracer"],
     &["report", "property", "course"],
     &["cli", "playground", "prelude", "std", "tokio"],
 ];
 
 /// Modules that may use a module of their own layer.
-const NEIGHBOURS: [(&str, &str); 4] =
-    [("tokio", "std"), ("property", "report"), ("property", "course"), ("course", "report")];
+const NEIGHBOURS: [(&str, &str); 5] =
+    [("process", "tracer"), ("tokio", "std"), ("property", "report"), ("property", "course"), ("course", "report")];
 
 /// Modules that may not use a module of a lower layer: clients and checkers know no store, stores know no fault.
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
 /// The modules that may use a crate; `docs/internals/dependencies.md` has the reasons.
-const CRATES: [(&str, &[&str]); 18] = [
+const CRATES: [(&str, &[&str]); 21] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),
     ("petgraph", &["host", "check", "scenario"]),
-    ("serde", &["scenario", "import", "explore", "report", "course", "cli", "playground"]),
-    ("serde_json", &["scenario", "import", "explore", "report", "property", "course", "cli", "playground"]),
+    ("serde", &["scenario", "import", "explore", "process", "tracer", "report", "course", "cli", "playground"]),
+    ("serde_json", &["scenario", "import", "explore", "process", "report", "property", "course", "cli", "playground"]),
     ("proptest", &["property"]),
     ("hdrhistogram", &["explore"]),
     ("strsim", &["scenario"]),
     ("tempfile", &["property"]),
+    ("nix", &["tracer"]),
+    ("postcard", &["tracer"]),
+    ("syscalls", &["tracer"]),
     ("clap", &["cli"]),
     ("clap_complete", &["cli"]),
     ("clap_mangen", &["cli"]),

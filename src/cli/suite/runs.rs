@@ -19,7 +19,6 @@ use super::case::{CaseStatus, CaseVerdict, SuiteCase};
 /// The options that all scenarios of a suite share.
 pub(super) struct SuiteSettings<'a> {
     pub(super) program: &'a str,
-    pub(super) changes: &'a [String],
     /// The options that a suggested command repeats.
     pub(super) options: &'a [String],
     /// `None`: each scenario runs under its own seed.

@@ -242,8 +242,8 @@ impl Core {
         let size_bytes = size(body, bodies, &self.posts);
         let is_answer = matches!(body, Body::Call(slot) | Body::Segment(slot) if self.posts.get(slot).is_answer());
         let endpoint = self.answered_endpoint(body);
-        let letter =
-            Letter { journey, kind, size_bytes, is_call: !matches!(body, Body::Message(_)), is_answer, endpoint };
+        let is_call = !matches!(body, Body::Message(_)) && self.datagram_in(body).is_none();
+        let letter = Letter { journey, kind, size_bytes, is_call, is_answer, endpoint };
         let Toll { dropped, is_singled_out, stretch, endpoint_delay, damages, forgeries, astray, copies, touched } =
             self.network.faults.toll(&letter);
         let rejected = if dropped.is_none() { self.forge(&packet, &forgeries, bodies) } else { None };
@@ -334,14 +334,20 @@ impl Core {
         packet.led_astray(taker)
     }
 
-    /// Sends a duplicate of a message. Calls are not duplicated, because their connection filters out repeated segments.
+    /// Sends a duplicate of a message or a datagram. Calls are not duplicated, because their connection filters out repeated
+    /// segments.
     fn send_copy(&mut self, packet: Packet, at: Time, bodies: &mut dyn Bodies) {
-        if let Body::Message(slot) = packet.body {
-            self.census.duplicated += 1;
-            let body = Body::Message(bodies.duplicate(slot));
-            let copy = Packet { number: packet.number + 1, body, ..packet };
-            self.schedule(at, class::DELIVERY, packet.to, Event::Arrive(copy));
-        }
+        let body = if let Body::Message(slot) = packet.body {
+            Body::Message(bodies.duplicate(slot))
+        } else if let Some(datagram) = self.datagram_in(packet.body).cloned() {
+            Body::Segment(self.posts.put(CallPacket::Segment(Box::new(datagram))))
+        } else {
+            return;
+        };
+
+        self.census.duplicated += 1;
+        let copy = Packet { number: packet.number + 1, body, ..packet };
+        self.schedule(at, class::DELIVERY, packet.to, Event::Arrive(copy));
     }
 
     /// Sends a packet that these faults or its link have corrupted. A corrupted call is always lost; a corrupted message is

@@ -51,18 +51,18 @@ impl fmt::Display for Refusal {
             Self::UnknownAddress(address) => return write!(f, "used {address}, an address outside the scenario. Use the name of a service or a replica."),
             Self::Unimplemented(what) => return write!(f, "used {what}, which simulated sockets do not have."),
             Self::NoFilter(error) => return write!(f, "needs a seccomp filter that keeps it from the real network, and Linux refused one: {error}."),
-            Self::OtherSocket => "opened a socket other than TCP, such as UDP or a Unix socket. Only TCP is simulated.",
+            Self::OtherSocket => "opened a socket other than TCP, such as UDP or a Unix socket. A `Program` has only TCP; the kind `process` has all three.",
             Self::BlockingSocket => "used a blocking socket, which would stop the simulation. Use `tokio::net`.",
             Self::RealDescriptor => "waited for a real descriptor, such as a pipe, whose timing cannot be repeated.",
             Self::SharedState => "used a socket or woke a task of another process, as through a client or a channel in a static. All nodes \
                  share a static, so create that value in the main function.",
-            Self::Thread => "started a thread, whose timing cannot be repeated. Use a task or `spawn_blocking`.",
+            Self::Thread => "started a thread, whose timing cannot be repeated. Use a task or `spawn_blocking`, or the kind `process`.",
             Self::SecondRuntime => "built a second runtime. Keep `#[tokio::main]` outside the function that Partita starts.",
-            Self::ChildProcess => "started a child process, which cannot be simulated.",
+            Self::ChildProcess => "started a child process, which only the kind `process` can simulate.",
             Self::BlockingWait => "waited inside `spawn_blocking`, for a task or for time to pass. Such a closure runs while both stand still, \
                  so make it a task.",
             Self::Sleep => "put its thread to sleep, which lets no simulated time pass. Use `tokio::time::sleep`.",
-            Self::FileChange => "tried to change the file system, which all nodes would share. Keep its data in a modelled store.",
+            Self::FileChange => "tried to change the file system, which all nodes would share. Keep its data in a store, or use the kind `process`.",
             Self::RawSocketCall => "made a system call on a socket that Partita does not replace, or that bypasses glibc.",
         })
     }

@@ -49,6 +49,8 @@ pub struct Network {
     sockets: BTreeMap<u64, TcpSocket>,
     listeners: BTreeSet<u64>,
     streams: BTreeMap<StreamId, u64>,
+    /// The inodes of the UDP sockets that are shut down for writing.
+    shut_udp_sockets: BTreeSet<u64>,
     ports_used: u16,
 }
 
@@ -70,6 +72,7 @@ impl Network {
             sockets: BTreeMap::new(),
             listeners: BTreeSet::new(),
             streams: BTreeMap::new(),
+            shut_udp_sockets: BTreeSet::new(),
             ports_used: 0,
         })
     }
@@ -79,6 +82,7 @@ impl Network {
         self.sockets.clear();
         self.listeners.clear();
         self.streams.clear();
+        self.shut_udp_sockets.clear();
     }
 
     fn next_port(&mut self) -> u16 {

@@ -120,7 +120,8 @@ impl Network {
     /// Turns the result of a read on the Unix socket into that of TCP.
     pub fn finish_read(&mut self, id: u64, call: &Call, result: i64) -> Result<i64> {
         if result == 0 || result == -i64::from(libc::ECONNRESET) {
-            let error = if call.transferred == 0 { self.socket(id).error.take() } else { None };
+            // A reset after the end of the stream is an error only for writes.
+            let error = self.socket(id).error.take_if(|&mut errno| call.transferred == 0 && errno != libc::EPIPE);
             return Ok(error.map_or(0, |errno| -i64::from(errno)));
         }
 

@@ -103,6 +103,11 @@ impl Machine {
                 }
                 Ok(Outcome::Pass)
             }
+            (Sysno::shutdown, libc::SHUT_WR | libc::SHUT_RDWR, _) => {
+                self.activity += 1;
+                self.network.shut_udp_sockets.insert(descriptor.metadata.st_ino);
+                Ok(Outcome::Pass)
+            }
             (Sysno::setsockopt, libc::IPPROTO_IP, libc::IP_ADD_MEMBERSHIP) => refuse("joined a multicast group"),
             (Sysno::setsockopt | Sysno::getsockopt, libc::IPPROTO_UDP, UDP_SEGMENT) => fail(libc::ENOPROTOOPT),
             _ => {
@@ -140,6 +145,9 @@ impl Machine {
     ) -> Result<i64> {
         if let errno @ 1.. = getsockopt(&descriptor.copy, sockopt::SocketError)? {
             return fail(errno);
+        }
+        if self.network.shut_udp_sockets.contains(&descriptor.metadata.st_ino) {
+            return fail(libc::EPIPE);
         }
         let peer = match destination_of(call, header)? {
             (0, _) => getpeername::<SockaddrIn>(descriptor.copy.as_raw_fd()).or(fail(libc::EDESTADDRREQ))?.into(),

@@ -7,6 +7,7 @@
 )]
 
 mod grpc;
+mod postgres;
 mod real_pair;
 mod registers;
 

@@ -110,6 +110,15 @@ impl Core {
         self.send(from, to, body, &mut NoBodies);
     }
 
+    /// Returns the packet of UDP that a body holds. Faults treat it as a message, because it has no connection.
+    pub(crate) fn datagram_in(&self, body: Body) -> Option<&Segment> {
+        let Body::Segment(slot) = body else { return None };
+        match self.posts.get(slot) {
+            CallPacket::Segment(segment) if matches!(segment.content, SegmentContent::Datagram { .. }) => Some(segment),
+            _ => None,
+        }
+    }
+
     /// Ends the streams of a process that has died.
     pub(crate) fn close_streams(&mut self, node: NodeId) {
         let is_silent = self.is_silent(node);

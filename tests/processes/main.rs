@@ -1,0 +1,10 @@
+//! The tests that start real processes. They need user namespaces and the servers of `examples/processes/install`, and fail without
+//! them. Cargo builds them only if they are named: `cargo test --profile ci --test processes`.
+
+mod examples;
+mod faults;
+mod isolation;
+mod linux;
+mod mistakes;
+mod repetition;
+mod support;
