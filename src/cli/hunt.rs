@@ -29,6 +29,10 @@ use super::{corpus, design, files, shrink, writing};
 
 /// The number of seeds, unless `--seeds` or `--time` sets the budget.
 const SEEDS: u64 = 2_000;
+const SEEDS_OF_PROCESSES: u64 = 32;
+
+/// The time between two lines on the progress of real processes, outside a terminal.
+const LINES_APART: Duration = Duration::from_secs(30);
 
 /// Combines random faults and loads to find rare bugs that damage data.
 ///
@@ -41,7 +45,7 @@ pub(super) struct HuntArguments {
     /// A scenario file, the name of a bundled scenario, or - for standard input.
     #[arg(value_name = "FILE|NAME")]
     scenario: String,
-    /// The seeds, without the end; by default 0..2000, or as many as fit into --time.
+    /// The seeds, without the end; by default 0..2000, 0..32 with real processes, or as many as fit into --time.
     #[arg(long, value_name = "A..B", value_parser = many::seeds)]
     seeds: Option<Range<u64>>,
     /// Starts no further seed after this time, such as 60s. A failure is still shrunk.
@@ -70,6 +74,9 @@ pub(super) struct HuntArguments {
     /// The output format.
     #[arg(long, value_enum, default_value = "human")]
     format: OutputFormat,
+    /// The folder of `--programs`, which suggested commands repeat.
+    #[arg(skip)]
+    programs_folder: Option<String>,
 }
 
 /// A failure that has been repeated.
@@ -104,7 +111,6 @@ pub(super) fn hunt(
 ) -> Result<u8, CommandError> {
     let (document, scenario) =
         design::searched(registry, &arguments.scenario, &arguments.changes, arguments.design, output)?;
-    super::programs::refuse_search("hunt", &scenario)?;
     let upgrades = scenario
         .upgraded_designs(&document, registry)
         .map_err(|says| CommandError::usage(format!("error: {says}")))?;
@@ -119,7 +125,10 @@ pub(super) fn hunt(
     arguments.check_destinations()?;
 
     let time = arguments.time.map(|time| Span::from_nanos(time.as_nanos() / (1 + upgrades.len() as u64)));
-    let arguments = HuntArguments { time, ..arguments.clone() };
+    let usual_seeds = if scenario.has_processes() { SEEDS_OF_PROCESSES } else { SEEDS };
+    let seeds = arguments.seeds.clone().unwrap_or(0..if time.is_some() { u64::MAX } else { usual_seeds });
+    let programs_folder = output.programs.clone();
+    let arguments = HuntArguments { time, seeds: Some(seeds), programs_folder, ..arguments.clone() };
     let mut report = match hunt_design(registry, &document, &scenario, &arguments, output)? {
         Continue(report) => report,
         Break(exit_code) => return Ok(exit_code),
@@ -192,7 +201,7 @@ fn hunt_design(
     arguments: &HuntArguments,
     output: &mut Output<'_>,
 ) -> Result<ControlFlow<u8, DesignReport>, CommandError> {
-    let (hunt, elapsed) = search(scenario, arguments)?;
+    let (hunt, elapsed) = search(scenario, arguments, output)?;
     let mut outcome =
         HuntOutcome { arguments, report: HuntReport { scenario, hunt: &hunt }, elapsed, catch: None, doubt: None };
 
@@ -232,7 +241,7 @@ fn hunt_design(
 
 impl HuntArguments {
     fn seeds(&self) -> Range<u64> {
-        self.seeds.clone().unwrap_or(0..if self.time.is_some() { u64::MAX } else { SEEDS })
+        self.seeds.clone().expect("the command has filled in the default")
     }
 
     fn check_destinations(&self) -> Result<(), CommandError> {
@@ -245,12 +254,20 @@ impl HuntArguments {
     fn search_of_same_file(&self, program: &str, command: &str) -> String {
         let changes = self.changes.iter().flat_map(|change| ["--set", change]);
         let options = self.design.then_some("--design").into_iter().chain(changes);
-        let words = [program, command, &self.scenario].into_iter().chain(options);
+        self.typed([program, command, &self.scenario].into_iter().chain(options))
+    }
+
+    fn typed<'w>(&'w self, words: impl IntoIterator<Item = &'w str>) -> String {
+        let words = words.into_iter().chain(self.programs_folder.iter().flat_map(|folder| ["--programs", folder]));
         words.map(shell_word).collect::<Vec<_>>().join(" ")
     }
 }
 
-fn search(scenario: &Scenario, arguments: &HuntArguments) -> Result<(Hunt, Duration), CommandError> {
+fn search(
+    scenario: &Scenario,
+    arguments: &HuntArguments,
+    output: &mut Output<'_>,
+) -> Result<(Hunt, Duration), CommandError> {
     let time = TimeLimit::new(arguments.time);
     let scenario = scenario.clone().cancelled_by(time.cancelled());
     let seeds = arguments.seeds();
@@ -263,6 +280,7 @@ fn search(scenario: &Scenario, arguments: &HuntArguments) -> Result<(Hunt, Durat
     };
     let bar = ProgressBar::new(seeds.end - seeds.start)
         .with_style(ProgressStyle::with_template(template).expect("the template is right"));
+    let mut next_line = Duration::ZERO;
     let watch = |hunt: &Hunt| {
         if let Some((seed, failure)) = &hunt.found {
             note_refutation(|| {
@@ -271,11 +289,24 @@ fn search(scenario: &Scenario, arguments: &HuntArguments) -> Result<(Hunt, Durat
         }
         bar.set_position(hunt.runs);
         bar.set_message(counted(hunt.exposure.faults, "fault"));
+
+        if bar.is_hidden() && scenario.has_processes() && hunt.found.is_none() && bar.elapsed() >= next_line {
+            next_line = bar.elapsed() + LINES_APART;
+            let total = bar.length().filter(|_| arguments.time.is_none());
+            output.hint(&progress_line(hunt.runs, total, bar.elapsed()));
+        }
     };
 
     let result = quietly(|| Hunt::run(&scenario, seeds, arguments.parallel.count(), &|| time.is_over(), watch));
     bar.finish_and_clear();
     result
+}
+
+fn progress_line(runs: u64, total: Option<u64>, elapsed: Duration) -> String {
+    let done = format!("no failure in {} after {}s", counted(runs, "seed"), elapsed.as_secs());
+    let Some(total) = total else { return done };
+    let minutes = (elapsed.as_secs_f64() / runs as f64 * total as f64 / 60.0).ceil();
+    format!("{done}; all {total} may take {}", counted(minutes as u64, "minute"))
 }
 
 /// Shrinks a failure, and writes it wherever the user wants it.
@@ -386,9 +417,9 @@ impl HuntOutcome<'_> {
         let repeated = self.command(program, &(*seed..seed + 1));
         let mut next = match &self.arguments.out {
             Some(path) => {
-                let program = shell_word(program);
-                let file = shell_word(&files::operand(&path.display().to_string()));
-                format!("why:      {program} why {file}\nagain:    {program} run {file}")
+                let file = files::operand(&path.display().to_string());
+                let [why, again] = ["why", "run"].map(|command| self.arguments.typed([program, command, &file]));
+                format!("why:      {why}\nagain:    {again}")
             }
             None => format!("keep:     {repeated} --out bug.json"),
         };

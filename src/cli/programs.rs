@@ -25,11 +25,11 @@ pub(super) fn allow(folder: &str, _: &Registry) -> Result<Registry, CommandError
     Err(CommandError::usage(format!("error: --programs {folder}: real processes need Linux on x86-64")))
 }
 
-/// Refuses a search that would make hundreds of runs, or draw faults that processes cannot have.
+/// Refuses a search that would make hundreds of runs, or copy a run in progress.
 pub(super) fn refuse_search(command: &str, scenario: &Scenario) -> Result<(), CommandError> {
     if scenario.has_processes() {
         return Err(CommandError::usage(format!(
-            "error: `{command}` cannot use real processes; write the faults into the file, and try seeds with `sweep`"
+            "error: `{command}` cannot use real processes; `hunt` and `weaknesses` search them for failures"
         )));
     }
     Ok(())

@@ -124,7 +124,9 @@ pub(super) fn run(
         }
     }
 
-    let wanted = arguments.wanted_records();
+    // A refuted run would have to be repeated for the trace in its folder, which takes seconds with real processes.
+    let mut wanted = arguments.wanted_records();
+    wanted.export |= scenario.has_processes() && arguments.out.is_some();
     let (mut run, elapsed) = memory::run_within_limit(&scenario, seed, wanted, output)?;
     let is_interrupted = || interrupted().load(Ordering::Relaxed);
     if !arguments.check_determinism && !is_interrupted() {
@@ -195,7 +197,8 @@ fn finish(
     let RunFiles { scenario, arguments, .. } = files;
     compare_with_stored_run(&arguments.chosen.scenario, run, output);
     let is_text = arguments.format == OutputFormat::Human;
-    let searches = is_text && !arguments.no_why && matches!(run.verdict, Verdict::Refuted(_));
+    let searches =
+        is_text && !arguments.no_why && !scenario.has_processes() && matches!(run.verdict, Verdict::Refuted(_));
     if searches {
         note_refutation(|| "the run itself. `--no-why` prints its report without any repeat.".to_owned());
 

@@ -40,9 +40,10 @@ pub(super) struct ShrinkArguments {
     /// The output file for the minimal scenario.
     #[arg(long, value_name = "SMALLER.json")]
     out: PathBuf,
-    /// The maximum number of runs, such as 2000 or "2000 runs"; or a time limit instead, such as 60s.
-    #[arg(long, value_name = "RUNS|DURATION", default_value = "2000 runs", value_parser = budget)]
-    budget: ShrinkLimits,
+    /// The maximum number of runs, such as 500 or "500 runs"; or a time limit instead, such as 60s. By default 2000 runs, or 40
+    /// with real processes.
+    #[arg(long, value_name = "RUNS|DURATION", value_parser = budget)]
+    budget: Option<ShrinkLimits>,
     /// A time limit in addition to the run limit, such as 60s.
     #[arg(long, value_name = "DURATION", value_parser = duration)]
     time: Option<Span>,
@@ -76,9 +77,6 @@ pub(super) fn duration(text: &str) -> Result<Span, String> {
     crate::scenario::duration(text).map_err(|error| error.to_string())
 }
 
-/// The default limit on the number of runs for shrinking.
-const BUDGET: u64 = 2_000;
-
 /// The time between two lines of progress outside a terminal.
 const LINES_APART: Duration = Duration::from_secs(15);
 
@@ -92,8 +90,9 @@ pub(super) fn run(
     let seed = seed.unwrap_or(scenario.seed);
     Destination::scenario("--out", &arguments.out).check()?;
     let (runs, limit) = match arguments.budget {
-        ShrinkLimits::Runs(runs) => (runs, None),
-        ShrinkLimits::Time(time) => (u64::MAX, Some(time)),
+        None => (Shrinking::usual_budget(&scenario), None),
+        Some(ShrinkLimits::Runs(runs)) => (runs, None),
+        Some(ShrinkLimits::Time(time)) => (u64::MAX, Some(time)),
     };
     let time = TimeLimit::new(limit.into_iter().chain(arguments.time).min());
     let scenario = scenario.cancelled_by(time.cancelled());
@@ -144,12 +143,13 @@ pub(super) fn run(
 
 /// Shrinks a run within the default budget, or until the user interrupts.
 pub(super) fn with_progress(registry: &Registry, scenario: &Scenario, seed: u64) -> Result<Shrunk, ShrinkError> {
-    let progress = Progress::new(scenario, Some(BUDGET));
+    let budget = Shrinking::usual_budget(scenario);
+    let progress = Progress::new(scenario, Some(budget));
     let watch = |runs, size| progress.show(runs, size);
     let is_over = || interrupted().load(Ordering::Relaxed);
 
     let outcome =
-        Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, BUDGET) }.shrink(scenario, seed);
+        Shrinking { is_over: &is_over, watch: &watch, ..Shrinking::new(registry, budget) }.shrink(scenario, seed);
     progress.bar.finish_and_clear();
     outcome
 }

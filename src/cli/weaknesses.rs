@@ -70,7 +70,9 @@ pub(super) fn weaknesses(
 ) -> Result<u8, CommandError> {
     let Chosen { scenario: name, changes, .. } = &arguments.chosen;
     let (document, scenario) = design::searched(registry, name, changes, arguments.design, output)?;
-    super::programs::refuse_search("weaknesses", &scenario)?;
+    if arguments.repair.is_some() {
+        super::programs::refuse_search("weaknesses --repair", &scenario)?;
+    }
     output.warn(&scenario.warnings);
 
     let folder =
@@ -102,6 +104,7 @@ pub(super) fn weaknesses(
     let program = output.program.clone();
     let name = written.as_ref().map_or(name, |file| &file.name);
     let options = arguments.repeated_options(written.is_some());
+    let options = [options, output.options_with(&[]).into_iter().map(str::to_owned).collect()].concat();
     let options: Vec<_> = options.iter().map(String::as_str).collect();
     let audience = &Audience {
         program: &program,

@@ -12,7 +12,7 @@ use crate::explore::needed_faults::NeededFaults;
 use crate::explore::origin::{FoundBy, Origin};
 use crate::explore::remedies::repair::KeptFile;
 use crate::explore::remedies::{Advice, FailingFile, FollowedDesign, Inquirer, Inquiry, Judge, SearchBudget};
-use crate::report::{Audience, GivenFile, SearchReport, SearchText, why_document, why_head};
+use crate::report::{Audience, GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
 use crate::scenario::{Document, Registry, Run, Scenario, WantedRecords};
 
 use super::design;
@@ -59,7 +59,6 @@ pub(super) fn why(
 ) -> Result<u8, CommandError> {
     let Chosen { scenario: name, seed, changes } = &arguments.chosen;
     let (document, scenario) = files::with_document(registry, name, changes, &[])?;
-    super::programs::refuse_search("why", &scenario)?;
     let (run, _) = memory::run_within_limit(&scenario, seed.unwrap_or(scenario.seed), WantedRecords::CAUSES, output)?;
     memory::tell_missing_records(&run, output);
     let interrupted = wait_at_next_interrupt();
@@ -70,7 +69,9 @@ pub(super) fn why(
 
     let program = output.program.clone();
     let printed_changes = without_removals(changes, &document);
-    let options = set_options(&printed_changes);
+    let programs = output.programs.clone();
+    let mut options = set_options(&printed_changes);
+    options.extend(programs.iter().flat_map(|folder| ["--programs", folder]));
     let audience =
         Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
     let (design, remarks) = design::followed(registry, name, changes, run.verdict.class().is_some())?;
@@ -82,8 +83,13 @@ pub(super) fn why(
         output.say_in_colour(&why_head(&file.run, found_by.as_ref(), &remarks, &audience));
     }
 
-    let mut is_interrupted = false;
-    let report = file.run.verdict.class().map(|_| {
+    let is_refuted = file.run.verdict.class().is_some();
+    if is_human && is_refuted && scenario.has_processes() {
+        output.say(&why_without_search(&file.run, &file.needed, output.width));
+    }
+
+    let mut is_interrupted = scenario.has_processes() && interrupted.load(Ordering::Relaxed);
+    let report = (is_refuted && !scenario.has_processes()).then(|| {
         let (advice, panics) = search(registry, arguments, &file, design.as_ref());
         is_interrupted = advice.found.end.is_none();
         report(registry, &advice, &file, design.as_ref(), changes, &audience).with_panics(&panics)

@@ -58,7 +58,10 @@ pub(crate) fn start(
 
     let mut cluster = Cluster { folder: Arc::clone(&services[0].1.folder), machines: Vec::new() };
     for machine in machines {
+        // The files of the first start, such as a generated configuration, are not what a loss of power should test.
         let node = machine.replica.node;
+        machine.tell_tracer(&Command::Sync { machine: node.0 })?;
+
         let endpoints = request.endpoints.iter().map(ToString::to_string).collect();
         let hosted = Arc::new(HostedMachine { machine: Mutex::new(machine), endpoints });
         simulation.install_tcp_stack(node, hosted.clone());
@@ -115,6 +118,7 @@ fn fill_data_folders(
         let setup = machine.replica.service.folder.setups.get(&machine.replica, names, request.cancelled)?;
         machine.log = setup.log.clone();
         machine.checksum = setup.checksum;
+        machine.setup = Some(Arc::clone(&setup));
         machine.executables.extend(setup.executables.iter().cloned());
         match &setup.files {
             Ok(files) => {
@@ -187,13 +191,19 @@ impl ExternalRun for Cluster {
 
     fn take_records(&self) -> ExternalRecords {
         let mut logs = Vec::new();
+        let mut lines = Vec::new();
         let mut executables = BTreeSet::new();
         for hosted in &self.machines {
             let mut machine = lock(&hosted.machine);
             machine.finish_lines();
+            lines.extend(machine.log.news(machine.replica.node, machine.boot));
             logs.push((machine.replica.name.clone(), std::mem::take(&mut machine.log).to_text(machine.boot)));
             executables.append(&mut machine.executables);
         }
-        ExternalRecords { logs, environment: self.folder.fingerprints.describe(&self.folder.absolute, &executables) }
+        ExternalRecords {
+            logs,
+            lines,
+            environment: self.folder.fingerprints.describe(&self.folder.absolute, &executables),
+        }
     }
 }

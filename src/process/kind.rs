@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use partita_host::{Birth, Simulation};
-use partita_scenario::input::{Fields, anything, list, service_name, text, titled};
+use partita_scenario::input::{Fields, anything, boolean, list, one_of, service_name, text, titled};
 use partita_store::{
     BootRequest, Crashes, Declaration, Dependency, ExternalRun, ExternalService, Protocol, Tolerance,
 };
@@ -40,6 +40,14 @@ pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Opt
         titled(anything().try_map(setting_value)),
         json!({}),
     );
+    let crashes = fields.optional(
+        "crashes",
+        "The replicas that a hunt may crash at once, with or without a loss of power.",
+        one_of([("all", Crashes::All), ("minority", Crashes::Minority), ("none", Crashes::None)]),
+        json!("all"),
+    );
+    let wrong_clocks =
+        fields.optional("wrong_clocks", "Whether a hunt may set its wall clocks wrong.", boolean(), json!(false));
 
     let settings: Vec<_> = settings?.into_iter().map(|(name, value)| (name.value, value)).collect();
     let is_variable =
@@ -58,6 +66,7 @@ pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Opt
         needs,
         passes_on_to,
         settings,
+        tolerance: Tolerance { clocks: wrong_clocks?, drift_ppb: 0, ..Tolerance::asynchronous(crashes?) },
     })))
 }
 
@@ -88,9 +97,8 @@ impl Protocol for ProcessKind {
         if self.0.passes_on_to.is_some() { declaration.router() } else { declaration }
     }
 
-    /// A random crash may drop unsynced data, which the tracer cannot do.
     fn tolerates(&self) -> Tolerance {
-        Tolerance::asynchronous(Crashes::None)
+        self.0.tolerance
     }
 
     /// Only the code knows the attempts and the timeouts of its calls.

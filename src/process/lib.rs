@@ -14,6 +14,7 @@ mod kind;
 mod log;
 mod machine;
 mod node;
+mod power;
 mod setup;
 mod sockets;
 

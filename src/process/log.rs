@@ -1,9 +1,11 @@
 //! The log of a machine: the lines of its scripts, with simulated times.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write;
 
-use partita_kernel::{Span, Time};
+use partita_host::NodeId;
+use partita_kernel::{Span, Time, stable_hash};
+use partita_store::LoggedLine;
 
 /// A log drops its oldest lines beyond this size.
 const MOST_BYTES: usize = 16 << 20;
@@ -14,6 +16,10 @@ const LINE_BYTES: usize = 64;
 /// A message quotes this many lines, and this many characters of each.
 const QUOTED_LINES: usize = 10;
 const QUOTED_CHARACTERS: usize = 300;
+
+/// A line is no news if its node has printed one of the same form within this time.
+const REPEAT_INTERVAL: Span = Span::from_secs(5);
+const MOST_NEWS: usize = 2_000;
 
 /// The writer of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,6 +32,8 @@ pub(crate) enum Source {
     /// A request to the client, or its answer.
     Exchange,
     Partita,
+    /// The files that a loss of power has changed or spared.
+    Disk,
 }
 
 impl Source {
@@ -36,7 +44,7 @@ impl Source {
             Self::Ready => "ready",
             Self::Client | Self::Exchange => "client",
             Self::Check => "check",
-            Self::Partita => "partita",
+            Self::Partita | Self::Disk => "partita",
         }
     }
 }
@@ -76,6 +84,12 @@ pub(crate) fn shortened(line: &str) -> String {
     }
 }
 
+/// Hashes the words of a line that have no digit.
+fn form_of(text: &str) -> u64 {
+    let words = text.split(|it: char| !it.is_alphanumeric());
+    stable_hash(&Vec::from_iter(words.filter(|word| word.len() > 1 && word.chars().all(char::is_alphabetic))))
+}
+
 impl Log {
     pub(crate) fn add(&mut self, at: Time, source: Source, text: String) {
         self.bytes += text.len() + LINE_BYTES;
@@ -100,6 +114,28 @@ impl Log {
         }
         let quoted: String = last.iter().rev().map(|line| format!("\n| {}", shortened(line))).collect();
         format!("The last lines of `{}` are:{quoted}", source.name())
+    }
+
+    /// Returns the lines after the boot that may matter to a story.
+    pub(crate) fn news(&self, node: NodeId, boot: Span) -> Vec<LoggedLine> {
+        let mut latest_of_form = BTreeMap::new();
+        let mut news = Vec::new();
+        for (number, line) in self.lines.iter().enumerate() {
+            let is_note = line.source == Source::Disk;
+            let Some(nanos) = line.at.as_nanos().checked_sub(boot.as_nanos()) else { continue };
+            if !(is_note || matches!(line.source, Source::Run | Source::Client)) || line.text.trim().is_empty() {
+                continue;
+            }
+
+            let form = form_of(&line.text);
+            let is_repeat =
+                latest_of_form.insert(form, line.at).is_some_and(|at| line.at.since(at) < REPEAT_INTERVAL);
+            if is_note || !is_repeat && news.len() < MOST_NEWS {
+                let text = shortened(&line.text);
+                news.push(LoggedLine { node, at: Time::from_nanos(nanos), number, text, form, is_note });
+            }
+        }
+        news
     }
 
     /// Moves the lines of a setup before the boot.

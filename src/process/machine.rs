@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex};
 
 use partita_host::{NodeId, Reply, RequestId};
 use partita_kernel::{Span, Time, stable_hash};
+use partita_store::Tolerance;
 use partita_tracer::Tracer;
 use partita_tracer::protocol::{Clocks, Command, Exit, Input, JobId, Output, PROGRAMS_FOLDER, Response, Slice};
 
@@ -15,6 +16,7 @@ use crate::client::{Conversation, Question};
 use crate::folder::{Program, ProgramsFolder};
 use crate::lock;
 use crate::log::{Log, Source, printable, shortened};
+use crate::setup::Setup;
 use crate::sockets::Sockets;
 
 /// The monotonic time at the start of the boot. Some programs take a time near zero for "never".
@@ -35,6 +37,7 @@ pub(crate) struct Service {
     pub(crate) needs: Vec<String>,
     pub(crate) passes_on_to: Option<String>,
     pub(crate) settings: Vec<(String, String)>,
+    pub(crate) tolerance: Tolerance,
 }
 
 /// The identity of a replica, and all that its scripts are told.
@@ -86,6 +89,7 @@ pub(crate) struct Machine {
     /// The length of the boot, once it is over. The machine's clocks and its stack stay ahead of the host's by that much.
     pub(crate) boot: Span,
     pub(crate) executables: BTreeSet<String>,
+    pub(crate) setup: Option<Arc<Setup>>,
     pub(crate) is_running: bool,
     /// The lines that the latest check has printed, and its exit once it has ended.
     pub(crate) violations: Vec<String>,
@@ -124,6 +128,7 @@ impl Machine {
             log: Log::default(),
             boot: Span::ZERO,
             executables: BTreeSet::new(),
+            setup: None,
             is_running: false,
             violations: Vec::new(),
             check_exit: None,
@@ -207,6 +212,11 @@ impl Machine {
 
     fn latest_source(&self) -> Source {
         if self.is_running { Source::Run } else { Source::Setup }
+    }
+
+    /// Returns the monotonic time of the machine, as far as no fault has changed its clock.
+    pub(crate) const fn uptime(&self) -> u64 {
+        UPTIME.as_nanos() + self.sockets.stack.now.as_nanos()
     }
 
     const fn monotonic_lead(&self) -> u64 {

@@ -4,8 +4,8 @@ use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
 
 use partita_host::{
-    Context, Directory, End, EndpointId, FutileSegment, NoClone, Node, NodeId, NotDone, Reply, Request, RequestId,
-    Segment, TcpStack,
+    Context, CrashKeeps, CrashLoss, Directory, End, EndpointId, FutileSegment, NoClone, Node, NodeId, NotDone, Reply,
+    Request, RequestId, Segment, TcpStack,
 };
 use partita_kernel::{Span, Time};
 use partita_tracer::protocol::{Clocks, Exit};
@@ -68,6 +68,12 @@ impl TcpStack for HostedMachine {
         if was_running {
             machine.note(Source::Partita, "all processes are killed".to_owned());
         }
+    }
+
+    fn crash_files(&self, keeps: CrashKeeps, draws: &mut dyn FnMut() -> u64, now: Time) -> Option<CrashLoss> {
+        let mut machine = lock(&self.machine);
+        machine.set_time(now);
+        Some(machine.crash_files(keeps, draws()))
     }
 
     fn end_backoffs(&self, now: Time) {

@@ -99,13 +99,11 @@ pub struct Property {
     program: Option<String>,
     regressions: PathBuf,
     cases: u64,
-    budget: u64,
+    budget: Option<u64>,
 }
 
 /// How many random scenarios a test runs by default.
 const CASES: u64 = 64;
-/// How many runs shrinking takes at most by default.
-const BUDGET: u64 = 2_000;
 /// The number of runs between two lines on the progress of shrinking.
 const PROGRESS_EVERY: u64 = 250;
 /// The width of the account of a hunt, in columns.
@@ -116,7 +114,7 @@ impl Property {
     #[must_use]
     pub fn new(registry: Registry) -> Self {
         let regressions = PathBuf::from("tests/regressions");
-        Self { registry, changes: Vec::new(), name: None, program: None, regressions, cases: CASES, budget: BUDGET }
+        Self { registry, changes: Vec::new(), name: None, program: None, regressions, cases: CASES, budget: None }
     }
 
     /// Names the test; the default is the name of its thread. The name determines the seeds of random scenarios, and which saved
@@ -156,10 +154,10 @@ impl Property {
         self
     }
 
-    /// Sets the maximum number of runs for shrinking: 2,000 by default.
+    /// Sets the maximum number of runs for shrinking: by default 2,000, or 40 with real processes.
     #[must_use]
     pub const fn budget(mut self, runs: u64) -> Self {
-        self.budget = runs;
+        self.budget = Some(runs);
         self
     }
 
@@ -473,7 +471,8 @@ impl Tester<'_> {
         let Some(failure) = self.wanted_failure(scenario, &run) else { return Ok(run) };
 
         let judge = |run: &Run| self.failure(run);
-        let Property { registry, budget, .. } = self.property;
+        let registry = &self.property.registry;
+        let budget = self.property.budget.unwrap_or_else(|| Shrinking::usual_budget(scenario));
         let head = format!("{}: {failure}, seed {seed} of {:?}", self.name, scenario.title);
         inform(&format!("{head}; shrinking it in at most {budget} runs"));
         let watch = |runs: u64, size| {
@@ -481,7 +480,7 @@ impl Tester<'_> {
                 inform(&format!("{}: {runs} runs; left: {size}", self.name));
             }
         };
-        let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, *budget) };
+        let shrinking = Shrinking { judge: &judge, watch: &watch, ..Shrinking::new(registry, budget) };
         let shrunk = match shrinking.shrink(scenario, *seed) {
             Ok(shrunk) => shrunk,
             Err(error) => {

@@ -50,7 +50,7 @@ pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
-/// Whether a run had real processes, which the searches cannot use.
+/// Whether a run had real processes.
 pub(super) fn has_processes(run: &Run) -> bool {
     !run.details().processes.logs.is_empty()
 }

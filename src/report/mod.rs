@@ -38,6 +38,7 @@ mod remedies;
 mod repaired;
 mod screen;
 mod served;
+mod server_logs;
 mod shards;
 mod shrunk;
 mod side_by_side;
@@ -116,7 +117,7 @@ pub(crate) use weaknesses::{ReviewText, finding_file, review_document, review_pa
 #[cfg(feature = "playground")]
 pub(crate) use weaknesses::{labelled_repair_document, labelled_review_document};
 #[cfg(feature = "cli")]
-pub(crate) use why::{GivenFile, SearchReport, SearchText, why_document, why_head};
+pub(crate) use why::{GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
 #[doc(hidden)]
 pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use super::deciding_messages::{MessageLine, message_lines};
+use super::deciding_messages::{MessageLine, horizon, message_lines};
 use super::fault_words::{fate_of_message, settings, strength, targets, turns};
 use super::findings::full_explanation;
 use crate::check::finding::{Limit, Measure};
@@ -18,7 +18,8 @@ use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, duration};
 
 use super::history::is_custom_result;
-use super::protocol_steps::{climax, protocol_steps};
+use super::protocol_steps::{climax, first_stimulus, protocol_steps};
+use super::server_logs;
 use super::value_names::ValueNames;
 
 /// The largest number of steps in a summary, and in the story of a run that was not shrunk.
@@ -107,7 +108,8 @@ pub(super) fn story_lines(run: &Run) -> Option<(Vec<StoryLine>, usize)> {
 
     let completions = run.history().operations.iter().map(|operation| operation.completed);
     let last = outer.iter().map(|step| step.at).chain(completions).max();
-    let (inner, left_out) = protocol_steps(run, climax(run).or(last).unwrap_or(Time::MAX));
+    let (mut inner, left_out) = protocol_steps(run, climax(run).or(last).unwrap_or(Time::MAX));
+    inner.extend(logged_steps(run));
     let mut lines = steps(run, inner);
 
     let instants: Vec<_> = lines.iter().map(|step| step.at).collect();
@@ -116,6 +118,12 @@ pub(super) fn story_lines(run: &Run) -> Option<(Vec<StoryLine>, usize)> {
     }
     lines.arrange_by_key(|line| (line.at, line.order));
     Some((lines, left_out))
+}
+
+/// Returns the lines of real servers that may have led to the failure.
+fn logged_steps(run: &Run) -> Vec<(Time, String)> {
+    let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) else { return Vec::new() };
+    server_logs::steps(run, first_stimulus(run).unwrap_or(Time::ZERO), horizon(run, check))
 }
 
 fn happened(text: &mut String, run: &Run) {

@@ -9,9 +9,7 @@ use crate::kernel::{Arrange, Span};
 use crate::load::{Operation, Outcome};
 use crate::scenario::{Run, Scenario};
 
-use super::audience::{
-    Audience, has_processes, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line, wrap,
-};
+use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line, wrap};
 use super::brief::{opening, outcome, was_not_started};
 use super::fault_words::all_targets;
 use super::figures::{early, quantity, words};
@@ -344,7 +342,7 @@ fn next_commands(text: &mut String, run: &Run, audience: &Audience<'_>) {
     if run.verdict != Verdict::Holds {
         let _ = writeln!(text, "again:    {again}");
     }
-    if matches!(run.verdict, Verdict::Refuted(_)) && !has_processes(run) {
+    if matches!(run.verdict, Verdict::Refuted(_)) {
         text.push_str(&why_line(audience, Some(run.seed)));
     }
     text.push_str(&look_line(audience, Some(run.seed), ""));

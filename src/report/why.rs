@@ -113,6 +113,13 @@ pub(crate) fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String]
     paint.finish(&text)
 }
 
+/// Returns the rest of the text for a refuted run of real processes.
+pub(crate) fn why_without_search(run: &Run, needed: &[NeededFaults], width: usize) -> String {
+    let mut text = String::new();
+    needed_sentences(run, needed).iter().for_each(|sentence| wrap(&mut text, sentence, "  ", width));
+    text + "\nNo remedy was searched for, because the settings of real processes are in their scripts.\n"
+}
+
 /// The result of a search, with all that its commands need.
 pub(crate) struct SearchText<'a> {
     pub(crate) found: &'a Remedies,

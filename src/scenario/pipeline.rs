@@ -187,11 +187,6 @@ impl Scenario {
     }
 
     fn profile<'s>(&self, search: &'s DeepSearch) -> Result<&'s SystemProfile, RunError> {
-        if self.has_processes() {
-            return Err(RunError::Processes(
-                "a hunt cannot use real processes: write the faults, and use `sweep`".to_owned(),
-            ));
-        }
         deep::profile(self, search, &|probe, options| self.run_probe(probe, options))
     }
 

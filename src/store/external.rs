@@ -10,6 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
 use partita_host::{NodeId, Simulation};
+use partita_kernel::Time;
 
 /// The settings of one such service.
 pub trait ExternalService: Any + Debug + Send + Sync {
@@ -62,6 +63,21 @@ pub enum ScriptResult {
 pub struct ExternalRecords {
     /// The log of each node, by its name.
     pub logs: Vec<(String, String)>,
+    /// The lines from which a story chooses: those after the boot that do not repeat a recent one.
+    pub lines: Vec<LoggedLine>,
     /// The fingerprints of the things on which a repeat depends: the computer, the folder of programs and each executable.
     pub environment: Vec<(String, String)>,
+}
+
+#[derive(Clone, Debug)]
+pub struct LoggedLine {
+    pub node: NodeId,
+    pub at: Time,
+    /// Its place in the log of its node.
+    pub number: usize,
+    pub text: String,
+    /// A hash of its words without the numbers, which is the same for all lines from one place in a program.
+    pub form: u64,
+    /// Whether Partita has written it.
+    pub is_note: bool,
 }

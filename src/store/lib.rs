@@ -32,7 +32,7 @@ pub use declaration::Declaration;
 #[doc(hidden)]
 pub use declaration::{GroupSource, SideCalls};
 #[doc(hidden)]
-pub use external::{BootRequest, ExternalRecords, ExternalRun, ExternalService, ScriptResult, ScriptRun};
+pub use external::{BootRequest, ExternalRecords, ExternalRun, ExternalService, LoggedLine, ScriptResult, ScriptRun};
 #[doc(hidden)]
 pub use fences::FenceRules;
 #[doc(hidden)]

@@ -2,8 +2,8 @@
 //!
 //! A connection within the machine uses the same segments as any other, but they arrive before the call of the process returns.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use core::net::SocketAddr;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use partita_host::{FutileSegment, NodeId, Segment, SegmentContent};
 use partita_kernel::{Draw, Span, SplitMix64, Time, stable_hash};

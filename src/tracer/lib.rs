@@ -13,10 +13,10 @@
 //! | `protocol`, `handle` | the messages between Partita and the tracer, and Partita's end of them |
 //! | `supervisor` | the main loop of the tracer |
 //! | `sandbox/` | namespaces, mounts, and the start of a job |
-//! | `machine/` | threads and their turns, signals, exits and limits |
+//! | `machine/` | threads and their turns, signals, exits, limits and unsynced writes |
 //! | `calls/` | the system calls |
 //! | `net/` | sockets |
-//! | `sys/` | safe wrappers for the kernel's interfaces that `nix` lacks |
+//! | `sys/` | safe wrappers for the kernel's interfaces that `nix` lacks, and the vDSO |
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 

@@ -36,7 +36,7 @@ pub enum Command {
         address: std::net::Ipv4Addr,
         seed: u64,
     },
-    /// Fills the data folder of a machine.
+    /// Replaces the content of the data folder of a machine that has no processes.
     Unpack {
         machine: MachineId,
         files: Vec<PackedFile>,
@@ -50,6 +50,15 @@ pub enum Command {
         clocks: Clocks,
         inputs: Vec<Input>,
     },
+    /// Makes all writes of a machine so far survive a loss of power.
+    Sync {
+        machine: MachineId,
+    },
+    /// Kills all processes of a machine, and drops unsynced writes. `Kill` has to follow before it runs again.
+    LosePower {
+        machine: MachineId,
+        loss: PowerLoss,
+    },
     /// Kills all processes of a machine. Only its data folder stays.
     Kill {
         machine: MachineId,
@@ -61,6 +70,7 @@ pub enum Response {
     Done,
     Packed(Vec<PackedFile>),
     Ran(Slice),
+    Lost(DiskLoss),
     /// The tracer itself cannot go on.
     Failed(String),
 }
@@ -69,6 +79,39 @@ pub enum Response {
 pub struct Clocks {
     pub monotonic: u64,
     pub wall: u64,
+}
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize)]
+pub struct PowerLoss {
+    pub survivors: Survivors,
+    pub seed: u64,
+    /// The monotonic time.
+    pub at: u64,
+}
+
+/// The unsynced writes that survive a loss of power.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Survivors {
+    None,
+    PrefixOfEachFile,
+    /// A prefix of all writes of the machine. Of its last write, perhaps only the first sectors survive.
+    Prefix {
+        is_torn: bool,
+    },
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct DiskLoss {
+    pub files: Vec<FileLoss>,
+    /// The files that have kept everything, because of a writable shared mapping.
+    pub mapped_files: Vec<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct FileLoss {
+    pub name: String,
+    pub writes: u64,
+    pub bytes: u64,
 }
 
 /// The result of running a machine. Its times are readings of that machine's clocks.

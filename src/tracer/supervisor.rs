@@ -54,7 +54,13 @@ fn perform(command: Command, root: &Root, machines: &mut BTreeMap<MachineId, Mac
             machines.insert(machine, Machine::new(root.add_machine(&name)?, address, seed)?);
         }
         Command::Unpack { machine, files } => {
-            archive::unpack(&machines.get(&machine).ok_or_else(unknown)?.sandbox.data_folder(), &files)?;
+            let folder = machines.get(&machine).ok_or_else(unknown)?.sandbox.data_folder();
+            sandbox::empty_folder(&folder)?;
+            archive::unpack(&folder, &files)?;
+        }
+        Command::Sync { machine } => machines.get_mut(&machine).ok_or_else(unknown)?.page_cache.sync_all(0),
+        Command::LosePower { machine, loss } => {
+            return machines.get_mut(&machine).ok_or_else(unknown)?.lose_power(loss).map(Response::Lost);
         }
         Command::Pack { machine } => {
             return archive::pack(&machines.get(&machine).ok_or_else(unknown)?.sandbox.data_folder())

@@ -101,7 +101,9 @@ fn datagrams_meet_partitions_and_latency() {
 
 #[test]
 fn a_duplicated_datagram_arrives_twice() {
-    let heard = gossip(json!({ "duplication": { "links": { "from": ["node-1"] }, "share": "100%", "after": "5ms", "at": "1s", "for": "1s" } }));
+    let heard = gossip(
+        json!({ "duplication": { "links": { "from": ["node-1"] }, "share": "100%", "after": "5ms", "at": "1s", "for": "1s" } }),
+    );
     let count = |from, to| heard.iter().filter(|(at, _)| (from..to).contains(at)).count();
     assert_eq!((count(0.25, 0.95), count(1.25, 1.95)), (7, 14), "{heard:?}");
 }
@@ -114,7 +116,8 @@ fn each_machine_has_its_own_wall_clock() {
 
 #[test]
 fn a_fast_clock_shortens_sleeps() {
-    let heard = gossip(json!({ "clock_drift": { "where": ["node-1"], "rate": "1000000ppm", "at": "1s", "for": "1s" } }));
+    let heard =
+        gossip(json!({ "clock_drift": { "where": ["node-1"], "rate": "1000000ppm", "at": "1s", "for": "1s" } }));
     assert_eq!(heard.iter().filter(|(at, _)| (1.225..1.725).contains(at)).count(), 10, "{heard:?}");
 }
 

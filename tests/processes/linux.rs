@@ -20,7 +20,8 @@ fn assert_as_on_linux(program: &str, cases: u32, lines: usize) {
         0,
     );
     let traced = workspace.lines("node-0");
-    let differences: Vec<_> = native.lines().zip(&traced).filter(|(native, traced)| native != traced).take(10).collect();
+    let differences: Vec<_> =
+        native.lines().zip(&traced).filter(|(native, traced)| native != traced).take(10).collect();
     assert!(differences.is_empty() && traced.len() == lines, "native, and then traced: {differences:#?}");
 }
 

@@ -34,7 +34,8 @@ fn assert_repeats(prepare: impl Fn(&Workspace), file: &str, seeds: usize) {
 }
 
 fn store_under_faults(workspace: &Workspace) {
-    let loss = json!({ "loss": { "links": { "from": ["store-0", "app-0"] }, "share": "5%", "at": "0s", "for": "3s" } });
+    let loss =
+        json!({ "loss": { "links": { "from": ["store-0", "app-0"] }, "share": "5%", "at": "0s", "for": "3s" } });
     let pause = json!({ "pause": { "where": ["app-0"], "at": "2s", "for": "300ms" } });
     workspace.scenario(&store("yes", json!([crash(true), loss, pause])));
 }

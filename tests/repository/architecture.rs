@@ -42,7 +42,10 @@ const CRATES: [(&str, &[&str]); 21] = [
     ("rand_chacha", &["kernel"]),
     ("petgraph", &["host", "check", "scenario"]),
     ("serde", &["scenario", "import", "explore", "process", "tracer", "report", "course", "cli", "playground"]),
-    ("serde_json", &["scenario", "import", "explore", "process", "report", "property", "course", "cli", "playground"]),
+    (
+        "serde_json",
+        &["scenario", "import", "explore", "process", "report", "property", "course", "cli", "playground"],
+    ),
     ("proptest", &["property"]),
     ("hdrhistogram", &["explore"]),
     ("strsim", &["scenario"]),

@@ -38,6 +38,13 @@ pub(super) fn focus(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
     Continue(())
 }
 
+/// As [`focus`], without the attempts that take many runs.
+pub(super) fn focus_on_same_seed(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    let groups = groups(shrinker);
+    shrinker.keep_first(groups, |best, group| with_scripts(best, group))?;
+    Continue(())
+}
+
 /// Returns up to three groups of operations: those that the failed check names, those concurrent with them on the
 /// same keys, and all on those keys.
 fn groups(shrinker: &Shrinker<'_>) -> Vec<Vec<Scripted>> {

@@ -69,6 +69,13 @@ impl Shrinking<'_> {
         self.shrink_with_parts(scenario, seed).map(|(shrunk, _)| shrunk)
     }
 
+    /// Returns the number of runs that commands and property tests allow by default. A run of real processes takes seconds.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn usual_budget(scenario: &Scenario) -> u64 {
+        if scenario.has_processes() { 40 } else { 2_000 }
+    }
+
     /// As [`Self::shrink`], and also returns the irrelevant parts as values.
     #[doc(hidden)]
     pub fn shrink_with_parts(
@@ -125,7 +132,12 @@ impl Shrinking<'_> {
         let mut shrinker = Shrinker::new(*self, scenario, failure, preserved, (original.clone(), run));
         let before = shrinker.size();
         shrinker.replay()?;
-        let is_exhausted = passes::all(&mut shrinker, generators.as_ref()).is_break();
+        let flow = if scenario.has_processes() {
+            passes::coarse(&mut shrinker)
+        } else {
+            passes::all(&mut shrinker, generators.as_ref())
+        };
+        let is_exhausted = flow.is_break();
         shrinker.lengthen_settle(settle_to_keep);
         shrinker.replay()?;
         let parts = irrelevant::irrelevant(&shrinker.index_of(&original), &shrinker.index(), &shrinker.run.resolved);

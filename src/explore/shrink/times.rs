@@ -1,5 +1,6 @@
 //! Shrinking of times: shorter runs, shorter faults, rounder numbers.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow::{self, Break, Continue};
 
 use serde_json::{Value, json};
@@ -37,6 +38,18 @@ pub(super) fn end(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
             high = middle;
         } else {
             low = middle;
+        }
+    }
+    Continue(())
+}
+
+/// Tries to end the load just before each fault but the first, which removes the later faults and operations with one run.
+pub(super) fn end_soon(shrinker: &mut Shrinker<'_>) -> ControlFlow<()> {
+    const MOST_ATTEMPTS: usize = 3;
+    let starts: BTreeSet<_> = shrinker.run.faults.iter().filter_map(|fault| fault.start).collect();
+    for start in starts.into_iter().skip(1).take(MOST_ATTEMPTS) {
+        if end_at(shrinker, start.since(Time::ZERO))? {
+            break;
         }
     }
     Continue(())

@@ -9,6 +9,7 @@ use super::goal::Level;
 use super::objectives;
 use super::result::{ExperimentReport, Grade, Obstacle, Remark};
 use super::setup::Peaks;
+use super::table::has_processes;
 use super::timers::{SHORTEST_FAULT, USUAL_MAX_POLL, time_to_grow};
 
 /// `written` has the facts of the file, before its autoscalers have settled.
@@ -72,7 +73,9 @@ pub(super) fn remarks(control: &Control, written: &DesignFacts, experiments: &[E
     }
 
     remarks.extend(unawaited_timers(facts));
-    if facts.clients.iter().all(|client| client.pacing != Pacing::Open) {
+    if has_processes(facts) {
+        remarks.push(Remark::Processes);
+    } else if facts.clients.iter().all(|client| client.pacing != Pacing::Open) {
         remarks.push(Remark::NoSurge);
     }
     remarks

@@ -253,6 +253,8 @@ pub enum Remark {
     },
     /// No client has an open loop, so the load cannot be raised.
     NoSurge,
+    /// The design has real processes, so it gets neither more load nor a hunt.
+    Processes,
     /// The calls of these programs belong to no request, so no flow has a fair share of the harm behind them.
     UntracedCalls(Vec<String>),
 }

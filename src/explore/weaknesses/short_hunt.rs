@@ -18,6 +18,7 @@ use super::experiment::{Experiment, Mode, WHOLE_DESIGN};
 use super::goal::{Goal, Level, Purpose};
 use super::result::{ExperimentReport, Harm, Mechanism, Obstacle, Question, Weakness, WeaknessId};
 use super::setup::Setup;
+use super::table::has_processes;
 use super::{data, objectives};
 
 /// A later edition of the hunt must not change the result of a review.
@@ -54,7 +55,8 @@ fn targets(control: &Control) -> Vec<&str> {
 }
 
 pub(super) fn experiment(control: &Control) -> Option<Experiment> {
-    (!goals(control).is_empty() && !targets(control).is_empty()).then(|| Experiment::of_design(Mode::Hunt))
+    let is_possible = !goals(control).is_empty() && !targets(control).is_empty() && !has_processes(control.facts());
+    is_possible.then(|| Experiment::of_design(Mode::Hunt))
 }
 
 pub(super) const fn forecast(control: &Control) -> u64 {

@@ -34,10 +34,17 @@ pub(super) fn experiments(control: &Control) -> Vec<Experiment> {
         }
     }
     table.add_zone_faults();
-    table.add_surges();
+    if !has_processes(control.facts()) {
+        table.add_surges();
+    }
 
     table.experiments.sort_by_key(|experiment| (experiment.builds_on_others(), experiment.mode));
     table.experiments
+}
+
+/// Whether a design has real processes. Their computation takes no simulated time, and each run takes seconds.
+pub(super) fn has_processes(facts: &DesignFacts) -> bool {
+    facts.services.iter().any(|service| service.declaration.external().is_some())
 }
 
 /// Whether no other machine takes over from this replica.
@@ -139,6 +146,14 @@ impl Table<'_> {
             self.add_for(index, Mode::ShardHang, Target::Shard(shard), Strength::Full);
         }
 
+        // Nobody knows which replica of a real store leads, so each has to fail.
+        if service.declaration.external().is_some() && service.is_store && service.running > 1 {
+            for mode in [Mode::ReplicaDown, Mode::ReplicaHang, Mode::ReplicaCut] {
+                (0..service.running).for_each(|it| self.add_for(index, mode, Target::Replica(it), Strength::Full));
+            }
+            return;
+        }
+
         let (target, modes): (_, &[Mode]) = match service.replication {
             // The outage of the whole service is already that of its only machine.
             Replication::Lone if service.nodes.len() == 1 => return,
@@ -162,7 +177,8 @@ impl Table<'_> {
             }
         }
 
-        if service.replication == Replication::Peers && is_called(self.control.facts(), index) {
+        let is_modelled = service.declaration.external().is_none();
+        if service.replication == Replication::Peers && is_modelled && is_called(self.control.facts(), index) {
             self.add_for(index, Mode::ReplicaErrors, target.clone(), Strength::Full);
             if service.is_store {
                 self.add_for(index, Mode::ReplicaCut, target.clone(), Strength::Full);

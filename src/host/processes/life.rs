@@ -145,9 +145,11 @@ impl Simulation {
     fn crash_disk(&mut self, node: NodeId, keeps: CrashKeeps, (purpose, number): (Purpose, u64)) -> bool {
         self.core.stop_drive(node);
         let core = &mut self.core;
-        let part = &mut core.parts[node.0 as usize];
-        let mut draws = open_stream(&mut core.streams, purpose, &part.name, number);
-        let loss = part.drive.disk.crash(keeps, &mut || draws.next_u64());
+        let mut draws = open_stream(&mut core.streams, purpose, &core.parts[node.0 as usize].name, number);
+        let mut draw = || draws.next_u64();
+        let of_real_files = core.stack_of(node).and_then(|machine| machine.crash_files(keeps, &mut draw, core.now()));
+        let loss = of_real_files.unwrap_or_else(|| core.part(node).drive.disk.crash(keeps, &mut draw));
+
         if loss.files_replaced > 0 {
             let note = format!("the disk was replaced: {} files are gone or set back", loss.files_replaced);
             core.annotate(Tag::Note, node, loss.files_replaced, &note);

@@ -66,7 +66,12 @@ pub(super) fn verdict_lines(
     let forms = if scenario.has_processes() {
         let logs =
             format!("logs:     {} --out {}\n", typed(audience, "run", seed), shell_word(&format!("results{label}")));
-        vec![format!("{text}{look}{logs}")]
+        let search = match run.verdict {
+            Verdict::Refuted(_) => why_line(audience, seed) + &shrink_line(audience, seed, label),
+            Verdict::Holds if scenario.expects_safety() => format!("hunt:     {}\n", typed(audience, "hunt", None)),
+            _ => String::new(),
+        };
+        vec![format!("{text}{search}{look}{logs}")]
     } else if let Verdict::Refuted(_) = run.verdict {
         let (why, shrink) = (why_line(audience, seed), shrink_line(audience, seed, label));
         vec![format!("{text}{why}{look}{shrink}"), format!("{text}{why}{look}"), text + &why]

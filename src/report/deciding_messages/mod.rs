@@ -105,7 +105,7 @@ fn answer_line(run: &Run, record: usize, operation: usize) -> Option<MessageLine
 }
 
 /// Returns the time after which no message can have contributed to the violation.
-fn horizon(run: &Run, check: &Check) -> Time {
+pub(super) fn horizon(run: &Run, check: &Check) -> Time {
     let witness = || check.operations.iter().filter_map(|&operation| run.history().operations.get(operation));
     let answers = || witness().filter(|operation| operation.outcome.is_answered());
     let has_wrong_answer = answers().any(|operation| operation.request.is_read());

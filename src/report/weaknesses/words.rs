@@ -417,6 +417,7 @@ pub(super) fn remark(review: &Review, remark: &Remark) -> String {
              than its share.",
             quoted(programs)
         ),
+        Remark::Processes => "More load was not tested, because real processes compute in no simulated time. Nor were combinations of faults, which `hunt` tries.".to_owned(),
         Remark::NoSurge => "More load was not tested, because no client has a rate of arrivals.".to_owned(),
     }
 }

@@ -6,6 +6,7 @@
 //!
 //! Stored seeds must keep their runs. So edition 2 changes no draw of edition 1: its [dimensions](Dimension) have their own dice.
 //! Edition 3 makes some [walks] first, and runs the recipe only if none of them fails. Edition 4 differs only in its probe.
+//! A scenario with real processes gets [tours] instead of all this, in every edition.
 
 mod conditions;
 mod dice;
@@ -26,6 +27,7 @@ mod schedules;
 mod shortened;
 mod spared;
 mod theme;
+mod tours;
 mod trace_facts;
 mod walks;
 
@@ -171,6 +173,18 @@ pub(crate) fn draw(
     seed: u64,
     run: probe::Runner<'_>,
 ) -> Result<(Scenario, String), RunError> {
+    let has_own_faults = !base.plan.faults.is_empty() || !base.nemeses.is_empty();
+    if base.has_processes() {
+        let mut draft = Draft::new(base, search, profile);
+        draft.file["hypothesis"]["always"] = hypothesis::judged(base, profile).into();
+        if seed == base.seed && has_own_faults {
+            draft.keep_own_faults();
+        } else {
+            tours::add(&mut draft, seed);
+        }
+        return described(draft);
+    }
+
     let (walked, failure) = walks::search(base, search, profile, seed, run)?;
     if let Some(failure) = failure {
         return Ok(failure);
@@ -182,7 +196,6 @@ pub(crate) fn draw(
     draft.file["hypothesis"]["always"] = hypothesis::judged(base, profile).into();
     let scale = scales::draw(base, search, profile, &mut dice);
     let theme = Theme::draw(profile, scale, base.has_calls_between_services(), &mut dice);
-    let has_own_faults = !base.plan.faults.is_empty() || !base.nemeses.is_empty();
 
     let focus = Focus::draw(&draft, seed, run)?;
     let theme = &focus.adapted(theme);

@@ -18,6 +18,9 @@ pub(super) use liveness::is_dispensable;
 use runs::Probe;
 pub(crate) use runs::{ProbeResult, Runner, SEED};
 
+/// The time scale of real processes that have no failover.
+const SCALE_OF_PROCESSES: Span = Span::from_millis(500);
+
 /// Returns the profile of a scenario's system, which is probed on first use.
 pub(crate) fn profile<'s>(
     scenario: &Scenario,
@@ -47,14 +50,29 @@ pub(crate) fn profile<'s>(
         ..SystemProfile::default()
     };
 
-    for probe in &probes {
-        probe.observe_failover(&mut profile)?;
+    if scenario.has_processes() {
+        // Each of their runs takes seconds, and a tour needs only the failover.
+        profile.main_scales.push(SCALE_OF_PROCESSES);
+        hidden_failover::observe(&probes[0], &mut profile)?;
+    } else {
+        observe_all(&probes, search, &mut profile)?;
+    }
+
+    let untestable = probes[0].untestable_defaults(&profile)?;
+    profile.untestable.extend(untestable);
+    profile.refusal = refusal.get().cloned();
+    Ok(search.profile.get_or_init(|| profile))
+}
+
+fn observe_all(probes: &[Probe<'_>], search: &DeepSearch, profile: &mut SystemProfile) -> Result<(), RunError> {
+    for probe in probes {
+        probe.observe_failover(profile)?;
     }
     if search.has(Dimension::Leaderless) {
-        recovery::observe(&probes[0], &mut profile)?;
+        recovery::observe(&probes[0], profile)?;
     }
     if search.is_since_fourth_edition() {
-        hidden_failover::observe(&probes[0], &mut profile)?;
+        hidden_failover::observe(&probes[0], profile)?;
     }
     profile.other_scales = scales::distinct(std::mem::take(&mut profile.other_scales), profile.hop);
 
@@ -65,18 +83,14 @@ pub(crate) fn profile<'s>(
         }
     }
 
-    for probe in &probes {
-        probe.try_loads(&mut profile)?;
+    for probe in probes {
+        probe.try_loads(profile)?;
     }
-    profile.harmless_points = probes[0].harmless_points(&profile)?;
+    profile.harmless_points = probes[0].harmless_points(profile)?;
 
     if !search.is_first_edition() {
-        profile.liveness_within = liveness::default_limit(&probes, &profile)?;
-        profile.minorities = liveness::try_minorities(&probes[0], &profile)?;
+        profile.liveness_within = liveness::default_limit(probes, profile)?;
+        profile.minorities = liveness::try_minorities(&probes[0], profile)?;
     }
-
-    let untestable = probes[0].untestable_defaults(&profile)?;
-    profile.untestable.extend(untestable);
-    profile.refusal = refusal.get().cloned();
-    Ok(search.profile.get_or_init(|| profile))
+    Ok(())
 }

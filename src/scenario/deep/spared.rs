@@ -51,6 +51,8 @@ impl Scenario {
         let is_built_in = self.kind_of(&service.name).is_some_and(|kind| search.registry.is_built_in(kind));
         let reason = if is_built_in {
             "which the kind does not claim to tolerate with these settings"
+        } else if service.what.declaration().external().is_some() {
+            "of which `crashes` and `wrong_clocks` can allow some"
         } else if service.what.declaration().is_program() {
             "which `Program::tolerates` does not declare"
         } else {

@@ -51,11 +51,9 @@ impl Scenario {
 
 fn obstacle_to(effect: NodeEffect) -> Option<&'static str> {
     match effect {
-        NodeEffect::Crash(how) | NodeEffect::Restart { how, .. } if how.keeps == CrashKeeps::Everything => None,
-        NodeEffect::Crash(_) | NodeEffect::Restart { .. } => Some(
-            "their files keep all writes in a crash, so a missing sync would go unnoticed. \
-             Add \"disk_keeps\": \"everything\" to kill only the processes",
-        ),
+        NodeEffect::Crash(how) | NodeEffect::Restart { how, .. } => {
+            matches!(how.keeps, CrashKeeps::Backup { .. }).then_some("their files have no backups")
+        }
         NodeEffect::Slow { cpu_ppb: UNCHANGED_SPEED_PPB, disk_ppb: UNCHANGED_SPEED_PPB, .. } => None,
         NodeEffect::Slow { .. } => Some("their computation takes no simulated time. Use pauses or latency instead"),
         NodeEffect::Disk(_) => Some("their disks are not simulated"),

@@ -101,7 +101,7 @@ pub struct RunDetails {
 
 /// The details of a run whose recording a user has built.
 static NO_DETAILS: RunDetails = RunDetails {
-    processes: ExternalRecords { logs: Vec::new(), environment: Vec::new() },
+    processes: ExternalRecords { logs: Vec::new(), lines: Vec::new(), environment: Vec::new() },
     findings: Vec::new(),
     expectations: Vec::new(),
     audit: Vec::new(),

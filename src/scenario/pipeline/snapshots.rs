@@ -17,6 +17,11 @@ impl Scenario {
         instants: &[Time],
         mut look: impl FnMut(Time, &Simulation, &[(NodeId, GuardAccount)]) + Send,
     ) -> Result<(), RunError> {
+        // A replay of real processes would take seconds, and show nothing of their state.
+        if self.has_processes() {
+            return Ok(());
+        }
+
         self.with_active_run(RunOptions { seed, keep_trace: false }, |mut active| {
             active.become_replay();
             let mut is_over = false;

@@ -6,10 +6,13 @@ use std::os::fd::OwnedFd;
 use std::os::unix::ffi::OsStrExt;
 use std::path::PathBuf;
 
-use nix::fcntl::{OFlag, OpenHow, ResolveFlag, openat2};
+use nix::fcntl::{FcntlArg, OFlag, OpenHow, ResolveFlag, fcntl, openat2};
+use nix::sys::stat::{FileStat, fstat};
+use nix::unistd::{Whence, lseek};
 use syscalls::Sysno;
 
 use super::call::{Call, Outcome};
+use super::{Descriptor, SYNC_NANOS};
 use crate::failure::{Result, fail, forwarded, refuse};
 use crate::machine::Machine;
 use crate::sandbox::root::DISK_MEBIBYTES;
@@ -48,17 +51,88 @@ impl Machine {
             self.activity += 1;
             self.stamp(&opened.copy, false)?;
         }
+        if flags & libc::O_TRUNC != 0 {
+            self.sync_at_once(&opened.metadata);
+        }
         Ok(Outcome::Answer(result))
     }
 
-    /// Performs a call that changes the file of its first argument.
-    pub(super) fn change_open_file(&mut self, call: &mut Call) -> Result<Outcome> {
+    pub(super) fn write_file(&mut self, call: &mut Call, file: &Descriptor) -> Result<Outcome> {
+        if !self.sandbox.owns(file.metadata.st_dev) {
+            return Ok(Outcome::Pass);
+        }
+
+        let flags = fcntl(&file.copy, FcntlArg::F_GETFL)?;
+        let offset = match call.number {
+            _ if flags & libc::O_APPEND != 0 => file.metadata.st_size as u64,
+            Sysno::pwrite64 | Sysno::pwritev => call.arguments[3],
+            _ => forwarded(lseek(&file.copy, 0, Whence::SeekCur))? as u64,
+        };
+        let write = self.page_cache.before_write(file, (offset, call.total_length()?), self.clock.now)?;
+
+        let result = unless_disk_is_full(self.execute(call)?)?;
+        if result <= 0 {
+            return Ok(Outcome::Answer(result));
+        }
+        self.activity += 1;
+        self.stamp(&file.copy, true)?;
+        if let Some(write) = write {
+            self.page_cache.after_write(file, write, result as u64);
+        }
+
+        // Databases count on the sync of another file to flush the disk's cache, which is all that holds a direct write.
+        if flags & libc::O_DIRECT != 0 {
+            self.sync_at_once(&file.metadata);
+        }
+        if flags & libc::O_DSYNC != 0 && file.metadata.st_dev == self.sandbox.device {
+            self.page_cache.sync_file(file.metadata.st_ino, self.clock.now + SYNC_NANOS);
+            return Ok(Outcome::AnswerAfter { result, nanos: SYNC_NANOS });
+        }
+        Ok(Outcome::Answer(result))
+    }
+
+    pub(super) fn sync(&mut self, call: &mut Call) -> Result<Outcome> {
+        let finished_at = self.clock.now + SYNC_NANOS;
+        if matches!(call.number, Sysno::sync | Sysno::syncfs) {
+            self.page_cache.sync_all(finished_at);
+            return Ok(Outcome::AnswerAfter { result: 0, nanos: SYNC_NANOS });
+        }
+
         let file = self.descriptor(call, call.int(0))?;
+        if file.metadata.st_dev != self.sandbox.device {
+            return Ok(Outcome::Pass);
+        }
         let result = self.execute(call)?;
-        if file.metadata.st_dev == self.sandbox.device && unless_disk_is_full(result)? >= 0 {
+        if result == 0 {
+            self.page_cache.sync_file(file.metadata.st_ino, finished_at);
+        }
+        Ok(Outcome::AnswerAfter { result, nanos: SYNC_NANOS })
+    }
+
+    /// Makes the earlier writes of a file survive, because it has had a change that the page cache cannot undo.
+    fn sync_at_once(&mut self, file: &FileStat) {
+        if file.st_dev == self.sandbox.device {
+            self.page_cache.sync_file(file.st_ino, 0);
+        }
+    }
+
+    /// Performs a call that changes the size or the metadata of a file, or copies into it.
+    pub(super) fn change_open_file(&mut self, call: &mut Call, file: &Descriptor) -> Result<Outcome> {
+        let result = self.execute(call)?;
+        if self.sandbox.owns(file.metadata.st_dev) && unless_disk_is_full(result)? >= 0 {
             self.activity += 1;
             self.stamp(&file.copy, true)?;
+            if !matches!(call.number, Sysno::fchmod | Sysno::fchown) {
+                self.sync_at_once(&file.metadata);
+            }
         }
+        Ok(Outcome::Answer(result))
+    }
+
+    pub(super) fn remove_name(&mut self, call: &mut Call) -> Result<Outcome> {
+        let result = self.execute(call)?;
+        self.activity += 1;
+        self.page_cache.forget_removed_files();
         Ok(Outcome::Answer(result))
     }
 
@@ -76,6 +150,9 @@ impl Machine {
         {
             self.activity += 1;
             self.stamp(&file, true)?;
+            if call.number == Sysno::truncate {
+                self.sync_at_once(&fstat(&file)?);
+            }
         }
         Ok(Outcome::Answer(result))
     }

@@ -1,8 +1,7 @@
 //! Futexes. The tracer keeps their waiters, because a thread that sleeps in the kernel would wake at a real time.
 
-use std::fs;
-
 use super::call::{Call, Outcome};
+use super::mappings::{SharedMapping, shared_mappings};
 use crate::failure::{Result, fail, refuse};
 use crate::machine::Machine;
 use crate::machine::clock::{ClockKind, Deadline, TimeFormat};
@@ -13,7 +12,7 @@ use crate::sys::Pid;
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum FutexKey {
     Private { process: Pid, address: u64 },
-    Shared { device: String, inode: String, offset: u64 },
+    Shared { device: u64, inode: u64, offset: u64 },
 }
 
 #[derive(Debug)]
@@ -26,27 +25,13 @@ pub struct FutexWait {
 
 fn key_of(call: &Call) -> Result<FutexKey> {
     let address = call.arguments[0];
-    if call.int(1) & libc::FUTEX_PRIVATE_FLAG == 0 {
-        let maps = fs::read(format!("/proc/{}/maps", call.process))?;
-        if let Some(key) = String::from_utf8_lossy(&maps).lines().find_map(|line| key_in_mapping(line, address)) {
-            return Ok(key);
-        }
+    if call.int(1) & libc::FUTEX_PRIVATE_FLAG == 0
+        && let Some(SharedMapping { addresses, offset, device, inode }) =
+            shared_mappings(call.process, address, 1)?.pop()
+    {
+        return Ok(FutexKey::Shared { device, inode, offset: offset + address - addresses.start });
     }
     Ok(FutexKey::Private { process: call.process, address })
-}
-
-/// Returns the key of an address, if this line of `/proc/PID/maps` describes a shared mapping that has it.
-fn key_in_mapping(line: &str, address: u64) -> Option<FutexKey> {
-    let hexadecimal = |text| u64::from_str_radix(text, 16).ok();
-    let mut columns = line.split(' ');
-    let (start, end) = columns.next()?.split_once('-')?;
-    let range = hexadecimal(start)?..hexadecimal(end)?;
-    if !(range.contains(&address) && columns.next()?.ends_with('s')) {
-        return None;
-    }
-
-    let offset = hexadecimal(columns.next()?)? + address - range.start;
-    Some(FutexKey::Shared { device: columns.next()?.to_owned(), inode: columns.next()?.to_owned(), offset })
 }
 
 impl Machine {

@@ -75,7 +75,7 @@ impl Machine {
     pub(super) fn stamp(&self, file: &OwnedFd, has_changed: bool) -> Result<()> {
         let metadata = fstat(file)?;
         let is_modified = self.files.is_real(metadata.st_mtime);
-        if metadata.st_dev != self.sandbox.device
+        if !self.sandbox.owns(metadata.st_dev)
             || !(has_changed || is_modified || self.files.is_real(metadata.st_atime))
         {
             return Ok(());
@@ -97,7 +97,7 @@ impl Machine {
         let address = call.arguments[if call.number == Sysno::newfstatat { 2 } else { 1 }];
         let mut words: [u64; WORDS] = call.tracee.read_words(address)?;
         let device = words[DEVICE];
-        if device == self.sandbox.device {
+        if self.sandbox.owns(device) {
             self.correct_times_on_disk(call, &mut words)?;
         } else {
             self.correct_other_file(&mut words);
@@ -153,7 +153,7 @@ impl Machine {
         words[ACCESSED..].copy_from_slice([[FIXED_SECONDS, 0]; 3].as_flattened());
     }
 
-    /// Reports the same size and the same free space for every file system.
+    /// Reports the same size and the same free space for every file system, and the type of an ordinary disk for the data folder.
     pub(super) fn describe_file_system(&mut self, call: &mut Call) -> Result<Outcome> {
         const BLOCK_BYTES: u64 = 4_096;
         const BLOCKS: u64 = (DISK_MEBIBYTES << 20) / BLOCK_BYTES;
@@ -166,6 +166,14 @@ impl Machine {
                 call.arguments[1] + 8,
                 &[BLOCK_BYTES, BLOCKS, FREE, FREE, BLOCKS, FREE, 0, 255, BLOCK_BYTES],
             )?;
+
+            let file = match call.number {
+                Sysno::fstatfs => self.find_file_at(call, call.int(0), 0, true),
+                _ => self.find_file_at(call, libc::AT_FDCWD, call.arguments[0], true),
+            };
+            if file.is_ok_and(|file| fstat(&file).is_ok_and(|it| it.st_dev == self.sandbox.device)) {
+                call.tracee.write_words(call.arguments[1], &[libc::EXT4_SUPER_MAGIC as u64])?;
+            }
         }
         Ok(Outcome::Answer(result))
     }

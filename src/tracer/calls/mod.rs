@@ -4,6 +4,7 @@ pub mod call;
 mod descriptor;
 mod files;
 pub mod futex;
+mod mappings;
 pub mod metadata;
 mod polling;
 mod proc_files;
@@ -64,10 +65,13 @@ impl Machine {
             open | openat | creat => self.open_file(call),
             stat | lstat | fstat | newfstatat => self.read_metadata(call),
             statfs | fstatfs => self.describe_file_system(call),
-            pwrite64 | pwritev | ftruncate | fallocate | fchmod | fchown => self.change_open_file(call),
+            pwrite64 | pwritev => self.write_file(call, &self.descriptor(call, call.int(0))?),
+            ftruncate | fallocate | fchmod | fchown => self.change_open_file(call, &self.descriptor(call, call.int(0))?),
             truncate | chmod | fchmodat | mkdir | mkdirat | utime | utimes | futimesat | utimensat => self.change_named_file(call),
-            fsync | fdatasync => Ok(Outcome::AnswerAfter { result: self.execute(call)?, nanos: SYNC_NANOS }),
-            sync | syncfs => Ok(Outcome::AnswerAfter { result: 0, nanos: SYNC_NANOS }),
+            unlink | unlinkat | rename | renameat | renameat2 => self.remove_name(call),
+            fsync | fdatasync | sync | syncfs => self.sync(call),
+            mmap => self.map_file(call),
+            mprotect | msync => self.change_mapping(call),
 
             clone | fork | vfork | execve | execveat | exit | exit_group => self.change_threads(call),
             kill | tkill | tgkill | rt_sigqueueinfo | rt_tgsigqueueinfo | pidfd_send_signal => self.send_signal(call),
@@ -77,8 +81,7 @@ impl Machine {
             getrandom | sysinfo | getrusage | times | getcpu | sched_getaffinity | getpriority | prctl => self.describe_system(call),
 
             // These may end the wait of another thread.
-            close | close_range | dup2 | dup3 | epoll_ctl | semctl | msgctl | unlink | unlinkat | rmdir | rename | renameat
-            | renameat2 | link | linkat | symlink | symlinkat => {
+            close | close_range | dup2 | dup3 | epoll_ctl | semctl | msgctl | rmdir | link | linkat | symlink | symlinkat => {
                 self.activity += 1;
                 Ok(Outcome::Pass)
             }

@@ -131,8 +131,8 @@ fn content_of_process(path: &str, parts: &[&str]) -> Content {
             Content::Text(kept.chain(fixed).map(|line| format!("{line}\n")).collect())
         }
         ["statm"] => text("25000 2500 1000 100 0 1000 0\n"),
-        ["mounts"] => text("tmpfs / tmpfs rw 0 0\n"),
-        ["mountinfo"] => text("1 1 0:1 / / rw - tmpfs tmpfs rw\n"),
+        ["mounts"] => text("/dev/root / ext4 rw 0 0\n"),
+        ["mountinfo"] => text("1 1 0:1 / / rw - ext4 /dev/root rw\n"),
         ["cgroup" | "smaps"] => text(""),
         _ => Content::Hidden,
     }

@@ -21,7 +21,7 @@ impl Call {
     pub fn buffers(&self) -> Result<Vec<[u64; 2]>> {
         let [_, address, length, ..] = self.arguments;
         match self.number {
-            Sysno::readv | Sysno::writev => self.tracee.read_buffers(address, length),
+            Sysno::readv | Sysno::writev | Sysno::pwritev => self.tracee.read_buffers(address, length),
             Sysno::recvmsg | Sysno::sendmsg => {
                 let [_, _, buffers, count] = self.tracee.read_words(address)?;
                 self.tracee.read_buffers(buffers, count)
@@ -61,7 +61,7 @@ impl Call {
         Ok(Outcome::Answer(total as i64))
     }
 
-    fn total_length(&self) -> Result<u64> {
+    pub(super) fn total_length(&self) -> Result<u64> {
         Ok(self.buffers()?.iter().fold(0, |sum, [_, length]| sum.saturating_add(*length)))
     }
 }
@@ -116,7 +116,7 @@ impl Machine {
         let descriptor = self.descriptor(call, call.int(0))?;
         let flags = call.message_flags();
         match descriptor.kind {
-            DescriptorKind::File | DescriptorKind::Random => return self.change_open_file(call),
+            DescriptorKind::File | DescriptorKind::Random => return self.write_file(call, &descriptor),
             DescriptorKind::Timer(_) => return fail(libc::EINVAL),
             DescriptorKind::Udp => return self.send_datagrams(call, &descriptor),
             _ if call.number == Sysno::sendmmsg => return fail(libc::ENOSYS),
@@ -147,7 +147,7 @@ impl Machine {
         let to = self.descriptor(call, call.int(0))?;
         let from = self.descriptor(call, call.int(1))?;
         match (from.kind, to.kind) {
-            (DescriptorKind::File, DescriptorKind::File) => return self.change_open_file(call),
+            (DescriptorKind::File, DescriptorKind::File) => return self.change_open_file(call, &to),
             (DescriptorKind::File, DescriptorKind::Tcp(id)) if !self.network.may_write(id, 0)? => {
                 return self.block_on(call, &to, libc::POLLOUT);
             }

@@ -57,7 +57,7 @@ impl Deadline {
 pub struct Clock {
     /// The monotonic time.
     pub now: u64,
-    wall_offset: i64,
+    pub wall_offset: i64,
 }
 
 impl Clock {

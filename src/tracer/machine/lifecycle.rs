@@ -10,8 +10,10 @@ use super::signals::signal_bit;
 use super::thread::{Process, State, Thread};
 use crate::failure::{Result, refuse};
 use crate::protocol::{Exit, JobId, Output};
+use crate::sandbox::CLOCK_FILE;
+use crate::sandbox::root::DISK_FOLDER;
 use crate::sys::tracee::Tracee;
-use crate::sys::{self, Pid};
+use crate::sys::{self, PAGE_BYTES, Pid};
 
 const MOST_THREADS: usize = 1_024;
 
@@ -96,15 +98,37 @@ impl Machine {
         if registers.cs != LONG_MODE {
             return refuse("is a 32-bit program");
         }
-        self.edit_auxiliary_vector(tracee, registers.rsp)?;
+        let vdso = self.map_vdso(tracee, registers.rsp)?;
+        self.edit_auxiliary_vector(tracee, registers.rsp, vdso)?;
 
         // Not every processor can trap `cpuid`. On the others, programs see the real features.
         self.inject(tracee, Sysno::arch_prctl, &[ARCH_SET_CPUID, 0])?;
         Ok(())
     }
 
-    /// Hides the vDSO, so that clocks are system calls, and replaces the random bytes for stack protectors.
-    fn edit_auxiliary_vector(&mut self, tracee: Tracee, stack: u64) -> Result<()> {
+    /// Maps the machine's own vDSO into a new process, and returns its address. A process that has no descriptor to spare gets none.
+    fn map_vdso(&mut self, tracee: Tracee, stack: u64) -> Result<Option<u64>> {
+        let path = format!("{DISK_FOLDER}/{CLOCK_FILE}\0");
+        let path_address = stack - path.len() as u64;
+        tracee.write(path_address, path.as_bytes())?;
+        let Ok(file) = u64::try_from(self.inject(tracee, Sysno::open, &[path_address, libc::O_RDWR as u64])?) else {
+            return Ok(None);
+        };
+
+        let code = (libc::PROT_READ | libc::PROT_EXEC) as u64;
+        let mapped =
+            self.inject(tracee, Sysno::mmap, &[0, 2 * PAGE_BYTES, code, libc::MAP_SHARED as u64, file, 0])?;
+        self.inject(tracee, Sysno::close, &[file])?;
+        let Ok(address) = u64::try_from(mapped) else { return Ok(None) };
+
+        let data = (libc::PROT_READ | libc::PROT_WRITE) as u64;
+        self.inject(tracee, Sysno::mprotect, &[address + PAGE_BYTES, PAGE_BYTES, data])?;
+        Ok(Some(address))
+    }
+
+    /// Replaces the kernel's vDSO, which has the real clocks, and the random bytes for stack protectors.
+    fn edit_auxiliary_vector(&mut self, tracee: Tracee, stack: u64, vdso: Option<u64>) -> Result<()> {
+        let vdso_entry = vdso.map_or([libc::AT_IGNORE, 0], |address| [libc::AT_SYSINFO_EHDR, address]);
         let [argument_count] = tracee.read_words(stack)?;
         let mut address = stack + 8 * (argument_count + 2);
         while tracee.read_words(address)? != [0] {
@@ -115,7 +139,7 @@ impl Machine {
         loop {
             match tracee.read_words(address)? {
                 [libc::AT_NULL, _] => return Ok(()),
-                [libc::AT_SYSINFO_EHDR, _] => tracee.write_words(address, &[libc::AT_IGNORE, 0])?,
+                [libc::AT_SYSINFO_EHDR, _] => tracee.write_words(address, &vdso_entry)?,
                 [libc::AT_RANDOM, bytes] => tracee.write(bytes, &self.random_bytes(16))?,
                 _ => {}
             }

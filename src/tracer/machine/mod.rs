@@ -4,6 +4,7 @@ pub mod clock;
 mod instructions;
 mod jobs;
 mod lifecycle;
+mod page_cache;
 mod signals;
 mod stops;
 pub mod thread;
@@ -22,12 +23,14 @@ use crate::calls::metadata::FileIdentities;
 use crate::calls::timers::Timers;
 use crate::failure::{Failure, Result};
 use crate::net::Network;
-use crate::protocol::{Clocks, Input, JobId, Output, Slice};
-use crate::sandbox::Sandbox;
+use crate::protocol::{Clocks, DiskLoss, Input, JobId, Output, PowerLoss, Slice};
+use crate::sandbox::{CLOCK_FILE, Sandbox};
 use crate::sys::Pid;
+use crate::sys::lent_clock::LentClock;
 use crate::sys::tracee::Tracee;
 use clock::Clock;
 use jobs::Job;
+use page_cache::PageCache;
 use stops::Stops;
 use thread::{Process, State, Thread};
 
@@ -74,11 +77,15 @@ pub struct Machine {
     pub network: Network,
     pub timers: Timers,
     pub files: FileIdentities,
+    pub page_cache: PageCache,
     pub outputs: Vec<Output>,
     /// Counts the events that may have ended a wait in the kernel.
     pub activity: u64,
     /// The bytes that this slice has for the network.
     pub relayed_bytes: usize,
+    lent_clock: LentClock,
+    /// A test switches this off, to show that the readings do not depend on it.
+    lends_readings: bool,
     entropy: SplitMix64,
     schedule: SplitMix64,
     serial: u64,
@@ -97,6 +104,9 @@ impl Machine {
         Ok(Self {
             network: Network::new(&sandbox, address)?,
             files: FileIdentities::new()?,
+            page_cache: PageCache::new(sandbox.device),
+            lent_clock: LentClock::create(&sandbox.disk_entry(CLOCK_FILE))?,
+            lends_readings: std::env::var_os("PARTITA_STOP_AT_CLOCKS").is_none(),
             sandbox,
             clock: Clock::default(),
             threads: BTreeMap::new(),
@@ -256,11 +266,19 @@ impl Machine {
         Ok(())
     }
 
+    /// Kills all processes, and drops unsynced writes.
+    pub fn lose_power(&mut self, loss: PowerLoss) -> io::Result<DiskLoss> {
+        self.kill_processes().map_err(|failure| self.internal_error(&failure))?;
+        let files = self.page_cache.lose_power(PowerLoss { at: loss.at.max(self.clock.now), ..loss })?;
+        Ok(DiskLoss { files, mapped_files: self.page_cache.writable_mappings() })
+    }
+
     /// Kills all processes, and leaves the machine as after a restart.
     pub fn kill(mut self) -> io::Result<Self> {
         self.kill_processes().map_err(|failure| self.internal_error(&failure))?;
         self.sandbox.forget_volatile_state()?;
         self.network.close_all();
+        self.page_cache.forget_mappings();
         Ok(Self { timers: Timers::default(), jobs: BTreeMap::new(), outputs: Vec::new(), ..self })
     }
 }

@@ -23,9 +23,10 @@ pub struct Stops {
     watch: Option<Watch>,
 }
 
-/// The watchdog's observations since the last system call.
+/// The watchdog's observations since the last system call or reading of a clock.
 #[derive(Debug)]
 struct Watch {
+    readings_left: u64,
     first_processor_time: u64,
     last_processor_time: u64,
     idle_periods: i64,
@@ -97,7 +98,10 @@ impl Machine {
         }
 
         let now = sys::processor_time(self.threads.get(&tracee).map_or(tracee.0, |thread| thread.process));
+        let readings_left = self.lent_clock.readings_left();
+        self.stops.watch.take_if(|watch| watch.readings_left != readings_left);
         let watch = self.stops.watch.get_or_insert(Watch {
+            readings_left,
             first_processor_time: now,
             last_processor_time: now,
             idle_periods: 0,
@@ -134,6 +138,6 @@ impl Machine {
                 shared_pages = shared.max(shared_pages);
             }
         }
-        (private_pages + shared_pages) * 4_096
+        (private_pages + shared_pages) * sys::PAGE_BYTES
     }
 }

@@ -40,12 +40,11 @@ impl Machine {
     fn run_calls(&mut self, tracee: Tracee) -> Result<()> {
         let mut calls_left = 1 + self.schedule.below(MOST_CALLS_IN_TURN);
         loop {
-            tracee.resume(Until::NextEvent, std::mem::take(&mut self.thread(tracee).signal))?;
-            let status = self.next_stop(tracee, true)?;
+            let status = self.run_to_stop(tracee, &mut calls_left)?;
 
             match status >> 16 {
                 libc::PTRACE_EVENT_SECCOMP => {
-                    self.note_call(tracee, &mut calls_left);
+                    self.note_calls(tracee, 1, &mut calls_left);
                     let is_in_call = self.handle_call(tracee, calls_left == 0)?;
                     if is_in_call {
                         continue;
@@ -60,13 +59,15 @@ impl Machine {
                 }
                 libc::PTRACE_EVENT_STOP => {
                     // The watchdog comes at any real time, so a look that finds nothing must leave no mark.
-                    if !(self.stops.take_interruption() && self.is_spinning(tracee)?) {
+                    let is_spinning = self.stops.take_interruption() && self.is_spinning(tracee)?;
+                    self.count_readings(tracee, &mut calls_left);
+                    if !is_spinning {
                         continue;
                     }
                     self.thread(tracee).state = State::Delayed(self.clock.now + SPIN_SLEEP_NANOS);
                 }
                 _ if libc::WSTOPSIG(status) == libc::SIGSEGV && self.emulate_instruction(tracee)? => {
-                    self.note_call(tracee, &mut calls_left);
+                    self.note_calls(tracee, 1, &mut calls_left);
                 }
                 _ => {
                     self.pass_signal(tracee, libc::WSTOPSIG(status))?;
@@ -89,9 +90,29 @@ impl Machine {
         }
     }
 
-    fn note_call(&mut self, tracee: Tracee, calls_left: &mut u64) {
-        *calls_left = calls_left.saturating_sub(1);
-        self.thread(tracee).calls_since_wait += 1;
+    /// Resumes a thread, which may read clocks on the way. The last call of its turn has to stop, and so does each call while another
+    /// thread waits to take a signal.
+    fn run_to_stop(&mut self, tracee: Tracee, calls_left: &mut u64) -> Result<i32> {
+        let readings = if self.lends_readings && self.urgent.is_empty() { calls_left.saturating_sub(1) } else { 0 };
+        self.lent_clock.lend(readings, self.clock.now, self.clock.wall_offset);
+
+        tracee.resume(Until::NextEvent, std::mem::take(&mut self.thread(tracee).signal))?;
+        let status = self.next_stop(tracee, true);
+        self.count_readings(tracee, calls_left);
+        status
+    }
+
+    fn count_readings(&mut self, tracee: Tracee, calls_left: &mut u64) {
+        let readings = self.lent_clock.take_used();
+        if readings > 0 {
+            self.clock.now += readings * TICK_NANOS;
+            self.note_calls(tracee, readings, calls_left);
+        }
+    }
+
+    fn note_calls(&mut self, tracee: Tracee, calls: u64, calls_left: &mut u64) {
+        *calls_left = calls_left.saturating_sub(calls);
+        self.thread(tracee).calls_since_wait += calls;
         self.stops.note_progress();
     }
 

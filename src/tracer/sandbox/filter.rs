@@ -1,20 +1,29 @@
 //! The seccomp filter, which decides at which system calls a thread stops.
 
-use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_K, BPF_LD, BPF_RET, BPF_W, sock_filter};
+use libc::{BPF_ABS, BPF_JEQ, BPF_JMP, BPF_JSET, BPF_K, BPF_LD, BPF_RET, BPF_W, sock_filter};
 use syscalls::Sysno;
 
 /// The calls that reveal nothing of the real world, never block, and wake nobody. They run without a stop.
 #[rustfmt::skip]
-const UNWATCHED: [Sysno; 41] = {
+const UNWATCHED: [Sysno; 38] = {
     use Sysno::*;
     [
-        mmap, munmap, mprotect, brk, madvise, mremap, msync, membarrier,
+        munmap, brk, madvise, mremap, membarrier,
         rt_sigprocmask, rt_sigreturn, rt_sigpending, sigaltstack,
         getpid, gettid, getppid, getuid, geteuid, getgid, getegid, getresuid, getresgid, getpgrp, uname, umask,
         lseek, pread64, preadv, access, faccessat, faccessat2, readlink, readlinkat, getdents64, getcwd, dup, fadvise64,
         arch_prctl, set_robust_list, set_tid_address, prlimit64, getrlimit,
     ]
 };
+
+/// The calls that stop only if one of their arguments passes a test: by the index of that argument, the jump that tests it, and its operand.
+const WATCHED_IF: [(Sysno, u32, u32, i32); 3] = [
+    // The tracer uses this signal to emulate instructions.
+    (Sysno::rt_sigaction, 0, BPF_JEQ, libc::SIGSEGV),
+    // These may let a process change a file without a system call.
+    (Sysno::mmap, 3, BPF_JSET, libc::MAP_SHARED),
+    (Sysno::mprotect, 2, BPF_JSET, libc::PROT_WRITE),
+];
 
 const X86_64: u32 = 0xc000_003e;
 
@@ -30,8 +39,8 @@ const fn load(offset: u32) -> sock_filter {
     sock_filter { code: (BPF_LD | BPF_W | BPF_ABS) as u16, jt: 0, jf: 0, k: offset }
 }
 
-const fn skip_if_equal(value: u32, if_equal: u8, otherwise: u8) -> sock_filter {
-    sock_filter { code: (BPF_JMP | BPF_JEQ | BPF_K) as u16, jt: if_equal, jf: otherwise, k: value }
+const fn skip(test: u32, operand: u32, if_true: u8, otherwise: u8) -> sock_filter {
+    sock_filter { code: (BPF_JMP | test | BPF_K) as u16, jt: if_true, jf: otherwise, k: operand }
 }
 
 const fn finish(action: u32) -> sock_filter {
@@ -44,16 +53,17 @@ pub fn instructions() -> Vec<sock_filter> {
 
     let mut program = vec![
         load(ARCHITECTURE),
-        skip_if_equal(X86_64, 1, 0),
+        skip(BPF_JEQ, X86_64, 1, 0),
         finish(libc::SECCOMP_RET_TRACE | FOREIGN_CALL),
         load(NUMBER),
     ];
     for call in UNWATCHED {
-        program.extend([skip_if_equal(call.id() as u32, 0, 1), allow]);
+        program.extend([skip(BPF_JEQ, call.id() as u32, 0, 1), allow]);
     }
-
-    // Only the action for SIGSEGV matters to the tracer, which uses that signal to emulate instructions.
-    program.extend([skip_if_equal(Sysno::rt_sigaction.id() as u32, 1, 0), stop]);
-    program.extend([load(FIRST_ARGUMENT), skip_if_equal(libc::SIGSEGV as u32, 0, 1), stop, allow]);
+    for (call, argument, test, operand) in WATCHED_IF {
+        program.push(skip(BPF_JEQ, call.id() as u32, 0, 4));
+        program.extend([load(FIRST_ARGUMENT + 8 * argument), skip(test, operand as u32, 0, 1), stop, allow]);
+    }
+    program.push(stop);
     program
 }

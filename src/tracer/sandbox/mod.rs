@@ -9,7 +9,7 @@ pub mod self_test;
 use std::fs::{self, File};
 use std::io;
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use nix::sched::{CloneFlags, setns, unshare};
 use nix::sys::prctl::set_pdeathsig;
@@ -17,12 +17,16 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::Signal;
 use nix::unistd::{getegid, geteuid};
 
+use crate::protocol::DATA_FOLDER;
 use crate::sys;
 
 /// The user and the group of all processes. Many servers refuse to run as root.
 pub const USER_ID: u32 = 1_000;
 
-/// The folders of a machine's disk that a crash empties, with the places at which they are mounted.
+/// The file of a machine's disk that has its vDSO.
+pub const CLOCK_FILE: &str = "vdso";
+
+/// The folders of a machine that a crash empties, with the places at which they are mounted.
 const VOLATILE_FOLDERS: [(&str, &str); 4] =
     [("tmp", "/tmp"), ("var-tmp", "/var/tmp"), ("run", "/run"), ("shm", "/dev/shm")];
 
@@ -68,8 +72,10 @@ pub struct Sandbox {
     pub name: String,
     /// The root folder, as the machine's processes see it.
     pub root: OwnedFd,
-    /// The device number of the disk, which has all files that processes can change.
+    /// The device number of the data folder.
     pub device: u64,
+    /// That of the temporary folders. If it were the same, a database could take its disk for memory, and skip its syncs.
+    volatile_device: u64,
     disk: File,
     mounts: File,
     network: File,
@@ -78,12 +84,17 @@ pub struct Sandbox {
 }
 
 impl Sandbox {
-    /// Returns a path by which the tracer reaches the data folder.
-    pub fn data_folder(&self) -> PathBuf {
-        self.disk_folder("data")
+    /// Whether a device has files that the machine's processes can change.
+    pub const fn owns(&self, device: u64) -> bool {
+        device == self.device || device == self.volatile_device
     }
 
-    fn disk_folder(&self, name: &str) -> PathBuf {
+    /// Returns a path by which the tracer reaches the data folder.
+    pub fn data_folder(&self) -> PathBuf {
+        format!("/proc/self/fd/{}{DATA_FOLDER}", self.root.as_raw_fd()).into()
+    }
+
+    pub fn disk_entry(&self, name: &str) -> PathBuf {
         format!("/proc/self/fd/{}/{name}", self.disk.as_raw_fd()).into()
     }
 
@@ -104,16 +115,18 @@ impl Sandbox {
         unshare(CloneFlags::CLONE_NEWIPC)?;
         self.ipc = File::open("/proc/self/ns/ipc")?;
 
-        for (folder, _) in VOLATILE_FOLDERS {
-            for entry in fs::read_dir(self.disk_folder(folder))? {
-                let entry = entry?;
-                if entry.file_type()?.is_dir() {
-                    fs::remove_dir_all(entry.path())?;
-                } else {
-                    fs::remove_file(entry.path())?;
-                }
-            }
-        }
-        Ok(())
+        VOLATILE_FOLDERS.into_iter().try_for_each(|(folder, _)| empty_folder(&self.disk_entry(folder)))
     }
+}
+
+pub fn empty_folder(folder: &Path) -> io::Result<()> {
+    for entry in fs::read_dir(folder)? {
+        let entry = entry?;
+        if entry.file_type()?.is_dir() {
+            fs::remove_dir_all(entry.path())?;
+        } else {
+            fs::remove_file(entry.path())?;
+        }
+    }
+    Ok(())
 }

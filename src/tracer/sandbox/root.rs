@@ -19,7 +19,7 @@ use super::{Sandbox, USER_ID, VOLATILE_FOLDERS, missing_permission};
 use crate::protocol::{DATA_FOLDER, PROGRAMS_FOLDER};
 use crate::sys;
 
-/// The size of each machine's disk, with its temporary folders.
+/// The size of each machine's data folder, and that of its temporary folders together.
 pub const DISK_MEBIBYTES: u64 = 1_024;
 
 /// The folder in which the new root is assembled. A private mount covers the host's folder of that name.
@@ -29,7 +29,7 @@ const WORKSHOP: &str = "/tmp";
 const REPLACED: [&str; 7] = ["dev", "etc", "partita", "proc", "run", "sys", "tmp"];
 
 const HOST_ETC: &str = "/partita/etc";
-const DISK_FOLDER: &str = "/partita/disk";
+pub const DISK_FOLDER: &str = "/partita/disk";
 
 /// The mount namespace that those of the machines are copies of.
 pub struct Root {
@@ -75,8 +75,10 @@ impl Root {
         sethostname(name)?;
 
         let disk = Path::new(DISK_FOLDER);
-        mount_memory(disk, &format!("mode=755,size={DISK_MEBIBYTES}m,nr_inodes=256k"))?;
-        for (folder, place) in VOLATILE_FOLDERS.into_iter().chain([("data", DATA_FOLDER)]) {
+        let options = format!("mode=755,size={DISK_MEBIBYTES}m,nr_inodes=256k");
+        mount_memory(disk, &options)?;
+        mount_memory(DATA_FOLDER.as_ref(), &options)?;
+        for (folder, place) in VOLATILE_FOLDERS {
             fs::create_dir(disk.join(folder))?;
             if Path::new(place).is_dir() {
                 bind(&disk.join(folder), place.as_ref())?;
@@ -89,7 +91,8 @@ impl Root {
         let sandbox = Sandbox {
             name: name.to_owned(),
             root: File::open("/")?.into(),
-            device: fs::metadata(disk)?.dev(),
+            device: fs::metadata(DATA_FOLDER)?.dev(),
+            volatile_device: fs::metadata(disk)?.dev(),
             disk: File::open(disk)?,
             mounts: namespace("mnt")?,
             network: namespace("net")?,

@@ -2,6 +2,7 @@
 //!
 //! The tracer has one thread, and several of these functions rely on that.
 
+pub mod lent_clock;
 pub mod takeover;
 pub mod tracee;
 
@@ -14,6 +15,8 @@ use libc::{c_int, c_long};
 use nix::sys::signal::{SaFlags, SigAction, SigHandler, SigSet, Signal, sigaction};
 
 pub type Pid = i32;
+
+pub const PAGE_BYTES: u64 = 4_096;
 
 /// The real time between two looks of the watchdog.
 pub const WATCHDOG_PERIOD_MICROS: i64 = 50_000;

@@ -7,10 +7,8 @@ use libc::c_int;
 pub use libc::user_regs_struct as Registers;
 use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 
-use super::{Pid, checked};
+use super::{PAGE_BYTES, Pid, checked};
 use crate::failure::{Result, fail};
-
-const PAGE_BYTES: u64 = 4_096;
 
 /// The requests that `libc` lacks on some targets.
 const GET_SIGNAL_MASK: u64 = 0x420a;

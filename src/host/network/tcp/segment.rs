@@ -13,6 +13,10 @@ const HEADER_BYTES: u32 = 52;
 /// A label quotes at most this many characters of a payload.
 const QUOTED: usize = 60;
 
+/// A label quotes words of at least this length, such as a statement in SQL, from among these first bytes of a binary payload.
+const SHORTEST_STATEMENT: usize = 20;
+const SEARCHED_BYTES: usize = 512;
+
 /// A label shows the bytes of a binary payload up to this length.
 const SHOWN_BYTES: usize = 32;
 
@@ -131,6 +135,13 @@ impl Payload {
     /// Many protocols put a few binary bytes before a text. Random bytes are printable only three times in eight.
     fn binary_summary(&self) -> String {
         let length = self.0.len();
+        let searched = &self.0[..length.min(SEARCHED_BYTES)];
+        let mut texts = searched.split(|byte| !byte.is_ascii_graphic() && !byte.is_ascii_whitespace());
+        if let Some(words) = texts.find(|text| text.len() >= SHORTEST_STATEMENT && text.contains(&b' ')) {
+            let words = String::from_utf8_lossy(&words[..words.len().min(2 * QUOTED)]);
+            return format!("`{}` ({length} B)", single_line(&words));
+        }
+
         let start = &self.0[..length.min(QUOTED)];
         let printable = start.iter().filter(|&&byte| byte.is_ascii_graphic() || byte == b' ').count();
 
@@ -235,6 +246,7 @@ mod tests {
         check(b"*1\r\n$4\r\nPING\r\n", "`*1 $4 PING` (14 B)");
         check(b"\0\x05GET 0", "`\\x00\\x05GET 0` (7 B)");
         check(&[0, 0, 0, 0, 0, 0, 0, 28, 255], "hex 000000000000001c ff");
+        check(b"P\0\0\0\x25s1\0select count(*) from orders\0\0\0", "`select count(*) from orders` (38 B)");
         check(&[7; 100], "100 B");
     }
 }

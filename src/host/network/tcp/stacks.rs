@@ -19,7 +19,7 @@ use crate::service::NoBodies;
 use crate::telemetry::record::Tag;
 use crate::telemetry::sign::SeenSign;
 use crate::telemetry::tally::Touch;
-use crate::{ConnectionFault, Directory, DropCause, End, NodeId, Simulation};
+use crate::{ConnectionFault, CrashKeeps, CrashLoss, Directory, DropCause, End, NodeId, Simulation};
 
 /// The listeners and connections of one machine. The sockets of its process share them.
 pub trait TcpStack: Any + Debug + Send + Sync {
@@ -40,6 +40,11 @@ pub trait TcpStack: Any + Debug + Send + Sync {
 
     /// Makes all retransmissions due.
     fn end_backoffs(&self, now: Time);
+
+    /// Applies a crash to the real files of the machine, if it has any. They take the place of the node's modelled disk.
+    fn crash_files(&self, _: CrashKeeps, _draws: &mut dyn FnMut() -> u64, _now: Time) -> Option<CrashLoss> {
+        None
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -78,7 +83,7 @@ impl Internals<'_> {
 }
 
 impl Core {
-    fn stack_of(&self, node: NodeId) -> Option<&dyn TcpStack> {
+    pub(crate) fn stack_of(&self, node: NodeId) -> Option<&dyn TcpStack> {
         Some(&*self.tcp.stacks.hosted.get(&node)?.stack)
     }
 
@@ -114,7 +119,9 @@ impl Core {
     pub(crate) fn datagram_in(&self, body: Body) -> Option<&Segment> {
         let Body::Segment(slot) = body else { return None };
         match self.posts.get(slot) {
-            CallPacket::Segment(segment) if matches!(segment.content, SegmentContent::Datagram { .. }) => Some(segment),
+            CallPacket::Segment(segment) if matches!(segment.content, SegmentContent::Datagram { .. }) => {
+                Some(segment)
+            }
             _ => None,
         }
     }

@@ -119,10 +119,12 @@ impl<'a> Explainer<'a> {
         fault_names(&self.kills(node, interval)).non_empty()
     }
 
-    /// Whether a node is a store's only replica, and suspects killed it after some time without harm to what its disk had synced.
+    /// Whether a node is a store's only replica, and suspects killed it after some time without harm to what its disk had synced. A
+    /// real program may also have synced a write, and then failed to read it back.
     pub(crate) fn loses_only_unsynced_writes(&self, node: NodeId, after: Time) -> bool {
         let is_plain = |kill: &&FaultReport| !self.damages_disk(kill) && self.is_suspect(kill);
         self.service(node).is_some_and(|service| self.run.scenario.routes.is_store(service))
+            && self.declaration_of(node).is_none_or(|it| !it.is_program())
             && self.peers(node).len() == 1
             && self.kills(node, (after, Time::MAX)).iter().all(is_plain)
     }
