@@ -1,11 +1,13 @@
 //! The settings of the kind `process`, and what it declares about itself.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use partita_host::{Birth, Simulation};
+use partita_host::{Birth, EndpointId, Simulation};
 use partita_scenario::input::{Fields, anything, boolean, list, one_of, service_name, text, titled};
 use partita_store::{
-    BootRequest, Crashes, Declaration, Dependency, ExternalRun, ExternalService, Protocol, Tolerance,
+    BootRequest, CallSelection, Crashes, Declaration, Dependency, ExternalRun, ExternalService, OnwardCalls,
+    Protocol, RoutedRequest, Tolerance,
 };
 use serde_json::{Value, json};
 
@@ -28,6 +30,12 @@ pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Opt
         "The services that it calls. It starts once they are ready.",
         list(service_name()),
         json!([]),
+    );
+    let needed_by = fields.optional(
+        "needed_by",
+        "For a service that it calls, the only endpoints that cannot do without it. A review expects the others to survive its failure.",
+        titled(list(text())),
+        json!({}),
     );
     let passes_on_to = fields.maybe(
         "passes_on_to",
@@ -60,10 +68,18 @@ pub(crate) fn read(folder: &Arc<ProgramsFolder>, fields: &mut Fields<'_>) -> Opt
     let passes_on_to = passes_on_to?;
     let mut needs = needs?;
     needs.extend(passes_on_to.clone().filter(|store| !needs.contains(store)));
+
+    let needed_by: BTreeMap<_, _> = needed_by?.into_iter().map(|(name, endpoints)| (name.value, endpoints)).collect();
+    if let Some(name) = needed_by.keys().find(|name| !needs.contains(name)) {
+        fields.refuse("needed_by", format!("it does not call {name:?}; add that service to \"needs\""));
+        return None;
+    }
+
     Some(ProcessKind(Arc::new(Service {
         folder: Arc::clone(folder),
         program: program?,
         needs,
+        needed_by,
         passes_on_to,
         settings,
         tolerance: Tolerance { clocks: wrong_clocks?, drift_ppb: 0, ..Tolerance::asynchronous(crashes?) },
@@ -106,6 +122,21 @@ impl Protocol for ProcessKind {
         let dependency =
             |service: &String| Dependency { service: service.clone(), attempts: 1, patience: None, attempt: None };
         self.0.needs.iter().map(dependency).collect()
+    }
+
+    fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+        let Service { needs, needed_by, passes_on_to, .. } = &*self.0;
+        let is_asked = |name: &String| asked.endpoint.is_none_or(|endpoint| endpoint == EndpointId::new(name));
+        let is_needed = |service: &String| needed_by.get(service).is_none_or(|names| names.iter().any(is_asked));
+
+        let is_selected = |service: &&String| match selection {
+            CallSelection::Possible => true,
+            CallSelection::Answering => is_needed(service) && passes_on_to.as_ref() == Some(service),
+            CallSelection::Needed | CallSelection::NeededAtFirst | CallSelection::Essential { .. } => {
+                is_needed(service)
+            }
+        };
+        OnwardCalls::unchanged(asked, needs.iter().filter(is_selected).cloned().collect::<Vec<_>>())
     }
 
     fn passes_on_to(&self) -> Option<String> {

@@ -35,6 +35,8 @@ pub(crate) struct Service {
     pub(crate) folder: Arc<ProgramsFolder>,
     pub(crate) program: Program,
     pub(crate) needs: Vec<String>,
+    /// For some of those services, the only endpoints that need them.
+    pub(crate) needed_by: BTreeMap<String, Vec<String>>,
     pub(crate) passes_on_to: Option<String>,
     pub(crate) settings: Vec<(String, String)>,
     pub(crate) tolerance: Tolerance,

@@ -16,7 +16,7 @@ fn listed<'n>(names: impl ExactSizeIterator<Item = &'n String>) -> String {
 }
 
 impl Machine {
-    /// Kills the processes, and drops whatever does not survive. A tracer that has failed says so at the next slice.
+    /// Drops whatever does not survive, after the processes were killed. A tracer that has failed says so at the next slice.
     pub(crate) fn crash_files(&mut self, keeps: CrashKeeps, seed: u64) -> CrashLoss {
         let survivors = match keeps {
             CrashKeeps::Everything => return CrashLoss::default(),

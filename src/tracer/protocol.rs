@@ -54,7 +54,7 @@ pub enum Command {
     Sync {
         machine: MachineId,
     },
-    /// Kills all processes of a machine, and drops unsynced writes. `Kill` has to follow before it runs again.
+    /// Drops the unsynced writes of a machine whose processes were killed.
     LosePower {
         machine: MachineId,
         loss: PowerLoss,

@@ -50,7 +50,7 @@ fn no_command_accepts_processes_without_the_flag() {
 
     folder.run("validate a.json --programs programs", 0);
     folder.check("run a.json --programs elsewhere", 2, "", "--programs elsewhere: there is no such folder");
-    for command in ["hunt", "weaknesses", "why", "explore", "crashes"] {
+    for command in ["weaknesses --repair b.json", "explore", "crashes"] {
         folder.check(&format!("{command} a.json --programs programs"), 2, "", "cannot use real processes");
     }
 }
@@ -95,7 +95,11 @@ fn a_file_can_neither_name_a_command_nor_ask_for_what_cannot_apply() {
         ("/hypothesis/always", json!([{ "of": "db", "script": "../run" }]), "not a path"),
         ("/hypothesis/always", json!([{ "of": "db", "script": "rule" }]), "programs/server/checks/rule is missing"),
         ("/hypothesis/always", json!([{ "script": "rule" }]), "a script needs \"of\""),
-        ("/faults", fault("crash", json!({ "where": ["db-0"] })), "\"disk_keeps\": \"everything\""),
+        (
+            "/faults",
+            fault("crash", json!({ "where": ["db-0"], "disk_keeps": { "backup": "50ms" } })),
+            "have no backups",
+        ),
         ("/faults", fault("disk_stall", json!({ "where": ["db-1"] })), "their disks are not simulated"),
         ("/faults", fault("slow", json!({ "where": ["db-1"], "cpu": 2 })), "takes no simulated time"),
         ("/faults", fault("pause", json!({ "where": { "leader": { "of": "db" } } })), "does not know their leader"),

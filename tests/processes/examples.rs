@@ -9,7 +9,7 @@ use crate::support::{Workspace, assert_has};
 #[test]
 fn sentinel_loses_exactly_the_acknowledged_writes_that_no_final_read_returns() {
     let workspace = Workspace::new();
-    let [report, _] = workspace.run("run sentinel.json --no-why --out out", 1);
+    let [report, _] = workspace.run("run sentinel.json --out out", 1);
 
     let history = workspace.read("out/history.jsonl");
     let operations: Vec<Value> = history.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
@@ -28,7 +28,7 @@ fn sentinel_loses_exactly_the_acknowledged_writes_that_no_final_read_returns() {
 
 #[test]
 fn sentinel_loses_nothing_without_the_partition() {
-    Workspace::new().run("run sentinel.json --set /faults=[] --set /duration=3s --set /settle=1s", 0);
+    Workspace::new().run(r#"run sentinel.json --set /faults=[] --set /duration="3s" --set /settle="1s""#, 0);
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn etcd_is_linearizable() {
 #[test]
 fn the_serializable_reads_of_etcd_are_stale() {
     let [report, _] =
-        Workspace::new().run("run etcd.json --no-why --set /services/etcd/process/settings/READS=serializable", 1);
+        Workspace::new().run(r#"run etcd.json --set /services/etcd/process/settings/READS="serializable""#, 1);
     assert_has(&report, &["refuted  linearizable"]);
 }
 
@@ -48,6 +48,6 @@ fn the_shop_oversells_only_without_its_lock() {
     let workspace = Workspace::new();
     workspace.run("run shop.json", 0);
 
-    let [report, _] = workspace.run("run shop.json --no-why --set /services/app/process/settings/LOCK=no", 1);
+    let [report, _] = workspace.run(r#"run shop.json --set /services/app/process/settings/LOCK="no""#, 1);
     assert_has(&report, &["the check \"not-oversold\" printed"]);
 }

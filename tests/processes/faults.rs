@@ -9,8 +9,8 @@ pub fn store(durable: &str, faults: Value) -> Value {
     json!({
         "version": 1, "title": "One Redis", "duration": "3s", "settle": "1s", "final_reads": true, "network": { "latency": "1ms" },
         "services": {
-            "app": { "process": { "program": "store", "passes_on_to": "store", "settings": { "DURABLE": "no" } } },
-            "store": { "process": { "program": "store", "settings": { "DURABLE": durable } } }
+            "app": { "process": { "program": "store", "passes_on_to": "store", "settings": { "APPENDONLY": "no" } } },
+            "store": { "process": { "program": "store", "settings": { "APPENDONLY": durable } } }
         },
         "clients": {
             "users": { "calls": "app", "arrivals": { "constant": "20/s" }, "timeout": "1s", "guards": [], "operations": { "append": 2, "read": 1 } }

@@ -6,5 +6,7 @@ mod faults;
 mod isolation;
 mod linux;
 mod mistakes;
+mod power;
 mod repetition;
+mod searches;
 mod support;

@@ -113,3 +113,37 @@ fn a_run_that_does_not_repeat_keeps_its_history_and_logs() {
     );
     assert!(workspace.path("out/history.jsonl").exists() && !workspace.lines("node-0").is_empty());
 }
+
+#[test]
+fn clocks_give_the_same_readings_with_and_without_a_stop() {
+    let workspace = Workspace::new();
+    store_under_faults(&workspace);
+    for arguments in ["test.json", r#"etcd.json --set /duration="1s" --set /faults=[]"#] {
+        let [lent, stopped] = [&[][..], &[("PARTITA_STOP_AT_CLOCKS", "1")]].map(|variables| {
+            let mut sweep =
+                workspace.command(&format!("sweep {arguments} --seeds 0..1 --recheck 0 --out {}", variables.len()));
+            assert!(sweep.envs(variables.iter().copied()).output().unwrap().status.success());
+            let results = workspace.read(&format!("{}/results.csv", variables.len()));
+            fs::remove_dir_all(workspace.path(&variables.len().to_string())).unwrap();
+            results
+        });
+        assert_eq!(lent, stopped);
+    }
+}
+
+/// glibc falls back to system calls without a word if it dislikes a vDSO. This process dies only if it does use ours.
+#[test]
+fn glibc_reads_the_clock_from_the_shared_page() {
+    let script = "import ctypes, time
+time.sleep(1.5)
+libc = ctypes.CDLL(None)
+libc.getauxval.restype = ctypes.c_ulong
+AT_SYSINFO_EHDR = 33
+libc.mprotect(ctypes.c_void_p(libc.getauxval(AT_SYSINFO_EHDR) + 4096), 4096, 0)
+print('protected')
+time.monotonic()
+print('survived')";
+    let workspace = Workspace::new();
+    assert_has(&workspace.python_script("blind/run", script).run_alone("blind", json!({}), 1), &["SIGSEGV"]);
+    assert_eq!(workspace.lines("node-0"), ["protected"]);
+}

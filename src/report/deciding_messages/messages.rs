@@ -30,6 +30,12 @@ impl<'a> PeerMessage<'a> {
         Segment::is_kind(self.kind)
     }
 
+    /// Whether the label of a segment quotes at least two words of its bytes.
+    pub(super) fn has_words(&self) -> bool {
+        let quoted = self.content.split('`').nth(1).unwrap_or_default();
+        quoted.split(' ').filter(|word| word.starts_with(char::is_alphabetic)).count() >= 2
+    }
+
     /// Whether it is a part of a handshake that nothing has happened to, or an acknowledgement of TCP. The next one replaces that.
     fn is_routine_segment(&self) -> bool {
         let is_routine = Segment::ACKNOWLEDGEMENT_KINDS.contains(&self.kind)

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::{Check, Class, LEADER};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Time};
+use crate::report::audience::has_processes;
 use crate::report::protocol_steps::{climax, first_stimulus};
 use crate::scenario::Run;
 
@@ -34,8 +35,14 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
     let run = messages.run;
     let mut selection = Selection { horizon, sendings: BTreeSet::new() };
 
+    // Real servers exchange far too many segments to show those without words, or those of the final reads.
+    let end_of_load = run.load_operations().iter().map(|operation| operation.completed).max().unwrap_or(Time::MAX);
+    let is_telling = |message: &PeerMessage<'_>| {
+        !has_processes(run) || message.at <= end_of_load && (message.is_lost || message.has_words())
+    };
+
     // In an application, the calls between the services tell the story.
-    let is_direct = |message: &&PeerMessage<'_>| messages.is_of_judged_service(message);
+    let is_direct = |message: &&PeerMessage<'_>| messages.is_of_judged_service(message) && is_telling(message);
     selection.take(messages.all().filter(|message| message.is_named_by_fault));
     for record in decisive_records(run, check) {
         let causes = messages.causes_of(record, CAUSES_OF_ANSWER);

@@ -96,7 +96,7 @@ impl Machine {
             Reason::Futex(futex) => {
                 wait.call.tracee.read_int(wait.call.arguments[0]).is_ok_and(|it| it != futex.expected)
             }
-            Reason::Kernel { .. } | Reason::Sleep => false,
+            Reason::Kernel { .. } | Reason::Epoll(_) | Reason::Sleep => false,
         });
         changed.into_iter().try_for_each(|tracee| self.finish_wait(tracee, 0))
     }

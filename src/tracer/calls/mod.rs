@@ -2,6 +2,7 @@
 
 pub mod call;
 mod descriptor;
+pub mod epoll;
 mod files;
 pub mod futex;
 mod mappings;
@@ -44,6 +45,7 @@ impl Machine {
             epoll_wait | epoll_pwait | epoll_pwait2 | poll | ppoll | select | pselect6 | rt_sigtimedwait | semtimedop => {
                 self.wait_with_timeout(call)
             }
+            signalfd | signalfd4 => self.create_signal_descriptor(),
             pause | rt_sigsuspend => self.wait_for(call, Interest::OnlySignals),
             wait4 | waitid => self.wait_for_child(call),
             flock | semop | msgsnd | msgrcv => self.wait_for(call, Interest::Anything),
@@ -86,7 +88,7 @@ impl Machine {
                 Ok(Outcome::Pass)
             }
 
-            pipe | pipe2 | eventfd | eventfd2 | epoll_create | epoll_create1 | signalfd | signalfd4 | memfd_create | ioctl
+            pipe | pipe2 | eventfd | eventfd2 | epoll_create | epoll_create1 | memfd_create | ioctl
             | inotify_init | inotify_init1 | inotify_add_watch | inotify_rm_watch
             | chdir | fchdir | getdents | chown | lchown | fchownat
             | getxattr | lgetxattr | fgetxattr | listxattr | llistxattr | flistxattr

@@ -76,6 +76,11 @@ const fn has_signal_mask(call: &Call) -> bool {
 impl Machine {
     pub(super) fn wait_with_timeout(&mut self, call: &mut Call) -> Result<Outcome> {
         let (timeout, index, no_timeout) = timeout_of(call)?;
+        let is_epoll = matches!(call.number, Sysno::epoll_wait | Sysno::epoll_pwait | Sysno::epoll_pwait2);
+        if is_epoll && !has_signal_mask(call) && !self.has_signal_descriptor {
+            return self.wait_on_epoll(call, timeout);
+        }
+
         let result_at_deadline =
             if matches!(call.number, Sysno::rt_sigtimedwait | Sysno::semtimedop) { -libc::EAGAIN } else { 0 };
         if timeout == Some(0) && call.deadline.is_none() {
@@ -95,7 +100,6 @@ impl Machine {
 
     fn poll_once(&mut self, call: &mut Call, empty_result: i64) -> Result<Outcome> {
         let result = self.execute(call)?;
-        let is_empty = result == empty_result;
         self.activity += u64::from(call.number == Sysno::semtimedop);
 
         // A mask of its own lets the call find a pending signal, whose handler has to run.
@@ -103,12 +107,16 @@ impl Machine {
             return Ok(Outcome::Answer(-i64::from(libc::EINTR)));
         }
 
+        Ok(self.answer_poll(call, result, result == empty_result))
+    }
+
+    pub(super) fn answer_poll(&mut self, call: &Call, result: i64, is_empty: bool) -> Outcome {
         let thread = self.thread(call.tracee);
         thread.empty_polls = if is_empty { thread.empty_polls + 1 } else { 0 };
         if thread.empty_polls > FREE_EMPTY_POLLS {
-            return Ok(Outcome::AnswerAfter { result, nanos: EMPTY_POLL_NANOS });
+            return Outcome::AnswerAfter { result, nanos: EMPTY_POLL_NANOS };
         }
-        Ok(Outcome::Answer(result))
+        Outcome::Answer(result)
     }
 
     /// Handles a call that may block, and has no timeout.

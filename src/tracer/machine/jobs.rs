@@ -30,6 +30,11 @@ impl Machine {
         environment: &[String],
         has_input: bool,
     ) -> Result<()> {
+        // Until this restart, a loss of power could still ask which files had been mapped.
+        if self.processes.is_empty() {
+            self.page_cache.forget_mappings();
+        }
+
         let Launched { tracee, input, output, errors } = launch(&self.sandbox, executable, environment)?;
         match self.run_to_exec(tracee) {
             Err(Failure::Died(status)) => {

@@ -85,8 +85,12 @@ impl Machine {
         self.activity += 1;
 
         let path = fs::read_link(format!("/proc/{pid}/exe"))?;
+        let command_line = String::from_utf8_lossy(&fs::read(format!("/proc/{pid}/cmdline"))?).into_owned();
         let process = self.process(pid);
-        process.command = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
+
+        // One executable may have several names, as `redis-server` has.
+        let first_word = command_line.split('\0').next().unwrap_or_default();
+        first_word.rsplit('/').next().unwrap_or_default().clone_into(&mut process.command);
         process.handles_segmentation_faults = false;
         let path = path.to_string_lossy().into_owned();
         if self.executables.insert(path.clone()) {

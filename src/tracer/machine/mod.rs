@@ -83,6 +83,7 @@ pub struct Machine {
     pub activity: u64,
     /// The bytes that this slice has for the network.
     pub relayed_bytes: usize,
+    pub has_signal_descriptor: bool,
     lent_clock: LentClock,
     /// A test switches this off, to show that the readings do not depend on it.
     lends_readings: bool,
@@ -115,6 +116,7 @@ impl Machine {
             outputs: Vec::new(),
             activity: 0,
             relayed_bytes: 0,
+            has_signal_descriptor: false,
             entropy: SplitMix64::new(schedule.next_u64()),
             schedule,
             serial: 0,
@@ -199,7 +201,7 @@ impl Machine {
             self.fire_timers()?;
             if turn % TURNS_BETWEEN_RETRIES == 0 || self.ready_threads().next().is_none() {
                 self.collect()?;
-                self.retry_waits();
+                self.retry_waits()?;
             }
             self.expire_waits()?;
 
@@ -219,8 +221,7 @@ impl Machine {
         }
 
         self.collect()?;
-        self.retry_waits();
-        Ok(())
+        self.retry_waits()
     }
 
     fn ready_threads(&self) -> impl Iterator<Item = Tracee> {
@@ -266,9 +267,9 @@ impl Machine {
         Ok(())
     }
 
-    /// Kills all processes, and drops unsynced writes.
+    /// Drops unsynced writes, after all processes were killed.
     pub fn lose_power(&mut self, loss: PowerLoss) -> io::Result<DiskLoss> {
-        self.kill_processes().map_err(|failure| self.internal_error(&failure))?;
+        assert!(self.processes.is_empty(), "a crash kills the processes first");
         let files = self.page_cache.lose_power(PowerLoss { at: loss.at.max(self.clock.now), ..loss })?;
         Ok(DiskLoss { files, mapped_files: self.page_cache.writable_mappings() })
     }
@@ -278,7 +279,6 @@ impl Machine {
         self.kill_processes().map_err(|failure| self.internal_error(&failure))?;
         self.sandbox.forget_volatile_state()?;
         self.network.close_all();
-        self.page_cache.forget_mappings();
         Ok(Self { timers: Timers::default(), jobs: BTreeMap::new(), outputs: Vec::new(), ..self })
     }
 }

@@ -4,6 +4,7 @@ use std::os::fd::OwnedFd;
 
 use super::clock::Deadline;
 use crate::calls::call::Call;
+use crate::calls::epoll::EpollWait;
 use crate::calls::futex::FutexWait;
 use crate::protocol::JobId;
 use crate::sys::Pid;
@@ -14,7 +15,7 @@ pub struct Process {
     pub job: JobId,
     /// A pidfd, through which the tracer copies the descriptors of the process.
     pub handle: OwnedFd,
-    /// The name of its executable, for messages.
+    /// The name under which it was started, for messages.
     pub command: String,
     pub is_stopped: bool,
     /// The thread that waits in `vfork` until this process executes or ends.
@@ -80,6 +81,7 @@ pub enum Reason {
         interest: Interest,
         activity: u64,
     },
+    Epoll(EpollWait),
     Futex(FutexWait),
     Sleep,
 }

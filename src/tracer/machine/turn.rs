@@ -7,7 +7,6 @@ use super::clock::TICK_NANOS;
 use super::thread::{State, Thread};
 use crate::calls::call::{Call, Outcome};
 use crate::failure::{Failure, Result, refuse};
-use crate::sandbox::filter::FOREIGN_CALL;
 use crate::sys::tracee::{Tracee, Until};
 
 const MOST_CALLS_IN_TURN: u64 = 64;
@@ -119,10 +118,6 @@ impl Machine {
     /// Handles the system call at which a thread has stopped. Returns whether the kernel has yet to perform it, in which case the
     /// turn cannot end here.
     fn handle_call(&mut self, tracee: Tracee, is_last: bool) -> Result<bool> {
-        if tracee.event_message()? == u64::from(FOREIGN_CALL) {
-            return refuse("made a system call of another architecture");
-        }
-
         let thread = self.thread(tracee);
         let mut call = Call::at_stop(tracee, thread.process, thread.repeated_call.take().as_deref())?;
         let outcome = match self.dispatch(&mut call) {

@@ -29,8 +29,10 @@ impl Machine {
     /// lets it fail with `EINTR` after a handler.
     fn prepare_restart(&mut self, call: &mut Call) -> Result<()> {
         if !call.is_executed {
+            let restart_code = call.restart_code;
             call.skip()?;
             self.attempt(call)?;
+            call.restart_code = restart_code;
         }
 
         let has_timeout = call.deadline.is_some_and(|deadline| deadline != Deadline::Never);
@@ -56,7 +58,7 @@ impl Machine {
     }
 
     /// Lets a waiting thread take a pending signal.
-    pub(super) fn interrupt_wait(&mut self, tracee: Tracee) -> Result<()> {
+    pub fn interrupt_wait(&mut self, tracee: Tracee) -> Result<()> {
         let Wait { mut call, reason, .. } = *self.take_wait(tracee);
         if !matches!(reason, Reason::Kernel { .. }) {
             self.prepare_restart(&mut call)?;
@@ -82,7 +84,10 @@ impl Machine {
     }
 
     /// Repeats the calls that may be able to finish now.
-    pub(super) fn retry_waits(&mut self) {
+    pub(super) fn retry_waits(&mut self) -> Result<()> {
+        for tracee in self.waiting_threads(|wait| matches!(wait.reason, Reason::Epoll(_))) {
+            self.finish_epoll_if_ready(tracee)?;
+        }
         for tracee in self.waiting_threads(|wait| self.may_finish(wait)) {
             self.repeat_call(tracee);
         }
@@ -94,6 +99,7 @@ impl Machine {
                 *activity = self.activity;
             }
         }
+        Ok(())
     }
 
     fn may_finish(&self, wait: &Wait) -> bool {
@@ -103,7 +109,10 @@ impl Machine {
                 self.has_events(wait.call.process, wanted)
             }
             Reason::Kernel { interest: Interest::Anything, .. } => true,
-            Reason::Kernel { interest: Interest::OnlySignals, .. } | Reason::Futex(_) | Reason::Sleep => false,
+            Reason::Kernel { interest: Interest::OnlySignals, .. }
+            | Reason::Epoll(_)
+            | Reason::Futex(_)
+            | Reason::Sleep => false,
         }
     }
 
@@ -132,6 +141,9 @@ impl Machine {
         // After a pause, the event may have arrived as well. It wins, as on Linux.
         let is_late = |wait: &Wait| self.clock.has_passed(wait.call.deadline.unwrap_or_default());
         for tracee in self.waiting_threads(is_late) {
+            if self.finish_epoll_if_ready(tracee)? {
+                continue;
+            }
             if matches!(&self.threads[&tracee].state, State::Waiting(wait) if self.may_finish(wait)) {
                 self.repeat_call(tracee);
                 continue;

@@ -32,9 +32,6 @@ const NUMBER: u32 = 0;
 const ARCHITECTURE: u32 = 4;
 const FIRST_ARGUMENT: u32 = 16;
 
-/// The message of a stop at a call of another architecture, such as i386.
-pub const FOREIGN_CALL: u32 = 1;
-
 const fn load(offset: u32) -> sock_filter {
     sock_filter { code: (BPF_LD | BPF_W | BPF_ABS) as u16, jt: 0, jf: 0, k: offset }
 }
@@ -54,7 +51,8 @@ pub fn instructions() -> Vec<sock_filter> {
     let mut program = vec![
         load(ARCHITECTURE),
         skip(BPF_JEQ, X86_64, 1, 0),
-        finish(libc::SECCOMP_RET_TRACE | FOREIGN_CALL),
+        // The calls of i386 fail, as on a kernel without them.
+        finish(libc::SECCOMP_RET_ERRNO | libc::ENOSYS as u32),
         load(NUMBER),
     ];
     for call in UNWATCHED {

@@ -110,6 +110,19 @@ pub fn copy_descriptor(process: BorrowedFd<'_>, number: c_int) -> io::Result<Own
     new_descriptor(unsafe { libc::syscall(libc::SYS_pidfd_getfd, process.as_raw_fd(), number, 0) })
 }
 
+/// Takes at most so many events from an epoll instance, without waiting. Returns their number and their bytes.
+pub fn ready_events(instance: BorrowedFd<'_>, most: c_int) -> io::Result<(i64, Vec<u8>)> {
+    const EVENT_BYTES: usize = size_of::<libc::epoll_event>();
+    const MOST_EVENTS: c_int = 128;
+
+    let mut bytes = [0_u8; MOST_EVENTS as usize * EVENT_BYTES];
+    let most = most.min(MOST_EVENTS);
+    // SAFETY: the array has room for that many events, and the kernel needs no alignment.
+    let count =
+        checked(unsafe { libc::syscall(libc::SYS_epoll_wait, instance.as_raw_fd(), bytes.as_mut_ptr(), most, 0) })?;
+    Ok((count, bytes[..count as usize * EVENT_BYTES].to_vec()))
+}
+
 /// Marks all descriptors except the standard ones to be closed at `exec`.
 pub fn close_others_at_exec() -> io::Result<()> {
     // SAFETY: it closes nothing yet.
