@@ -55,6 +55,18 @@ fn a_process_reaches_no_file_and_no_socket_of_the_host() {
 }
 
 #[test]
+fn a_machine_reaches_its_own_unix_sockets_in_every_folder() {
+    let script = "import socket, time
+for folder in '.', '/tmp', '/var/tmp', '/run', '/dev/shm':
+    listener = socket.create_server(folder + '/socket', family=socket.AF_UNIX)
+    print(socket.socket(socket.AF_UNIX).connect_ex(folder + '/socket'))
+time.sleep(9)";
+    let workspace = Workspace::new();
+    workspace.python_script("local/run", script).run_alone("local", json!({}), 0);
+    assert_eq!(workspace.lines("node-0"), ["0"; 5]);
+}
+
+#[test]
 fn machines_share_neither_files_nor_processes() {
     let workspace = Workspace::new();
     let script = "touch own-$REPLICA /tmp/own-$REPLICA; sleep 0.5; echo $(ls . /tmp | grep own)

@@ -30,10 +30,10 @@ impl<'a> PeerMessage<'a> {
         Segment::is_kind(self.kind)
     }
 
-    /// Whether the label of a segment quotes at least two words of its bytes.
+    /// Whether the label of a segment quotes a word of its bytes.
     pub(super) fn has_words(&self) -> bool {
         let quoted = self.content.split('`').nth(1).unwrap_or_default();
-        quoted.split(' ').filter(|word| word.starts_with(char::is_alphabetic)).count() >= 2
+        quoted.split(' ').any(|word| word.len() > 2 && word.chars().all(char::is_alphabetic))
     }
 
     /// Whether it is a part of a handshake that nothing has happened to, or an acknowledgement of TCP. The next one replaces that.

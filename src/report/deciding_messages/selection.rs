@@ -13,6 +13,7 @@ use super::messages::{Messages, PeerMessage};
 
 /// A story shows at most this many sendings. A broadcast is one.
 const MOST_SENDINGS: usize = 48;
+const MOST_SENDINGS_OF_PROCESSES: usize = 24;
 
 /// The messages that are followed back from an answer, and from an election or the end of a recovery.
 const CAUSES_OF_ANSWER: usize = 6;
@@ -33,12 +34,14 @@ const LAST_MESSAGES: usize = 6;
 /// Returns the records of the messages that explain a refuted check, which was decided by `horizon`.
 pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> BTreeSet<usize> {
     let run = messages.run;
-    let mut selection = Selection { horizon, sendings: BTreeSet::new() };
+    let room = if has_processes(run) { MOST_SENDINGS_OF_PROCESSES } else { MOST_SENDINGS };
+    let mut selection = Selection { horizon, room, sendings: BTreeSet::new() };
 
-    // Real servers exchange far too many segments to show those without words, or those of the final reads.
-    let end_of_load = run.load_operations().iter().map(|operation| operation.completed).max().unwrap_or(Time::MAX);
+    // Real servers exchange far too many segments. Their logs tell what happens between the operations.
     let is_telling = |message: &PeerMessage<'_>| {
-        !has_processes(run) || message.at <= end_of_load && (message.is_lost || message.has_words())
+        let mut operations = run.load_operations().iter();
+        !has_processes(run)
+            || message.has_words() && operations.any(|it| (it.invoked..=it.completed).contains(&message.at))
     };
 
     // In an application, the calls between the services tell the story.
@@ -73,6 +76,7 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
 
 struct Selection<'a> {
     horizon: Time,
+    room: usize,
     sendings: BTreeSet<(usize, &'a str)>,
 }
 
@@ -80,7 +84,7 @@ impl<'a> Selection<'a> {
     /// Adds messages with the other copies of their broadcasts, while there is room.
     fn take(&mut self, messages: impl IntoIterator<Item = &'a PeerMessage<'a>>) {
         for message in messages {
-            if message.at <= self.horizon && self.sendings.len() < MOST_SENDINGS {
+            if message.at <= self.horizon && self.sendings.len() < self.room {
                 self.sendings.insert(message.sending());
             }
         }

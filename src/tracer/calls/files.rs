@@ -33,6 +33,10 @@ impl Machine {
             _ => (call.arguments[0], libc::O_CREAT | libc::O_TRUNC),
         };
 
+        if let Some(outcome) = self.open_polled_proc_file(call, path, flags)? {
+            return Ok(outcome);
+        }
+
         // Only a FIFO of the host can make it wait, and that would be a way out of the machine.
         let Some(result) = self.attempt(call)? else { return fail(libc::EACCES) };
         if unless_disk_is_full(result)? < 0 {

@@ -23,6 +23,12 @@ fn text(content: &str) -> Content {
     Content::Text(content.to_owned())
 }
 
+/// The end of the path serves as the empty name of a memfd.
+fn memfd_arguments(path_address: u64, path: &[u8], flags: i32) -> [u64; 2] {
+    let flags = if flags & libc::O_CLOEXEC == 0 { 0 } else { libc::MFD_CLOEXEC };
+    [path_address + path.len() as u64, flags.into()]
+}
+
 impl Machine {
     /// Decides about a file of /proc that a process has just opened as `number`. Deciding afterwards covers every spelling of a path.
     pub(super) fn replace_proc_file(
@@ -42,14 +48,39 @@ impl Machine {
         self.inject(call.tracee, Sysno::close, &[number as u64])?;
         let Content::Text(text) = content else { return fail(libc::ENOENT) };
 
-        // The end of the path serves as the empty name of a memfd.
-        let name = path_address + call.tracee.read_path(path_address)?.len() as u64;
-        let flags = if flags & libc::O_CLOEXEC == 0 { 0 } else { libc::MFD_CLOEXEC };
-        let replacement = self.inject(call.tracee, Sysno::memfd_create, &[name, flags.into()])?;
-        if replacement >= 0 {
-            File::from(self.descriptor(call, replacement as i32)?.copy).write_all_at(text.as_bytes(), 0)?;
+        let path = call.tracee.read_path(path_address)?;
+        let replacement =
+            self.inject(call.tracee, Sysno::memfd_create, &memfd_arguments(path_address, &path, flags))?;
+        self.fill_replacement(call, replacement, &text)
+    }
+
+    /// Opens `/proc/self/stat` or `statm` with fewer stops, because servers poll these for their memory. Returns `None` for other paths.
+    pub(super) fn open_polled_proc_file(
+        &mut self,
+        call: &mut Call,
+        path_address: u64,
+        flags: i32,
+    ) -> Result<Option<Outcome>> {
+        let path = call.tracee.read_path(path_address)?;
+        let Some(name @ ("stat" | "statm")) =
+            str::from_utf8(&path).ok().and_then(|it| it.strip_prefix("/proc/self/"))
+        else {
+            return Ok(None);
+        };
+        let Content::Text(text) = content_of_process(&format!("/proc/{}/{name}", call.process), &[name]) else {
+            return Ok(None);
+        };
+
+        call.replace(Sysno::memfd_create, &memfd_arguments(path_address, &path, flags))?;
+        let replacement = self.execute(call)?;
+        self.fill_replacement(call, replacement, &text).map(Some)
+    }
+
+    fn fill_replacement(&self, call: &Call, result: i64, text: &str) -> Result<Outcome> {
+        if result >= 0 {
+            File::from(self.descriptor(call, result as i32)?.copy).write_all_at(text.as_bytes(), 0)?;
         }
-        Ok(Outcome::Answer(replacement))
+        Ok(Outcome::Answer(result))
     }
 
     fn content_of(&mut self, path: &str) -> Content {

@@ -27,7 +27,7 @@ pub struct Stops {
 #[derive(Debug)]
 struct Watch {
     readings_left: u64,
-    first_processor_time: u64,
+    computed_nanos: u64,
     last_processor_time: u64,
     idle_periods: i64,
     spin_checks: usize,
@@ -102,15 +102,19 @@ impl Machine {
         self.stops.watch.take_if(|watch| watch.readings_left != readings_left);
         let watch = self.stops.watch.get_or_insert(Watch {
             readings_left,
-            first_processor_time: now,
+            computed_nanos: 0,
             last_processor_time: now,
             idle_periods: 0,
             spin_checks: 0,
             has_interrupted: false,
         });
         watch.idle_periods = if now == watch.last_processor_time { watch.idle_periods + 1 } else { 0 };
+
+        // A virtual machine that stands still may charge that time to whichever thread it was running.
+        watch.computed_nanos +=
+            now.saturating_sub(watch.last_processor_time).min(WATCHDOG_PERIOD_MICROS as u64 * 1_000);
         watch.last_processor_time = now;
-        let computed = now.saturating_sub(watch.first_processor_time);
+        let computed = watch.computed_nanos;
 
         if watch.idle_periods * WATCHDOG_PERIOD_MICROS > MOST_BLOCKED_SECONDS * 1_000_000 {
             return refuse(format!("was blocked in the kernel for {MOST_BLOCKED_SECONDS} real seconds"));

@@ -174,7 +174,7 @@ impl Machine {
             Some((0, name)) => name != HUB,
             _ => {
                 let path = path.split(|&byte| byte == 0).next().unwrap_or_default();
-                fstat(self.find_file(call, libc::AT_FDCWD, path, true)?)?.st_dev == self.sandbox.device
+                self.sandbox.owns(fstat(self.find_file(call, libc::AT_FDCWD, path, true)?)?.st_dev)
             }
         };
         if is_own { Ok(()) } else { fail(libc::EACCES) }
