@@ -50,6 +50,11 @@ pub(super) fn typed(audience: &Audience<'_>, command: &str, seed: Option<u64>) -
     words.chain(options.iter().copied().map(shell_word)).collect::<Vec<_>>().join(" ")
 }
 
+/// Returns the value of `--programs` among the options. A command for another file needs it too.
+pub(super) fn programs_folder<'a>(audience: &Audience<'a>) -> Option<&'a str> {
+    audience.options.windows(2).find(|pair| pair[0] == "--programs").map(|pair| pair[1])
+}
+
 /// Whether a run had real processes.
 pub(super) fn has_processes(run: &Run) -> bool {
     !run.details().processes.logs.is_empty()

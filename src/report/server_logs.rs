@@ -67,7 +67,8 @@ fn without_timestamp(line: &str) -> &str {
     };
 
     let Some(start) = line.as_bytes().windows(8).take(LONGEST_PREFIX).position(is_time) else { return line };
-    match line[start..].split_once([' ', '\t']) {
+    let separator = if line.starts_with('[') && line[start..].contains(']') { ']' } else { ' ' };
+    match line[start..].split_once(separator) {
         Some((time, rest)) if !time.contains('"') && !rest.trim().is_empty() => rest.trim_start(),
         _ => line,
     }
@@ -80,7 +81,7 @@ mod tests {
     #[test]
     fn only_a_leading_timestamp_is_dropped() {
         assert_eq!(without_timestamp("5:X 01 Jan 2025 00:00:22.201 # +new-epoch 1"), "# +new-epoch 1");
-        assert_eq!(without_timestamp("[2025-01-01T00:00:03Z] ready"), "ready");
+        assert_eq!(without_timestamp("[Wed Jan  1 00:00:01 2025] ready"), "ready");
         for whole in [r#"{"ts":"00:00:03","msg":"lost the leader"}"#, "ended at 00:00:03", "é", ""] {
             assert_eq!(without_timestamp(whole), whole);
         }

@@ -1,5 +1,10 @@
 //! The commands that make many runs find planted bugs, and blame no correct twin.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
+use partita::process::Processes;
+use partita::property::Property;
+use partita::scenario::Registry;
 use serde_json::{Value, json};
 
 use crate::support::{Workspace, assert_has, is_full_tier};
@@ -71,4 +76,47 @@ fn the_sound_examples_hold_for_a_hundred_seeds() {
         let report = hunt(&Workspace::new(), &format!("{file} --seeds 0..100"), 0);
         assert!(report["inconclusive"].as_u64().unwrap() <= 5, "{report:#}");
     }
+}
+
+#[test]
+#[ignore = "the full tier: it takes four processor minutes"]
+fn a_review_finds_a_missing_timeout_and_a_retried_payment() {
+    let findings = |timeout: &str, retry: &str| {
+        let settings = json!({ "TIMEOUT": timeout, "RETRY": retry });
+        let workspace = Workspace::new();
+        workspace.scenario(&json!({
+            "version": 1, "title": "A checkout", "duration": "5s", "final_reads": true, "network": { "latency": "1ms" },
+            "services": {
+                "app": { "process": { "program": "checkout", "passes_on_to": "store", "needed_by": { "store": ["pay"] }, "settings": settings } },
+                "store": { "process": { "program": "store" } }
+            },
+            "clients": {
+                "users": {
+                    "calls": "app", "arrivals": { "poisson": "30/s" }, "timeout": "1s", "guards": [],
+                    "endpoints": { "browse": { "read": 2 }, "pay": { "append": 1 } }
+                }
+            },
+            "hypothesis": { "always": [{ "availability": { "at_least": "99%" } }, "lost_writes", "doubled"] }
+        }));
+
+        let [report, _] = workspace.run("weaknesses test.json", 1);
+        assert_has(&report, &["redundancy:store.single", "More load was not tested"]);
+        ["isolation:store.hang", "data:store.doubled"].map(|id| report.contains(id))
+    };
+    assert_eq!(findings("none", "yes"), [true, true]);
+    assert_eq!(findings("100ms", "no"), [false, false]);
+}
+
+#[test]
+fn a_property_test_finds_the_lost_write() {
+    let workspace = Workspace::new();
+    let programs = Processes::in_folder(workspace.path("programs"));
+    let file = workspace.read("fsync.json").replace("\"always\" }", "\"everysec\" }");
+    std::fs::write(workspace.path("test.json"), file).unwrap();
+
+    let property =
+        Property::new(programs.register(Registry::standard())).regressions(workspace.path("kept")).budget(3);
+    let panic =
+        catch_unwind(AssertUnwindSafe(|| property.check_file(workspace.path("test.json"), 0..2))).unwrap_err();
+    assert_has(panic.downcast_ref::<String>().unwrap(), &["lost_writes", "crash"]);
 }

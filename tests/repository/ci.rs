@@ -38,7 +38,10 @@ fn it_goes_on_after_a_failure_and_repeats_only_the_failed_steps() {
     }
 
     let (printed, done) = run(&folder, "", 1);
-    assert_eq!(done.join(" "), "book doc examples features package pages processes quick scripts tokio wasm");
+    assert_eq!(
+        done.join(" "),
+        "book doc examples features installs package pages processes quick scripts tokio wasm"
+    );
     assert!(printed.contains("failed: format slow clippy\n"), "{printed}");
     assert!(printed.contains("the slowest tests\n8.000 s  features::case\n"), "{printed}");
 

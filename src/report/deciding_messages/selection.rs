@@ -40,8 +40,8 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
     // Real servers exchange far too many segments. Their logs tell what happens between the operations.
     let is_telling = |message: &PeerMessage<'_>| {
         let mut operations = run.load_operations().iter();
-        !has_processes(run)
-            || message.has_words() && operations.any(|it| (it.invoked..=it.completed).contains(&message.at))
+        let is_notable = message.has_words() || message.is_lost || message.kind == "tcp_reset";
+        !has_processes(run) || is_notable && operations.any(|it| (it.invoked..=it.completed).contains(&message.at))
     };
 
     // In an application, the calls between the services tell the story.

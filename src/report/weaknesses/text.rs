@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::check::counted;
 use crate::explore::weaknesses::{Answer, Curve, Harm, Level, Obstacle, Review, Weakness, WeaknessId};
-use crate::report::audience::{Audience, shell_word, typed, wrap};
+use crate::report::audience::{Audience, programs_folder, shell_word, typed, wrap};
 use crate::report::visible::Paint;
 
 use super::words;
@@ -103,7 +103,9 @@ impl ReviewText<'_> {
                 _ => "run",
             };
             let file = folder.join(finding_file(&finding.id)).display().to_string();
-            let _ = writeln!(text, "  {} {command} {}", shell_word(self.audience.program), shell_word(&file));
+            let programs = programs_folder(self.audience).map(|it| format!(" --programs {}", shell_word(it)));
+            let program = shell_word(self.audience.program);
+            let _ = writeln!(text, "  {program} {command} {}{}", shell_word(&file), programs.unwrap_or_default());
         }
     }
 
@@ -195,7 +197,8 @@ impl ReviewText<'_> {
             words::strict_failures(review)
         );
 
-        if open > 0 {
+        let has_processes = self.review.facts.services.iter().any(|it| it.declaration.external().is_some());
+        if open > 0 && !has_processes {
             let _ = writeln!(text, "repair:   {} --repair repaired.json", typed(self.audience, "weaknesses", None));
         }
         if open > 0 && self.folder.is_none() {

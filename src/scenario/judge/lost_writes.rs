@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use partita_check::finding::{Finding, HarmKind, HarmedItem, Measure, Reason, Text, Witness, text};
 use partita_check::{Class, Expectation, Phase, Verdict, by_number};
+use partita_host::Request;
 
 use crate::judge::endings;
 use crate::judge::is_judged_in;
@@ -308,7 +309,11 @@ impl<'e, 'a> LossCheck<'e, 'a> {
     }
 
     fn untested(&self, tally: Tally) -> Finding {
+        let mut requests = self.service.history().operations.iter().map(|operation| &operation.request);
         let explanation = match self.counts.is_empty() {
+            true if requests.any(|request| matches!(request, Request::Enqueue { .. })) => {
+                text!("This check does not follow the elements of a queue. Expect `queue` instead.")
+            }
             true => text!("No write was acknowledged, so none could be lost."),
             false => text!("None of the acknowledged writes could be judged."),
         };

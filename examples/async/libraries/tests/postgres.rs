@@ -69,7 +69,7 @@ fn shop() -> Json {
 fn with_its_lock_the_shop_holds_and_repeats() {
     let [first, second] = [(); 2].map(|()| run(&registry(true), &shop()));
     assert_eq!(first.verdict, Verdict::Holds, "{:#?}", first.checks);
-    assert_eq!(first.digest, second.digest);
+    assert_eq!(first.digest().value(), second.digest().value());
 }
 
 #[test]
