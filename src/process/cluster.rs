@@ -161,7 +161,7 @@ fn run_check(hosted: &HostedMachine, name: &str, simulation: &mut Simulation) ->
                 format!("did not end within {LONGEST_CHECK} of simulated time")
             }
             (None, Some(Step::Ended(End::Quiet)) | None) if machine.is_running => {
-                until = until + CHECK_STEP;
+                until += CHECK_STEP;
                 continue;
             }
             (None, Some(Step::Ended(_)) | None) => {

@@ -82,6 +82,7 @@ impl TcpStack for HostedMachine {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+#[expect(clippy::enum_variant_names, reason = "a trace shows these names without their type")]
 pub(crate) enum Timer {
     /// A slice ends. Its timer puts a hash of all bytes that the processes have written into the digest.
     ProcessOutput {

@@ -48,7 +48,7 @@ fn seeds_with_faults_repeat_under_other_jobs_and_in_another_folder() {
 #[test]
 #[ignore = "the full tier: it takes a quarter of an hour"]
 fn a_hundred_seeds_of_the_examples_repeat() {
-    for (file, seeds) in [("shop.json", 50), ("etcd.json", 30), ("sentinel.json", 20)] {
+    for (file, seeds) in [("fsync.json", 55), ("shop.json", 20), ("etcd.json", 15), ("sentinel.json", 10)] {
         assert_repeats(|_| (), file, seeds);
     }
 }

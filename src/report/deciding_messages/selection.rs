@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::check::{Check, Class, LEADER};
 use crate::host::Tag;
 use crate::kernel::{Arrange, Time};
+use crate::load::Outcome;
 use crate::report::audience::has_processes;
 use crate::report::protocol_steps::{climax, first_stimulus};
 use crate::scenario::Run;
@@ -39,9 +40,8 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
 
     // Real servers exchange far too many segments. Their logs tell what happens between the operations.
     let is_telling = |message: &PeerMessage<'_>| {
-        let mut operations = run.load_operations().iter();
-        let is_notable = message.has_words() || message.is_lost || message.kind == "tcp_reset";
-        !has_processes(run) || is_notable && operations.any(|it| (it.invoked..=it.completed).contains(&message.at))
+        let is_notable = || message.has_words() || message.is_lost || message.kind == "tcp_reset";
+        !has_processes(run) || is_notable() && is_during_operation(run, message.at)
     };
 
     // In an application, the calls between the services tell the story.
@@ -72,6 +72,16 @@ pub(super) fn select(messages: &Messages<'_>, check: &Check, horizon: Time) -> B
 
     let chosen = messages.all().filter(|it| it.at <= horizon && selection.sendings.contains(&it.sending()));
     chosen.map(|message| message.record).collect()
+}
+
+/// Whether an operation of the load may be at work. One with an unknown outcome may be so until the final reads.
+fn is_during_operation(run: &Run, at: Time) -> bool {
+    let load = run.load_operations();
+    let final_reads = run.history().operations.get(load.len()).map_or(Time::MAX, |read| read.invoked);
+    load.iter().any(|operation| {
+        let end = if matches!(operation.outcome, Outcome::Info(_)) { final_reads } else { operation.completed };
+        (operation.invoked..=end).contains(&at)
+    })
 }
 
 struct Selection<'a> {

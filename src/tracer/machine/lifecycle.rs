@@ -47,7 +47,8 @@ impl Machine {
             processor_nanos: 0,
         };
         self.threads.insert(tracee, Thread::new(tracee.0));
-        Ok(self.processes.entry(tracee.0).insert_entry(process).into_mut())
+        self.processes.insert(tracee.0, process);
+        Ok(self.process(tracee.0))
     }
 
     /// Takes in the thread or the process that a thread has just created.

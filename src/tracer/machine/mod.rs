@@ -107,6 +107,7 @@ impl Machine {
             files: FileIdentities::new()?,
             page_cache: PageCache::new(sandbox.device),
             lent_clock: LentClock::create(&sandbox.disk_entry(CLOCK_FILE))?,
+            #[expect(clippy::disallowed_methods, reason = "it changes no result")]
             lends_readings: std::env::var_os("PARTITA_STOP_AT_CLOCKS").is_none(),
             sandbox,
             clock: Clock::default(),

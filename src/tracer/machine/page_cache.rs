@@ -4,6 +4,7 @@
 //! state that it once had, no older than its last sync. Changes of folders always survive. So does a file with a writable shared
 //! mapping, because the tracer cannot see its changes.
 
+use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
 use std::fs::{self, File};
 use std::io;
@@ -111,13 +112,16 @@ impl PageCache {
         }
         self.write_back(now);
 
-        if !self.dirty.contains_key(&inode) {
-            self.dirty.insert(inode, DirtyFile { reader: File::open(path_of(&file.copy))?, writes: VecDeque::new() });
-        }
+        let dirty = match self.dirty.entry(inode) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(new) => {
+                new.insert(DirtyFile { reader: File::open(path_of(&file.copy))?, writes: VecDeque::new() })
+            }
+        };
 
         let old_size = file.metadata.st_size as u64;
         let mut old_bytes = vec![0; length.min(old_size.saturating_sub(offset)) as usize];
-        self.dirty[&inode].reader.read_exact_at(&mut old_bytes, offset)?;
+        dirty.reader.read_exact_at(&mut old_bytes, offset)?;
 
         self.writes += 1;
         let durable_at = now + WRITE_BACK_NANOS;

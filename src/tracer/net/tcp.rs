@@ -18,7 +18,7 @@ use crate::machine::{Channel, Machine};
 use crate::protocol::{Output, SocketOption, StreamId};
 
 /// A Unix socket counts as writable while at most a quarter of its buffer is used. These bytes keep a socket unwritable.
-pub const BALLAST: [u8; BUFFER_BYTES / 2 + 1] = [0; BUFFER_BYTES / 2 + 1];
+pub static BALLAST: [u8; BUFFER_BYTES / 2 + 1] = [0; BUFFER_BYTES / 2 + 1];
 
 const LONGEST_BACKLOG: u32 = 4_096;
 

@@ -1,4 +1,5 @@
 """A shop that has three of each item."""
+
 import os
 
 import psycopg
