@@ -74,7 +74,11 @@ pub(super) fn why(
     options.extend(programs.iter().flat_map(|folder| ["--programs", folder]));
     let audience =
         Audience { program: &program, scenario: name, width: output.width, colour: output.colour, options: &options };
-    let (design, remarks) = design::followed(registry, name, changes, run.verdict.class().is_some())?;
+    let (design, remarks) = if scenario.has_processes() {
+        (None, Vec::new())
+    } else {
+        design::followed(registry, name, changes, run.verdict.class().is_some())?
+    };
     let (run, needed) = with_needed_faults(registry, &scenario, run);
     let file = FailingFile { document: &document, scenario: &scenario, run, needed };
     let is_human = arguments.format == OutputFormat::Human;

@@ -365,7 +365,8 @@ fn read_help(folder: &Folder, command: &str, found: &mut BTreeMap<String, BTreeS
         let is_path = ["DIR", "FILE", "PATH", ".html", ".json"]
             .iter()
             .any(|it| value.split('>').next().is_some_and(|name| name.contains(it)));
-        (flag.starts_with("--") && !flag.contains(' ') && is_path).then(|| flag.to_owned())
+        let is_input = flag == "--programs";
+        (flag.starts_with("--") && !flag.contains(' ') && is_path && !is_input).then(|| flag.to_owned())
     };
     if inner.is_empty() {
         found.insert(command.to_owned(), help.lines().filter_map(option).collect());

@@ -109,6 +109,14 @@ fn a_duplicated_datagram_arrives_twice() {
 }
 
 #[test]
+fn chaos_draws_only_the_faults_that_apply() {
+    let workspace = Workspace::new();
+    let [report, _] =
+        workspace.run(r#"run fsync.json --set /faults=[] --set /duration="8s" --set /chaos="harsh" --details"#, 0);
+    assert!(report.contains("store crash") && !report.contains("store gray"), "{report}");
+}
+
+#[test]
 fn each_machine_has_its_own_wall_clock() {
     let offset = json!({ "clock_offset": { "where": ["node-1"], "by": "-5s", "at": "1s", "for": "1s" } });
     assert_ages(&gossip(offset), Some(5.001));

@@ -29,7 +29,7 @@ fn a_lost_write_is_found_shrunk_told_and_kept() {
         &["hits store-0", "the unsynced writes were in appendonly", "store-0 logs: "],
     );
 
-    assert_has(&workspace.run("why bug.json", 1)[0], &["muted", "No remedy was searched for"]);
+    assert_has(&workspace.run("why bug.json", 1)[0], &["It holds without \"crash-", "No remedy was searched for"]);
     workspace.run("run bug.json --report bug.html", 1);
     assert_has(&workspace.read("bug.html"), &["store-0 logs: "]);
     workspace.run("corpus run corpus.jsonl", 0);

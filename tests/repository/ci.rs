@@ -43,7 +43,7 @@ fn it_goes_on_after_a_failure_and_repeats_only_the_failed_steps() {
         "book doc examples features installs package pages processes quick scripts tokio wasm"
     );
     assert!(printed.contains("failed: format slow clippy\n"), "{printed}");
-    assert!(printed.contains("the slowest tests\n8.000 s  features::case\n"), "{printed}");
+    assert!(printed.contains("the slowest tests\n9.000 s  processes::case\n"), "{printed}");
 
     for name in broken {
         std::fs::remove_file(folder.path(name)).unwrap();

@@ -2,6 +2,7 @@
 
 use serde_json::{Value, json};
 
+use crate::report::audience::has_processes;
 use crate::report::json::integer;
 use crate::report::shrunk::story_lines;
 use crate::report::value_names::ValueNames;
@@ -10,11 +11,12 @@ use crate::scenario::Run;
 use super::events::MOST_EVENTS;
 
 /// Returns a list of `{ "at", "says", "event" }`, where `event` is null unless the line is a message. The list is empty unless the
-/// story has messages, and the page has all events.
+/// story has messages or real processes, and the page has all events.
 pub(super) fn story_with_messages(run: &Run) -> Value {
     let is_wanted = run.verdict.class().is_some() && run.trace.records().len() <= MOST_EVENTS;
     let lines = is_wanted.then(|| story_lines(run)).flatten().map(|(lines, _)| lines);
-    let lines = lines.filter(|lines| lines.iter().any(|line| line.message.is_some())).unwrap_or_default();
+    let lines = lines.filter(|lines| has_processes(run) || lines.iter().any(|line| line.message.is_some()));
+    let lines = lines.unwrap_or_default();
 
     let names = ValueNames::of(run.history());
     lines

@@ -203,7 +203,7 @@ impl Chaos {
                 if let Some((strength, unit)) = strength.filter(|_| self.time_factor == 1.0) {
                     described += &format!(", {strength} {unit}");
                 }
-                words.push(described);
+                words.push((name.clone(), described));
                 let is_harsh = self.level == Intensity::Harsh;
                 let is_kept = match template.keeps {
                     Keeps::AsTolerated => !is_harsh || subject.tolerance.crashes != Crashes::All,
@@ -221,10 +221,16 @@ impl Chaos {
         for client in &scenario.clients {
             layout.add_node(client.name.clone(), client.zone);
         }
-        let points = self.points(&mut streams, scenario, start, stop);
-        words.extend(points_in_words(&points));
-        let words = if words.is_empty() { "no family takes part".to_owned() } else { words.join("; ") };
+
+        // Real processes cannot have some faults that their tolerance allows, such as a slow processor.
         let mut generators = read(&Value::Object(written), scenario, &mut layout)?;
+        for refused in generators.extract_if(.., |it| scenario.refusal_of_effect(&it.nemesis.what).is_some()) {
+            words.retain(|(name, _)| *name != refused.nemesis.name);
+        }
+
+        let points = self.points(&mut streams, scenario, start, stop);
+        let words: Vec<_> = words.into_iter().map(|(_, words)| words).chain(points_in_words(&points)).collect();
+        let words = if words.is_empty() { "no family takes part".to_owned() } else { words.join("; ") };
         for generator in &mut generators {
             generator.belongs_to(CHAOS);
             generator.is_over_by(Time::ZERO + stop, &layout);

@@ -172,7 +172,6 @@ impl<'a> ActiveRun<'a> {
             generated.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
-        scenario.check_faults_on_processes(&plan.faults)?;
         for rollout in rollouts.values_mut() {
             let has_spares =
                 |it: &&ServiceSpec| simulation.replicas(&it.name).last() == rollout.spares.last().copied();
