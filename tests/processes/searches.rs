@@ -49,6 +49,11 @@ fn a_hunt_spares_what_the_file_does_not_allow_and_says_so() {
 }
 
 #[test]
+fn a_fault_outlasts_its_burst_however_short_the_timeout_of_the_clients() {
+    hunt(&Workspace::new(), r#"fsync.json --seeds 0..1 --set /clients/users/timeout="10ms""#, 0);
+}
+
+#[test]
 fn a_redis_that_syncs_each_write_survives_every_attack() {
     let seeds = if is_full_tier() { 100 } else { 6 };
     let arguments = format!("fsync.json --seeds 0..{seeds} --set /services/store/process/wrong_clocks=true");

@@ -147,7 +147,7 @@ impl Tour {
     fn length(&mut self, attack: Attack, service: &ServiceSpec, base: &Scenario) -> Span {
         let brief = self.dice.share(CALM, 200, 900);
         let beyond_failover = self.dice.share(self.failover.times(2) + CALM.times(2), 1_000, 1_300);
-        let beyond_timeout = self.dice.share(base.longest_timeout().min(LONG_OUTAGE), 1_100, 1_600);
+        let beyond_timeout = self.dice.share(base.longest_timeout().clamp(BURST, LONG_OUTAGE), 1_100, 1_600);
         let may_fail_over = service.regular_replicas() > 1 && service.what.passes_on_to().is_none();
 
         match attack {
