@@ -65,9 +65,10 @@ fn examples_keep_to_the_schema_but_for_their_own_kinds() {
                 service.as_object().and_then(|service| service.values().find_map(|kind| kind["replicas"].as_u64()));
             *service = json!({ "majority_register": { "replicas": replicas.map_or(3, |replicas| replicas.max(3)) } });
         }
-        // The expectation that examples/async registers.
+        // The expectations that examples/async and the kind `process` register.
         if let Some(Value::Array(always)) = scenario.pointer_mut("/hypothesis/always") {
-            always.iter_mut().filter(|it| it.get("true_lists").is_some()).for_each(|it| *it = json!("convergence"));
+            let is_registered = |it: &&mut Value| it.get("true_lists").or(it.get("script")).is_some();
+            always.iter_mut().filter(is_registered).for_each(|it| *it = json!("convergence"));
         }
         assert_eq!(validator::violation(schema(), &scenario), None, "{}", file.display());
     }
