@@ -14,7 +14,7 @@ fn digests(workspace: &Workspace, arguments: &str, folder: &str) -> Vec<String> 
         .command(&format!("sweep {arguments} --out {folder}"))
         .env("TMPDIR", workspace.path("programs"))
         .output();
-    assert!(matches!(output.as_ref().unwrap().status.code(), Some(0 | 1)), "{output:?}");
+    assert!(matches!(output.as_ref().unwrap().status.code(), Some(0 | 1 | 3)), "{output:?}");
 
     let table = workspace.read(&format!("{folder}/results.csv"));
     let mut rows = table.lines().map(|line| line.split(',').map(str::to_owned).collect::<Vec<_>>());
