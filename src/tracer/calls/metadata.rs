@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 use std::io;
-use std::os::fd::{AsRawFd, OwnedFd};
+use std::os::fd::OwnedFd;
 
 use nix::fcntl::AT_FDCWD;
 use nix::sys::epoll::{Epoll, EpollCreateFlags};
@@ -84,7 +84,7 @@ impl Machine {
         let [seconds, nanos] = TimeFormat::Timespec.words(self.clock.wall());
         let now = TimeSpec::new(seconds as i64, nanos as i64);
         let modified = if is_modified { now } else { TimeSpec::UTIME_OMIT };
-        let path = format!("/proc/self/fd/{}", file.as_raw_fd());
+        let path = sys::path_of(file);
         Ok(utimensat(AT_FDCWD, path.as_str(), &now, &modified, UtimensatFlags::FollowSymlink)?)
     }
 

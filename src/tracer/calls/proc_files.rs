@@ -1,7 +1,6 @@
 //! The files of /proc. A few are real, some have a fixed text, and all others do not exist.
 
 use std::fs::{self, File};
-use std::os::fd::AsRawFd;
 use std::os::unix::fs::FileExt;
 
 use syscalls::Sysno;
@@ -12,6 +11,7 @@ use super::system::{FREE_MEMORY_BYTES, TOTAL_MEMORY_BYTES};
 use crate::failure::{Result, fail};
 use crate::machine::Machine;
 use crate::machine::clock::SECOND;
+use crate::sys::path_of;
 
 enum Content {
     Real,
@@ -39,7 +39,7 @@ impl Machine {
         path_address: u64,
         flags: i32,
     ) -> Result<Outcome> {
-        let path = fs::read_link(format!("/proc/self/fd/{}", opened.copy.as_raw_fd()))?;
+        let path = fs::read_link(path_of(&opened.copy))?;
         let content = self.content_of(&path.to_string_lossy());
         if matches!(content, Content::Real) {
             return Ok(Outcome::Answer(number));

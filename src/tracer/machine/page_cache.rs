@@ -16,6 +16,7 @@ use partita_kernel::{Draw, SplitMix64};
 use super::clock::SECOND;
 use crate::calls::Descriptor;
 use crate::protocol::{DATA_FOLDER, FileLoss, PowerLoss, Survivors};
+use crate::sys::path_of;
 
 /// Linux writes a dirty page to the disk after this time, or earlier if there are too many of them.
 const WRITE_BACK_NANOS: u64 = 30 * SECOND;
@@ -65,6 +66,14 @@ struct DirtyFile {
     writes: VecDeque<UnsyncedWrite>,
 }
 
+impl DirtyFile {
+    fn sync(&mut self, finished_at: u64) {
+        for write in self.writes.iter_mut().rev().take_while(|write| write.durable_at > finished_at) {
+            write.durable_at = finished_at;
+        }
+    }
+}
+
 #[derive(Debug)]
 struct MappedFile {
     name: String,
@@ -79,10 +88,6 @@ pub struct PageCache {
     mapped: BTreeMap<u64, MappedFile>,
     writes: u64,
     memory: usize,
-}
-
-fn path_of(descriptor: &impl AsRawFd) -> String {
-    format!("/proc/self/fd/{}", descriptor.as_raw_fd())
 }
 
 fn name_in_data_folder(descriptor: &impl AsRawFd) -> String {
@@ -137,14 +142,13 @@ impl PageCache {
 
     /// Makes the writes so far survive from a time on.
     pub fn sync_file(&mut self, inode: u64, finished_at: u64) {
-        let Some(file) = self.dirty.get_mut(&inode) else { return };
-        for write in file.writes.iter_mut().rev().take_while(|write| write.durable_at > finished_at) {
-            write.durable_at = finished_at;
+        if let Some(file) = self.dirty.get_mut(&inode) {
+            file.sync(finished_at);
         }
     }
 
     pub fn sync_all(&mut self, finished_at: u64) {
-        Vec::from_iter(self.dirty.keys().copied()).into_iter().for_each(|inode| self.sync_file(inode, finished_at));
+        self.dirty.values_mut().for_each(|file| file.sync(finished_at));
     }
 
     /// Forgets the writes that have become durable.
@@ -164,9 +168,10 @@ impl PageCache {
 
     /// Closes the files that have lost their last name, because they would go on filling the disk.
     pub fn forget_removed_files(&mut self) {
-        let removed = self.dirty.iter().filter(|(_, file)| file.reader.metadata().is_ok_and(|it| it.nlink() == 0));
-        for inode in Vec::from_iter(removed.map(|(&inode, _)| inode)) {
-            self.sync_file(inode, 0);
+        for file in self.dirty.values_mut() {
+            if file.reader.metadata().is_ok_and(|it| it.nlink() == 0) {
+                file.sync(0);
+            }
         }
         self.write_back(0);
     }

@@ -8,7 +8,7 @@ pub mod self_test;
 
 use std::fs::{self, File};
 use std::io;
-use std::os::fd::{AsRawFd, OwnedFd};
+use std::os::fd::OwnedFd;
 use std::path::{Path, PathBuf};
 
 use nix::sched::{CloneFlags, setns, unshare};
@@ -91,11 +91,11 @@ impl Sandbox {
 
     /// Returns a path by which the tracer reaches the data folder.
     pub fn data_folder(&self) -> PathBuf {
-        format!("/proc/self/fd/{}{DATA_FOLDER}", self.root.as_raw_fd()).into()
+        (sys::path_of(&self.root) + DATA_FOLDER).into()
     }
 
     pub fn disk_entry(&self, name: &str) -> PathBuf {
-        format!("/proc/self/fd/{}/{name}", self.disk.as_raw_fd()).into()
+        Path::new(&sys::path_of(&self.disk)).join(name)
     }
 
     /// Lets the tracer create sockets in the machine's network.

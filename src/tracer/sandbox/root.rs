@@ -5,7 +5,6 @@
 use std::ffi::CString;
 use std::fs::{self, File};
 use std::io;
-use std::os::fd::AsRawFd;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::Path;
@@ -52,7 +51,7 @@ impl Root {
         }
 
         show_host_folders().map_err(|error| missing_permission("mount the host's files read-only", error))?;
-        show_read_only(format!("/proc/self/fd/{}", programs.as_raw_fd()).as_ref(), PROGRAMS_FOLDER[1..].as_ref())?;
+        show_read_only(sys::path_of(&programs).as_ref(), PROGRAMS_FOLDER[1..].as_ref())?;
         fill_etc(hosts)?;
         fill_dev()?;
         fill_sys()?;

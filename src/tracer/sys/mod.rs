@@ -31,6 +31,11 @@ fn new_descriptor(result: c_long) -> io::Result<OwnedFd> {
     Ok(unsafe { OwnedFd::from_raw_fd(number) })
 }
 
+/// Returns a path that leads to the file behind one of the tracer's descriptors.
+pub fn path_of(descriptor: &impl AsRawFd) -> String {
+    format!("/proc/self/fd/{}", descriptor.as_raw_fd())
+}
+
 pub fn exit(code: i32) -> ! {
     // SAFETY: it has no preconditions.
     unsafe { libc::_exit(code) }
@@ -110,7 +115,7 @@ pub fn copy_descriptor(process: BorrowedFd<'_>, number: c_int) -> io::Result<Own
     new_descriptor(unsafe { libc::syscall(libc::SYS_pidfd_getfd, process.as_raw_fd(), number, 0) })
 }
 
-/// Takes at most so many events from an epoll instance, without waiting. Returns their number and their bytes.
+/// Takes up to `most` events from an epoll instance, without waiting. Returns their number and their bytes.
 pub fn ready_events(instance: BorrowedFd<'_>, most: c_int) -> io::Result<(i64, Vec<u8>)> {
     const EVENT_BYTES: usize = size_of::<libc::epoll_event>();
     const MOST_EVENTS: c_int = 128;
