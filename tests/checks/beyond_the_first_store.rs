@@ -3,6 +3,7 @@
 use partita::check::Verdict;
 use serde_json::{Value as Json, json};
 
+use crate::support::program::Folder;
 use crate::support::{check, run_file};
 
 /// Ten appends, which a relay copies. The answer to the one at 500 ms is lost, so the relay sends it again.
@@ -66,4 +67,20 @@ fn a_message_that_is_dropped_before_a_service_without_a_store_is_no_pass() {
     file["hypothesis"]["always"] = json!(["lost_writes"]);
     file["services"]["hooks"]["queue"]["max_receives"] = json!(100);
     assert_eq!(verdict(&file), Verdict::Holds);
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_hunt_and_a_price_judge_the_copy_although_the_file_states_no_check() {
+    let folder = Folder::new("implied-copy");
+    let deduplicating = json!({ "primary_replica": { "replicas": 1, "deduplicate": true } });
+    for (name, copy) in [("plain.json", json!({ "single": {} })), ("safe.json", deduplicating)] {
+        let mut file = copied(copy, json!([]));
+        file.as_object_mut().unwrap().remove("hypothesis");
+        folder.write(name, file.to_string());
+    }
+
+    folder.check("hunt plain.json --seeds 0..100", 1, "doubled:relay", "fails");
+    folder.check("hunt safe.json --seeds 0..30", 0, "lost_writes:relay", "");
+    folder.check("compare safe.json plain.json --price", 3, "relay gives up at-most-once writes", "");
 }

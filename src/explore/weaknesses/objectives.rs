@@ -19,12 +19,7 @@ const FEWEST_LATE: f64 = 0.05;
 /// Returns the goals that the file states, each with its phase, and the implied checks of data.
 pub(super) fn of_file(facts: &DesignFacts) -> Vec<(Phase, Goal)> {
     let stated = facts.expectations.iter().map(|expectation| (expectation.phase, stated(facts, expectation)));
-    let implied = facts
-        .implied_checks
-        .iter()
-        .cloned()
-        .chain(checks_of_dropped_messages(facts))
-        .chain(checks_of_change_feeds(facts));
+    let implied = facts.implied_checks.iter().cloned().chain(checks_of_dropped_messages(facts));
     let implied = implied.map(|it| Goal::check(it, Concern::Data, Purpose::Implied));
     stated.chain(implied.map(|goal| (Phase::Always, goal))).collect()
 }
@@ -41,29 +36,6 @@ fn checks_of_dropped_messages(facts: &DesignFacts) -> impl Iterator<Item = Value
             && stated.all(|it| it.written["figure"]["name"] != DEAD_LETTERS)
     });
     queues.map(|(_, queue)| json!({ "of": queue.name, "figure": { "name": DEAD_LETTERS, "at_most": 0 } }))
-}
-
-/// Returns the checks of each service that copies the changes of one store to another. The implied checks end at the first store.
-fn checks_of_change_feeds(facts: &DesignFacts) -> Vec<Value> {
-    let stated = || facts.expectations.iter().map(|it| (it.subject.as_deref(), it.written.clone()));
-    let names = |written: &Value, check: &str| *written == check || written.get(check).is_some();
-    let has_appends =
-        facts.implied_checks.iter().cloned().chain(stated().map(|(_, it)| it)).any(|it| names(&it, "doubled"));
-
-    let mut checks = Vec::new();
-    for &follower in facts.services.iter().filter(|it| it.is_store && it.gets_writes).flat_map(|it| &it.consumers) {
-        if !facts.services.iter().any(|it| it.is_store && it.upstream.contains(&follower)) {
-            continue;
-        }
-
-        let name = facts.services[follower].name.as_str();
-        for check in ["lost_writes"].into_iter().chain(has_appends.then_some("doubled")) {
-            if !stated().any(|(subject, written)| subject.is_none_or(|it| it == name) && names(&written, check)) {
-                checks.push(json!({ "of": name, check: {} }));
-            }
-        }
-    }
-    checks
 }
 
 /// Returns the share of bad requests that an objective allows: as it is stated, and as it is judged.

@@ -3,10 +3,15 @@
 //! A client's request ends at the first store, so no route leads from it to the copy. But a file that expects no lost or doubled write
 //! means that copy too, as it means the store behind a queue.
 
+use std::collections::BTreeSet;
+
 use partita_check::Expectation;
+use partita_store::{CallSelection, RoutedRequest};
 
 use crate::model::descriptor::JudgedBy;
 use crate::model::hypothesis::Clause;
+use crate::model::object_scopes::is_write;
+use crate::model::paths::FollowedSettings;
 use crate::model::scenario::Scenario;
 
 impl Scenario {
@@ -38,6 +43,26 @@ impl Scenario {
         let mut subjects = clauses.iter().filter_map(|clause| clause.subject.as_ref());
         !subjects.any(|subject| subject.value == self.services[service].name)
             && clauses.iter().any(|clause| self.followers_judged_by(clause).contains(&service))
+    }
+
+    /// Returns each follower that gets a change as a result of a request to a service, with the write that has made that change.
+    pub(crate) fn changes_followed(&self, entry: usize, asked: &RoutedRequest) -> Vec<(usize, RoutedRequest)> {
+        let mut reached = vec![(entry, asked.clone())];
+        let mut seen = BTreeSet::new();
+
+        let mut next = 0;
+        while let Some((service, request)) = reached.get(next) {
+            let visits = self.visits(*service, request, CallSelection::Possible, FollowedSettings::AtStart);
+            for write in visits.into_iter().filter(|visit| is_write(&visit.asked.request)) {
+                for &follower in self.routes.followers(write.service) {
+                    if seen.insert((follower, write.asked.request.to_string())) {
+                        reached.push((follower, write.asked.clone()));
+                    }
+                }
+            }
+            next += 1;
+        }
+        reached.split_off(1)
     }
 
     /// Returns the services that pass on the changes of a store which clients reach, directly or through other such services.

@@ -13,14 +13,14 @@ use serde_json::{Value, json};
 use crate::model::descriptor::{Descriptor, JudgedBy, StoreComparison};
 use crate::model::hypothesis::Clause;
 use crate::model::object_scopes::is_write;
-use crate::model::paths::FollowedSettings;
+use crate::model::paths::{FollowedSettings, Visit};
 use crate::model::scenario::Scenario;
 use crate::reader::input::Spanned;
 use crate::reader::problem::Place;
 
 #[derive(Clone, PartialEq)]
 pub(crate) struct ImpliedCheck {
-    /// The service that clients call.
+    /// The service that clients call, or one that follows a change feed.
     pub(crate) service: usize,
     rule: Rule,
 }
@@ -39,17 +39,26 @@ impl Scenario {
     /// Returns the checks that follow from the operations of the clients, whatever the hypothesis says.
     pub(crate) fn implied_checks(&self) -> Vec<ImpliedCheck> {
         let mut checks = Vec::new();
+        let mut of_followers = Vec::new();
         for client in &self.clients {
             for asked in client.examples().iter().flat_map(|operation| client.sent_for(operation)) {
-                for rule in rules_of_request(self, client.service, &asked) {
-                    let check = ImpliedCheck { service: client.service, rule };
-                    if !checks.iter().any(|known| check.is_same_as(known)) {
-                        checks.push(check);
-                    }
+                let rules = rules_of_request(self, client.service, &asked);
+                checks.extend(rules.into_iter().map(|rule| ImpliedCheck { service: client.service, rule }));
+
+                for (follower, change) in self.changes_followed(client.service, &asked) {
+                    let rules = rules_of_writes(&required_writes(self, follower, &change));
+                    of_followers.extend(rules.into_iter().map(|rule| ImpliedCheck { service: follower, rule }));
                 }
             }
         }
-        checks
+
+        let mut distinct = Vec::new();
+        for check in checks.into_iter().chain(of_followers) {
+            if !distinct.iter().any(|known| check.is_same_as(known)) {
+                distinct.push(check);
+            }
+        }
+        distinct
     }
 
     /// Returns the implied checks that the hypothesis does not replace, as it does to allow some loss.
@@ -111,10 +120,14 @@ impl ImpliedCheck {
     }
 }
 
-fn rules_of_request(scenario: &Scenario, entry: usize, asked: &RoutedRequest) -> Vec<Rule> {
+/// Returns the writes at stores without which a request to a service is incomplete.
+fn required_writes(scenario: &Scenario, entry: usize, asked: &RoutedRequest) -> Vec<Visit> {
     let mut writes = scenario.visits(entry, asked, CallSelection::Possible, FollowedSettings::AtStart);
     writes.retain(|it| scenario.routes.is_store(it.service) && is_write(&it.asked.request) && !it.is_optional);
+    writes
+}
 
+fn rules_of_writes(writes: &[Visit]) -> Vec<Rule> {
     let mut rules = Vec::new();
     if !writes.is_empty() {
         rules.push(Rule::OfService(Expectation::LostWrites { at_most: 0 }));
@@ -122,6 +135,13 @@ fn rules_of_request(scenario: &Scenario, entry: usize, asked: &RoutedRequest) ->
     if writes.iter().any(|write| matches!(write.asked.request, Request::Append { .. })) {
         rules.push(Rule::OfService(Expectation::Doubled { at_most: 0 }));
     }
+    rules
+}
+
+fn rules_of_request(scenario: &Scenario, entry: usize, asked: &RoutedRequest) -> Vec<Rule> {
+    let writes = required_writes(scenario, entry, asked);
+
+    let mut rules = rules_of_writes(&writes);
     if matches!(asked.request, Request::Add { .. }) && answers_exactly(scenario, entry) {
         rules.push(Rule::OfService(Expectation::CounterBounds { at_least: None, at_most: None }));
     }
