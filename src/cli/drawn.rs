@@ -25,6 +25,7 @@ pub(super) fn drawn(
     confidence: f64,
     scenario: &Value,
 ) -> Vec<Plot> {
+    let missing_runs = note_on_missing_runs(header, rows);
     let rows = by_point(rows, points.len());
     let of = |point: usize| rows[point].iter().copied();
     let latencies: Vec<_> = (0..points.len()).map(|point| pooled(of(point))).collect();
@@ -47,7 +48,17 @@ pub(super) fn drawn(
         let values = (0..points.len()).map(|point| of(point).filter_map(|row| number(row, column)).collect());
         plots.extend(study.plots_of_figure(column, values.collect()));
     }
+
+    if let Some(note) = missing_runs {
+        plots.iter_mut().for_each(|plot| plot.add_note(&note));
+    }
     plots
+}
+
+/// Returns a sentence if the rows are only some of the planned runs, as after an interruption or in the folder of one shard.
+pub(super) fn note_on_missing_runs(header: &JournalHeader, rows: &Rows) -> Option<String> {
+    let is_partial = header.until.is_none() && (rows.len() as u64) < header.runs();
+    is_partial.then(|| format!("The sweep is incomplete: it has {} of its {} runs.", rows.len(), header.runs()))
 }
 
 fn number(row: &Row, column: &str) -> Option<f64> {

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::explore::{Detail, Exports, Row};
+use crate::kernel::Span;
 use crate::scenario::Covered;
 
 use super::layout::{Layout, PARTIAL_ROWS, ROWS};
@@ -17,7 +18,7 @@ use super::rows::Rows;
 use super::writing;
 
 /// The revision of the simulation. Raise it with each change that gives some scenario and seed another digest, verdict or figure.
-pub(super) const SIMULATION_REVISION: u32 = 10;
+pub(super) const SIMULATION_REVISION: u32 = 11;
 
 /// The first line of a journal. It identifies the sweep, so that rows of different sweeps are never mixed.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -157,15 +158,32 @@ impl JournalHeader {
             ("the shard", self.shard != other.shard, [self.shard, other.shard].map(shard)),
             ("the early stop", self.until != other.until, [self.until, other.until].map(stop)),
             (
-                "the data of each run (--series, --requests)",
+                "the options --series and --requests",
                 self.detail != other.detail,
-                [self.detail, other.detail].map(|detail| json(&detail)),
+                [self.detail, other.detail].map(options_of),
             ),
         ]
         .into_iter()
         .filter(|&(_, differs, _)| differs)
         .map(|(what, _, [one, other])| format!("{what} ({one}, and here {other})"))
         .collect()
+    }
+
+    /// Returns the differences apart from the seeds and the grid, which may grow. Returns `None` if there are no others.
+    fn obstacles_to_growth(&self, grown: &Self) -> Option<Vec<String>> {
+        let Self { shard, until, detail, .. } = *grown;
+        let obstacles = self.differs(&Self { shard, until, detail, ..self.clone() });
+        (!obstacles.is_empty()).then_some(obstacles)
+    }
+}
+
+/// Returns the options of `sweep` that ask for this data.
+fn options_of(Detail { bucket_ns, requests }: Detail) -> String {
+    match (bucket_ns.map(Span::from_nanos), requests) {
+        (None, false) => "neither".to_owned(),
+        (None, true) => "--requests".to_owned(),
+        (Some(width), false) => format!("--series {width}"),
+        (Some(width), true) => format!("--series {width} --requests"),
     }
 }
 
@@ -221,7 +239,7 @@ impl Journal {
                             "error: {} holds a different sweep: it differs in {}. A sweep can only gain seeds and values; choose \
                              another folder{advice}",
                             folder.display(),
-                            differs.join(", ")
+                            found.obstacles_to_growth(&header).unwrap_or(differs).join(", ")
                         ))
                     })?
                 } else {

@@ -42,6 +42,10 @@ pub(super) fn plot(arguments: &PlotArguments, output: &mut Output<'_>) -> Result
     if let Some(says) = drawn::unknown_figure(&arguments.figures, &rows) {
         return Err(CommandError::usage(format!("error: {says}")));
     }
+    if let Some(note) = drawn::note_on_missing_runs(&header, &rows) {
+        output.hint(&format!("warning: {note}"));
+    }
+
     header.plot_too(&arguments.figures);
     let points = summaries(&header, &rows, arguments.confidence);
     let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder, points.len()));

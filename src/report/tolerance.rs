@@ -114,7 +114,14 @@ fn sentence(tolerance: &ToleranceResult) -> String {
     let mut text = format!("{so_far}{text}");
     let again: Vec<_> = tolerance.again().map(plain).collect();
     if !again.is_empty() {
-        let _ = write!(text, " Above it, {} is tolerated again.", again.join(", "));
+        let _ = write!(text, " Beyond it, {} is tolerated again.", again.join(", "));
+    }
+
+    if let (None, [first, .., last]) = (cliff, points.as_slice())
+        && (first.endurance, last.endurance) == (Endurance::Broken, Endurance::Tolerated)
+    {
+        let reversed = shell_word(&format!("{pointer}={}..{}", plain(last), plain(first))).to_string();
+        let _ = write!(text, " A range goes from harmless to harmful, so try --vary {reversed}.");
     }
     text
 }

@@ -228,3 +228,35 @@ fn the_further_columns_survive_shards_and_growth_and_change_no_run() {
     folder.run("sweep s.json --seeds 0..4 --out plain", 0);
     assert_eq!(folder.read("plain/results.csv"), folder.read("whole/results.csv"));
 }
+
+#[test]
+fn each_plot_of_an_incomplete_sweep_says_so() {
+    let folder = delayed("incomplete-plots");
+    let sweep = "sweep s.json --vary delay=1ms,2ms --vary limit=1s,2s --seeds 0..2";
+    folder.run(&format!("{sweep} --shard 1/2 --out half"), 0);
+    folder.check("plot half", 0, "latency-cdf.svg", "it has 4 of its 8 runs");
+    for name in ["latency-cdf.svg", "availability.vl.json", "availability-heat.svg", "availability-heat.vl.json"] {
+        assert!(folder.read(&format!("half/plots/{name}")).contains("4 of its 8 runs"), "{name}");
+    }
+
+    folder.run(&format!("{sweep} --plot --requests --out whole"), 0);
+    assert!(!folder.read("whole/plots/latency-cdf.svg").contains("incomplete"));
+
+    // More seeds are no obstacle to resuming, so the message leaves them out.
+    let longer = "sweep s.json --vary delay=1ms,2ms --vary limit=1s,2s --seeds 0..3 --out whole --resume";
+    folder.check(longer, 2, "", "it differs in the options --series and --requests (--requests, and here neither). ");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn a_range_from_harmful_to_harmless_is_answered_with_its_reverse() {
+    let folder = delayed("reversed-range");
+    folder.check("tolerate s.json --vary delay=40ms..4ms", 1, "try --vary delay=4ms..40ms.", "broken");
+    folder.check("tolerate s.json --vary delay=4ms..40ms", 0, "Limit found", "tolerated");
+}
+
+#[test]
+fn a_fault_from_the_first_instant_leaves_no_gap_in_the_coverage() {
+    let report = delayed("first-instant").run("sweep s.json --seeds 0..1", 0).stdout;
+    assert!(!report.contains("latency of api serving"), "{report}");
+}

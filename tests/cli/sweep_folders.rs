@@ -143,7 +143,10 @@ fn a_sweep_is_known_by_what_it_runs() {
         "--seeds 0..3 --shard 1/2 --set /network/loss=0.1",
         "a different sweep: it differs in the scenario's content, by its hash (",
     );
-    check("--seeds 0..3 --shard 1/2 --requests", "a different sweep: it differs in the data of each run (");
+    check(
+        "--seeds 0..3 --shard 1/2 --requests",
+        "it differs in the options --series and --requests (neither, and here --requests)",
+    );
     let manifest: Value = serde_json::from_str(&folder.read("one/manifest.json")).expect("JSON");
     assert_eq!(manifest["sweep"]["shard"], json!([1, 2]));
     // Shards may name the file as they like.

@@ -101,8 +101,10 @@ impl HorizontalTicks {
 
     /// The height that the labels need beyond one line.
     pub(super) fn extra_height(&self) -> f64 {
-        let widths = self.ticks.iter().filter(|_| self.are_upright).map(|(_, label)| text_width(label) - LINE);
-        widths.fold(0.0, f64::max)
+        if !self.are_upright {
+            return 0.0;
+        }
+        self.ticks.iter().map(|(_, label)| text_width(label) - LINE).fold(0.0, f64::max)
     }
 }
 

@@ -12,6 +12,7 @@ pub(super) struct HeatMap {
     pub(super) y: Axis,
     /// The share in each cell, row by row; `None` where there is none.
     pub(super) cells: Vec<Vec<Option<f64>>>,
+    pub(super) notes: Vec<String>,
 }
 
 /// The smallest height of a row, and of all rows.
@@ -63,7 +64,7 @@ impl HeatMap {
         drawing.upright(floor - height / 2.0, &y_title);
         drawing.bottom = floor + 22.0 + columns.extra_height();
         drawing.axis_title(left, &self.x.title);
-        drawing.finish(columns.key.iter().chain(&row_key))
+        drawing.finish(columns.key.iter().chain(&row_key).chain(&self.notes))
     }
 
     fn legend(&self, drawing: &mut Drawing) {

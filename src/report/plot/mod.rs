@@ -89,6 +89,14 @@ impl Plot {
         ["", "-cdf"].map(|ending| format!("figure-{}{ending}", column.replace('/', "-")))
     }
 
+    /// Adds a sentence below the plot.
+    pub(crate) fn add_note(&mut self, note: &str) {
+        match &mut self.content {
+            Content::Chart(chart) => chart.notes.push(note.to_owned()),
+            Content::HeatMap(map) => map.notes.push(note.to_owned()),
+        }
+    }
+
     /// Whether a text is a plot or a specification as any release has written it.
     pub(crate) fn is_unedited(text: &str) -> bool {
         let Some((first, rest)) = text.split_once('\n') else { return false };

@@ -234,6 +234,7 @@ impl Study<'_> {
             x: columns.categorical_axis(),
             y: rows.categorical_axis(),
             cells,
+            notes: Vec::new(),
         };
         Some(Plot { name: format!("{name}-heat"), content: Content::HeatMap(map) })
     }

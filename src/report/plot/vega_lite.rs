@@ -222,5 +222,5 @@ pub(super) fn of_heat_map(map: &HeatMap) -> String {
 
     let width = (map.x.categories.len() as f64 * text_width("100.0")).max(240.0);
     let encoding = json!({ "x": channel("x", &map.x), "y": channel("y", &map.y) });
-    file(&map.title, &[], &json!({ "width": width, "encoding": encoding, "layer": [cells, labels] }), &rows)
+    file(&map.title, &map.notes, &json!({ "width": width, "encoding": encoding, "layer": [cells, labels] }), &rows)
 }

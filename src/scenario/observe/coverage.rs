@@ -160,7 +160,13 @@ impl Scenario {
                 hits.insert(hit(what.kind(), of, CLIENT));
                 continue;
             };
-            let roles = if kind.roles().is_empty() { &[SERVING] } else { kind.roles() };
+            // An effect with several steps also hits later.
+            let hits_only_at_start = is_first && !what.needs_length() && !what.ends_by_itself();
+            let roles = match kind.roles() {
+                _ if hits_only_at_start => &[],
+                [] => &[SERVING][..],
+                roles => roles,
+            };
             let recovering = (is_first || kind.recovers()).then_some(RECOVERING);
             hits.extend(roles.iter().copied().chain(recovering).map(|found| hit(what.kind(), of, found)));
         }
