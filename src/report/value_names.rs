@@ -7,9 +7,11 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-use crate::host::Request;
+use crate::host::{Request, Value as ObjectValue};
 use crate::load::SURGE;
 use crate::scenario::Run;
+
+use super::audience::has_processes;
 
 /// The distance between the values of two clients.
 const CLIENT_STRIDE: u64 = 1_000_000_000_000;
@@ -24,6 +26,9 @@ const MOST_VALUES: u64 = 10_000_000;
 /// The values that side calls draw at random.
 const SIDE_VALUES: RangeInclusive<u64> = 1 << 62..=i64::MAX.cast_unsigned();
 
+/// The built-in stores draw their ids and hashes from all 64 bits. They count nothing up to this number, not even nanoseconds.
+const LEAST_RANDOM_ID: u64 = 10_000_000_000_000_000;
+
 /// How a report prints values and the ids of requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct ValueNames {
@@ -35,12 +40,20 @@ pub(super) struct ValueNames {
     has_surges: bool,
     /// Whether the values of side calls get names. In a run without side calls, such a number belongs to the user.
     names_side_values: bool,
+    /// Whether the ids and hashes in messages get names. They do unless a number of that size may belong to the user.
+    names_random_ids: bool,
 }
 
 /// The names for a finding whose run is not at hand.
 impl Default for ValueNames {
     fn default() -> Self {
-        Self { names_client_values: true, largest_of_surge: 0, has_surges: false, names_side_values: true }
+        Self {
+            names_client_values: true,
+            largest_of_surge: 0,
+            has_surges: false,
+            names_side_values: true,
+            names_random_ids: false,
+        }
     }
 }
 
@@ -50,8 +63,10 @@ impl ValueNames {
     pub(super) fn of(run: &Run) -> Self {
         let mut largest_sum = 0_u64;
         let mut largest_of_surge = 0;
+        let mut has_users_numbers = run.details().has_own_kinds || has_processes(run);
         for operation in &run.history().operations {
             largest_sum = largest_sum.saturating_add(added_by(&operation.request));
+            has_users_numbers |= may_look_random(&operation.request);
             if operation.number >= SURGE && !operation.request.is_read() {
                 // An operation writes its own number plus one.
                 largest_of_surge = largest_of_surge.max(operation.number % SURGE + 1);
@@ -63,6 +78,7 @@ impl ValueNames {
             largest_of_surge: if largest_sum < SURGE { largest_of_surge } else { 0 },
             has_surges: run.history().operations.iter().any(|operation| operation.number >= SURGE),
             names_side_values: largest_sum < *SIDE_VALUES.start() && has_side_calls(&run.resolved["services"]),
+            names_random_ids: largest_sum < LEAST_RANDOM_ID && !has_users_numbers,
         }
     }
 
@@ -93,8 +109,10 @@ impl ValueNames {
 
     fn name(self, word: &str) -> Option<String> {
         let value: u64 = word.parse().ok()?;
-        if SIDE_VALUES.contains(&value) {
-            return self.names_side_values.then(|| format!("#{:05x}", value & 0xf_ffff));
+        let is_side_value = self.names_side_values && SIDE_VALUES.contains(&value);
+        let is_random_id = self.names_random_ids && value >= LEAST_RANDOM_ID;
+        if is_side_value || is_random_id {
+            return Some(format!("#{:05x}", value & 0xf_ffff));
         }
         if self.names_client_values { client_value_name(value, self.largest_of_surge) } else { None }
     }
@@ -159,6 +177,30 @@ fn added_by(request: &Request) -> u64 {
         Request::Transaction(parts) => parts.iter().map(added_by).fold(0, u64::saturating_add),
         _ => 0,
     }
+}
+
+/// Whether a request may contain a key or a value that is as large as a random id.
+fn may_look_random(request: &Request) -> bool {
+    let is_large = |number: i64| number.unsigned_abs() >= LEAST_RANDOM_ID;
+    let is_large_value = |value: &ObjectValue| match value {
+        ObjectValue::Int(number) => is_large(*number),
+        ObjectValue::List(numbers) => numbers.iter().copied().any(is_large),
+        ObjectValue::Nil => false,
+        _ => true,
+    };
+
+    let has_large_value = match request {
+        Request::Write { value, .. } => is_large_value(value),
+        Request::CompareAndSet { expected, new, .. } => is_large_value(expected) || is_large_value(new),
+        Request::Insert { element, .. } | Request::Append { element, .. } | Request::Enqueue { element, .. } => {
+            is_large(*element)
+        }
+        Request::Release { token, .. } => is_large(*token),
+        Request::Transaction(parts) => parts.iter().any(may_look_random),
+        Request::Custom { .. } => true,
+        _ => false,
+    };
+    has_large_value || request.key().is_some_and(|key| key.0 >= LEAST_RANDOM_ID)
 }
 
 fn client_value_name(value: u64, largest_of_surge: u64) -> Option<String> {

@@ -432,6 +432,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         outside_the_core: std::mem::take(&mut finished.frozen),
         muted: finished.scenario.muted_among(finished.faults.iter().map(|fault| &fault.id)),
         permanent: finished.scenario.permanent.clone(),
+        has_own_kinds: finished.scenario.has_own_kinds,
     });
     public_run(finished, checks, all_notes, calls_of_trace, detail)
 }

@@ -47,3 +47,29 @@ fn no_report_has_an_internal_number_and_commands_take_the_short_name() {
         ["app-a3", "app-1000000003"].map(|name| folder.run(&format!("trace s.trace --operation {name}"), 0).stdout);
     assert_eq!(by_name, by_id);
 }
+
+#[test]
+fn a_story_shortens_the_ids_of_a_store_unless_the_user_writes_such_numbers() {
+    let folder_with = |value: i64| {
+        let script = json!([
+            { "number": 0, "at": "10ms", "asks": "db-0", "write": { "key": 0, "value": value } },
+            { "number": 1, "at": "50ms", "asks": "db-1", "read": { "key": 0 } },
+        ]);
+        let scenario = json!({
+            "version": 1, "title": "Ids", "duration": "100ms",
+            "services": { "db": { "quorum": { "replicas": 3, "r": 1, "w": 1 } } },
+            "clients": { "app": { "calls": "db", "operations": { "script": script } } },
+            "faults": [{ "partition": { "groups": [["db-0"], ["db-1", "db-2"]], "at": "0s" } }],
+            "hypothesis": { "always": ["stale_reads"] },
+        });
+        let folder = Folder::new("short-ids");
+        folder.write("s.json", scenario.to_string());
+        folder
+    };
+
+    let usual = folder_with(7).run("shrink s.json --out small.json", 0).stdout;
+    assert_eq!(long_numbers(&usual), [""; 0], "{usual}");
+    assert!(usual.contains("Operation(#"), "{usual}");
+
+    folder_with(20_123_456_789_012_345).check("run s.json", 1, "write k0 = 20123456789012345", "");
+}

@@ -9,7 +9,7 @@ use crate::check::finding::Text;
 use crate::check::{Check, Class};
 use crate::host::NodeId;
 use crate::kernel::{Arrange, Span, Time};
-use crate::report::value_names::request_name;
+use crate::report::value_names::{ValueNames, request_name};
 use crate::scenario::Run;
 
 use super::protocol_steps::one_line;
@@ -53,11 +53,12 @@ pub(super) fn message_lines(run: &Run, steps: &[Time]) -> Vec<MessageLine> {
         }
     }
 
+    let value_names = ValueNames::of(run);
     let mut lines = Vec::new();
     for (group, repeated_until) in without_repeated_segments(&groups, step_of) {
         let shown = group.iter().find(|it| !it.is_lost && it.from != it.to).unwrap_or(&group[0]);
         let repeats = repeated_until.map(|last| format!(", and more like it until {last}")).unwrap_or_default();
-        let says = sentence(run, group, late) + &repeats;
+        let says = route(run, group, late) + ": " + &content(group[0], value_names) + &repeats;
         lines.push(MessageLine { at: group[0].at, order: group[0].record, record: shown.record, says });
     }
 
@@ -148,8 +149,8 @@ fn fits_into(group: &[&PeerMessage<'_>], message: &PeerMessage<'_>, late: Span) 
     (is_broadcast || is_reply) && is_plain(group[0]) && is_plain(message) && message.at.since(group[0].at) <= late
 }
 
-/// Returns a line such as `store-0 -> store-1 (lost for store-2): Accept { ballot: 3 }`.
-fn sentence(run: &Run, group: &[&PeerMessage<'_>], late: Span) -> String {
+/// Returns the start of a line, such as `store-0 -> store-1 (lost for store-2)`.
+fn route(run: &Run, group: &[&PeerMessage<'_>], late: Span) -> String {
     let names = |mut nodes: Vec<NodeId>| {
         nodes.arrange();
         nodes.dedup();
@@ -160,20 +161,20 @@ fn sentence(run: &Run, group: &[&PeerMessage<'_>], late: Span) -> String {
     let missed: Vec<_> = receivers(true);
 
     let first = group[0];
-    let route = match () {
+    let destination = match () {
         () if reached.is_empty() => format!("{} (lost)", names(missed)),
         () if !missed.is_empty() => format!("{} (lost for {})", names(reached), names(missed)),
         () if first.is_copy => format!("{} (a copy, sent {} earlier)", names(reached), first.age),
         () if first.age > late => format!("{} (sent {} earlier)", names(reached), first.age),
         () => names(reached),
     };
-    format!("{} -> {route}: {}", names(group.iter().map(|it| it.from).collect()), content(first))
+    format!("{} -> {destination}", names(group.iter().map(|it| it.from).collect()))
 }
 
 /// Returns the `Debug` text, after the kind if that adds something. Faults name a message by its kind.
-fn content(message: &PeerMessage<'_>) -> String {
+fn content(message: &PeerMessage<'_>, names: ValueNames) -> String {
     let letters = |text: &str| text.chars().filter(|it| it.is_alphanumeric()).collect::<String>().to_lowercase();
-    let shown = one_line(message.content);
+    let shown = one_line(&names.print(message.content));
     let is_implied =
         message.kind == "message" || message.is_segment() || letters(&shown).contains(&letters(message.kind));
     if is_implied { shown } else { format!("{} {shown}", one_line(message.kind)) }

@@ -89,6 +89,8 @@ pub struct RunDetails {
     pub waiting_tasks: Vec<(NodeId, String)>,
     /// Whether the deep search has changed nothing but the order of tasks, so that all expectations apply.
     pub only_reorders_tasks: bool,
+    /// Whether a service is of a kind that the user has written.
+    pub has_own_kinds: bool,
     /// The turns of each fault that hits nodes one after the other, by its id.
     pub turns: BTreeMap<String, Vec<Stage>>,
     /// For each rollout whose untested replicas do not make the run inconclusive, their number.
@@ -134,6 +136,7 @@ static NO_DETAILS: RunDetails = RunDetails {
     divergence: DivergenceClues { refusal: None, statics: Vec::new() },
     waiting_tasks: Vec::new(),
     only_reorders_tasks: false,
+    has_own_kinds: false,
     turns: BTreeMap::new(),
     untested_replicas: BTreeMap::new(),
     muted: BTreeSet::new(),
