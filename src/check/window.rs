@@ -92,6 +92,8 @@ pub struct Windows {
     always: Vec<Interval>,
     /// The time at the start of each faulty period that `during` leaves out.
     reaction: Span,
+    /// The time after each faulty period that `after` leaves out.
+    within: Span,
 }
 
 impl Windows {
@@ -122,6 +124,7 @@ impl Windows {
             after: recoveries(faults, within).into_iter().filter_map(clip).collect(),
             always: clip(run).into_iter().collect(),
             reaction,
+            within,
         }
     }
 
@@ -132,12 +135,20 @@ impl Windows {
         (phase == Phase::During && !self.reaction.is_zero()).then_some(self.reaction)
     }
 
+    /// Whether the window of a phase leaves the system some time to react or to recover.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn starts_late(&self, phase: Phase) -> bool {
+        self.reaction_in(phase).is_some() || phase == Phase::After && !self.within.is_zero()
+    }
+
     /// The window in a sentence: "operations due ...".
     #[doc(hidden)]
     #[must_use]
     pub fn words(&self, phase: Phase) -> Text {
         match self.reaction_in(phase) {
             Some(reaction) => text!("from {} into the faults", reaction),
+            None if self.starts_late(phase) => text!("from {} after the faults", self.within),
             None => phase.words().into(),
         }
     }

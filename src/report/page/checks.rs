@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::check::finding::{Finding, Measure, Number, Piece, Text, Witness};
-use crate::check::{Check, Class, Phase, Verdict};
-use crate::scenario::{ExplainedFinding, Run, duration};
+use crate::check::{Check, Class, Verdict};
+use crate::scenario::{ExplainedFinding, Run};
 
 use super::super::fallback;
 use super::super::findings::Printer;
@@ -58,7 +58,7 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "kind": finding.check,
         "subject": finding.subject.name,
         "phase": check.phase.name(),
-        "window": finding.window.as_ref().map(|words| printer.print(words)).or_else(|| window_after_recovery(run, check)),
+        "window": finding.window.as_ref().map(|words| printer.print(words)),
         "verdict": verdict(check.verdict),
         "measured": measured_amount(finding),
         "inTime": share_in_time(finding).map(amount),
@@ -90,13 +90,6 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "lostWrite": drawn.links.first().filter(|link| link.kind == "lost" && !link.is_representative).and_then(|link| place(link.from)),
         "outdatedRead": outdated.map(|(read, newer)| json!({ "read": read, "newer": newer })),
     })
-}
-
-/// Returns the window of a check that leaves the system some time to recover. "After the faults" alone would include that time.
-fn window_after_recovery(run: &Run, check: &Check) -> Option<String> {
-    let within = run.resolved["hypothesis"]["after"]["within"].as_str()?;
-    let leaves_time = check.phase == Phase::After && duration(within).is_ok_and(|span| !span.is_zero());
-    leaves_time.then(|| format!("from {within} after the faults"))
 }
 
 fn sentences(printer: &Printer<'_>, text: &Text) -> Vec<String> {

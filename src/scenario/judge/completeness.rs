@@ -98,9 +98,12 @@ pub(crate) fn gaps(run: &FinishedRun<'_>) -> Vec<Finding> {
 /// Says in a finding what its window leaves out, or why that window is empty.
 pub(crate) fn account_for_window(run: &FinishedRun<'_>, finding: &mut Finding) {
     let phase = finding.phase;
+    if run.windows.starts_late(phase) {
+        finding.window = Some(run.windows.words(phase));
+    }
+
     if let Some(reaction) = run.windows.reaction_in(phase) {
         finding.expected = text!("{}, {}", &finding.expected, run.windows.words(phase));
-        finding.window = Some(run.windows.words(phase));
 
         // A limit on a maximum, such as `waiting`, would hold in an empty window.
         if run.windows.of(phase).is_empty() && !finding.is_refuted() {
@@ -256,8 +259,9 @@ fn idle_fault(scenario: &Scenario, fault: &FaultReport) -> Finding {
         ),
         Some(_) => text!(
             "The fault {} met no message, process, task, disk operation or clock reading, so it put nothing to the test. If the \
-             design avoids it on purpose, give it `may_miss`.",
-            name
+             design avoids it on purpose, write \"may_miss\": true beside \"{}\".",
+            name,
+            fault.kind
         ),
     };
     Finding::inconclusive("had no effect", explanation)
