@@ -3,6 +3,8 @@
 //! JSON keeps the rounding of `observed` and `expected`, so that stored results stay comparable. A text report adds
 //! digits until a value is visibly on its side of the limit.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use crate::check::Verdict;
 use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
 use crate::kernel::{Span, Time};
@@ -26,6 +28,8 @@ pub(super) struct Printer<'a> {
     untimed: Vec<OperationMention>,
     omits_asides: bool,
     is_plain: bool,
+    /// Whether a plain text still names its requests, because it could not tell them apart otherwise.
+    keeps_ids: bool,
     names: ValueNames,
 }
 
@@ -38,6 +42,7 @@ impl<'a> Printer<'a> {
             untimed: Vec::new(),
             omits_asides: false,
             is_plain: false,
+            keeps_ids: false,
             names: ValueNames::default(),
         }
     }
@@ -59,7 +64,7 @@ impl<'a> Printer<'a> {
 
     /// Prints for a first look: operations have neither ids nor times, and durations have three digits.
     pub(super) fn plain(self) -> Self {
-        Self { is_plain: true, ..self }
+        Self { is_plain: true, keeps_ids: mentions_many_requests_of_one_caller(self.finding), ..self }
     }
 
     /// Leaves out the times of the witness's operations, for a report that lists those operations by themselves.
@@ -198,8 +203,14 @@ impl<'a> Printer<'a> {
             Piece::Instant(at) => Span::from_millis(at.as_nanos() / 1_000_000).to_string(),
             Piece::Operation(mention) => {
                 let failure = if mention.failure.is_some() { " (it failed or timed out)" } else { "" };
-                format!("{article} request of {} {}{failure}", caller(&mention.id), self.deed(mention))
+                let request = if self.keeps_ids {
+                    request_name(&mention.id)
+                } else {
+                    format!("{article} request of {}", caller(&mention.id))
+                };
+                format!("{request} {}{failure}", self.deed(mention))
             }
+            Piece::OperationId { id, .. } if self.keeps_ids => request_name(id),
             Piece::OperationId { id, follows_noun: true } => format!("of {}", caller(id)),
             Piece::OperationId { id, follows_noun: false } => format!("{article} request of {}", caller(id)),
             other => self.piece(other),
@@ -243,6 +254,20 @@ impl<'a> Printer<'a> {
 /// Returns the client or the node in the id of an operation.
 fn caller(id: &str) -> Text {
     Text::service(id.rsplit_once('-').map_or(id, |(caller, _)| caller))
+}
+
+/// Whether the explanation of a finding is about more than two requests of one client, as a cycle within a session is.
+fn mentions_many_requests_of_one_caller(finding: &Finding) -> bool {
+    let explanation = Text::paragraph(finding.explanations());
+    let mut numbers_by_caller = BTreeMap::<_, BTreeSet<_>>::new();
+    for piece in explanation.pieces() {
+        if let Piece::Operation(mention) = piece
+            && let Some((caller, number)) = mention.id.rsplit_once('-')
+        {
+            numbers_by_caller.entry(caller).or_default().insert(number);
+        }
+    }
+    numbers_by_caller.values().any(|numbers| numbers.len() > 2)
 }
 
 /// Returns the decimals that leave a duration three digits in its unit.

@@ -154,6 +154,44 @@ export const marks = {
         await page.close();
     },
 
+    async 'a cache that loses writes shows its failures and its losses, as its twin shows its failures'(context) {
+        const fields = {
+            services: { db: { single: {} }, cache: { cache: { of: 'db', ttl: '60s', writes: { behind: '5s' } } } },
+            clients: { users: { ...clientOf('cache'), guards: [] } },
+            faults: [{ crash: { where: ['cache-0'], ...DURING } }],
+            hypothesis: { always: ['lost_writes'] },
+        };
+        await withReport(context, 'behind', fields, async (page) => {
+            // The outage fails 200 requests.
+            const failed = Number(await page.locator('[data-count="failed"]').textContent());
+            assert.ok(failed > 50, `${failed}`);
+
+            // The lost writes were acknowledged before the crash, so their bars are left of those of the failures.
+            const [lost, failures] = await Promise.all(
+                ['wrong', 'failed'].map((kind) => page.locator(`.bars.is-${kind}`).boundingBox()),
+            );
+            assert.ok(lost.x + lost.width / 2 < failures.x - 5, JSON.stringify([lost, failures]));
+        });
+    },
+
+    async 'an outage that has doubled writes is an earlier cause once it is over'(context) {
+        const guards = [{ retry: { attempts: 9, resend_writes: true } }, { timeout: '1s' }];
+        const fields = {
+            services: {
+                ledger: { primary_replica: { deduplicate: false } },
+                api: { handler: { steps: [{ call: 'ledger', guards }] } },
+            },
+            clients: { users: { ...clientOf('api'), operations: { append: 1 }, guards: [], timeout: '9s' } },
+            faults: [{ pause: { where: ['ledger-0'], ...DURING } }],
+            hypothesis: { always: ['doubled'] },
+        };
+        await withReport(context, 'doubled', fields, async (page) => {
+            const labelOf = (name) => page.locator(`[data-site="${name}"]`).textContent();
+            assert.match(await labelOf('ledger'), /^earlier\s*cause/);
+            assert.match(await labelOf('api'), /^cause:\s*resends/);
+        });
+    },
+
     async 'a comparison says what is undecided, and its charts count up to the instant'({ browser, folder }) {
         const [path, file] = ['json', 'html'].map((ending) => join(folder, `marks-beside.${ending}`));
         const scenario = {

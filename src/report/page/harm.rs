@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
+use crate::check::Class;
 use crate::check::finding::{Finding, HarmKind, HarmedItem};
 use crate::kernel::Time;
 use crate::scenario::{ExplainedFinding, Run};
@@ -93,8 +94,11 @@ pub(super) fn sites(run: &Run, explained: &ExplainedFinding) -> Vec<Value> {
             let queue = site
                 .queue
                 .map(|it| json!({ "callee": it.callee, "step": it.step.as_nanos(), "lengths": it.lengths }));
+            // Damaged data stays marked until the end of the run, when an outage that has led to it is long over.
+            let is_outlived = site.is_transient && finding.verdict.class() == Some(Class::Safety);
             all.push(json!({
                 "nodes": nodes, "label": format!("cause: {}", site.label), "at": nanoseconds(&site.instants),
+                "labelAfterFaults": is_outlived.then(|| format!("earlier cause: {}", site.label)),
                 "isSlow": site.is_slow, "waiting": queue,
             }));
         }
@@ -105,7 +109,7 @@ pub(super) fn sites(run: &Run, explained: &ExplainedFinding) -> Vec<Value> {
     {
         let nodes = nodes_named(run, judged);
         all.push(
-            json!({ "nodes": nodes, "label": "the check fails here", "at": [], "isSlow": false, "waiting": null }),
+            json!({ "nodes": nodes, "label": "the check fails here", "labelAfterFaults": null, "at": [], "isSlow": false, "waiting": null }),
         );
     }
     all

@@ -233,6 +233,7 @@ fn faults(run: &Run) -> Vec<Value> {
             "kind": fault.kind,
             "started": fault.started,
             "muted": run.details().is_muted(fault),
+            "isPermanent": run.details().is_permanent(fault),
             "start": instant(fault.start),
             "end": instant(fault.end),
             "targets": fault.targets.iter().map(|node| node.0).collect::<Vec<_>>(),

@@ -76,7 +76,7 @@ export function summaryOf(run) {
         ...['availability', 'doubled', 'agree', 'linearizable', 'latency_p99', 'latency_p50'].map(runFigure),
     ];
     const faultTimes = [...new Set(run.faults.filter(({ started }) => started).map(({ from, to }) => `${from}..${Math.min(to, run.duration)}`))].sort().join();
-    const isPermanent = run.faults.some(({ started, settings }) => started && settings?.permanent);
+    const isPermanent = run.faults.some((fault) => fault.started && fault.isPermanent);
     return { values, asked: run.asked.map(idOf), candidates, faultTimes: isPermanent ? null : faultTimes };
 }
 

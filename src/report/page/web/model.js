@@ -25,7 +25,7 @@
  *   whose unknown fate has kept the check from holding. `tolerated` is the harm within the limit of a check that holds.
  *   `faults` has the ids that the cause names. `lostWrite` and `outdatedRead` are the first of each that the witness proves.
  * @typedef {{ name: string, zone: string | null, service: string | null, shard: number | null, calls: string | null }} Node
- * @typedef {{ id: string, kind: string, started: boolean, muted: boolean, hasWindow: boolean, from: number, to: number, isOpen: boolean, targets: number[],
+ * @typedef {{ id: string, kind: string, started: boolean, muted: boolean, isPermanent: boolean, hasWindow: boolean, from: number, to: number, isOpen: boolean, targets: number[],
  *   touched: number, touches: string, cuts: [number, number][], holds: [number, number][], hubs: number[] | null, settings: any }} Fault
  *   A fault of links has `hubs`: the nodes on the smaller side of these links.
  *   `cuts` are the links that it cuts, from one node to another, and `holds` those that it clogs. A muted fault has a window, but

@@ -25,6 +25,8 @@ pub struct CauseSite {
     pub label: String,
     /// Some instants at which that was so, in ascending order. It is empty if the cause has no times.
     pub instants: Vec<Time>,
+    /// Whether the label names a state that ends with the faults, such as an outage, and not a property of the design.
+    pub is_transient: bool,
     /// Whether requests spent their time there.
     pub is_slow: bool,
     /// The queue at the guard that the label names.
@@ -110,7 +112,9 @@ fn of_requests(cause: &FailureCause) -> Vec<CauseSite> {
             vec![CauseSite { instants: failure.sightings.0.clone(), ..of_failure(failure) }]
         }
         FailureCause::ShortTimeout { caller, .. } => vec![at(&caller.0, "timeout too short")],
-        FailureCause::Leaderless(group, _) => vec![at(&group.owner.0, "no leader")],
+        FailureCause::Leaderless(group, _) => {
+            vec![CauseSite { is_transient: true, ..at(&group.owner.0, "no leader") }]
+        }
         FailureCause::Probes(probes) => vec![at(&probes.service.0, "failing probes")],
         _ => Vec::new(),
     }
@@ -135,7 +139,7 @@ fn of_failure(Failure { nodes, mode, .. }: &Failure) -> CauseSite {
         FailureMode::TimedOut { activity, condition, .. } => of_prolonged(activity, condition.as_ref()),
         FailureMode::Ended { .. } => at_nodes(nodes, "returns errors"),
     };
-    CauseSite { instants: Vec::new(), ..site }
+    CauseSite { instants: Vec::new(), is_transient: true, ..site }
 }
 
 const fn loss_label(loss: CallLoss) -> &'static str {
@@ -251,14 +255,18 @@ fn of_node(cause: &NodeCause) -> Option<CauseSite> {
         NodeCause::SharedLock(service, _) => return Some(at(&service.0, "one lock for all")),
         NodeCause::RemovedSafeguards(..) => return None,
     };
-    Some(at(name, label))
+
+    let is_transient =
+        matches!(cause, NodeCause::Hindered(..) | NodeCause::BusyReplica(..) | NodeCause::WaitsForPeers { .. });
+    Some(CauseSite { is_transient, ..at(name, label) })
 }
 
+/// These labels are in the past tense, because the replica may have the newest value at the next instant.
 fn of_read(cause: &ReadCause) -> Option<CauseSite> {
     Some(match cause {
-        ReadCause::Source(node, SourceRole::DeposedLeader { .. }) => at(&node.name, "old leader answers"),
-        ReadCause::Source(node, SourceRole::Follower(_)) => at(&node.name, "lagging replica answers"),
-        ReadCause::Source(node, _) => at(&node.name, "returns old values"),
+        ReadCause::Source(node, SourceRole::DeposedLeader { .. }) => at(&node.name, "old leader answered"),
+        ReadCause::Source(node, SourceRole::Follower(_)) => at(&node.name, "lagging replica answered"),
+        ReadCause::Source(node, _) => at(&node.name, "returned an old value"),
         ReadCause::Bypassed { writer, .. } => at(&writer.0, "writes past the cache"),
         _ => return None,
     })

@@ -2,7 +2,7 @@
 // The marks of a finding's cause in a drawing: a label at each place that it names, the queue at a guard, and the path to a slow part.
 
 import { svg } from '../plot.js';
-import { periodOfCause } from './finding.js';
+import { labelAt, periodOfCause } from './finding.js';
 import { moved, put, putText, thousands } from './marks.js';
 import { Heap } from './seats.js';
 import { ServiceShape } from './stations.js';
@@ -50,7 +50,8 @@ function labelLines(label, width) {
 
 /** Returns the height that the label of a site needs beside a box. @param {Site} site @param {number} width of the box @param {number} zoom */
 export function labelRoom(site, width, zoom) {
-    return zoom * tagHeight(labelLines(site.label, (width + LABEL_OVERHANG) / zoom).length) - LABEL_INSET;
+    const longest = site.labelAfterFaults ?? site.label;
+    return zoom * tagHeight(labelLines(longest, (width + LABEL_OVERHANG) / zoom).length) - LABEL_INSET;
 }
 
 /**
@@ -110,6 +111,8 @@ class GuardQueueShape {
 export class CauseMarks {
     /** @param {Drawing} drawing @param {import('../model.js').Run} run @param {import('../model.js').Check} check */
     constructor(drawing, run, check) {
+        this.run = run;
+        this.check = check;
         this.isUpright = drawing.isUpright;
         this.period = periodOfCause(run, check);
         this.labels = check.sites.flatMap((site) => {
@@ -155,7 +158,7 @@ export class CauseMarks {
             const reached = this.used.flatMap((arrow) => arrow.reached).filter((node) => site.nodes.includes(node));
             const isOfSide = reached.length > 0 && station.nodes.every((node) => site.nodes.includes(node));
             const { lines, x, y } = labelPlace(
-                site.label,
+                labelAt(this.run, this.check, site, time),
                 isOfSide ? reached : site.nodes,
                 station,
                 this.isUpright,

@@ -12,7 +12,7 @@ import { thousands } from './marks.js';
  * @typedef {{ row: 'failed' | 'poor' | 'wrong', word: string, noun: string, client: number | null, count: number, step: number,
  *   at: number[], operations: number[] }} HarmGroup
  *   The counted items of one kind and client. Each time in `at` stands for `step` items. A poor answer is late or degraded.
- * @typedef {{ nodes: number[], label: string, at: number[], isSlow: boolean,
+ * @typedef {{ nodes: number[], label: string, labelAfterFaults: string | null, at: number[], isSlow: boolean,
  *   waiting: { callee: string, step: number, lengths: number[] } | null }} Site
  */
 
@@ -61,6 +61,9 @@ export function instantOfLoss(faults, acknowledged) {
     return later.length > 0 ? Math.max(acknowledged, Math.min(...later.map(({ from }) => from + 1))) : acknowledged;
 }
 
+/** Whether the items of a group are damaged writes, which stay damaged. @param {HarmGroup} group */
+export const isLasting = ({ word }) => ['lost', 'doubled'].includes(word);
+
 /** @type {WeakMap<HarmGroup, number[]>} */
 const HARM_TIMES = new WeakMap();
 
@@ -70,8 +73,7 @@ function timesOfHarm(run, group) {
     if (!times) {
         // A write is acknowledged before a fault loses or doubles it. A lost update needs no fault, so it does not wait for one.
         const waits =
-            ['lost', 'doubled'].includes(group.word) &&
-            run.checks.some(({ harm, faults }) => harm.includes(group) && faults.length > 0);
+            isLasting(group) && run.checks.some(({ harm, faults }) => harm.includes(group) && faults.length > 0);
         times = group.at
             .map((at) => Math.min(run.end, waits ? instantOfLoss(run.faults, at) : at))
             .sort((a, b) => a - b);
@@ -110,6 +112,13 @@ export function periodOfCause(run, check) {
         from: Math.min(...first),
         to: ends.length > 0 && check.verdict.class !== 'safety' ? Math.max(...known) : run.end,
     };
+}
+
+/** Returns the label of a site as it is true at an instant. @param {Run} run @param {Check} check @param {Site} site @param {number} time */
+export function labelAt(run, check, site, time) {
+    const ends = run.faults.filter(({ id }) => check.faults.includes(id)).map(({ to }) => to);
+    const isOver = ends.length > 0 && time > Math.max(...ends, ...site.at);
+    return (isOver && site.labelAfterFaults) || site.label;
 }
 
 /** States the result of a check, with its counts up to an instant. @param {Run} run @param {Check} check @param {number} time */

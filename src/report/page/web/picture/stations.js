@@ -117,7 +117,7 @@ export class ClientShape {
 
         const [paths, pitch] = [this.kinds.map(() => ''), this.stripWidth / STRIP_BARS];
         for (let bar = 0; bar < STRIP_BARS && this.edges[bar] <= time; bar++) {
-            const { answered, failed, unjudged, poor, wrong } = tally.between(this.edges[bar], Math.min(time, this.edges[bar + 1]));
+            const { answered, failed, unjudged, poor, wrong } = tally.endedBetween(this.edges[bar], Math.min(time, this.edges[bar + 1]), time);
             const all = answered + failed + unjudged;
             // A few failures must be visible beside many answers.
             const unit = (26 * Math.max(0.3, Math.sqrt(all / this.most))) / Math.max(1, all);

@@ -2,7 +2,7 @@
 // The choice of the instant that stands for a run when the picture does not move.
 
 import { faultsAt, groupLagOf, openBreakers, troubleAt } from './conditions.js';
-import { harmUntil, instantsOfCause, periodOfCause, refutedChecks } from './finding.js';
+import { harmUntil, instantsOfCause, isLasting, periodOfCause, refutedChecks } from './finding.js';
 import { tallyOf } from './tally.js';
 
 /** @typedef {import('../model.js').Run} Run */
@@ -83,5 +83,11 @@ export function instantsOfFinding(run) {
     // A single slow request is counted only at its end, when the last sighting of its cause has passed.
     const ofCounts = [sighted.filter((at) => showsHarm(at) && isFaulty(at)), sighted.filter(showsHarm), [...sampled, to].filter((at) => showsHarm(at) && (check.faults.length === 0 || isFaulty(at))), sighted];
     const ofOthers = [sighted.length > 1 ? sighted : [], sampled.filter(isFaulty), from > 0 ? sampled : []];
-    return (check.harm.length > 0 ? ofCounts : ofOthers).find(({ length }) => length > 0) ?? [];
+    const chosen = (check.harm.length > 0 ? ofCounts : ofOthers).find(({ length }) => length > 0) ?? [];
+
+    // A crash loses its writes at once, and fails requests only later. A still of the loss alone would look healthier than that of a
+    // store that loses nothing.
+    const later = check.harm.some(isLasting) ? sampled.filter((at) => showsHarm(at) && isFaulty(at)) : [];
+    const harmBy = (/** @type {number[]} */ instants) => harmIn(run, 0, instants.at(-1) ?? 0);
+    return 2 * harmBy(chosen) < harmBy(later) ? later : chosen;
 }

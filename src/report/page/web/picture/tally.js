@@ -13,8 +13,10 @@ import { thousands } from './marks.js';
  * @typedef {import('./finding.js').HarmGroup} HarmGroup
  * @typedef {{ answered: number, failed: number, unjudged: number, poor: number, wrong: number }} Counts
  *   `unjudged` counts the failures that the shown check leaves out. The poor and the wrong operations are among the others.
- * @typedef {{ kind: keyof Counts, word: string, prefix: string, until: (time: number) => number }} TallyRow
- *   One line of a client's card. `prefix` marks a count that is not exact.
+ * @typedef {{ kind: keyof Counts, word: string, prefix: string, until: (time: number) => number,
+ *   endedUntil?: (time: number) => number }} TallyRow
+ *   One line of a client's card. `prefix` marks a count that is not exact. A write counts as lost only from its loss on, so its row
+ *   also has `endedUntil`, which counts by the acknowledgements.
  */
 
 /** @type {WeakMap<Run, Map<string, ClientTally>>} */
@@ -104,12 +106,15 @@ function wrongRows(run, client, checked, isSample) {
         first: group.word === 'lost' ? instantOfLoss(run.faults, group.at[0]) : group.at[0],
         prefix: '',
         until: (/** @type {number} */ time) => harmUntil(run, [group], time),
+        endedUntil: counterOf(group.at, group.step),
     }));
     for (const [word, instants] of Object.entries(unchecked)) {
         if (instants.length === 0 || checked.some((group) => group.word === word)) continue;
 
         const first = instants.reduce((earliest, at) => Math.min(earliest, at));
-        rows.push({ word, first, prefix: isSample || (word === 'wrong' && !isComplete) ? '≥ ' : '', until: counterOf(instants) });
+        const prefix = isSample || (word === 'wrong' && !isComplete) ? '≥ ' : '';
+        const ends = word === 'lost' ? ofFigure('lost').map((write) => operations.completed[write]) : instants;
+        rows.push({ word, first, prefix, until: counterOf(instants), endedUntil: counterOf(ends) });
     }
     return rows.sort((a, b) => a.first - b.first).map((row) => ({ ...row, kind: 'wrong' }));
 }
@@ -187,6 +192,19 @@ class ClientTally {
     between(from, to) {
         const counts = this.at(to);
         for (const { kind, until } of this.rows) counts[kind] -= until(from);
+        return counts;
+    }
+
+    /**
+     * Counts the operations that ended in a period, by what is known of them at a later instant.
+     * @param {number} from @param {number} to @param {number} now @returns {Counts}
+     */
+    endedBetween(from, to, now) {
+        const counts = { answered: 0, failed: 0, unjudged: 0, poor: 0, wrong: 0 };
+        for (const { kind, until, endedUntil = until } of this.rows) {
+            const known = until(now);
+            counts[kind] += Math.min(known, endedUntil(to)) - Math.min(known, endedUntil(from));
+        }
         return counts;
     }
 }
