@@ -157,7 +157,7 @@ impl Sweep {
         cancel: &AtomicBool,
         mut row: impl FnMut(Row, Exports) -> ControlFlow<()>,
     ) -> Result<(), SweepError> {
-        let width = self.detail.bucket_ns.filter(|_| exports && self.has_room_for_replica_series());
+        let width = if exports && self.has_room_for_replica_series() { self.detail.bucket_ns } else { None };
         let wanted = WantedExports { requests: exports && self.detail.requests, series: width.map(Span::from_nanos) };
         let scenarios = self.points.iter().map(|point| &point.scenario);
         let pool = Pool::new(jobs, scenarios, || cancel.load(Ordering::Relaxed));
@@ -219,16 +219,16 @@ impl Sweep {
         let is_rechecked = self.is_rechecked(seed);
 
         // Real processes show neither their load nor their objects.
-        let width = wanted.series.filter(|_| !scenario.has_processes());
+        let width = if scenario.has_processes() { None } else { wanted.series };
         let sampled =
             width.map(|width| scenario.measure_with_series(seed, width)).transpose().map_err(SweepError::Run)?;
         let (sampled_run, replica_columns) = sampled.unzip();
 
         // A look at a user's own node may have side effects, so its row comes from a run without samples.
-        let run = match sampled_run.filter(|_| !is_rechecked && !scenario.may_run_own_code()) {
-            Some(run) => run,
-            None if is_rechecked => rechecked_run(scenario, index, point, seed)?,
-            None => scenario.measure(seed).map_err(SweepError::Run)?,
+        let run = match sampled_run {
+            _ if is_rechecked => rechecked_run(scenario, index, point, seed)?,
+            Some(run) if !scenario.may_run_own_code() => run,
+            _ => scenario.measure(seed).map_err(SweepError::Run)?,
         };
 
         let exports = Exports {

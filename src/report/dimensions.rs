@@ -62,7 +62,8 @@ impl VariedColumns {
             let name = dimension_name(pointer);
             let texts = values.iter().map(|it| it.get(place).map_or("", String::as_str));
             let as_text = (name.to_owned(), texts.clone().map(plain).collect());
-            let Some((numbers, unit)) = amounts(texts).filter(|_| name != pointer) else {
+            let parsed = if name == pointer { None } else { amounts(texts) };
+            let Some((numbers, unit)) = parsed else {
                 columns.first.push(as_text);
                 continue;
             };

@@ -91,8 +91,11 @@ pub(crate) fn changed_beside(
     let runs = sides.map(|side| side.run);
     let mut figures = figures(runs);
     if runs.iter().all(|run| run.history().clients.len() == 1) {
-        // The figures of a single client repeat those of all clients, except that only clients have a share of degraded answers.
-        figures.retain(|row| !matches!(row.figure.subject, Subject::Client(_)) || row.figure.name == "degraded");
+        // Most figures of a single client repeat those of the whole run.
+        let of_whole_run = figures.iter().filter(|row| row.figure.subject == Subject::Run);
+        let repeated: Vec<_> = of_whole_run.map(|row| row.figure.name).collect();
+        figures
+            .retain(|row| !matches!(row.figure.subject, Subject::Client(_)) || !repeated.contains(&row.figure.name));
     }
     let differing: Vec<_> = figures.iter().filter(|row| row.differs()).collect();
     let mut table = vec![["".to_owned(), "A".to_owned(), "B".to_owned()]];

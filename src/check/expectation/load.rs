@@ -132,7 +132,11 @@ impl Evidence<'_> {
             (Some(&first), _) => text!("The first duplicate: {}.", clause(self.history, first)),
             (None, Some((key, element))) => text!("Element {} appears more than once in {}.", element, key),
             (None, None) if elements == 0 => {
-                return Finding::inconclusive("nothing", "No replica shows a log with elements.").judging(0);
+                let has_counter = self.history.operations.iter().any(|it| matches!(it.request, Request::Add { .. }));
+                let advice =
+                    if has_counter { " For a counter, `counter_bounds` finds doubled additions." } else { "" };
+                return Finding::inconclusive("nothing", text!("No replica shows a log with elements.{}", advice))
+                    .judging(0);
             }
             (None, None) => "Every element appears once.".into(),
         };

@@ -23,7 +23,7 @@ pub(super) fn account_for_dropped_messages(
         return;
     };
     let judged = services.iter().find(|service| finding.subject.service.as_deref() == Some(service.name()));
-    let Some(service) = judged.filter(|_| finding.verdict == Verdict::Holds) else { return };
+    let (Some(service), Verdict::Holds) = (judged, finding.verdict) else { return };
 
     let mut total = match finding.measured.map(|number| number.value) {
         Some(Measure::Count(lost)) => lost,
