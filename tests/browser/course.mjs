@@ -498,7 +498,7 @@ export const course = {
         withCourse(context, '#lesson=4.5', async (page) => {
             const expected = await page.evaluate(() => window.course.results.flatMap(({ run }) => {
                 const figure = (name) => run.figures.find(({ label }) => label === name).amount.number;
-                return [`${figure('stale reads of store')} stale reads`, `${figure('fail') + figure('info')} unanswered`];
+                return [`${figure('stale reads of store')} stale reads in all`, `${figure('fail') + figure('info')} unanswered in all`];
             }));
             assert.deepEqual(await textsOf(page, '.contrast p'), expected);
             assert.deepEqual(expected.map((text) => text.startsWith('0 ')), [true, false, false, true]);
@@ -515,7 +515,7 @@ export const course = {
         withCourse(context, '#lesson=7.7&half=resilience&picks=--0', async (page) => {
             const shown = () => textsOf(page, '.lesson-figures p:first-child, .lesson-side figcaption, .feedback');
             const shares = await page.evaluate(() => window.course.results.map(({ run }) => Math.round(run.figures.find(({ label }) => label === 'availability of shoppers during faults').amount.number)));
-            const expected = [`${shares[0]}% → ${shares[1]}% served`, '✓ You predicted it: Almost all', 'No circuit breaker', 'Circuit breaker'];
+            const expected = [`${shares[0]}% → ${shares[1]}% served during the fault`, '✓ You predicted it: Almost all', 'No circuit breaker', 'Circuit breaker'];
             assert.deepEqual(await shown(), expected);
             await page.locator('.course .route[data-state~="open"]').waitFor({ state: 'attached' });
             await page.reload();

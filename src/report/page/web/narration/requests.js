@@ -239,7 +239,7 @@ function quorumConfirmers(run, { to: server, arrived }, reply, value) {
     const since = arrived ?? reply.sent;
     const delivered = peersOf(run, server).flatMap((peer) => receivedFromPeers(run, peer, since, reply.sent)).filter(({ from }) => from === server);
     const copies = delivered.map(({ event }) => messageOfEvent(run, event)).filter(([kind, content]) => kind === 'store' && content.includes(`Int(${value})`));
-    const errands = copies.flatMap(([, content]) => content.match(/errand: Operation\(\d+\)/) ?? []);
+    const errands = copies.flatMap(([, content]) => content.match(/errand: Operation\(#?\w+\)/) ?? []);
 
     const confirmations = receivedFromPeers(run, server, since, reply.sent).filter(({ event }) => {
         const [kind, content] = messageOfEvent(run, event);

@@ -13,6 +13,7 @@ const TEXT_RANKS = [
     '.digit',
     '.words.second, .subtitle, .condition, .guard text',
     '.tag.cargo',
+    '.error-key',
 ];
 
 /** The box of a line is taller than its letters. This share of its height is blank at the top, and at the bottom. */
@@ -38,10 +39,10 @@ function extentOf(shape) {
 const extentsMeet = (one, other) =>
     one.left < other.right && other.left < one.right && one.top < other.bottom && other.top < one.bottom;
 
-/** Hides each text of a drawing that a more important one would cover. @param {SVGElement} drawing */
-export function hideCoveredTexts(drawing) {
+/** Hides each text of a picture that a more important one would cover. @param {Element} picture */
+export function hideCoveredTexts(picture) {
     // All are measured before any is changed, so that the browser computes the layout once.
-    const texts = TEXT_RANKS.flatMap((selector) => [...drawing.querySelectorAll(selector)]);
+    const texts = TEXT_RANKS.flatMap((selector) => [...picture.querySelectorAll(selector)]);
     const extents = texts.map(extentOf);
 
     /** @type {Extent[]} */

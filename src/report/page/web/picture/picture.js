@@ -120,7 +120,7 @@ export class Picture {
         clock?.addEventListener('time', () => this.update(), { signal: this.ended.signal });
         clock?.addEventListener('state', () => this.update(), { signal: this.ended.signal });
         // Replicas slide to their places.
-        this.svg.addEventListener('transitionend', () => hideCoveredTexts(this.svg));
+        this.svg.addEventListener('transitionend', () => hideCoveredTexts(this.element));
         this.observers = [
             new IntersectionObserver((entries) => {
                 this.isVisible = entries[entries.length - 1].isIntersecting;
@@ -242,7 +242,7 @@ export class Picture {
         // The walls decide the ways of the messages.
         this.paint();
         this.overlay.replaceChildren(this.drawing ? messageArrows(this.drawing, messages) : '');
-        hideCoveredTexts(this.svg);
+        hideCoveredTexts(this.element);
     }
 
     /** @param {import('./plan.js').Plan} plan */
@@ -339,7 +339,7 @@ export class Picture {
         const shown = faults.length > 3 ? [...faults.slice(0, 2), `${faults.length - 2} more`] : faults;
         if (this.faults.textContent !== shown.join('')) this.faults.replaceChildren(...shown.map((words) => element('span', {}, words)));
         putText(this.caption, clock?.followed?.run === run ? journeyCaption(run, clock.followed.journey, time) : '');
-        hideCoveredTexts(this.svg);
+        hideCoveredTexts(this.element);
     }
 
     end() {
