@@ -12,19 +12,13 @@ use super::screen::Part;
 /// The largest number of clients that are shown.
 const CLIENTS: usize = 5;
 
-/// The headings of [`ServedByPhase::columns`].
+/// The headings of [`ServedByPhase::columns`]. The third has the operations that belong to no phase, so that a row adds up to all.
 const HEADINGS: [&str; 4] = ["before", "during faults", "in between", "after"];
-
-/// The column of the operations that belong to no phase. It is shown only if some of them were not answered in full.
-const IN_BETWEEN: usize = 2;
 
 /// Says how many operations of each client were answered before, during, between and after the faults.
 pub(super) fn served(run: &Run, width: usize) -> Part {
     let rows = served_by_column(run.history(), &run.windows, run.clients(), &run.details().overdue);
-    let is_shown = |column: &usize| {
-        let mut cells = rows.iter().map(|row| row.columns()[*column]);
-        cells.any(|cell| if *column == IN_BETWEEN { cell.answered - cell.degraded < cell.due } else { cell.due > 0 })
-    };
+    let is_shown = |column: &usize| rows.iter().any(|row| row.columns()[*column].due > 0);
     let columns: Vec<usize> = (0..HEADINGS.len()).filter(is_shown).collect();
     let total: ServedCounts = rows.iter().flat_map(ServedByPhase::columns).sum();
     let unstarted = unstarted(run);
