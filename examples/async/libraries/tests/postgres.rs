@@ -29,7 +29,7 @@ async fn buy(pool: PgPool, item: i64, buyer: i64, locks: bool) -> sqlx::Result<R
 async fn buyers(pool: PgPool, item: i64) -> sqlx::Result<Reply> {
     let query = sqlx::query_scalar("select buyer from orders where item = $1 order by id").bind(item);
     let buyers: Vec<i64> = query.fetch_all(&pool).await?;
-    Ok(Reply::Ok(if buyers.is_empty() { Value::Nil } else { Value::List(buyers.into()) }))
+    Ok(Reply::Ok(if buyers.is_empty() { Value::Nil } else { Value::List(buyers) }))
 }
 
 fn registry(locks: bool) -> Registry {
