@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-use crate::host::{Request, Value as ObjectValue};
+use crate::host::{Request, Value as ObjectValue, WALL_EPOCH_NANOS};
 use crate::load::SURGE;
 use crate::scenario::Run;
 
@@ -26,8 +26,12 @@ const MOST_VALUES: u64 = 10_000_000;
 /// The values that side calls draw at random.
 const SIDE_VALUES: RangeInclusive<u64> = 1 << 62..=i64::MAX.cast_unsigned();
 
-/// The built-in stores draw their ids and hashes from all 64 bits. They count nothing up to this number, not even nanoseconds.
+/// The built-in stores draw their ids and hashes from all 64 bits. Only the readings of their wall clocks are as large.
 const LEAST_RANDOM_ID: u64 = 10_000_000_000_000_000;
+
+/// The readings of wall clocks within three years of the start. They keep their digits, because their order decides conflicts.
+const WALL_READINGS: RangeInclusive<u64> =
+    WALL_EPOCH_NANOS - 10 * LEAST_RANDOM_ID..=WALL_EPOCH_NANOS + 10 * LEAST_RANDOM_ID;
 
 /// How a report prints values and the ids of requests.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -110,7 +114,7 @@ impl ValueNames {
     fn name(self, word: &str) -> Option<String> {
         let value: u64 = word.parse().ok()?;
         let is_side_value = self.names_side_values && SIDE_VALUES.contains(&value);
-        let is_random_id = self.names_random_ids && value >= LEAST_RANDOM_ID;
+        let is_random_id = self.names_random_ids && value >= LEAST_RANDOM_ID && !WALL_READINGS.contains(&value);
         if is_side_value || is_random_id {
             return Some(format!("#{:05x}", value & 0xf_ffff));
         }
@@ -262,6 +266,13 @@ mod tests {
         let data = "app-1000000022 appends 1000000023, 1002000000007 at 1002000000";
         assert_eq!(with_value_names(data, 50), "app-a22 appends a23, Bb7 at 1002000000");
         assert_eq!(with_value_names(data, 0), data);
+    }
+
+    #[test]
+    fn a_random_id_is_shortened_and_a_timestamp_is_not() {
+        let names = ValueNames { names_random_ids: true, ..ValueNames::default() };
+        let data = format!("Operation({}), Wall(1735689601901000000)", 0xf4a3_0000_000a_bcde_u64);
+        assert_eq!(names.print(&data), "Operation(#abcde), Wall(1735689601901000000)");
     }
 
     #[test]
