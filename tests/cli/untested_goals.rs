@@ -95,7 +95,7 @@ fn a_goal_of_recovery_without_a_fault_is_untested() {
 
     let endless =
         r#"run design.json --set /faults=[{"pause":{"where":["web-0"],"at":"29s"}}] --set /hypothesis/always=[]"#;
-    let stdout = folder.check(endless, 3, "no time after the faults", "").stdout;
+    let stdout = folder.check(endless, 3, "no time from 5s after the faults", "").stdout;
     assert!(!stdout.contains("weaknesses"), "{stdout}");
 }
 
