@@ -1,6 +1,6 @@
-//! The watchdog of a run, which ends the process if the code of a program never yields.
+//! The watchdog of a run, which ends the process if the code of a program never yields, because it loops or has a deadlock.
 //!
-//! It counts processor time, so a busy machine or a debugger does not set it off.
+//! It counts processor time and its own looks at an idle process, so a busy machine or a debugger does not set it off.
 
 use std::cell::RefCell;
 use std::ffi::CStr;
@@ -17,6 +17,9 @@ use super::symbols;
 const LONGEST_TURN: Duration = Duration::from_secs(10);
 
 const LOOKS_APART: Duration = Duration::from_millis(500);
+
+/// A program has a deadlock if this many looks find it waiting for a lock, and it has not run between them.
+const IDLE_LOOKS: u32 = 20;
 
 /// The number of call stacks from which the place of a loop is found.
 const SAMPLES: usize = 20;
@@ -84,37 +87,69 @@ impl Watchdog {
 
     /// Returns when the run has ended.
     pub(crate) fn watch(self) {
-        // The turn of the last look, and the processor time of its thread when that turn was first seen.
-        let mut watched = (0, Duration::ZERO);
+        let mut watched = WatchedTurn::default();
 
         while self.end_of_run.recv_timeout(LOOKS_APART) == Err(RecvTimeoutError::Timeout) {
             let latest = self.turns.latest();
             let Some((thread, node)) = &latest.running else { continue };
             let Some(used) = thread.processor_time() else { continue };
 
-            if watched.0 != latest.number {
-                watched = (latest.number, used);
-            } else if used - watched.1 >= LONGEST_TURN {
-                self.end_process(thread, node);
+            if watched.number != latest.number {
+                watched = WatchedTurn { number: latest.number, used_at_first: used, used, idle_looks: 0 };
+            } else if used - watched.used_at_first >= LONGEST_TURN {
+                self.end_process(thread, node, Standstill::Loop);
+            } else if used > watched.used {
+                watched = WatchedTurn { used, idle_looks: 0, ..watched };
+            } else if thread.waits_in_idle_process() {
+                watched.idle_looks += 1;
+            }
+
+            if watched.idle_looks >= IDLE_LOOKS {
+                self.end_process(thread, node, Standstill::Deadlock);
             }
         }
     }
 
-    fn end_process(&self, thread: &Thread, node: &CStr) -> ! {
+    fn end_process(&self, thread: &Thread, node: &CStr, standstill: Standstill) -> ! {
         // The watchdogs of parallel runs wait here for the exit.
         static FIRST: Mutex<()> = Mutex::new(());
         let _first = FIRST.lock();
 
         let stacks: Vec<_> = (0..SAMPLES).filter_map(|_| thread.sample_call_stack()).collect();
-        let place = symbols::common_callers(&stacks).map(|callers| format!(" It is busy in {callers}."));
-        let explanation = format!(
-            "the run of seed {} cannot go on, because {} has computed for {}s without waiting for anything.{} Look for a loop \
-             that never waits, such as one that takes the end of a stream for more bytes.",
-            self.seed,
-            node.to_string_lossy(),
-            LONGEST_TURN.as_secs(),
-            place.unwrap_or_default()
-        );
+        let callers = symbols::common_callers(&stacks);
+        let place = |state: &str| callers.map(|it| format!(" It is {state} in {it}.")).unwrap_or_default();
+
+        let reason = match standstill {
+            Standstill::Loop => format!(
+                "has computed for {}s without waiting for anything.{} Look for a loop that never waits, such as one that takes \
+                 the end of a stream for more bytes.",
+                LONGEST_TURN.as_secs(),
+                place("busy")
+            ),
+            Standstill::Deadlock => format!(
+                "has blocked its thread for {}s, and nothing else is running.{} All tasks of a node share that thread. Look for \
+                 a lock that is taken twice or held across an `await`, or for a blocking wait for another task.",
+                (LOOKS_APART * IDLE_LOOKS).as_secs(),
+                place("blocked")
+            ),
+        };
+        let explanation =
+            format!("the run of seed {} cannot go on, because {} {reason}", self.seed, node.to_string_lossy());
         std::process::exit(endless_code::report(&explanation).into())
     }
+}
+
+/// What the watchdog has seen of the latest turn. The times are the processor time of its thread.
+#[derive(Default)]
+struct WatchedTurn {
+    number: u64,
+    used_at_first: Duration,
+    used: Duration,
+    idle_looks: u32,
+}
+
+#[derive(Clone, Copy)]
+enum Standstill {
+    Loop,
+    Deadlock,
 }

@@ -1,9 +1,11 @@
-//! The call stacks of threads, their processor time, and the place of the statics.
+//! The call stacks of threads, their processor time and their waits, and the place of the statics.
 
 use std::cell::Cell;
-use std::ffi::{c_int, c_void};
+use std::ffi::{c_int, c_long, c_void};
+use std::fs;
 use std::ops::Range;
 use std::panic::Location;
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
@@ -11,6 +13,8 @@ const DEEPEST_STACK: usize = 128;
 
 /// The time that a thread gets to answer a signal.
 const ANSWER_TIME: Duration = Duration::from_millis(10);
+
+const THREADS: &str = "/proc/self/task";
 
 thread_local! {
     static POLLED_TASK: Cell<Option<&'static Location<'static>>> = const { Cell::new(None) };
@@ -81,6 +85,16 @@ impl Thread {
         (result == 0).then(|| Duration::new(time.tv_sec as u64, time.tv_nsec as u32))
     }
 
+    /// Whether the thread waits for a lock, and no thread of the process is on its way to release it. A thread that writes may hold
+    /// the lock of the standard error until a pager reads on. Without `/proc`, the answer is no.
+    pub(in crate::net) fn waits_in_idle_process(&self) -> bool {
+        let Ok(threads) = fs::read_dir(THREADS) else { return false };
+        let mut calls = threads.flatten().map(|thread| blocking_call(&thread.path()));
+        let is_idle = calls.all(|call| call.is_some_and(|it| it != libc::SYS_write && it != libc::SYS_writev));
+
+        is_idle && blocking_call(&Path::new(THREADS).join(self.id.to_string())) == Some(libc::SYS_futex)
+    }
+
     /// Interrupts the thread to see where it is. This takes over SIGURG, so it is only for a process that is about to end.
     pub(in crate::net) fn sample_call_stack(&self) -> Option<CallStack> {
         static SAMPLE: Mutex<Option<CallStack>> = Mutex::new(None);
@@ -98,6 +112,12 @@ impl Thread {
         std::thread::sleep(ANSWER_TIME);
         SAMPLE.lock().unwrap_or_else(PoisonError::into_inner).take()
     }
+}
+
+/// Returns the number of the system call in which a thread waits; `None` if the thread is running.
+fn blocking_call(folder_of_thread: &Path) -> Option<c_long> {
+    let state = fs::read_to_string(folder_of_thread.join("syscall")).ok()?;
+    state.split_whitespace().next()?.parse().ok()
 }
 
 /// Returns the addresses of the writable statics of the executable.
