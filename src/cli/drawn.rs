@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
+use crate::check::counted;
 use crate::explore::{Measure, Row, figure_columns, over_time, pooled};
 use crate::kernel::Span;
 use crate::report::{Plot, Plotted, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
@@ -21,11 +22,12 @@ use super::writing;
 pub(super) fn drawn(
     header: &JournalHeader,
     rows: &Rows,
+    is_finished: bool,
     points: &[PointSummary],
     confidence: f64,
     scenario: &Value,
 ) -> Vec<Plot> {
-    let missing_runs = note_on_missing_runs(header, rows);
+    let missing_runs = note_on_missing_runs(header, rows, is_finished);
     let rows = by_point(rows, points.len());
     let of = |point: usize| rows[point].iter().copied();
     let latencies: Vec<_> = (0..points.len()).map(|point| pooled(of(point))).collect();
@@ -55,10 +57,18 @@ pub(super) fn drawn(
     plots
 }
 
-/// Returns a sentence if the rows are only some of the planned runs, as after an interruption or in the folder of one shard.
-pub(super) fn note_on_missing_runs(header: &JournalHeader, rows: &Rows) -> Option<String> {
-    let is_partial = header.until.is_none() && (rows.len() as u64) < header.runs();
-    is_partial.then(|| format!("The sweep is incomplete: it has {} of its {} runs.", rows.len(), header.runs()))
+/// Returns a sentence if the rows are only some of the planned runs, as after an interruption or in the folder of one shard. A sweep
+/// with an early stop is complete as soon as it has finished.
+pub(super) fn note_on_missing_runs(header: &JournalHeader, rows: &Rows, is_finished: bool) -> Option<String> {
+    if rows.len() as u64 >= header.runs() {
+        return None;
+    }
+    if header.until.is_none() {
+        return Some(format!("The sweep is incomplete: it has {} of its {} runs.", rows.len(), header.runs()));
+    }
+
+    let runs = counted(rows.len(), "run");
+    (!is_finished).then(|| format!("The sweep is incomplete: it has {runs}, and has not reached its early stop."))
 }
 
 fn number(row: &Row, column: &str) -> Option<f64> {
@@ -144,11 +154,12 @@ pub(super) fn write(folder: &Path, plots: &[Plot]) -> Result<Vec<PathBuf>, Comma
 pub(super) fn page(
     header: &JournalHeader,
     rows: &Rows,
+    is_finished: bool,
     points: &[PointSummary],
     subject: SummarySubject<'_>,
     scenario: &Value,
 ) -> String {
-    let plots = drawn(header, rows, points, subject.confidence, scenario);
+    let plots = drawn(header, rows, is_finished, points, subject.confidence, scenario);
     sweep_page(SweepPage { subject, scenario, seeds: header.seeds, points, plots: &plots })
 }
 

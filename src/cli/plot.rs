@@ -42,13 +42,15 @@ pub(super) fn plot(arguments: &PlotArguments, output: &mut Output<'_>) -> Result
     if let Some(says) = drawn::unknown_figure(&arguments.figures, &rows) {
         return Err(CommandError::usage(format!("error: {says}")));
     }
-    if let Some(note) = drawn::note_on_missing_runs(&header, &rows) {
+    let is_finished = journal::is_finished(folder);
+    if let Some(note) = drawn::note_on_missing_runs(&header, &rows, is_finished) {
         output.hint(&format!("warning: {note}"));
     }
 
     header.plot_too(&arguments.figures);
     let points = summaries(&header, &rows, arguments.confidence);
-    let drawn = drawn(&header, &rows, &points, arguments.confidence, &resolved::first(folder, points.len()));
+    let drawn =
+        drawn(&header, &rows, is_finished, &points, arguments.confidence, &resolved::first(folder, points.len()));
     let out = arguments.out.clone().unwrap_or_else(|| folder.join(PLOTS));
     drawn::check("plot", &out, drawn.iter().flat_map(|plot| drawn::file_names(&plot.name)))?;
     for path in drawn::write(&out, &drawn)? {

@@ -227,7 +227,8 @@ pub(super) fn sweep(
     }
     if let Some(path) = &arguments.report {
         let points = summaries(&header, &rows, effort.confidence);
-        let page = drawn::page(&header, &rows, &points, subject, &sweep.points[0].scenario.resolved);
+        let page =
+            drawn::page(&header, &rows, !ended.is_interrupted, &points, subject, &sweep.points[0].scenario.resolved);
         output.written(writing::write(path, page.as_bytes()));
     }
     let mut shrunk = Vec::new();

@@ -95,7 +95,9 @@ impl FinishedSweep<'_> {
             output.hint(&format!("warning: {says}"));
         }
         let points = tables::summaries(&header, rows, confidence);
-        let mut plots = drawn::drawn(&header, rows, &points, confidence, &resolved::first(folder, points.len()));
+        let is_finished = true;
+        let scenario = resolved::first(folder, points.len());
+        let mut plots = drawn::drawn(&header, rows, is_finished, &points, confidence, &scenario);
         plots.retain(|plot| {
             let edited =
                 drawn::file_names(&plot.name).into_iter().map(|name| out.join(name)).find(|it| drawn::is_foreign(it));

@@ -242,6 +242,16 @@ fn each_plot_of_an_incomplete_sweep_says_so() {
     folder.run(&format!("{sweep} --plot --requests --out whole"), 0);
     assert!(!folder.read("whole/plots/latency-cdf.svg").contains("incomplete"));
 
+    // With an early stop, only the journal tells whether runs are missing.
+    folder.run("sweep s.json --seeds 0..40 --until-width 0.5 --plot --out early", 0);
+    folder.check("plot early", 0, "latency-cdf.svg", "");
+    assert!(!folder.read("early/plots/latency-cdf.svg").contains("incomplete"));
+    let first_rows: String = folder.read("early/rows.jsonl").split_inclusive('\n').take(3).collect();
+    std::fs::create_dir(folder.path("cut")).expect("a folder");
+    folder.write("cut/rows.partial.jsonl", first_rows);
+    folder.check("plot cut", 0, "latency-cdf.svg", "it has 2 runs, and has not reached its early stop");
+    assert!(folder.read("cut/plots/latency-cdf.svg").contains("incomplete"));
+
     // More seeds are no obstacle to resuming, so the message leaves them out.
     let longer = "sweep s.json --vary delay=1ms,2ms --vary limit=1s,2s --seeds 0..3 --out whole --resume";
     folder.check(longer, 2, "", "it differs in the options --series and --requests (--requests, and here neither). ");
