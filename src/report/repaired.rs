@@ -16,7 +16,7 @@ use super::remedies::closing::pattern;
 use super::remedies::harms::strain_words;
 use super::remedies::json::edits_document;
 use super::remedies::techniques::{assumption, headline};
-use super::remedies::whole::{RepairWords, edits_of, repair_price_words, whole_price_words};
+use super::remedies::whole::{RepairWords, edits_of, precaution_words, repair_price_words, whole_price_words};
 use super::values::integer;
 use super::visible::Paint;
 use super::weaknesses::page::markup::{paragraph, prose, section};
@@ -54,6 +54,9 @@ impl RepairReport<'_> {
             for line in self.words().details(repair, &mut said) {
                 wrap(&mut text, &line, "    ", audience.width);
             }
+            if repair.precaution.is_some() && self.is_written {
+                let _ = writeln!(text, "    without it: {}", self.command_without(repair));
+            }
         }
 
         self.add_prices(&mut text);
@@ -67,6 +70,11 @@ impl RepairReport<'_> {
         self.review.add_remarks(&mut text);
         self.add_ending(&mut text);
         paint.finish(&text)
+    }
+
+    /// Returns the command that reviews the repaired file without one of its repairs.
+    fn command_without(&self, repair: &AppliedRepair) -> String {
+        with_edits(self.review.audience, "weaknesses", "--set", &repair.undo)
     }
 
     fn add_prices(&self, text: &mut String) {
@@ -181,7 +189,7 @@ impl RepairReport<'_> {
         }
         document["written"] = self.is_written.into();
         document["edits"] = edits_document(&result.edits).into();
-        document["repairs"] = result.repairs.iter().map(repair_document).collect();
+        document["repairs"] = result.repairs.iter().map(|repair| self.repair_document(repair)).collect();
         document["prices"] = result.prices.iter().map(|price| self.price_document(price)).collect();
         document["left_alone"] = result.warnings.iter().map(warning_words).collect();
         document["decisions"] = decisions.collect();
@@ -190,6 +198,26 @@ impl RepairReport<'_> {
         document["second_seed"] = result.second.as_deref().map(summary_document).into();
         document["effort"] =
             json!({ "reviews": result.reviews, "runs": result.spent.runs, "events": result.spent.events });
+        document
+    }
+
+    fn repair_document(&self, repair: &AppliedRepair) -> Value {
+        let precaution = precaution_words(repair).map(|reason| {
+            json!({ "reason_words": reason, "command": self.is_written.then(|| self.command_without(repair)) })
+        });
+
+        let mut document = json!({
+            "description": headline(&repair.measure),
+            "change": changes_words(&repair.changes),
+            "findings": ids(&repair.findings),
+            "notes": Value::from_iter(BTreeSet::from_iter(repair.changes.iter().filter_map(|it| it.note.as_deref()))),
+            "precaution": precaution,
+            "assumes": assumption(&repair.measure.technique),
+        });
+        add_price(&mut document, &repair.price);
+        if let Some(words) = repair_price_words(&repair.price, repair) {
+            document["price_words"] = words.into();
+        }
         document
     }
 
@@ -235,21 +263,6 @@ impl RepairReport<'_> {
 
 fn ids(findings: &[WeaknessId]) -> Vec<String> {
     findings.iter().map(ToString::to_string).collect()
-}
-
-fn repair_document(repair: &AppliedRepair) -> Value {
-    let mut document = json!({
-        "description": headline(&repair.measure),
-        "change": changes_words(&repair.changes),
-        "findings": ids(&repair.findings),
-        "notes": Value::from_iter(BTreeSet::from_iter(repair.changes.iter().filter_map(|it| it.note.as_deref()))),
-        "assumes": assumption(&repair.measure.technique),
-    });
-    add_price(&mut document, &repair.price);
-    if let Some(words) = repair_price_words(&repair.price, repair) {
-        document["price_words"] = words.into();
-    }
-    document
 }
 
 fn summary_document(review: &Review) -> Value {

@@ -91,6 +91,26 @@ fn a_draft_keeps_its_base_its_notes_and_its_parameters() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
+fn only_a_change_that_the_review_does_not_need_is_a_precaution() {
+    let folder = folder_with("precautions", &["draft", "lone-restart"]);
+
+    // Ejections alone mask the bad replica in the end, and the probe only shortens the time until then.
+    let text = folder.run("weaknesses draft.json --repair out.json", 0).stdout;
+    assert_eq!(text.matches("precaution against").count(), 1, "{text}");
+    let command = "weaknesses out.json --strict --set /services/render/handler/health=null";
+    assert!(text.contains(&format!("without it: partita {command}\n")), "{text}");
+    folder.run(command, 0);
+
+    // The loss of one machine needs no ejection, but the second replica can be a bad one.
+    let result = folder.document("weaknesses lone-restart.json --repair two.json", 0);
+    let balancing = &result["repairs"][1];
+    assert_eq!(balancing["precaution"], Value::Null);
+    assert_eq!(balancing["findings"], json!(["redundancy:api.single", "redundancy:api.bad_replica"]));
+    folder.check("weaknesses two.json --strict --set /clients/app/balance=null", 1, "redundancy:api.bad_replica", "");
+}
+
+#[test]
+#[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_parameter_with_one_use_changes_and_a_sweep_follows_its_guard() {
     let mut file = parsed(TINY);
     let call = "/services/api/handler/steps/0/by_endpoint/pay/0";

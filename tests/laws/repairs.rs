@@ -1,6 +1,8 @@
 //! With a remedy applied to the design, no failure that its search has met is refuted, and its command gives the printed result.
 //! The repair of a whole design keeps its world, has the verdict of the written file, and leaves nothing for a second repair.
 
+use std::collections::BTreeSet;
+
 use partita::check::Phase;
 use partita::explore::remedies::Search;
 use partita::explore::remedies::repair::RepairSearch;
@@ -130,6 +132,11 @@ fn check_price(price: &Json, [design, out]: [&String; 2]) {
     }
 }
 
+fn weaknesses_of(review: &Json) -> BTreeSet<&str> {
+    let findings = review["findings"].as_array().expect("findings").iter();
+    findings.filter(|it| it["level"] == "weakness").map(|it| it["id"].as_str().expect("an id")).collect()
+}
+
 /// Returns whether anything was repaired.
 fn check_whole_repair(test: &str, file: &Json) -> bool {
     let [design, out, again] =
@@ -151,6 +158,14 @@ fn check_whole_repair(test: &str, file: &Json) -> bool {
     assert!(after.warnings.len() <= before.warnings.len(), "{}", after.warnings);
     assert_eq!(world(after.resolved), world(before.resolved));
     result["prices"].as_array().expect("prices").iter().for_each(|price| check_price(price, [&design, &out]));
+
+    for repair in result["repairs"].as_array().expect("repairs") {
+        if let Some(command) = repair["precaution"]["command"].as_str() {
+            let without = output_of(command);
+            assert_eq!(without["verdict"] == "refuted", result["verdict"] == "refuted", "{command}");
+            assert!(weaknesses_of(&without).is_subset(&weaknesses_of(&result)), "{command}");
+        }
+    }
 
     // Without a repair, the result is the plain review of the written file.
     let second = repair(&out, &again, 2);

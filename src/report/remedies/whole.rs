@@ -4,8 +4,10 @@ use std::collections::BTreeSet;
 
 use crate::check::counted;
 use crate::check::finding::Text;
-use crate::explore::remedies::design::{AppliedRepair, Choice, Decision, OpenFinding, RepairedDesign, WholePrice};
-use crate::explore::remedies::{Action, Edit, Price};
+use crate::explore::remedies::design::{
+    AppliedRepair, Choice, Decision, OpenFinding, Precaution, RepairedDesign, WholePrice,
+};
+use crate::explore::remedies::{Action, Edit, Price, Technique};
 use crate::explore::weaknesses::Mechanism;
 use crate::report::price::{cost_words, price_words};
 use crate::report::weaknesses::words;
@@ -36,7 +38,14 @@ impl RepairWords<'_> {
         lines.extend(
             note_lines(&repair.changes).into_iter().filter(|line| said.insert(line.clone()) || changes_value),
         );
-        lines.push(format!("repairs: {}", Text::list(findings, usize::MAX)));
+
+        let findings = Text::list(findings, usize::MAX);
+        lines.push(match precaution_words(repair) {
+            Some(reason) => format!(
+                "precaution against {findings}: the review finds no further weakness without it, but {reason}"
+            ),
+            None => format!("repairs: {findings}"),
+        });
 
         // Its figures are those of all repairs together, which have their own section.
         let mut price = repair.price.clone();
@@ -100,6 +109,20 @@ impl RepairWords<'_> {
 
 pub(crate) fn edits_of(decision: &Decision) -> &[Edit] {
     if let Choice::Offer { edits, .. } = &decision.choice { edits } else { &[] }
+}
+
+/// Says what a repair is good for, if the review does not need it.
+pub(crate) fn precaution_words(repair: &AppliedRepair) -> Option<&'static str> {
+    Some(match (repair.precaution?, &repair.measure.technique) {
+        (Precaution::SoftensTransition, _) => "more requests then fail until the design has reacted",
+        (Precaution::OnlyGuard, _) => "it is the only new guard of this call against slow answers",
+        (Precaution::Companion, Technique::RetryBudget) => "retries without a budget can cause the next overload",
+        (Precaution::Companion, Technique::Timeout { .. }) => "a call that hangs then holds its place for longer",
+        (Precaution::Companion, Technique::OutlierDetection | Technique::LeastRequest) => {
+            "callers may then go on using a replica that answers with errors"
+        }
+        (Precaution::Companion, _) => "it is a part of the usual repair",
+    })
 }
 
 pub(crate) fn repair_price_words(price: &Price, repair: &AppliedRepair) -> Option<String> {

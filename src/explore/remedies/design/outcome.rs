@@ -41,8 +41,21 @@ pub struct AppliedRepair {
     pub price: Price,
     /// The edits of the repaired design that take back only this repair. There are none if another repair builds on it.
     pub undo: Vec<Edit>,
+    /// Why it is made, if the review finds nothing more without it.
+    pub precaution: Option<Precaution>,
     /// The places of its steps in the repaired variant.
     pub(super) steps: Vec<usize>,
+}
+
+/// The reason to keep a repair that the review does not need.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Precaution {
+    /// The usual repair of its finding includes it.
+    Companion,
+    /// It is the only new guard of a call whose harm has spread.
+    OnlyGuard,
+    /// Clearly fewer requests fail with it until the design has reacted.
+    SoftensTransition,
 }
 
 /// The figures that are worse in the repaired file than in the original, in one run of each.

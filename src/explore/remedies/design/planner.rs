@@ -123,7 +123,7 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn is_stuck(&self, id: &WeaknessId) -> bool {
+    pub(super) fn is_stuck(&self, id: &WeaknessId) -> bool {
         self.targets.iter().any(|it| it.id == *id && it.is_confirmed && matches!(it.state, State::Stuck(_)))
     }
 
@@ -235,45 +235,65 @@ impl<'a> Planner<'a> {
 
     /// Takes out each step without which all repaired targets still hold, but each only once.
     fn prune(&mut self) {
-        let bench = self.bench;
         for step in self.current.steps.clone() {
-            // A probe hides the hang that a bulkhead is for, but not slow answers. So only another guard of that call replaces one.
-            let is_of_same_call = |other: &&Step| {
-                (&other.measure.service, &other.measure.caller) == (&step.measure.service, &step.measure.caller)
-            };
-            let is_only_guard =
-                step.measure.caller.is_some() && self.current.steps.iter().filter(is_of_same_call).count() == 1;
-            let isolates = is_only_guard && step.purpose.question == Question::Isolation;
-
-            // A bulkhead is worth having against a part of a weakness. A timeout, a limit or a further machine only shifts its threshold.
-            let technique = &step.measure.technique;
-            let only_shifts = technique.adds_capacity()
-                || matches!(technique, Technique::Timeout { .. } | Technique::LongerRetention);
-            let is_futile = |id| only_shifts && self.is_stuck(id);
-
             if step.is_kept
-                || isolates && !is_futile(&step.purpose)
+                || self.is_only_guard(&self.current, &step)
                 || self.pruned.contains(&step.measure)
-                || bench.has_to_stop()
+                || self.bench.has_to_stop()
             {
                 continue;
             }
 
-            let fewer = bench.without(&self.current, &step);
-            let mut repaired: Vec<_> = self.targets.iter().filter(|target| target.state == State::Repaired).collect();
-            repaired.retain(|target| !is_futile(&target.id));
-            repaired.sort_by_key(|target| target.id != step.purpose);
-            if repaired.iter().all(|target| bench.passes(&target.test, &fewer))
-                && !repaired
-                    .iter()
-                    .any(|target| target.id == step.purpose && softens(bench, target, &step, [&self.current, &fewer]))
-                && self.objection(&fewer) == Ok(None)
-                && self.tests_for(&fewer.steps).all(|test| bench.passes(test, &fewer))
+            let fewer = self.bench.without(&self.current, &step);
+            if self.holds_without(&step, &fewer)
+                && !self.softens_transition(&step, [&self.current, &fewer])
+                && self.passes_gate(&fewer)
             {
                 self.current = fewer;
                 self.pruned.push(step.measure);
             }
         }
+    }
+
+    /// A probe hides the hang that a bulkhead is for, but not slow answers. So only another guard of that call replaces one.
+    pub(super) fn is_only_guard(&self, variant: &Variant, step: &Step) -> bool {
+        let call = (&step.measure.service, &step.measure.caller);
+        let of_call = variant.steps.iter().filter(|other| (&other.measure.service, &other.measure.caller) == call);
+
+        step.measure.caller.is_some()
+            && of_call.count() == 1
+            && step.purpose.question == Question::Isolation
+            && !self.is_futile(step, &step.purpose)
+    }
+
+    /// A bulkhead is worth having against a part of a weakness. A timeout, a limit or a further machine only shifts its threshold.
+    fn is_futile(&self, step: &Step, against: &WeaknessId) -> bool {
+        let technique = &step.measure.technique;
+        let only_shifts =
+            technique.adds_capacity() || matches!(technique, Technique::Timeout { .. } | Technique::LongerRetention);
+        only_shifts && self.is_stuck(against)
+    }
+
+    /// Returns the repaired targets that may need a step, beginning with those for which it was taken.
+    fn targets_of(&self, step: &Step) -> Vec<&Target> {
+        let mut repaired: Vec<_> = self.targets.iter().filter(|target| target.state == State::Repaired).collect();
+        repaired.retain(|target| !self.is_futile(step, &target.id));
+        repaired.sort_by_key(|target| target.id != step.purpose);
+        repaired
+    }
+
+    pub(super) fn holds_without(&self, step: &Step, fewer: &Variant) -> bool {
+        self.targets_of(step).iter().all(|target| self.bench.passes(&target.test, fewer))
+    }
+
+    pub(super) fn softens_transition(&self, step: &Step, with_and_without: [&Variant; 2]) -> bool {
+        let mut own = self.targets_of(step).into_iter().filter(|target| target.id == step.purpose);
+        own.any(|target| softens(self.bench, target, step, with_and_without))
+    }
+
+    pub(super) fn passes_gate(&self, variant: &Variant) -> bool {
+        self.objection(variant) == Ok(None)
+            && self.tests_for(&variant.steps).all(|test| self.bench.passes(test, variant))
     }
 }
 

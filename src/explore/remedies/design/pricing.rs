@@ -41,6 +41,7 @@ pub(super) fn repairs(planner: &Planner<'_>, first: &Review, variant: &Variant) 
             findings: vec![step.purpose.clone()],
             price: Price { guarantees, costs: shared.cloned().collect(), ..Price::default() },
             undo: Vec::new(),
+            precaution: None,
             steps: vec![repairs.len()],
         });
         stages.push(later);

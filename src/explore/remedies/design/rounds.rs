@@ -183,8 +183,8 @@ impl<'a> Rounds<'a> {
         finding.id.is_of_hunt() && self.planner.targets.iter().any(|it| it.id.mechanism == finding.id.mechanism)
     }
 
-    /// Returns the review of a variant, and whether it has shown a regression; `None` if it was cancelled.
-    fn review(&mut self, variant: &Variant, seed: u64) -> Option<(Arc<Review>, bool)> {
+    /// Reviews a variant, and learns nothing from it. Only a review that `is_read` has notes and causes.
+    pub(super) fn plain_review(&mut self, variant: &Variant, seed: u64, is_read: bool) -> (WeaknessSearch, Review) {
         let bench = self.bench;
         let document = Document::without_text(&variant.draft.file);
         let scenario = bench.cancellable(Scenario::clone(&variant.scenario));
@@ -193,10 +193,17 @@ impl<'a> Rounds<'a> {
 
         self.reviews += 1;
         let watch = |progress| bench.show(Some(RepairStage::Review { number: self.reviews, progress }));
-        let is_read = self.terms.only.is_none() && seed == bench.job.seed;
         let search = if is_read { search } else { search.without_explanations() };
         let review = search.run(bench.job.pool, self.terms.accepted, watch);
         bench.charge(SearchBudget { runs: review.runs, events: review.events });
+        (search, review)
+    }
+
+    /// Returns the review of a variant, and whether it has shown a regression; `None` if it was cancelled.
+    fn review(&mut self, variant: &Variant, seed: u64) -> Option<(Arc<Review>, bool)> {
+        let bench = self.bench;
+        let is_read = self.terms.only.is_none() && seed == bench.job.seed;
+        let (search, review) = self.plain_review(variant, seed, is_read);
 
         // A design that passes its review stays as it is, whatever a second seed finds.
         let mut is_refused = false;

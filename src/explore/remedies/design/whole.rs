@@ -12,6 +12,7 @@ use crate::weaknesses::{Review, WeaknessId, WeaknessSearch};
 use super::bench::{Bench, DesignRepair, RepairProgress, RepairStage};
 use super::outcome::{Choice, Decision, OpenFinding, RepairedDesign};
 use super::planner::{Planner, State, Target};
+use super::precautions;
 use super::pricing::{prices, repairs};
 use super::rounds::{Rounds, Terms};
 use super::variant::{Step, Variant};
@@ -49,10 +50,15 @@ impl DesignRepair<'_> {
         }
 
         let prices = prices(&bench, &best.variant);
+        let mut repairs = repairs(&rounds.planner, &result.before, &best.variant);
+        for repair in &mut repairs {
+            precautions::examine(&mut rounds, &best, repair);
+        }
+
         RepairedDesign {
             edits: differences(&bench.original.draft.file, &best.variant.draft.file),
             resolved: best.variant.scenario.resolved.clone(),
-            repairs: repairs(&rounds.planner, &result.before, &best.variant),
+            repairs,
             prices,
             warnings: warnings(&best.variant.scenario),
             after: best.review,
