@@ -88,6 +88,10 @@ impl Thread {
     /// Whether the thread waits for a lock, and no thread of the process is on its way to release it. A thread that writes may hold
     /// the lock of the standard error until a pager reads on. Without `/proc`, the answer is no.
     pub(in crate::net) fn waits_in_idle_process(&self) -> bool {
+        // The watchdogs of parallel runs wake up together, and would each see the others running.
+        static LOOKING: Mutex<()> = Mutex::new(());
+        let _looking = LOOKING.lock();
+
         let Ok(threads) = fs::read_dir(THREADS) else { return false };
         let mut calls = threads.flatten().map(|thread| blocking_call(&thread.path()));
         let is_idle = calls.all(|call| call.is_some_and(|it| it != libc::SYS_write && it != libc::SYS_writev));

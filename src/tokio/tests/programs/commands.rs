@@ -68,14 +68,14 @@ fn a_lock_that_is_taken_twice_ends_the_command_as_inconclusive() {
 
     let Some(output) = in_own_process() else {
         let faulty = program(async || add_to_itself(&Mutex::new(1)));
-        command(&alone(faulty), "deadlock", &file(json!({})), &["run", "--seed", "7"]);
+        command(&alone(faulty), "deadlock", &file(json!({})), &["sweep", "--seeds", "70..74", "--jobs", "4"]);
         return;
     };
 
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(3), "{said}");
     assert!(
-        said.contains("seed 7") && said.contains("app-0 has blocked") && said.contains("add_to_itself"),
+        said.contains("of seed 7") && said.contains("app-0 has blocked") && said.contains("add_to_itself"),
         "{said}"
     );
 }
@@ -92,9 +92,11 @@ fn a_program_whose_output_is_read_late_has_no_deadlock() {
     };
 
     let child = test.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    std::thread::sleep(Duration::from_secs(15));
+    std::thread::sleep(Duration::from_secs(20));
     let output = child.wait_with_output().unwrap();
-    assert!(output.status.success(), "{:?}", String::from_utf8_lossy(&output.stderr).lines().last());
+    let said = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{:?}", said.lines().find(|line| line.contains("error")));
+    assert!(said.matches("line 19999 of").count() >= 2);
 }
 
 #[test]
