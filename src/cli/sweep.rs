@@ -205,7 +205,11 @@ pub(super) fn sweep(
     if ended.is_interrupted {
         let missing = sweep.runs().saturating_sub(rows.len() as u64);
         let (done, are) = (counted(rows.len(), "run"), by_number(rows.len(), "is", "are"));
-        output.hint(&format!("interrupted: {done} {are} done, {missing} {} not", by_number(missing, "is", "are")));
+        let rest = match header.until {
+            Some(_) => "and the early stop is not reached".to_owned(),
+            None => format!("{missing} {} not", by_number(missing, "is", "are")),
+        };
+        output.hint(&format!("interrupted: {done} {are} done, {rest}"));
         if let Some(folder) = &arguments.out {
             let resume = if is_delegated { "" } else { " and --resume" };
             output.hint(&format!(
