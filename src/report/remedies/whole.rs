@@ -42,7 +42,7 @@ impl RepairWords<'_> {
         let findings = Text::list(findings, usize::MAX);
         lines.push(match precaution_words(repair) {
             Some(reason) => format!(
-                "precaution against {findings}: the review finds no further weakness without it, but {reason}"
+                "precaution against {findings}: under this seed, the review finds no further weakness without it, but {reason}"
             ),
             None => format!("repairs: {findings}"),
         });
@@ -117,7 +117,7 @@ pub(crate) fn precaution_words(repair: &AppliedRepair) -> Option<&'static str> {
         (Precaution::SoftensTransition, _) => "more requests then fail until the design has reacted",
         (Precaution::OnlyGuard, _) => "it is the only new guard of this call against slow answers",
         (Precaution::Companion, Technique::RetryBudget) => "retries without a budget can cause the next overload",
-        (Precaution::Companion, Technique::Timeout { .. }) => "a call that hangs then holds its place for longer",
+        (Precaution::Companion, Technique::Timeout { .. }) => "a call that hangs then keeps its worker for longer",
         (Precaution::Companion, Technique::OutlierDetection | Technique::LeastRequest) => {
             "callers may then go on using a replica that answers with errors"
         }

@@ -21,8 +21,16 @@ pub(super) fn examine(rounds: &mut Rounds<'_>, best: &Reviewed, repair: &mut App
 
     let steps: Vec<_> = repair.steps.iter().map(|&place| &best.variant.steps[place]).collect();
     let fewer = bench.extended(&bench.original, best.variant.steps.iter().filter(|step| !steps.contains(step)));
-    let Some(reason) = reason_to_keep(&rounds.planner, &steps, [&best.variant, &fewer]) else { return };
 
+    // A change that was made for one finding may by now be needed only for another.
+    if let Some(target) = steps.iter().find_map(|step| rounds.planner.target_in_need(step, &fewer)) {
+        if !bench.job.pool.is_cancelled() {
+            add_finding(repair, &target.id);
+        }
+        return;
+    }
+
+    let Some(reason) = reason_to_keep(&rounds.planner, &steps, [&best.variant, &fewer]) else { return };
     let (_, review) = rounds.plain_review(&fewer, bench.job.seed, false);
     if bench.job.pool.is_cancelled() {
         return;
@@ -37,17 +45,19 @@ pub(super) fn examine(rounds: &mut Rounds<'_>, best: &Reviewed, repair: &mut App
     }
 
     for id in further_findings(&review, &best.review, Level::Weakness) {
-        if !repair.findings.contains(id) {
-            repair.findings.push(id.clone());
-        }
+        add_finding(repair, id);
     }
 }
 
-/// Returns why the planner has kept some steps, if the design passes all its tests without them.
+fn add_finding(repair: &mut AppliedRepair, id: &WeaknessId) {
+    if !repair.findings.contains(id) {
+        repair.findings.push(id.clone());
+    }
+}
+
+/// Returns why the planner has kept some steps that no target needs; `None` if an open weakness or the gate needs them.
 fn reason_to_keep(planner: &Planner<'_>, steps: &[&Step], [variant, fewer]: [&Variant; 2]) -> Option<Precaution> {
-    // A step against a part of an open weakness has no scenario that it could make hold.
-    let is_needed = steps.iter().any(|step| planner.is_stuck(&step.purpose) || !planner.holds_without(step, fewer));
-    if is_needed || !planner.passes_gate(fewer) {
+    if steps.iter().any(|step| planner.is_stuck(&step.purpose)) || !planner.passes_gate(fewer) {
         return None;
     }
 
