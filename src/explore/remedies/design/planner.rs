@@ -245,7 +245,7 @@ impl<'a> Planner<'a> {
             }
 
             let fewer = self.bench.without(&self.current, &step);
-            if self.target_in_need(&step, &fewer).is_none()
+            if self.holds_without(&step, &fewer)
                 && !self.softens_transition(&step, [&self.current, &fewer])
                 && self.passes_gate(&fewer)
             {
@@ -282,9 +282,8 @@ impl<'a> Planner<'a> {
         repaired
     }
 
-    /// Returns the first target that needs a step, because the variant without that step does not pass it.
-    pub(super) fn target_in_need(&self, step: &Step, fewer: &Variant) -> Option<&Target> {
-        self.targets_of(step).into_iter().find(|target| !self.bench.passes(&target.test, fewer))
+    fn holds_without(&self, step: &Step, fewer: &Variant) -> bool {
+        self.targets_of(step).iter().all(|target| self.bench.passes(&target.test, fewer))
     }
 
     pub(super) fn softens_transition(&self, step: &Step, with_and_without: [&Variant; 2]) -> bool {

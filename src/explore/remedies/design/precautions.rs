@@ -23,10 +23,8 @@ pub(super) fn examine(rounds: &mut Rounds<'_>, best: &Reviewed, repair: &mut App
     let fewer = bench.extended(&bench.original, best.variant.steps.iter().filter(|step| !steps.contains(step)));
 
     // A change that was made for one finding may by now be needed only for another.
-    if let Some(target) = steps.iter().find_map(|step| rounds.planner.target_in_need(step, &fewer)) {
-        if !bench.job.pool.is_cancelled() {
-            add_finding(repair, &target.id);
-        }
+    if let Some(id) = finding_in_need(&rounds.planner, &repair.findings, [&best.variant, &fewer]) {
+        add_finding(repair, id);
         return;
     }
 
@@ -47,6 +45,21 @@ pub(super) fn examine(rounds: &mut Rounds<'_>, best: &Reviewed, repair: &mut App
     for id in further_findings(&review, &best.review, Level::Weakness) {
         add_finding(repair, id);
     }
+}
+
+/// Returns a finding with a scenario that only the first variant passes, even if that finding stays open in another scenario. The
+/// `listed` findings come first.
+fn finding_in_need<'p>(
+    planner: &'p Planner<'_>,
+    listed: &[WeaknessId],
+    [variant, fewer]: [&Variant; 2],
+) -> Option<&'p WeaknessId> {
+    let bench = planner.bench;
+    let mut targets: Vec<_> = planner.targets.iter().collect();
+    targets.sort_by_key(|target| !listed.contains(&target.id));
+
+    let in_need = targets.into_iter().find(|it| bench.fails(&it.test, fewer) && bench.passes(&it.test, variant));
+    in_need.map(|target| &target.id)
 }
 
 fn add_finding(repair: &mut AppliedRepair, id: &WeaknessId) {
