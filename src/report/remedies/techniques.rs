@@ -118,7 +118,7 @@ pub(crate) fn assumption(technique: &Technique) -> Option<&'static str> {
             "the file has your peak load, and a call beyond the limit of its replica fails at once"
         }
         Technique::Breaker => "each replica has its own breaker, which counts timeouts as failures",
-        Technique::RetryBudget => "no other layer retries these calls",
+        Technique::RetryBudget => "the real software makes no retries beyond those in the file",
         Technique::ReadinessProbe => "the probe fails when the requests of its replica do",
         Technique::ShallowProbes => "the probes are answered even while all workers are busy",
         Technique::Deadlines => {

@@ -156,7 +156,8 @@ const fn next_step(mechanism: Mechanism) -> &'static str {
             "Let the workers catch up faster, or state the time that recovery may take as `after.within`."
         }
         Mechanism::Down | Mechanism::Hang | Mechanism::Slow | Mechanism::Cut | Mechanism::Resets | Mechanism::Lag => {
-            "Make the calls to that service optional or asynchronous, or give the requests that need it their own deployment."
+            "Make the calls to that service asynchronous, or optional with a timeout well within your objective of latency. Or give \
+             the requests that need it their own deployment."
         }
         Mechanism::Shard | Mechanism::Endpoint | Mechanism::Message => {
             "Give the affected work its own service or queue, so that it shares no workers with the rest."
