@@ -4,7 +4,6 @@ use partita_kernel::{Draw, Span};
 
 /// Waits that grow from attempt to attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Backoff {
     /// The wait before the second attempt, before its jitter.
     pub initial: Span,
@@ -19,7 +18,6 @@ pub struct Backoff {
 /// The random variation of a wait of length v, after the cap (Brooker, Exponential Backoff And Jitter, AWS Architecture Blog,
 /// 2015).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Jitter {
     /// Exactly v, so callers that failed together retry together.
     None,

@@ -19,7 +19,6 @@ pub(crate) use shards::ShardBalancers;
 /// How a caller spreads its requests over the replicas of a service. If a replica names a leader, requests that need the leader go
 /// there first, until one of them fails.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Balance {
     /// The rule.
     pub by: BalanceBy,
@@ -31,9 +30,7 @@ pub struct Balance {
 }
 
 /// The internal form of [`Balance`], with the settings that only scenario files have.
-#[doc(hidden)]
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct BalanceSpec {
     pub common: Balance,
     /// The rule that chooses instead of `common.by`.
@@ -55,9 +52,7 @@ pub struct BalanceSpec {
 }
 
 /// The `max_fails` and `fail_timeout` of nginx.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct CountedFailures {
     /// The number of failures that eject a replica.
     pub limit: u32,
@@ -69,7 +64,6 @@ pub struct CountedFailures {
 
 /// The calls for which an error reply is an answer, and no failure of its replica.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum PassedErrors {
     /// Reads and writes.
     All,
@@ -103,7 +97,6 @@ impl From<Balance> for BalanceSpec {
 
 /// A rule by which one of several replicas is chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum BalanceBy {
     /// One after the other.
     #[default]
@@ -121,7 +114,6 @@ pub enum BalanceBy {
 
 /// When to leave out replicas that fail, as Envoy does.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct OutlierDetection {
     /// The number of failures in a row after which a replica is ejected.
     pub consecutive_failures: u32,
@@ -139,7 +131,6 @@ pub struct OutlierDetection {
 
 /// When the share of the requests that a replica has answered is too far below that of the others.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SuccessRate {
     /// How often the replicas are compared, by their requests since the last time.
     pub interval: Span,

@@ -9,7 +9,6 @@ use super::Reason;
 
 /// The retry settings of a driver.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Policy {
     /// How often one request is sent at most, the first time included. Zero counts as one.
     pub attempts: u32,
@@ -32,7 +31,6 @@ impl Default for Policy {
 
 /// A request to be sent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Attempt {
     /// The target.
     pub to: NodeId,
@@ -42,7 +40,6 @@ pub struct Attempt {
 
 /// How an operation ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Done {
     /// It took effect; carries what a read found.
     Ok(Value),
@@ -69,7 +66,6 @@ impl Done {
 
 /// What follows from the result of an attempt.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Next {
     /// Try again.
     Try {

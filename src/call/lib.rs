@@ -18,7 +18,6 @@ pub use backoff::{Backoff, Jitter};
 pub use balance::{
     Balance, BalanceBy, BalanceRule, EligibleReplica, FinishedAttempt, OutlierDetection, ReplicaChoice, SuccessRate,
 };
-#[doc(hidden)]
 pub use balance::{BalanceSpec, Balancer, CountedFailures, PassedErrors, ReplicaQuery};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
 pub use guard::{
@@ -26,11 +25,8 @@ pub use guard::{
     FailureKind, Failures, Fallback, Feedback, Gate, Guard, Hedge, HedgeAfter, Permit, RateLimit, Repeater, Retry,
     RetryBudget, Throttle,
 };
-#[doc(hidden)]
 pub use guard::{Came, GateLine};
 pub use merge::with_element;
-#[doc(hidden)]
 pub use reason::Reason;
-#[doc(hidden)]
 pub use refusals::refusal_counts;
 pub use site::{CallSite, Directive, Ticket};

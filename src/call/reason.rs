@@ -8,8 +8,6 @@ use partita_host::CallError;
 
 /// Why a call or an operation has no answer.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Reason {
     Redirected,
     NoReplicaServes,

@@ -9,7 +9,6 @@ use partita_load::History;
 
 /// An object on whose value the replicas disagree.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Divergence {
     /// The object.
     pub key: Key,

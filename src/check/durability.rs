@@ -21,7 +21,6 @@ use partita_load::{History, Operation, Outcome};
 
 /// An acknowledged write that is lost.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LostWrite {
     /// The write, as an index into the history.
     pub write: usize,
@@ -79,7 +78,6 @@ impl WriteAnomaly {
 
 /// The answer of [`lost_writes`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LostWrites {
     /// The lost writes, by index.
     pub lost: Vec<LostWrite>,
@@ -132,7 +130,6 @@ pub fn lost_writes_at(
 
 /// A value or element that is present at the end but should not be.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Resurrection {
     /// The index of the write in the history. Either the write failed and yet is present, or it was read and yet only the state
     /// that it replaced is present.
@@ -145,7 +142,6 @@ pub struct Resurrection {
 
 /// The answer of [`resurrected`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Resurrected {
     /// The resurrections that were found.
     pub found: Vec<Resurrection>,

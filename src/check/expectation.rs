@@ -180,7 +180,6 @@ pub enum Expectation {
 
 /// The data from a run against which expectations are judged.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Evidence<'a> {
     /// The operations as the clients saw them.
     pub history: &'a History,

@@ -7,7 +7,6 @@ use partita_kernel::Gather;
 
 /// The final state that one live replica reports.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replica {
     /// The name of the replica's node.
     pub node: String,

@@ -1,10 +1,4 @@
 //! Findings: the results of checkers as typed values. The frozen [`Check`] is one rendering of a finding, and reports make others.
-#![allow(
-    clippy::exhaustive_enums,
-    clippy::exhaustive_structs,
-    reason = "only Partita's own packages use this module"
-)]
-
 mod harm;
 mod measure;
 mod omission;

@@ -8,13 +8,11 @@ use partita_load::{History, Outcome};
 
 /// A log: an append adds an element at the end, and a read returns all elements in order. Nil is the empty log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct AppendLog;
 
 /// A set: an insert adds an element unless it is present, and a read returns all elements in ascending order. Nil is
 /// the empty set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GrowOnlySet;
 
 impl Model for AppendLog {

@@ -18,7 +18,6 @@ mod durability;
 mod expectation;
 mod figures;
 mod final_state;
-#[doc(hidden)]
 pub mod finding;
 mod growing;
 mod linearizable;
@@ -39,12 +38,10 @@ mod verdict;
 mod window;
 mod writes;
 
-#[doc(hidden)]
 pub use anomaly::may_be_one;
 pub use any_model::AnyModel;
 pub use conflicts::conflicting_reads;
 pub use consistency::{Consistency, Consistent, Guarantees, KAtomic, Recent, least_delay};
-#[doc(hidden)]
 pub use contracts::eventual_counters;
 pub use contracts::{
     BankAnomaly, BankReport, CounterReport, ElementFate, GENERATE, LongForks, MutualExclusion, OutOfBounds,
@@ -52,17 +49,14 @@ pub use contracts::{
     mutual_exclusion, queue_contract, set_full, unique_ids,
 };
 pub use convergence::{Divergence, diverged};
-#[doc(hidden)]
 pub use durability::lost_writes_at;
 pub use durability::{LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
-#[doc(hidden)]
 pub use figures::{
     ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, FigureSymptom, FigureUnit, ServedCounts,
     figures_of_part, load_figures_from, performance_figures, served_by_column, service_figures_since,
 };
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
-#[doc(hidden)]
 pub use final_state::LiveReplicas;
 pub use final_state::{FinalState, Replica};
 pub use growing::{AppendLog, GrowOnlySet};
@@ -77,17 +71,8 @@ pub use models::{
     Counter, Fenced, FencedLock, Holder, KeyValue, MultiRegister, Mutex, QueueModel, Queued, Registers, StoredText,
 };
 pub use roles::{Declared, LEADER, RoleLimit, Together};
+pub use sentence::{by_number, count as counted};
 pub use series::{Histogram, Slice, Traffic, greatest, histogram, series, traffic};
 pub use staleness::{Freshness, StaleRead, freshness, stale_reads};
 pub use verdict::{Check, Class, Edge, Prefix, Verdict};
 pub use window::{Interval, Phase, Windows};
-
-/// The earlier name of [`StateEffect`].
-#[doc(hidden)]
-pub use StateEffect as Effect;
-
-/// The earlier name of [`QueueModel`].
-#[doc(hidden)]
-pub use QueueModel as Queue;
-#[doc(hidden)]
-pub use sentence::{by_number, count as counted};

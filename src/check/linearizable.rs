@@ -34,7 +34,6 @@ pub use sequential::{Sequential, sequential};
 
 /// The resource limits of a check, counted identically on every machine.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Budget {
     /// The number of operations that a search may examine; 10^8 take a second or two. A model's step on a state costs as much
     /// as the state's [size](Model::size).
@@ -69,7 +68,6 @@ impl Budget {
 
 /// The answer of [`linearizable`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Linearizability {
     /// Every object's operations have a linearization.
     Linearizable,
@@ -89,7 +87,6 @@ pub enum Linearizability {
 
 /// Why an object's operations have no linearization. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Refutation {
     /// The object.
     pub key: Key,

@@ -10,7 +10,6 @@ use super::finding::{Text, text};
 
 /// The probes that clients ran after everything had healed, and what the nodes were still waiting for at the end.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Recovery {
     /// When everything had healed.
     pub healed: Time,

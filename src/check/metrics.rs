@@ -29,7 +29,6 @@ pub struct Metrics {
 /// The latencies that reports show; [`Span::MAX`] where the operation of that rank was never answered, `None`
 /// where there was no operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Quantiles {
     /// The median.
     pub p50: Option<Span>,

@@ -75,7 +75,6 @@ pub trait Model {
 
 /// A model's decision about a whole object, made without a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Decision {
     /// The operations have a linearization.
     Linearizable,
@@ -133,7 +132,6 @@ impl TypedDecision {
 
 /// An operation's effect on the state of its object, in a closed form that covers every state.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StateEffect<S> {
     /// The operation is legal in every state and leads to this one.
     Set(S),
@@ -160,7 +158,6 @@ pub enum StateEffect<S> {
 /// one. One of unknown outcome either changes the register or is ignored. A register holds one value at a time, so it
 /// never returns siblings.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Register {
     /// The register's initial value.
     pub initial: Value,

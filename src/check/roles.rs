@@ -8,7 +8,6 @@ use partita_kernel::Time;
 
 /// A replica's declaration that it took on a role.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Declared {
     /// The time at which the replica took on the role.
     pub at: Time,
@@ -24,7 +23,6 @@ pub struct Declared {
 
 /// How many replicas may be in a role.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RoleLimit {
     /// The role.
     pub role: String,
@@ -36,7 +34,6 @@ pub struct RoleLimit {
 
 /// Which replicas are in a role together.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Together {
     /// The replicas that have the role at the same instant, whatever their epochs.
     Instant,

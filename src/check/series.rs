@@ -10,7 +10,6 @@ use partita_load::{History, Operation};
 
 /// One slice of a run's time.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Slice {
     /// The start of the slice, which ends where the next one begins.
     pub start: Time,
@@ -67,7 +66,6 @@ pub fn greatest(steps: &[(Time, u64)], width: Span, slices: usize) -> Vec<u64> {
 
 /// The numbers of delivered and dropped messages in each slice of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Traffic {
     /// How many were delivered in each slice.
     pub delivered: Vec<u64>,
@@ -98,7 +96,6 @@ pub fn traffic(trace: &Trace, width: Span) -> Traffic {
 
 /// A histogram of latencies.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Histogram {
     /// The ascending bucket bounds, ten per decade. There is one more bound than there are counts.
     pub bounds: Vec<Span>,

@@ -11,7 +11,6 @@ use partita_load::{History, Operation, Outcome};
 
 /// A read of a value although a newer write had been acknowledged before the read was invoked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct StaleRead {
     /// The read, as an index into the history.
     pub read: usize,
@@ -25,7 +24,6 @@ pub struct StaleRead {
 
 /// How fresh an answered read was.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Freshness {
     /// The read, as an index into the history.
     pub read: usize,

@@ -9,7 +9,6 @@ use partita_load::History;
 
 /// The kind of promise that was broken, gravest first. A run with several refutations gets the gravest class.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Class {
     /// A node panicked.
     Crash,
@@ -25,7 +24,6 @@ pub enum Class {
 
 /// The answer to a hypothesis.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Verdict {
     /// The hypothesis was tested and held.
     Holds,
@@ -111,7 +109,6 @@ impl fmt::Display for Verdict {
 
 /// The longest valid prefix of an object that is not linearizable. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Prefix {
     /// A linearization of the longest prefix that has one, up to the end of some operation. Empty if it is not known.
     pub linearized: Vec<usize>,
@@ -167,7 +164,6 @@ impl Prefix {
 
 /// One expectation, judged.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Check {
     /// The expectation's name in scenario files; where several services are called, with the service that it is about:
     /// `linearizable:store`.
@@ -198,7 +194,6 @@ pub struct Check {
 
 /// A relation between two operations that show a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Edge {
     /// The source operation, as an index into the history.
     pub from: usize,

@@ -8,7 +8,6 @@ use crate::finding::{Text, text};
 
 /// The part of a run to which an expectation applies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Phase {
     /// From the end of the warm-up to the first fault: the steady state.
     Before,
@@ -52,7 +51,6 @@ impl fmt::Display for Phase {
 
 /// The instants from `start` on and before `end`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Interval {
     /// The first instant.
     pub start: Time,

@@ -25,7 +25,6 @@ use super::row::{Failure, Row};
 /// A stored run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CorpusEntry {
     /// The version of the entry format: [`CorpusEntry::VERSION`].
     pub version: u32,
@@ -180,7 +179,6 @@ impl CorpusEntry {
 
 /// The result of replaying a stored run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replay {
     /// The failure of the replay.
     pub failure: Option<Failure>,
@@ -192,7 +190,6 @@ pub struct Replay {
 
 /// The comparison of a stored run with its replay.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ReplayOutcome {
     /// The replay is identical, event for event.
     Same,

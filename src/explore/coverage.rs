@@ -13,7 +13,6 @@ use super::row::Row;
 
 /// How often an item was covered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Sight {
     /// The number of runs that covered it.
     pub runs: u64,

@@ -14,7 +14,6 @@ use super::quiet::quietly;
 
 /// The runs in which a process crashes during one request.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashPoints {
     /// The request, as in `shoppers-17`.
     pub request: String,
@@ -32,7 +31,6 @@ pub struct CrashPoints {
 
 /// A run in which a process crashes.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashPoint {
     /// The time of the crash.
     pub at: Time,
@@ -104,7 +102,6 @@ pub fn crash_points(
 
 /// Like [`crash_points`], but also returns the number of steps that were not tried. Each run with a crash is passed
 /// to `see`.
-#[doc(hidden)]
 pub fn crash_points_and_rest(
     scenario: &Scenario,
     registry: &Registry,

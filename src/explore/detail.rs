@@ -12,7 +12,6 @@ use super::statistics::batch_means;
 
 /// Optional data to keep of each run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Detail {
     /// The width of the buckets of its time series, in nanoseconds; `None`: no series.
     pub bucket_ns: Option<u64>,
@@ -34,7 +33,6 @@ pub(super) fn warm_up(run: &Run) -> u64 {
 
 /// The operations that were meant to start within one bucket of time.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Bucket {
     /// The number of operations.
     pub invoked: u64,
@@ -65,7 +63,6 @@ pub(super) fn series(run: &Run, width: Span) -> Vec<Bucket> {
 
 /// One operation of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Asked {
     /// Its stable id.
     pub id: String,
@@ -110,7 +107,6 @@ pub(super) fn requests(run: &Run) -> Vec<Asked> {
 /// A mean within one run, in billionths. The operations of a run are not independent, so the error is estimated by
 /// batch means.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct WithinRun {
     /// The mean.
     pub mean: u64,

@@ -14,7 +14,6 @@ use super::quiet::quietly;
 
 /// How two runs of one scenario and seed differ.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Difference {
     /// The names of the parts that differ, such as "digest" or "verdict".
     pub what: Vec<&'static str>,

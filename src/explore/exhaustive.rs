@@ -24,7 +24,6 @@ use super::row::Failure;
 
 /// The settings of an exhaustive search.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exhaustive<'a> {
     /// The seed of all runs.
     pub seed: u64,
@@ -41,7 +40,6 @@ pub struct Exhaustive<'a> {
 
 /// The results of an exploration.
 #[derive(Clone, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exploration {
     /// The number of points at which the default run could have deviated.
     pub choices: u64,
@@ -63,7 +61,6 @@ pub struct Exploration {
 
 /// The runs with a given number of deviations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct DeviationLevel {
     /// The number of deviations.
     pub deviations: u32,
@@ -75,7 +72,6 @@ pub struct DeviationLevel {
 
 /// The part of the search space that was explored.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Extent {
     /// Every run within the bound was made.
     #[default]
@@ -88,7 +84,6 @@ pub enum Extent {
 
 /// Runs that failed in the same way.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FoundFailure {
     /// The failure that these runs have in common.
     pub failure: Failure,
@@ -102,7 +97,6 @@ pub struct FoundFailure {
 
 /// Why a scenario cannot be explored.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ExploreError {
     /// The scenario cannot be run.
     Run(RunError),

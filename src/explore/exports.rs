@@ -10,7 +10,6 @@ use partita_scenario::{ReplicaColumn, Run};
 const LONGEST_LIST: usize = 100;
 
 /// The further columns of one run.
-#[doc(hidden)]
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Exports {

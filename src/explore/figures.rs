@@ -10,7 +10,6 @@ use super::statistics::{Estimate, deviation, mean_of_runs, mean_share, observati
 
 /// One figure over many runs.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FigureMean {
     /// Its column.
     pub column: String,
@@ -29,7 +28,6 @@ pub struct FigureMean {
 }
 
 /// If a column is a quantile of latency that is estimated from the operations of all runs together, returns its share and whether unanswered operations count.
-#[doc(hidden)]
 #[must_use]
 pub fn pooled_quantile(column: &str) -> Option<(f64, bool)> {
     let (thousandths, counts_unanswered) = FigureSpec::named(column.strip_suffix("_ns")?)?.pooled?;

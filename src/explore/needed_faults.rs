@@ -5,12 +5,6 @@
 //!
 //! A fault is muted and not removed, because the phases `during` and `after` depend on its window. The search finds
 //! sets from which no fault can be dropped. Ruling out a smaller, overlapping set would take a run for each subset.
-#![allow(
-    clippy::exhaustive_enums,
-    clippy::exhaustive_structs,
-    reason = "only Partita's own packages use this module"
-)]
-
 mod subsets;
 
 use std::collections::{BTreeMap, BTreeSet};

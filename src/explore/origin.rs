@@ -3,12 +3,6 @@
 //! The design is embedded, because a path would go stale. The failing run is not, because its seed draws it again.
 //!
 //! `FILE#design` names the design in every command, also in `compare`, which has two scenarios and so no `--design`.
-#![allow(
-    clippy::exhaustive_enums,
-    clippy::exhaustive_structs,
-    reason = "only Partita's own packages use this module"
-)]
-
 use serde_json::{Value, json};
 
 use partita_kernel::stable_hash_str;

@@ -9,7 +9,6 @@ use super::statistics::{Estimate, mean_share};
 
 /// One time bucket, aggregated over many runs.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Moment {
     /// The start of the bucket, in nanoseconds.
     pub start_ns: u64,

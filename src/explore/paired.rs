@@ -21,7 +21,6 @@ fn are_equal(differences: &[f64]) -> bool {
 
 /// The results of two scenarios under the same seeds.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Paired {
     /// How many seeds both have run.
     pub seeds: u64,
@@ -39,7 +38,6 @@ pub struct Paired {
 
 /// One figure under both scenarios.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PairedFigure {
     /// Its column.
     pub column: String,

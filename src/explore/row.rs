@@ -15,7 +15,6 @@ use super::latencies::{Counts, counted};
 
 /// One run of a sweep, small enough to keep thousands.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Row {
     /// The run's index in the whole sweep, over all shards.
     pub index: u64,
@@ -71,7 +70,6 @@ pub struct Row {
 /// The value of a figure in one run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Measure {
     /// A count.
     Count(u64),
@@ -87,7 +85,6 @@ pub enum Measure {
 
 /// The unit of a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Unit {
     /// A count.
     Count,
@@ -133,7 +130,6 @@ fn column(figure: &Figure) -> String {
 }
 
 /// Returns the name of the figure in a column, without its subject and unit.
-#[doc(hidden)]
 #[must_use]
 pub fn figure_name(column: &str) -> &str {
     let name = column.rsplit('.').next().unwrap_or(column);
@@ -142,7 +138,6 @@ pub fn figure_name(column: &str) -> &str {
 
 /// The way in which a run failed. Runs that fail in the same way share one failure.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Failure {
     /// The name of the check, without the service that it is about.
     pub check: String,

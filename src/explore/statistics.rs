@@ -7,7 +7,6 @@ use partita_kernel::normal_quantile;
 
 /// An estimate with an interval that contains the true value with the confidence that was asked for.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Estimate {
     /// The point estimate.
     pub value: f64,
@@ -65,7 +64,6 @@ pub fn rate(successes: u64, trials: u64, confidence: f64) -> Option<Estimate> {
 
 /// The outcomes of the same trials under two settings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PairedCounts {
     /// The trials that succeeded under both settings.
     pub both: u64,

@@ -12,7 +12,6 @@ use super::statistics::{Estimate, mean_share, rate};
 
 /// The results of the runs at one point of a grid.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Summary {
     /// The number of runs.
     pub runs: u64,
@@ -39,7 +38,6 @@ pub struct Summary {
 
 /// Runs that failed in the same way.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FailureGroup {
     /// Their failure.
     pub failure: Failure,

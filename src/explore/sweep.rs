@@ -22,7 +22,6 @@ use super::row::Row;
 
 /// A scenario at one point of the grid.
 #[derive(Clone)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GridPoint {
     /// The values set at this point: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
@@ -61,7 +60,6 @@ impl Shard {
 
 /// A sweep: every seed at every point.
 #[derive(Clone)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Sweep {
     /// The grid; one point without values if nothing is varied.
     pub points: Vec<GridPoint>,
@@ -78,7 +76,6 @@ pub struct Sweep {
 
 /// Why a sweep cannot go on.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SweepError {
     /// A scenario of the grid cannot be run.
     Run(RunError),
@@ -88,7 +85,6 @@ pub enum SweepError {
 
 /// Two runs of one scenario and seed that are not the same.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Discord {
     /// The index of the run in the sweep.
     pub index: u64,

@@ -54,7 +54,6 @@ impl SequentialTest {
 
 /// The result of a point.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Endurance {
     /// The hypothesis holds often enough.
     Tolerated,
@@ -176,7 +175,6 @@ impl Search {
 
 /// The result of a search for a system's threshold.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ToleranceResult {
     /// What was varied, as a JSON Pointer.
     pub pointer: String,
@@ -194,7 +192,6 @@ pub struct ToleranceResult {
 
 /// A point of the curve.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct TestedPoint {
     /// The value at this point, as a JSON text.
     pub value: String,

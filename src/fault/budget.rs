@@ -18,7 +18,6 @@ use partita_kernel::Draw;
 
 /// The number of replicas of every service that faults must leave available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Keep {
     /// More than half.
     Majority,

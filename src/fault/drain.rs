@@ -8,7 +8,6 @@ const WORK_CHECK: Span = Span::from_millis(100);
 
 /// How a replica is drained before its process stops. Both times count from the start of its termination.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Drain {
     /// How long the replica goes on accepting work.
     pub delay: Span,

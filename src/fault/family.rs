@@ -2,7 +2,6 @@
 
 /// The description of a family of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Family {
     /// Its key in scenario files.
     pub name: &'static str,
@@ -18,7 +17,6 @@ pub struct Family {
 
 /// A field of a family.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Parameter {
     /// Its key.
     pub name: &'static str,

@@ -24,7 +24,6 @@ use super::validate::validate;
 
 /// The course of a fault in a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FaultReport {
     /// Its id in the plan.
     pub id: String,

@@ -44,7 +44,6 @@ mod validate;
 mod tests;
 
 pub use budget::Keep;
-#[doc(hidden)]
 pub use families::family;
 pub use families::{FAMILIES, families_page};
 pub use family::{Family, Parameter};
@@ -61,18 +60,9 @@ pub use selector::{Selector, Which};
 pub use staged::{MOST_TURNS, Program, Stage, Stages};
 pub use trigger::{Start, Trigger};
 pub use validate::check;
-#[doc(hidden)]
 pub use {
     drain::{Drain, Termination},
     profile::{Demand, FaultEnd, Profile, Targets},
     reaction::Reaction,
     rollout::Rollout,
 };
-
-/// The earlier name of [`PartitionShape`].
-#[doc(hidden)]
-pub use PartitionShape as Shape;
-
-/// One node's part in a swizzle-clog.
-#[deprecated = "every timetable is made of `Stage`s"]
-pub type Clogging = Stage;

@@ -10,7 +10,6 @@ use super::{PlanMistake, Selector, Stage};
 
 /// The links of a fault, resolved when it starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum LinkSelector {
     /// Every link.
     All,
@@ -26,7 +25,6 @@ pub enum LinkSelector {
 
 /// The effect of a fault on links.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum LinkEffect {
     /// One effect from start to end.
     Disturb {
@@ -53,7 +51,6 @@ pub enum LinkEffect {
 
 /// The nodes that a swizzle-clog clogs, with their times.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Swizzle {
     /// Each of these with probability one half, but at least one; from a random instant of the first half of the
     /// fault to a random one of the second half.

@@ -7,7 +7,6 @@ use partita_kernel::StreamClash;
 
 /// Why a plan cannot be carried out.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PlanError {
     /// The id of the fault that is wrong.
     pub fault: String,

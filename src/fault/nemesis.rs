@@ -12,7 +12,6 @@ use super::plan::{Effect, Fault};
 
 /// A generator of faults of one family.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Nemesis {
     /// Its name; its faults are `name-0`, `name-1` ...
     pub name: String,

@@ -13,7 +13,6 @@ use super::selector::{Selector, WHOLE_PPB, links_of};
 
 /// The effect of a fault on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum NodeEffect {
     /// The process is down while the fault lasts, and starts again at its end.
     Crash(CrashSettings),

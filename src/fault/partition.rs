@@ -15,7 +15,6 @@ use super::targets::{check_link_selector, check_selector};
 
 /// Which links a partition cuts. One link in both directions is two groups of one node each.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum PartitionShape {
     /// Every link between two different groups.
     Groups(Vec<Group>),
@@ -39,7 +38,6 @@ pub enum PartitionShape {
 
 /// A side of a partition. A node that two sides choose is in the first. Nodes on no side keep all their links.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Group {
     /// These nodes.
     Of(Selector),
@@ -50,7 +48,6 @@ pub enum Group {
 
 /// A way to split a service, drawn when the fault starts. Clients keep all their links.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Pattern {
     /// Two halves; of an odd number, one has one more.
     Halves,

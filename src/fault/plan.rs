@@ -11,7 +11,6 @@ use super::{Keep, LinkEffect, NodeEffect, PartitionShape, Program, Selector, Sta
 
 /// The faults of a run. Ids are unique.
 #[derive(Clone, Debug, PartialEq, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Plan {
     /// The faults, in no particular order.
     pub faults: Vec<Fault>,
@@ -19,7 +18,6 @@ pub struct Plan {
 
 /// One fault.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Fault {
     /// Its name: in reports, for its random stream, and for the order of faults at one instant.
     pub id: String,
@@ -40,7 +38,6 @@ pub struct Fault {
 
 /// The effect of a fault.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Effect {
     /// Cuts links.
     Partition {

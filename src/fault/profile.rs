@@ -4,7 +4,6 @@ use partita_kernel::Span;
 
 /// The properties of an effect, besides the functions that start and end it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Profile {
     /// The name of its family in scenario files and reports.
     pub family: &'static str,
@@ -20,7 +19,6 @@ pub struct Profile {
 
 /// The kind of targets that an effect has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Targets {
     /// Links between nodes.
     Links,
@@ -38,7 +36,6 @@ pub enum Targets {
 
 /// The end of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum FaultEnd {
     /// After its given length, or with the run.
     Given,
@@ -52,7 +49,6 @@ pub enum FaultEnd {
 
 /// What a service has to tolerate to keep its promises under an effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Demand {
     /// Nothing: load and switches are part of normal operation.
     Nothing,

@@ -20,7 +20,6 @@ const LONGEST_DEPARTURE: Span = Span::from_secs(600);
 
 /// How a rolling fault replaces the replicas of a service.
 #[derive(Clone, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Rollout {
     /// How each replica is shut down; `None` kills it at once.
     pub drain: Option<Drain>,

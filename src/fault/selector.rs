@@ -5,7 +5,6 @@ use partita_kernel::Draw;
 
 /// The targets of a fault, resolved to nodes when it starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Selector {
     /// Some replicas of a service.
     Replicas {
@@ -21,7 +20,6 @@ pub enum Selector {
 /// Which replicas of a service. Random choices take any replica, whatever its state, so that no other fault
 /// shifts them; a greater number chosen by the same fault contains the smaller one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Which {
     /// Every one. A lasting condition, such as a cut link, also covers the replicas that an autoscaler has parked.
     All,

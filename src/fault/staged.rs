@@ -10,7 +10,6 @@ use super::{Keep, NodeEffect, Rollout, Selector};
 
 /// The effect of a staged fault, and the order of its turns.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Program {
     /// Each node pauses repeatedly and independently, as for garbage collection.
     Pauses {
@@ -68,7 +67,6 @@ pub enum Program {
 
 /// The targets of a staged fault, with their times.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Stages {
     /// These nodes, at times that the program draws when the fault starts.
     Drawn(Selector),
@@ -78,7 +76,6 @@ pub enum Stages {
 
 /// One node's turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Stage {
     /// The node.
     pub node: NodeId,

@@ -9,7 +9,6 @@ use partita_kernel::{EventClass, Time};
 
 /// When a fault starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Start {
     /// At this instant.
     At(Time),
@@ -19,7 +18,6 @@ pub enum Start {
 
 /// The event that a fault waits for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Trigger {
     /// The event.
     pub sign: Sign,

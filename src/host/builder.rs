@@ -30,12 +30,10 @@ use crate::{ClockSync, DEFAULT_CAPACITY, Drift, Node, NodeId, Watch};
 
 /// A zone of the network (a rack, a data centre), as [`Builder::zone`] numbers them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ZoneId(pub u32);
 
 /// The settings that all hosts of a service share.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct HostSettings {
     /// The number of handlers that may run at once; at least 1.
     pub cores: u32,

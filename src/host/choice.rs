@@ -11,7 +11,6 @@ use crate::{FaultId, NodeId, Passage, SentMessage, Simulation};
 
 /// The next message to arrive, which could be delayed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Delivery {
     /// Its sender.
     pub from: NodeId,

@@ -70,16 +70,12 @@ mod tests;
 #[cfg(test)]
 extern crate self as partita_host;
 
-#[doc(hidden)]
 pub use ambient::Ambient;
 pub use builder::{BuildError, Builder, HostSettings, MOST_ZONES, ZoneId};
 pub use calls::call::{CallError, CallId, Exchange, Notice, ReplyTo, RequestId, Trail};
-#[doc(hidden)]
 pub use calls::connections::{CONNECTIONS, REFUSED_CONNECTIONS};
 pub use calls::directory::Directory;
-#[doc(hidden)]
 pub use calls::errors::InjectedErrors;
-#[doc(hidden)]
 pub use calls::groups::GROUP_LAG;
 pub use calls::groups::{GroupAction, GroupReply};
 pub use calls::headers::{EndpointId, Headers};
@@ -87,7 +83,6 @@ pub use calls::merges::MergedInsert;
 pub use calls::read_preference::ReadPreference;
 pub use calls::request::{Key, NotDone, QueuedRequest, Reply, Request, Value};
 pub use calls::shards::ShardMap;
-#[doc(hidden)]
 pub use calls::shards::{parse_shard_name, shard_name, shard_of_key};
 pub use calls::terms::{CausalContext, IdempotencyKey, Terms};
 pub use choice::Delivery;
@@ -104,14 +99,12 @@ pub use disk::{
 };
 pub use event::class;
 pub use foreign::{DebugMessage, NoClone};
-#[doc(hidden)]
 pub use interceptor::{Interceptor, OutgoingMessage};
 pub use network::links::{
     BurstLoss, ConnectionFault, Cut, CutAt, LinkFault, Links, MessageDeed, MessageFault, OldPlace,
 };
 pub use network::message_log::{Passage, SentMessage};
 pub use network::priorities::PrioritySettings;
-#[doc(hidden)]
 pub use network::tcp::{
     FirstWindow, FutileSegment, Keepalive, Payload, RETRANSMISSIONS, Receipt, ResendTimer, Segment, SegmentContent,
     TcpSettings, TcpStack,
@@ -119,53 +112,40 @@ pub use network::tcp::{
 pub use network::{DropCause, Link};
 pub use node::{Message, Node, NodeId, View};
 pub use node_set::NodeSet;
-#[doc(hidden)]
 pub use panics::{SeenPanic, panic_message};
 pub use point::Point;
 pub use processes::ailments::{MemoryLimit, PanicOn, PlantedPanic};
 pub use processes::computations::ComputationId;
 pub use processes::life::{CrashSettings, FaultId};
-#[doc(hidden)]
 pub use processes::request_work::RequestCosts;
-#[doc(hidden)]
 pub use processes::{
     machines::{MachineSize, MachineUpgrade},
     parking::Departure,
 };
-#[doc(hidden)]
 pub use rules::ServiceRules;
 pub use service::Birth;
 pub use simulation::{Limits, Simulation, Step};
 pub use switches::SwitchId;
-#[doc(hidden)]
 pub use tasks::{Remark, RemarkKind, TaskPoint};
 pub use telemetry::accounts::{GuardAccount, StateTime};
-#[doc(hidden)]
 pub use telemetry::measures::{CACHE_HITS, CACHE_MISSES, CacheCorrections, CallCounts};
 pub use telemetry::measures::{MessageEvent, ReplicaLoad};
-#[doc(hidden)]
 pub use telemetry::misuse::MisuseLog;
-#[doc(hidden)]
 pub use telemetry::readings::RUN_QUEUE;
 pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};
 pub use telemetry::record::{Census, Tag};
-#[doc(hidden)]
 pub use telemetry::sign::Cue;
 pub use telemetry::sign::{Lookout, Sign};
-#[doc(hidden)]
 pub use telemetry::spans::CallStall;
 pub use telemetry::spans::{Activity, SpanId};
-#[doc(hidden)]
 pub use telemetry::spans::{CallLoss, CallSummary, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 pub use telemetry::tally::{Tally, Touch};
 pub use telemetry::watch::{Breach, DiscardedWrite, Invariants, RoleTaken, Violation, Watch};
 pub use telemetry::world::World;
-#[doc(hidden)]
 pub use telemetry::{allowance::OptionalRecords, excerpt::Excerpt, footprint::Footprint};
 
 /// A disk operation that a node has started.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct DiskId(pub(crate) u64);
 
-#[doc(hidden)]
 pub use calls::endless::EndlessCall;

@@ -13,7 +13,6 @@ use crate::{
 
 /// A node of the simulated network: a replica of a service, or a client. Its name is in the topology.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct NodeId(pub u32);
 
 /// One replica of a protocol: a cloneable state machine behind callbacks.
@@ -234,7 +233,6 @@ impl Message for Infallible {
 /// assert_eq!(view.entries, [(Key(0), 3, Value::Int(7))]);
 /// ```
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct View {
     /// The stored objects: key, version (comparable between replicas of one service), value.
     pub entries: Vec<(Key, u64, Value)>,

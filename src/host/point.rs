@@ -13,7 +13,6 @@ use crate::{NodeId, Simulation};
 
 /// An enabled point of [`crate::Context::maybe`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Point {
     /// The probability of the rare path, in parts per billion.
     pub ppb: u64,

@@ -29,7 +29,6 @@ static NO_TERMS: Terms = Terms::NONE;
 
 /// The parameters with which a factory builds a replica, at each start.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Birth {
     /// The replica.
     pub id: NodeId,

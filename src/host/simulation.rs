@@ -43,7 +43,6 @@ const READ_AHEAD: usize = 64;
 
 /// The limits at which a run is aborted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Limits {
     /// The maximum number of events.
     pub events: u64,
@@ -67,7 +66,6 @@ impl Limits {
 
 /// What a step reports to the driver of the simulation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Step {
     /// An internal event was processed.
     Ran,
@@ -568,12 +566,6 @@ impl Simulation {
     #[must_use]
     pub fn now(&self) -> Time {
         self.core.agenda.now()
-    }
-
-    /// See [`Self::schedule_token`].
-    #[deprecated = "it is called `schedule_token`"]
-    pub fn tell_at(&mut self, at: Time, class: EventClass, token: u64) {
-        self.schedule_token(at, class, token);
     }
 
     /// Schedules a [`Step::Token`] for an instant, or for now if that instant has passed.

@@ -52,7 +52,6 @@ pub struct Remark {
 
 /// How much a remark matters to a story.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum RemarkKind {
     /// A step that a story keeps as long as it can.
     Major,

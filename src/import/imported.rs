@@ -10,7 +10,6 @@ use super::words::Words;
 
 /// The kind of object in a history: some operation names mean different things for different objects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ObjectKind {
     /// `read`, `write`, `cas`.
     Register,
@@ -42,7 +41,6 @@ pub enum ObjectKind {
 
 /// The file format of a history.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Format {
     /// The lines of `history.jsonl`.
     Jsonl,
@@ -56,7 +54,6 @@ pub enum Format {
 
 /// The meaning of a read that returned nil.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Nil {
     /// The object held nil, which is a value like any other.
     Value,
@@ -66,7 +63,6 @@ pub enum Nil {
 
 /// A history that was read.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Imported {
     /// The operations of the clients. If the file has no usable times, events are one nanosecond apart.
     pub history: History,
@@ -84,7 +80,6 @@ pub struct Imported {
 
 /// The reason why the input is not a history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReadError {
     /// The line of the error, counted from 1.
     pub line: usize,

@@ -56,7 +56,6 @@ pub fn read(bytes: &[u8], format: Option<Format>, kind: ObjectKind, nil: Nil) ->
 }
 
 /// As [`read`], and returns by how much a duration in the history may be wrong; `None` if the file has no usable times.
-#[doc(hidden)]
 pub fn read_with_uncertainty(
     bytes: &[u8],
     format: Option<Format>,

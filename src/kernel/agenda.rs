@@ -17,7 +17,6 @@ pub struct EventId {
 
 /// An event whose time has come.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Fired<E> {
     /// The present instant.
     pub time: Time,
@@ -29,7 +28,6 @@ pub struct Fired<E> {
 
 /// Why an event could not be scheduled.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Full {
     /// The run has scheduled 2^36 events in order of arrival.
     SequenceExhausted,

@@ -25,21 +25,14 @@ pub use digest::Digest;
 pub use draw::Draw;
 pub use hash::{StableHasher, stable_hash, stable_hash_str};
 pub use key::{EventClass, EventKey};
-#[doc(hidden)]
 pub use lean::{Arrange, Gather, permute};
 pub use pending::{Ladder, Pending, StdHeap};
 pub use random::{Purpose, Stream, StreamClash, StreamName, Streams};
-#[doc(hidden)]
 pub use sampler::normal_quantile;
 pub use sampler::{Sampler, SamplerError};
 pub use table::Table;
-#[doc(hidden)]
 pub use text::packed;
 pub use text::{NotText, decode};
 pub use time::{Span, Time};
 pub use trace::{DecodedTrace, Fact, LabelId, Record, Trace, TraceError};
 pub use zipf::Zipf;
-
-/// The earlier name of [`EventClass`].
-#[deprecated = "it is called `EventClass`"]
-pub type Class = EventClass;

@@ -64,7 +64,6 @@ impl fmt::Display for StreamName {
 
 /// Why a stream cannot be opened: it would draw the same words as another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum StreamClash {
     /// That stream was opened before.
     OpenedTwice(StreamName),

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 
 /// The error for bytes that are not valid text.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct NotText {
     /// The text, with U+FFFD in place of each invalid sequence.
     pub text: String,

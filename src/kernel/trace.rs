@@ -10,7 +10,6 @@ pub use form::{DecodedTrace, TraceError};
 
 /// The part of a trace record that the digest covers. Two runs are the same if they have the same facts in the same order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Fact {
     /// When it happened.
     pub time: Time,
@@ -40,7 +39,6 @@ pub struct LabelId(u32);
 
 /// One line of a kept trace. Its sequence number is its place in the trace, from 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Record {
     /// What happened: the part that is hashed.
     pub fact: Fact,

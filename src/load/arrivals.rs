@@ -50,7 +50,6 @@ impl Rate {
 
 /// What makes operations start.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Arrivals {
     /// Operations start at a rate, regardless of the outcome of earlier ones.
     Open {
@@ -72,7 +71,6 @@ pub enum Arrivals {
 
 /// How regularly operations start.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Spacing {
     /// Operation number k is meant for the start plus k intervals.
     Constant,

@@ -6,7 +6,6 @@ use partita_kernel::Time;
 
 /// How an operation ended (Jepsen's outcomes: ok, fail, info).
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Outcome {
     /// It took effect. Carries what a read found.
     Ok(Value),
@@ -21,7 +20,6 @@ pub enum Outcome {
 
 /// One operation of one session.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Operation {
     /// Its client, as an index into [`History::clients`].
     pub client: u32,
@@ -45,7 +43,6 @@ pub struct Operation {
 
 /// What all clients did, in the order of invocation.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct History {
     /// The clients' names.
     pub clients: Vec<String>,

@@ -7,7 +7,6 @@ use partita_kernel::{Draw, Zipf};
 
 /// How a client chooses keys. All clients that choose from n keys share the keys 0 to n - 1.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Keys {
     /// Always the same.
     Single,

@@ -23,20 +23,15 @@ mod targets;
 mod transactions;
 
 pub use arrivals::{Arrivals, Rate, Spacing};
-#[doc(hidden)]
 pub use custom::{CustomOperation, RequestBody};
 pub use engine::Load;
 pub use history::{History, Operation, Outcome};
 pub use keys::Keys;
-#[doc(hidden)]
 pub use operations::MixEntry;
 pub use operations::{Mix, OperationKind};
-#[doc(hidden)]
 pub use plan::SURGE;
 pub use recording::Recording;
-#[doc(hidden)]
 pub use recording::UnstartedOperation;
-#[doc(hidden)]
 pub use schedule::RateSchedule;
 pub use settings::{Answers, ClientSettings, Generated, Inserts, LoadError, ScriptedOperation, Workload};
 pub use transactions::{Objects, Transactions};

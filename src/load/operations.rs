@@ -7,7 +7,6 @@ use super::custom::CustomOperation;
 
 /// A kind of operation that a load can be made of.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum OperationKind {
     /// Read a register.
     Read,
@@ -95,7 +94,6 @@ impl OperationKind {
 
 /// An operation of a [`Mix`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum MixEntry {
     /// One of the built-in kinds.
     BuiltIn(OperationKind),

@@ -65,7 +65,6 @@ pub(super) struct RequestGenerator {
 }
 
 /// The first number of the operations that the first surge adds.
-#[doc(hidden)]
 pub const SURGE: u64 = 1_000_000_000;
 
 const ARRIVALS: Purpose = Purpose::new("client arrivals");

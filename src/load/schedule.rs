@@ -5,7 +5,6 @@ use partita_kernel::{Span, Time};
 
 /// Rates from given instants on. There are no arrivals before the first, and the last rate lasts.
 #[derive(Clone, PartialEq, Debug)]
-#[doc(hidden)]
 pub struct RateSchedule(Box<[ScheduleSegment]>);
 
 #[derive(Clone, PartialEq, Debug)]

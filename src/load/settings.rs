@@ -11,7 +11,6 @@ use super::{Arrivals, Keys, Mix, Transactions};
 
 /// A client: the service that it calls, how, and with which operations.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ClientSettings {
     /// Its name: the first part of its operations' ids, and of its random streams.
     pub name: String,
@@ -35,7 +34,6 @@ pub struct ClientSettings {
 
 /// How many replicas must answer an operation; `None` uses the setting of the service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Answers {
     /// For reads.
     pub read: Option<u32>,
@@ -45,7 +43,6 @@ pub struct Answers {
 
 /// How a client puts an element into a set.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Inserts {
     /// The service does it.
     #[default]
@@ -57,7 +54,6 @@ pub enum Inserts {
 
 /// Where a client's operations come from.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Workload {
     /// They are drawn.
     Generated(Generated),
@@ -84,7 +80,6 @@ impl Workload {
 
 /// Operations that are drawn.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Generated {
     /// When they start.
     pub arrivals: Arrivals,
@@ -100,7 +95,6 @@ pub struct Generated {
 
 /// One listed operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ScriptedOperation {
     /// Its number, unique for the client: with the client's name its stable id, `shoppers-17`.
     pub number: u64,

@@ -8,7 +8,6 @@ use super::operations::unique_value;
 
 /// What the transactions of a client consist of.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transactions {
     /// How many operations a transaction has at least; from 1 to `most`.
     pub least: u32,
@@ -25,7 +24,6 @@ pub struct Transactions {
 
 /// What the objects of transactions are.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Objects {
     /// Lists, to which writes append, so a read reveals the order of all earlier writes.
     Lists,

@@ -10,7 +10,6 @@ use super::visible::Paint;
 
 /// The terminal and the command line of the user who reads a report.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Audience<'a> {
     /// The name of the program in suggested commands.
     pub program: &'a str,

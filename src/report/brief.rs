@@ -70,7 +70,6 @@ pub(super) fn was_not_started(run: &Run) -> bool {
 }
 
 /// Like [`outcome`], and says which faults the failure needs, as found by repeating the run.
-#[doc(hidden)]
 #[must_use]
 pub fn outcome_with_needed(
     scenario: &Scenario,

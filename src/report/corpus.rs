@@ -12,7 +12,6 @@ use super::json::{digest, integer};
 
 /// A saved run and the result of replaying it.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Replayed {
     /// The entry's file and line: `corpus.jsonl:3`.
     pub place: String,

@@ -22,7 +22,6 @@ pub fn history_edn(history: &History) -> String {
 
 /// The events of a run's history, which name their store. With several stores the name of an object is `"store/key"`, so that
 /// other checkers tell them apart too.
-#[doc(hidden)]
 #[must_use]
 pub fn history_edn_of(scenario: &Scenario, run: &Run) -> String {
     let stores: Vec<String> = scenario.stores_of_clients().into_iter().map(|(_, store)| store).collect();

@@ -16,7 +16,6 @@ pub fn history_lines(history: &History) -> String {
 }
 
 /// The lines of a run's history, which name the service and the store of each operation.
-#[doc(hidden)]
 #[must_use]
 pub fn history_lines_of(scenario: &Scenario, run: &Run) -> String {
     lines(run.history(), &scenario.stores_of_clients(), scenario.has_partial_history())

@@ -9,7 +9,6 @@ use super::values::integer;
 
 /// A point of a sweep's grid, with the summary of its runs.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PointSummary {
     /// The point's settings: a JSON Pointer and a JSON text for each dimension.
     pub values: Vec<(String, String)>,
@@ -19,7 +18,6 @@ pub struct PointSummary {
 
 /// The scenario that a summary describes, and the options of its report.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SummarySubject<'a> {
     /// The name of the program.
     pub program: &'a str,

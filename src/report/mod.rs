@@ -118,7 +118,6 @@ pub(crate) use weaknesses::{RepairHistory, ReviewText, finding_file, review_docu
 pub(crate) use weaknesses::{labelled_repair_document, labelled_review_document};
 #[cfg(feature = "cli")]
 pub(crate) use why::{GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
-#[doc(hidden)]
 pub use {brief::outcome_with_needed, edn::history_edn_of, history::history_lines_of, needed::needed_sentences};
 #[cfg(feature = "cli")]
 pub(crate) use {dimensions::point_name, paired::paired_changed, paired::paired_table, sweep::sweep_text};
@@ -129,7 +128,3 @@ pub(crate) use {
     findings::explanation_of_check,
     value_names::{named_request, request_id},
 };
-
-/// The earlier name of [`SummarySubject`].
-#[deprecated = "it is called `SummarySubject`"]
-pub type Subject<'a> = SummarySubject<'a>;

@@ -16,7 +16,6 @@ use super::values::integer;
 
 /// The names of two compared scenarios, and the options of the comparison.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Pair<'a> {
     /// The name of the program.
     pub program: &'a str,

@@ -18,7 +18,6 @@ use super::visible::Paint;
 
 /// A finished run with its scenario, as one side of a comparison.
 #[derive(Clone, Copy)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Side<'a> {
     /// The scenario's name.
     pub name: &'a str,
@@ -30,7 +29,6 @@ pub struct Side<'a> {
 
 /// The terminal and the command line of the user who reads a comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Onlooker<'a> {
     /// The name of the program in suggested commands.
     pub program: &'a str,

@@ -14,24 +14,20 @@ mod observe;
 mod pipeline;
 mod reader;
 mod run;
-#[doc(hidden)]
 pub mod settings;
 
 pub use reader::input;
 
 pub use format::chaos::chaos_page;
 pub use format::distribution::distribution;
-#[doc(hidden)]
 pub use format::faults::is_fault;
 pub use format::grid::check_pointer;
-#[doc(hidden)]
 pub use format::grid::{pointer_of, range_values};
 pub use format::points::points_page;
 pub use format::reference::reference_page;
 pub use format::written::VERSION;
 pub use model::controls::{Control, ControlKind, Setting};
 pub use model::deployable::{Deployable, Watched};
-#[doc(hidden)]
 pub use model::expected_verdict::ExpectedVerdict;
 pub use model::grid::{Dimension, Grid};
 pub use model::hypothesis::Hypothesis;
@@ -40,7 +36,6 @@ pub use model::registry::Registry;
 pub use model::scenario::{Home, Scenario};
 pub use model::topology::{Connection, LateCall, Multiplied, Participant, SinglePoint, Topology};
 pub use observe::coverage::{Aspect, Covered};
-#[doc(hidden)]
 pub use observe::exposure::Exposure;
 pub use observe::gauges::Gauge;
 pub use observe::guard_uses::GuardUse;
@@ -51,14 +46,11 @@ pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, closest};
 pub use reader::source::Source;
 pub use reader::tree::{Member, Tree, TreeValue};
-#[doc(hidden)]
 pub use reader::tree::{escaped, unescaped};
 pub use reader::units::{Frequency, duration};
-#[doc(hidden)]
 pub use reader::units::{in_one_unit, per_second};
 pub use run::deploy::RunOptions;
 pub use run::error::RunError;
-#[doc(hidden)]
 pub use {
     explain::{
         facts::{setting_names::SettingName, settings::NamedSetting, signature::CauseSignature},
@@ -82,11 +74,3 @@ pub use {
         upgrades::UpgradedDesign,
     },
 };
-
-/// The earlier name of [`TreeValue`].
-#[doc(hidden)]
-pub use TreeValue as Node;
-
-/// The earlier name of [`Frequency`].
-#[deprecated = "it is called `Frequency`"]
-pub type Rate = Frequency;

@@ -14,8 +14,6 @@ const OPEN: &str = "circuit open";
 
 /// The state of a replica's circuit breakers, as its role shows it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum CircuitState {
     Closed,
     HalfOpen,

@@ -13,10 +13,8 @@ use partita_host::{Context, Headers, Key, Node, NodeId, Request, Terms};
 use partita_kernel::stable_hash;
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
-#[doc(hidden)]
 pub use circuits::CircuitState;
 pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
-#[doc(hidden)]
 pub use handler::{
     CallStep, ConsumerSpec, EndpointName, GeneratedKind, HandlerSpec, HealthSpec, HeartbeatSpec, KeyChoice,
     LONG_POLL, LockSpec, SideCall, StepSpec, UndoSpec,

@@ -19,7 +19,6 @@ mod glibc;
 #[path = "glibc/absent.rs"]
 mod glibc;
 #[cfg(feature = "net")]
-#[doc(hidden)]
 pub mod net;
 mod run_thread;
 

@@ -81,7 +81,6 @@ pub struct Declaration {
 }
 
 /// What a service offers to consumer groups.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum GroupSource {
@@ -93,9 +92,7 @@ pub enum GroupSource {
 }
 
 /// What a service's side calls can do, ordered from the least to the greatest effect.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum SideCalls {
     #[default]
     None,

@@ -2,7 +2,7 @@
 //!
 //! Layers 0 to 6 start no process and read no file. They reach the tracer only through these two traits.
 
-#![allow(missing_docs, clippy::exhaustive_structs, reason = "hidden from users")]
+#![allow(missing_docs, reason = "the names of the fields say enough")]
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -51,7 +51,6 @@ pub struct ScriptRun {
 }
 
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum ScriptResult {
     /// The script has succeeded, and printed these violations, if any.
     Finished(String),

@@ -12,9 +12,7 @@ use crate::log::{RecordReader, put_number};
 pub(crate) const REFUSED_BY_FENCE: &str = "refused_by_fence";
 
 /// The parts of fencing that can be left out.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct FenceRules {
     /// Whether reads raise fences and are refused by them, and not only writes.
     pub covers_reads: bool,

@@ -8,9 +8,7 @@ use crate::onward::OnwardCall;
 use crate::protocol::Dependency;
 
 /// The health checks of a service.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct HealthChecks {
     pub readiness: Option<ProbeTiming>,
     pub liveness: Option<ProbeTiming>,
@@ -28,9 +26,7 @@ pub struct HealthChecks {
 }
 
 /// The schedule of a probe, and the numbers of consecutive results that change a replica's health.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct ProbeTiming {
     pub initial_delay: Span,
     pub period: Span,

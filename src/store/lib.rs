@@ -29,29 +29,20 @@ mod topic;
 mod transactional;
 
 pub use declaration::Declaration;
-#[doc(hidden)]
 pub use declaration::{GroupSource, SideCalls};
-#[doc(hidden)]
 pub use external::{BootRequest, ExternalRecords, ExternalRun, ExternalService, LoggedLine, ScriptResult, ScriptRun};
-#[doc(hidden)]
 pub use fences::FenceRules;
-#[doc(hidden)]
 pub use grants::{GROUP_MEMBER, LEASE_HOLDER, show_group_member};
-#[doc(hidden)]
 pub use health::{HealthChecks, ProbeTiming};
 pub use log::WriteAheadLog;
 pub use majority_register::{MajorityRegister, MajorityRegisterNode, MajorityRegisterSafeguard};
-#[doc(hidden)]
 pub use onward::{CallPlan, CallSelection, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
-#[doc(hidden)]
 pub use primary_replica::{FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, ReplicationStage, ReplicationWait};
 pub use protocol::{Crashes, Dependency, Promise, Protocol, RarePoint, Tolerance};
 pub use queue::{Queue, QueueNode, QueueOrder, QueueReplies, QueueTimer};
 pub use quorum::{Quorum, QuorumNode, QuorumSafeguard, TooFew, Versioning};
-#[doc(hidden)]
 pub use raft::{LockSafeguard, LockService};
 pub use raft::{Raft, RaftNode, RaftReads, RaftSafeguard, ReplicatedQueue};
 pub use single::{Single, SingleNode, SingleSafeguard, SyncPolicy};
-#[doc(hidden)]
 pub use topic::{TopicSafeguard, TopicSpec};
 pub use transactional::{Isolation, Transactional, TransactionalNode, TransactionalSafeguard};

@@ -8,22 +8,17 @@ use std::sync::Arc;
 use partita_host::{EndpointId, Request};
 
 /// The position of a setting in the scenario file. Its type is erased, because it belongs to a higher layer.
-#[doc(hidden)]
 pub type Provenance = Option<Arc<dyn Any + Send + Sync>>;
 
 /// A request with its endpoint.
-#[doc(hidden)]
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct RoutedRequest {
     pub request: Request,
     pub endpoint: Option<EndpointId>,
 }
 
 /// A subset of the calls for a request.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum CallSelection {
     /// All calls that may be made.
     Possible,
@@ -41,9 +36,7 @@ pub enum CallSelection {
 }
 
 /// One call for a request.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct OnwardCall {
     pub service: String,
     pub asked: RoutedRequest,
@@ -55,9 +48,7 @@ pub struct OnwardCall {
 }
 
 /// The selected calls for a request.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct OnwardCalls {
     pub calls: Vec<OnwardCall>,
     /// The steps that branch by endpoint and have no branch for this request, each with the endpoints that it does handle.
@@ -81,7 +72,6 @@ impl OnwardCalls {
 
 /// The calls that a service makes for one request, with the choices between them.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum CallPlan {
     Call {
         service: String,

@@ -242,7 +242,6 @@ pub trait Protocol: Send + Sync + 'static {
 
 /// A service that another one calls.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Dependency {
     /// The name of the called service.
     pub service: String,
@@ -260,7 +259,6 @@ pub struct Dependency {
 /// The behaviour must be legal: a kind has to keep its promises with any of its points enabled. Otherwise a violation in such a run
 /// proves nothing.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RarePoint {
     /// The name in scenario files, such as `raft.short_append`. It starts with `a-z`, followed by `a-z`, `0-9`, `_`, `-` and `.`.
     pub name: &'static str,
@@ -292,7 +290,6 @@ pub enum Promise {
 
 /// How many replicas may crash.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Crashes {
     /// None: a crash may break a promise.
     None,
@@ -315,7 +312,6 @@ pub enum Crashes {
 /// assert!(tolerance.partitions && !tolerance.damage);
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tolerance {
     /// Crashes with restart.
     pub crashes: Crashes,

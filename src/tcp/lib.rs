@@ -4,7 +4,7 @@
 //! makes no system call, and takes only constants from `libc`.
 
 #![cfg(target_os = "linux")]
-#![allow(missing_docs, clippy::exhaustive_enums, clippy::exhaustive_structs, reason = "hidden from users")]
+#![allow(missing_docs, reason = "the names of the fields say enough")]
 
 pub mod connection;
 pub mod names;

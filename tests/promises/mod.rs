@@ -5,8 +5,6 @@ mod corrected;
 mod hunts_and_courses;
 mod lost_failures;
 mod old_defaults;
-#[allow(deprecated, reason = "it has the names of its release")]
-mod program;
 mod repairs_and_walks;
 mod reviews;
 mod stored;
@@ -67,12 +65,4 @@ fn keep_old_defaults(folder: &Folder, names: &[&str]) {
 /// For each release, a folder with a copy of the files that it stored.
 fn copies(test: &str) -> impl Iterator<Item = Folder> {
     RELEASES.into_iter().map(move |(stored, _)| copy(&format!("{test}-{stored}"), stored))
-}
-
-/// Uses of earlier names that a type alias would break.
-#[allow(dead_code, unused_imports, reason = "it has to compile")]
-fn variants_and_values_are_found_under_earlier_names() {
-    use partita::{check::Effect::Never, explore::Outcome::*, fault::Shape::Groups, scenario::Node::Text};
-
-    let _: partita::check::QueueModel = partita::check::Queue;
 }

@@ -4,7 +4,6 @@
 mod circles;
 mod explanations;
 mod folders;
-mod hidden;
 mod source;
 
 use std::collections::BTreeSet;

@@ -16,7 +16,6 @@ const LEAST_WEIGHT: u64 = FULL_WEIGHT / 10;
 
 /// What one caller knows of the replicas of a service. Within it, a replica is an index into `replicas`.
 #[derive(Clone, Debug)]
-#[doc(hidden)]
 pub struct Balancer {
     by: BalanceBy,
     /// The rule that chooses instead of `by`.
@@ -57,8 +56,6 @@ struct KnownReplica {
 
 /// The request for which a replica is chosen.
 #[derive(Clone, Copy, Debug, Default)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct ReplicaQuery<'a> {
     pub key: Option<Key>,
     pub needs_leader: bool,

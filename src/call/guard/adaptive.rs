@@ -6,7 +6,6 @@ use super::{Admission, Candidate, FailureKind, Feedback, Gate, Permit};
 
 /// A limit on concurrent requests that adapts to the latency of their answers. Requests above it are refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct AdaptiveLimit {
     /// The rule by which the limit adapts.
     pub algorithm: Algorithm,
@@ -19,7 +18,6 @@ pub struct AdaptiveLimit {
 /// How a limit follows the latency: the rules of Netflix's concurrency-limits. All grow only while at least half of the limit is in use, and
 /// take timeouts and refusals because of load for signs of overload.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Algorithm {
     /// Compares the latency of now with the mean of the last 600 answers, so it gets used to an overload that lasts.
     Gradient,

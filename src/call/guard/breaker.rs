@@ -13,7 +13,6 @@ use super::{Admission, Candidate, Failures, Feedback, Gate, Permit};
 /// [`open_for`](Self::open_for) the next request finds it half-open: a few are let through, and when all of these have ended it
 /// closes or opens again. Requests that were admitted in an earlier state are ignored.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CircuitBreaker {
     /// The share of failures at which it opens, in parts per billion.
     pub failure_rate: u64,
@@ -35,7 +34,6 @@ pub struct CircuitBreaker {
 
 /// The requests that a circuit breaker looks at.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum BreakerWindow {
     /// A number of the last ones.
     Calls(u32),

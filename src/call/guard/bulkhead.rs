@@ -6,7 +6,6 @@ use super::{Admission, Candidate, Feedback, Gate, Permit};
 
 /// How many requests go on at once, and how many may wait for how long. Others are refused.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Bulkhead {
     /// The largest number at once.
     pub max_concurrent: u32,
@@ -24,7 +23,6 @@ pub struct Bulkhead {
 /// Controlled delay (Nichols and Jacobson, Controlling Queue Delay, ACM Queue, 2012): once every wait within an interval has been at
 /// least the target, it refuses requests at growing frequency, until a wait is short again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CoDel {
     /// The wait that is acceptable in the long run.
     pub target: Span,

@@ -57,7 +57,6 @@ pub trait Gate: Debug + Send + Sync {
 
 /// A request at a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Candidate {
     /// The present time.
     pub now: Time,
@@ -71,7 +70,6 @@ pub struct Candidate {
 
 /// The decision of a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Admission {
     /// It goes through.
     Passes(Permit),
@@ -83,7 +81,6 @@ pub enum Admission {
 
 /// The permission to pass a gate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Permit {
     /// When the permit was given.
     pub since: Time,
@@ -101,7 +98,6 @@ impl Candidate {
 
 /// A gate with its queue of waiting requests.
 #[derive(Debug)]
-#[doc(hidden)]
 pub struct GateLine<T> {
     gate: Box<dyn Gate>,
     waiting: VecDeque<(T, Time)>,
@@ -113,8 +109,6 @@ pub struct GateLine<T> {
 
 /// A gate's decision on an arrival.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Came<T> {
     Passes(T, Permit),
     Waits,

@@ -8,7 +8,6 @@ use super::{Attempts, FailureKind, Failures, Repeater, RetryBudget};
 
 /// When and how often to start another attempt beside those under way. The first answer counts.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Hedge {
     /// The time that an attempt is given alone. A failure starts the next at once.
     pub after: HedgeAfter,
@@ -25,7 +24,6 @@ pub struct Hedge {
 
 /// How long an attempt is given alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum HedgeAfter {
     /// Always this long.
     Time(Span),

@@ -71,7 +71,6 @@ pub enum Guard {
 
 /// An answer that takes the place of a failure. It is degraded: it counts as an answer, and says nothing about the object.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Fallback {
     /// The answer.
     pub answer: Value,

@@ -8,7 +8,6 @@ use super::{Admission, Candidate, Feedback, Gate, Permit};
 
 /// How many requests go on over time: a bucket of tokens, one for each request, that is filled at a constant rate.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RateLimit {
     /// The number of requests that are allowed in each `per`.
     pub requests: NonZeroU64,

@@ -75,7 +75,6 @@ pub trait Repeater: Debug + Send + Sync {
 
 /// The attempts at a request so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Attempts {
     /// The present time.
     pub now: Time,

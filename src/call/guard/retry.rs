@@ -7,7 +7,6 @@ use super::{Attempts, Failures, Repeater, RetryBudget};
 
 /// When and how often to try again.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Retry {
     /// The largest number of attempts, the first included. Zero counts as one.
     pub attempts: u32,

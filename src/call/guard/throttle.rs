@@ -9,7 +9,6 @@ use super::{Admission, Candidate, Failures, Feedback, Gate, Permit};
 /// Refuses requests at random while the service refuses or fails many: with a probability of
 /// `(requests - multiplier * accepted) / (requests + 1)` (Beyer et al., Site Reliability Engineering, 2016, chapter 21).
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Throttle {
     /// How many requests may go out for each that is accepted, in parts per billion: 2,000,000,000 starts to refuse when half of them
     /// fail.

@@ -10,7 +10,6 @@ use super::shared::Entrance;
 /// An action that a call site asks its driver to perform.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
-#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Directive {
     /// Send the request of this call to a replica, and give the result to [`CallSite::answered`](super::CallSite::answered) with the ticket.
     Send {

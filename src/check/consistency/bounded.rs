@@ -16,7 +16,6 @@ use partita_load::{History, Outcome};
 
 /// A register whose reads may return any of its last `versions` values, 1 or more. Compare-and-set acts on the last.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct KAtomic {
     /// The register's initial value.
     pub initial: Value,

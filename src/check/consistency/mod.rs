@@ -30,7 +30,6 @@ const NAMED: usize = 10;
 
 /// A consistency model against which a history of registers can be checked.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Consistency {
     /// One order that respects real time explains each object (Herlihy and Wing 1990).
     Linearizable,
@@ -55,7 +54,6 @@ pub enum Consistency {
 
 /// Whether a history is consistent.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Consistent {
     /// The history is consistent, with an optional remark.
     Yes(Option<String>),

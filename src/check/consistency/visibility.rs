@@ -22,7 +22,6 @@ use partita_load::History;
 
 /// Which session guarantees are to hold.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Guarantees {
     /// A session's reads see its own earlier writes.
     pub read_your_writes: bool,

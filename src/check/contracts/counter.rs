@@ -12,7 +12,6 @@ pub(super) const IMPOSSIBLE_SUM: &str = "impossible sum";
 
 /// The result of checking the counters of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CounterReport {
     /// The number of sums that were returned.
     pub sums: u64,
@@ -22,7 +21,6 @@ pub struct CounterReport {
 
 /// A sum that is impossible or lies outside the limits.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct OutOfBounds {
     /// The index of the operation that returned the sum.
     pub operation: usize,

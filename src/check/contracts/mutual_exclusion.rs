@@ -18,7 +18,6 @@ use partita_load::{History, Outcome};
 
 /// The result of checking the locks of a history. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MutualExclusion {
     /// How often a lock was taken.
     pub acquisitions: u64,

@@ -13,7 +13,6 @@ use partita_load::{History, Outcome};
 
 /// A way in which a queue breaks its contract.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueAnomaly {
     /// An acknowledged element was never dequeued, although the queue was found empty later, or is empty at the end.
     Lost,
@@ -30,7 +29,6 @@ pub enum QueueAnomaly {
 
 /// How many anomalies of each kind a queue may have.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueLimits {
     /// See [`QueueAnomaly::Lost`].
     pub lost: u64,
@@ -46,7 +44,6 @@ pub struct QueueLimits {
 
 /// The result of checking the queues of a history.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueReport {
     /// Each anomaly with the indices of the operations that show it. The anomaly is attributed to the first of these
     /// operations.

@@ -14,7 +14,6 @@ use partita_load::{History, Operation, Outcome};
 
 /// The fate of an element.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ElementFate {
     /// The read that began last contains the element.
     Lasting,

@@ -12,7 +12,6 @@ pub const GENERATE: &str = "generate";
 
 /// The result of checking the issued ids.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct UniqueIds {
     /// The number of ids that were issued.
     pub given: u64,

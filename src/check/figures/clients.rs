@@ -102,7 +102,6 @@ pub struct ServedByPhase {
 
 /// The numbers of operations that were due and that were answered, and of the degraded answers among those.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 #[allow(missing_docs, reason = "hidden from users")]
 pub struct ServedCounts {
     pub due: u64,

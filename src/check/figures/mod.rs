@@ -20,7 +20,6 @@ pub use spec::{ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, Figure
 
 /// A named measurement of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Figure {
     /// Its name, such as `availability`, `latency_p99` or `stale_reads`.
     pub name: &'static str,
@@ -40,7 +39,6 @@ impl Figure {
 
 /// The clients or the service that a figure is about.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Subject {
     /// All clients, without the warm-up.
     Run,
@@ -54,7 +52,6 @@ pub enum Subject {
 
 /// The value of a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Quantity {
     /// A count.
     Count(u64),

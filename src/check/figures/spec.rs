@@ -38,7 +38,6 @@ pub struct FigureSpec {
 
 /// The part of a run that a figure covers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
 pub enum FigureExtent {
     /// It ends with the load.
     Load,
@@ -54,7 +53,6 @@ pub enum FigureExtent {
 
 /// What a worse figure costs, the most serious first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
 pub enum Concern {
     /// Writes are lost or doubled, or reads are wrong.
     Data,
@@ -72,7 +70,6 @@ pub enum Concern {
 
 /// The evidence that explains a bad value of a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
 #[expect(missing_docs, reason = "hidden: only Partita's own packages use it")]
 pub enum FigureSymptom {
     Unanswered,
@@ -110,7 +107,6 @@ pub enum FigureSymptom {
 
 /// The unit of a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
 pub enum FigureUnit {
     /// A [`Quantity::Count`].
     Count,
@@ -124,7 +120,6 @@ pub enum FigureUnit {
 
 /// The place of a figure's column in `results.csv`. Columns keep their places between versions, so a new figure is at the `End`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
 pub enum ColumnPlace {
     /// Before the intervals within a run, in the order of the figures.
     Middle,
@@ -138,7 +133,6 @@ pub enum ColumnPlace {
 
 /// The clients and services that can count an event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only Partita's own packages use it")]
 pub enum CountedBy {
     /// A service that has this gauge.
     Gauge(&'static str),

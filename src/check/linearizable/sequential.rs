@@ -30,7 +30,6 @@ const CHOICES_PER_ENTRY: u64 = 4;
 
 /// The answer of [`sequential`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Sequential {
     /// A valid order exists, given as indices into the history.
     Consistent(Vec<usize>),

@@ -8,7 +8,6 @@ use partita_load::{History, Operation, Outcome};
 /// A counter that can be added to and read. If an addition returns a number, that is the resulting sum. Nil reads as
 /// 0.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Counter {
     /// The counter's initial value.
     pub initial: i64,

@@ -12,17 +12,14 @@ use partita_load::{History, Operation, Outcome};
 /// A lock that gives each holder a fencing token greater than all earlier ones (Kleppmann 2016, "How to do
 /// distributed locking"). Only the holder's token releases it, so a client that never learns its token cannot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FencedLock;
 
 /// A lock without tokens, like Jepsen's mutex. Every release is assumed to come from the holder.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Mutex;
 
 /// The holder of a lock.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Holder {
     /// Nobody holds the lock.
     Free,

@@ -9,7 +9,6 @@ use partita_load::{History, Outcome};
 
 /// A queue that starts empty. A dequeue from an empty queue is answered with nil or "no".
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueueModel;
 
 /// The elements of a [`QueueModel`], the head first.

@@ -8,7 +8,6 @@ use super::level::{IsolationLevel, Level, Order};
 /// A kind of anomaly, the most serious first. Cycles consist of dependencies: a write follows another (ww), a read
 /// sees a write (wr), or a write replaces the version that a read saw (rw).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum AnomalyKind {
     /// A read found a value that was never written.
     GarbageRead,
@@ -45,7 +44,6 @@ pub enum AnomalyKind {
 
 /// An anomaly of a history. One is reported per kind and order: the first, or for cycles the shortest found.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Anomaly {
     /// The kind of anomaly.
     pub kind: AnomalyKind,

@@ -16,7 +16,6 @@ use super::level::{IsolationLevel, Level, Order};
 /// ```
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
-#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Criterion {
     /// An isolation level.
     Level(Level),

@@ -10,7 +10,6 @@ use partita_load::{History, Outcome};
 /// One read or write within a transaction (Elle's micro-operation). An object is either a list, which is read and
 /// appended to, or a register.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MicroOperation {
     /// Puts an element at the end of a list.
     Append {
@@ -71,7 +70,6 @@ impl MicroOperation {
 
 /// How a transaction ended (Jepsen's ok, fail, info).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Fate {
     /// It took effect.
     Committed,
@@ -83,7 +81,6 @@ pub enum Fate {
 
 /// One transaction of one session.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transaction {
     /// The transaction's name in explanations.
     pub name: String,
@@ -107,7 +104,6 @@ pub struct TransactionHistory {
 
 /// The reason why the input is not a valid [`TransactionHistory`].
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TransactionError {
     /// An object is used as a list and as a register.
     MixedTypes(Key),

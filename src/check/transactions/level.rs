@@ -4,7 +4,6 @@ use std::fmt;
 
 /// What transactions may see of each other.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum IsolationLevel {
     /// Writes of two transactions do not interleave (Adya's PL-1).
     ReadUncommitted,
@@ -21,7 +20,6 @@ pub enum IsolationLevel {
 
 /// The order of transactions that a level must respect, besides their data dependencies.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Order {
     /// No further order.
     Any,
@@ -34,7 +32,6 @@ pub enum Order {
 
 /// An isolation level together with the order that it respects.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Level {
     /// The isolation level.
     pub isolation: IsolationLevel,

@@ -46,13 +46,8 @@ pub use given::serializes;
 pub use history::{Fate, MicroOperation, Transaction, TransactionError, TransactionHistory};
 pub use level::{IsolationLevel, Level, Order};
 
-/// The earlier name of [`IsolationReport`].
-#[deprecated = "it is called `IsolationReport`"]
-pub type Isolation = IsolationReport;
-
 /// Whether a history satisfies a level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Answer {
     /// The history satisfies the level.
     Holds,

@@ -2,12 +2,6 @@
 //!
 //! [`Inquiry`] chooses how changes are judged: by more seeds ([`RemedySearch`]), by hunts ([`repair`]) or by reviews ([`design`]). All
 //! three pass each change through the `gate`, and report it as a [`Row`].
-#![allow(
-    clippy::exhaustive_enums,
-    clippy::exhaustive_structs,
-    reason = "only Partita's own packages use this module"
-)]
-
 mod avoided;
 mod baseline;
 mod budget;

@@ -17,7 +17,6 @@ use super::task::Size;
 
 /// A part of a scenario that shrinking has removed. `Display` prints it as [`Shrunk::irrelevant`](super::Shrunk::irrelevant) has it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "only Partita's own packages use it")]
 pub enum IrrelevantPart {
     /// A field at the top of the scenario, such as `ties`.
     Field(&'static str),

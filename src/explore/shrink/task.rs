@@ -11,7 +11,6 @@ use super::super::row::Failure;
 
 /// The settings for shrinking a failing run.
 #[derive(Clone, Copy)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Shrinking<'a> {
     /// The kinds of service that its scenario may name.
     pub registry: &'a Registry,
@@ -35,7 +34,6 @@ impl<'a> Shrinking<'a> {
 
 /// How large a scenario is.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Size {
     /// The number of faults, excluding single-message faults.
     pub faults: usize,
@@ -71,7 +69,6 @@ impl fmt::Display for Size {
 
 /// The result of shrinking a failure.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Shrunk {
     /// The scenario, complete and without generators.
     pub scenario: Value,
@@ -93,7 +90,6 @@ pub struct Shrunk {
 
 /// Why a run cannot be shrunk.
 #[derive(Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ShrinkError {
     /// The run did not fail.
     Holds,

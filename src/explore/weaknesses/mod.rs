@@ -8,12 +8,6 @@
 //! 4. `confirm` makes a scenario of each candidate, and has the ordinary checks refute it. `merge` ranks and groups the findings.
 //!
 //! The screening counts requests itself, because one run has to answer for many windows and flows. It decides no weakness alone.
-#![allow(
-    clippy::exhaustive_enums,
-    clippy::exhaustive_structs,
-    reason = "only Partita's own packages use this module"
-)]
-
 mod autoscalers;
 mod bad_message;
 mod bad_requests;

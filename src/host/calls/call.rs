@@ -102,7 +102,6 @@ impl fmt::Display for CallError {
 
 /// The client to notify when a request is done ([`Context::notify`](crate::Context::notify)), and the key of that request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReplyTo {
     /// The client.
     pub client: NodeId,
@@ -112,7 +111,6 @@ pub struct ReplyTo {
 
 /// The path of a request so far, as headers would carry it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Trail {
     /// The client to notify when the work is done.
     pub reply_to: Option<ReplyTo>,
@@ -156,7 +154,6 @@ impl OpenCall {
 
 /// A call and its result, as [`Simulation::exchanges`](crate::Simulation::exchanges) lists them.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Exchange {
     /// The caller.
     pub caller: NodeId,
@@ -176,7 +173,6 @@ pub struct Exchange {
 
 /// A delivered completion notice ([`Context::notify`](crate::Context::notify)).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Notice {
     /// The notified client and its request.
     pub to: ReplyTo,

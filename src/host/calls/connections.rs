@@ -18,11 +18,9 @@ use crate::internals::Internals;
 use crate::{CallId, Context, Node, NodeId, NotDone, Reply, RequestId, Simulation};
 
 /// The name of a gauge: how many connections to a replica are open, idle ones included.
-#[doc(hidden)]
 pub const CONNECTIONS: &str = "connections";
 
 /// The name of a count: requests that a replica refused because it had no free connection.
-#[doc(hidden)]
 pub const REFUSED_CONNECTIONS: &str = "refused_connections";
 
 /// The pool from which a call takes its connection.

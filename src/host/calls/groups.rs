@@ -155,7 +155,6 @@ impl View {
 }
 
 /// The name of a gauge: how many messages the consumer group of a service has not committed.
-#[doc(hidden)]
 pub const GROUP_LAG: &str = "lag";
 
 /// A consumer group that reads a service. The list of them is sorted by source and name.

@@ -7,7 +7,6 @@ use std::fmt;
 
 /// The key of one object in a store. Objects are independent of each other, and checkers judge each separately.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Key(pub u64);
 
 impl Key {
@@ -17,7 +16,6 @@ impl Key {
 
 /// The value of an object. `Nil` is an ordinary value, and the initial value of every object.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Value {
     /// Nothing was written.
     #[default]
@@ -59,7 +57,6 @@ pub enum Value {
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
-#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Request {
     /// Read an object.
     Read {
@@ -229,7 +226,6 @@ pub enum Request {
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
-#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum Reply {
     /// The request took effect. Carries the result of a read, or [`Value::Nil`] for a write.
     Ok(Value),
@@ -250,7 +246,6 @@ pub enum Reply {
 
 /// A message as a worker receives it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct QueuedRequest {
     /// The id of this delivery, for [`Request::Acknowledge`].
     pub receipt: u64,
@@ -267,7 +262,6 @@ pub struct QueuedRequest {
 /// Why a request certainly had no effect.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(not(clippy), non_exhaustive)]
-#[expect(clippy::exhaustive_enums, reason = "exhaustive for clippy only")]
 pub enum NotDone {
     /// Try another replica: this one, if it is known.
     Redirect(Option<crate::NodeId>),

@@ -16,21 +16,18 @@ use crate::{Key, NodeId, Request, Simulation};
 pub type RoutingKey = Arc<dyn Fn(&Request) -> Option<Key> + Send + Sync>;
 
 /// Returns the shard that holds a key.
-#[doc(hidden)]
 #[must_use]
 pub fn shard_of_key(key: Key, count: u32) -> u32 {
     (stable_hash(&key.0) % u64::from(count.max(1))) as u32
 }
 
 /// Returns the name of a shard. No service can have such a name in a scenario.
-#[doc(hidden)]
 #[must_use]
 pub fn shard_name(service: &str, shard: u32) -> String {
     format!("{service}/{shard}")
 }
 
 /// Returns the service and the number in the name of a shard.
-#[doc(hidden)]
 #[must_use]
 pub fn parse_shard_name(name: &str) -> Option<(&str, u32)> {
     let (service, shard) = name.split_once('/')?;

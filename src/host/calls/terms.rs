@@ -12,7 +12,6 @@ use partita_kernel::stable_hash;
 
 /// The options of a request. All are optional, and a store may ignore those that it does not support.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Terms {
     /// The idempotency key. Every attempt at an operation carries the same key, so that a store can apply the operation once
     /// however often it arrives.
@@ -45,7 +44,6 @@ impl Terms {
 /// Identifies an operation. Sessions are unique in a run, and number their operations in ascending order, one at a time. An
 /// operation with a higher number implies that all lower ones have ended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct IdempotencyKey {
     /// The session.
     pub session: u64,
@@ -56,5 +54,4 @@ pub struct IdempotencyKey {
 /// An opaque token that a store returns with a reply, and that the client sends with its next request for the same object (the
 /// context of `get` and `put` in `DeCandia` et al., Dynamo, SOSP 2007, section 4.4).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CausalContext(pub Vec<(u64, u64)>);

@@ -22,7 +22,6 @@ pub struct Drift(i64);
 
 /// A reading of a wall clock, with the error bound that the clock reports.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct WallTime {
     /// Nanoseconds since 1970-01-01T00:00:00Z, saturating at 0 and at `u64::MAX` (the year 2554).
     pub nanos: u64,

@@ -20,7 +20,6 @@ use crate::{Drift, FaultId, NodeId, Simulation, WallTime};
 
 /// The settings of a host's clock synchronisation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ClockSync {
     /// The polling interval on the monotonic clock; above zero. The first poll happens within one interval.
     pub poll: Span,

@@ -5,7 +5,6 @@ use partita_kernel::Time;
 
 /// A written value, with the clock reading that orders it among other writes.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Stamp {
     /// The true time of the reading.
     pub at: Time,

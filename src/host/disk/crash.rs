@@ -8,7 +8,6 @@ use partita_kernel::Time;
 
 /// Which unsynced changes survive a crash, or how the disk is replaced.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CrashKeeps {
     /// Everything: only the process died, and the page cache is the operating system's.
     Everything,
@@ -36,7 +35,6 @@ pub enum CrashKeeps {
 /// The data lost in a crash. A change counts if the disk does not have it afterwards, even if a later change had overwritten it.
 /// Changes to a file that the node had removed do not count. Creating a file is a separate change.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashLoss {
     /// Changes of which nothing survived.
     pub changes_lost: u64,

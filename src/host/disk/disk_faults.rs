@@ -15,7 +15,6 @@ use crate::{Disk, DiskError, DiskId, DiskOperation, DiskResult, FaultId, NodeId,
 
 /// A fault of a running disk. Probabilities are in parts per billion, and are drawn independently for each operation or sector.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskFault {
     /// Sectors that are read have one bit flipped permanently.
     BitRot {
@@ -57,7 +56,6 @@ pub enum DiskFault {
 
 /// A class of disk operations other than syncs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskAccess {
     /// Reading and listing.
     Reads,

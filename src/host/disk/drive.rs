@@ -42,7 +42,6 @@ impl DriveOperation {
 
 /// How long disk operations take.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct DiskTiming {
     /// Reading, and listing files.
     pub read: Sampler,

@@ -99,7 +99,6 @@ pub enum DiskOperation {
 
 /// The output of a successful disk operation.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DiskOutput {
     /// A write, truncation, sync, rename or removal has completed.
     Done,

@@ -6,7 +6,6 @@ use crate::{NodeId, NodeSet};
 
 /// A set of directed links. There is no link from a node to itself.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Links(
     /// Pairs of senders and receivers. Each pair stands for all links from the first set to the second.
     pub Vec<(NodeSet, NodeSet)>,
@@ -40,7 +39,6 @@ impl Links {
 
 /// Which links a partition cuts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Cut {
     /// Every link between two different groups; a node in no group keeps all its links.
     Groups(Vec<NodeSet>),
@@ -57,7 +55,6 @@ pub enum Cut {
 
 /// When a partition drops a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CutAt {
     /// If the link is cut when the message is sent or when it arrives.
     SendAndArrival,
@@ -115,7 +112,6 @@ impl Cut {
 /// A fault of some links, in addition to their own behaviour. Probabilities are in parts per billion. Except for [`Self::Clog`]
 /// and [`Self::Connections`], the effect on a message is decided when it is sent.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum LinkFault {
     /// Messages are held until the fault ends, and then arrive in the order of sending, a nanosecond apart on each link. That
     /// includes messages in flight when the fault starts, as in `FoundationDB`. A cut or another clog may stop them again.
@@ -189,7 +185,6 @@ pub enum LinkFault {
 
 /// What is at the address that a node had before a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum OldPlace {
     /// Nothing: all traffic is lost.
     Empty,
@@ -203,7 +198,6 @@ pub enum OldPlace {
 /// Channel, 1960; Elliott, Estimates of Error Rates for Codes on Burst-Noise Channels, 1963). Probabilities are in parts per
 /// billion. A link starts outside a burst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct BurstLoss {
     /// The probability that a message starts a burst.
     pub starts: u64,
@@ -217,7 +211,6 @@ pub struct BurstLoss {
 
 /// How a call over a faulty connection fails. The variants differ in what the caller may conclude.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ConnectionFault {
     /// The callee's host refuses it: it certainly had no effect.
     Refuse,
@@ -229,7 +222,6 @@ pub enum ConnectionFault {
 
 /// A fault that affects exactly one message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MessageFault {
     /// Its sender.
     pub from: NodeId,
@@ -246,7 +238,6 @@ pub struct MessageFault {
 
 /// The effect of a fault on a single message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MessageDeed {
     /// It is lost.
     Drop,

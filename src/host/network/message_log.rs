@@ -9,7 +9,6 @@ use crate::NodeId;
 
 /// A message that was sent from one node to another.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SentMessage {
     /// Its sender.
     pub from: NodeId,
@@ -29,7 +28,6 @@ pub struct SentMessage {
 
 /// What a link does with a message. A later cut, or a receiver that is down, may still drop it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Passage {
     /// It is lost at random, or corrupted and detected.
     Lost,

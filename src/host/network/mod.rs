@@ -24,7 +24,6 @@ use crate::{FaultId, NodeId};
 
 /// The behaviour of a link.
 #[derive(Clone, Debug, PartialEq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Link {
     /// One-way delay of a message, apart from its bandwidth.
     pub latency: Sampler,
@@ -65,7 +64,6 @@ impl Default for Link {
 
 /// Why a message was not delivered.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum DropCause {
     /// The link lost it, by itself or because of a fault.
     Loss(Option<FaultId>),

@@ -29,7 +29,6 @@ use crate::network::Journey;
 
 /// The settings for scheduling messages by random priorities, after probabilistic concurrency testing (PCT).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PrioritySettings {
     /// The targeted bug depth, which is the number of priority change points plus one; at least 1.
     pub depth: u32,

@@ -15,7 +15,6 @@ use crate::{CrashKeeps, CrashSettings, FaultId, NodeId, Simulation, Step};
 
 /// The events in whose handlers a process can be made to panic.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum PanicOn {
     /// Any event.
     Anything,
@@ -33,7 +32,6 @@ pub enum PanicOn {
 
 /// A bug that kills a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct PlantedPanic {
     /// The events that trigger it.
     pub on: PanicOn,
@@ -47,7 +45,6 @@ pub struct PlantedPanic {
 
 /// A limit on the memory of a process.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MemoryLimit {
     /// The limit in bytes. A process that declares more ([`crate::Context::holds`]) is killed.
     pub bytes: u64,

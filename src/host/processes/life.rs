@@ -17,12 +17,10 @@ use crate::{CallError, CrashKeeps, Drift, DropCause, NodeId, Simulation};
 /// The id of a fault, under which its effects are counted. It appears in the trace and must not depend on the other faults, so
 /// it is the stable hash of the fault's name.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct FaultId(pub u64);
 
 /// How a process crashes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CrashSettings {
     /// Whether the host stops responding, as after a power loss. Otherwise it refuses requests and resets open calls.
     pub silent: bool,

@@ -12,8 +12,6 @@ use crate::{NodeId, Simulation};
 
 /// Settings of a machine that an upgrade can change. A setting that is left out keeps its value.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct MachineSize {
     pub cores: Option<u32>,
     pub cpu: Option<Span>,
@@ -27,8 +25,6 @@ pub struct MachineSize {
 
 /// The machine that comes with other settings of a service.
 #[derive(Clone, Debug, Default)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct MachineUpgrade {
     pub size: MachineSize,
     /// Whether only the machine changes, so that the process keeps the settings of its kind.

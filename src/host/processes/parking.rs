@@ -8,7 +8,6 @@ const PARKED: FaultId = FaultId(0);
 
 /// How far a replica has got in leaving its service, for a restart or because the autoscaler removes it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Departure {
     /// Callers are learning that the replica leaves. It still accepts work.
     Announced,

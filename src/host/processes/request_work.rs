@@ -13,7 +13,6 @@ use crate::{ComputationId, Headers, NodeId, Request, RequestId, Terms};
 
 /// The processor time of requests by the names of their operations. `"read"` and `"write"` also apply to the operations without an
 /// entry, except to a worker's calls to its queue. All [`Request::Custom`] are `"custom"`.
-#[doc(hidden)]
 pub type RequestCosts = BTreeMap<&'static str, Sampler>;
 
 const REQUEST_WORK: Purpose = Purpose::new("request work");

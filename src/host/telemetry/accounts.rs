@@ -6,7 +6,6 @@ use crate::{NodeId, Simulation};
 
 /// The statistics of one guard of a process.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GuardAccount {
     /// Its name in scenario files, such as `retry`.
     pub guard: &'static str,
@@ -30,7 +29,6 @@ pub struct GuardAccount {
 
 /// The time that a guard spent in a state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct StateTime {
     /// The state.
     pub state: &'static str,

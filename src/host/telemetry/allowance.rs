@@ -12,7 +12,6 @@ use crate::calls::kept::KeptCalls;
 
 /// The optional records of a run besides its trace, and the rules for all of them.
 #[derive(Clone, Copy, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct OptionalRecords {
     /// Whether the spans of requests are kept.
     pub requests: bool,

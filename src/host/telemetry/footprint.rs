@@ -38,7 +38,6 @@ const PENDING_EVENT: u64 = 100;
 const RECORD: u64 = 700;
 
 /// The estimated memory of a run in bytes, by what it is needed for.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct Footprint {

@@ -76,7 +76,6 @@ pub const WAITING: &str = "waiting";
 pub const MESSAGES: &str = "messages";
 
 /// The name of a gauge: how many events wait for a node that is busy or paused.
-#[doc(hidden)]
 pub const RUN_QUEUE: &str = "waiting_for_processor";
 
 /// The name of a gauge: the number of computations that wait for a core.

@@ -10,7 +10,6 @@ use crate::{DropCause, FaultId};
 /// The type of a trace record. `a` and `b` are nodes unless stated otherwise.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[repr(u8)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Tag {
     /// Node `a` handles a message from `b`; `c` is twice its ordinal on the link, plus one for a duplicate. For a misrouted message
     /// the ordinal is that on the link to the intended receiver `n`, and `c` also includes (`n` + 1) * 2^35.
@@ -140,7 +139,6 @@ impl Tag {
 
 /// The counts of messages by outcome. At the end of a run `sent + duplicated = delivered + dropped + in_flight`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Census {
     /// Messages that nodes and clients sent.
     pub sent: u64,

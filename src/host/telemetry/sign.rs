@@ -9,7 +9,6 @@ use crate::{NodeId, NodeSet, Simulation, Tag};
 
 /// An observable event that can trigger a fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Sign {
     /// A node declares this role ([`crate::Context::role`]), in any epoch.
     Role(String),
@@ -32,7 +31,6 @@ pub enum Sign {
 
 /// A trigger: an event to watch for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Lookout {
     /// The event.
     pub sign: Sign,

@@ -6,7 +6,6 @@ use crate::event::{Body, Task};
 
 /// A category of things that a fault can affect.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Touch {
     /// Messages between replicas that were dropped, held, delayed, duplicated, modified or misrouted.
     Messages,

@@ -228,7 +228,6 @@ where
 
 /// A violated invariant.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Breach {
     /// The invariant's name: `election_safety`.
     pub invariant: &'static str,
@@ -238,7 +237,6 @@ pub struct Breach {
 
 /// A [`Breach`] with its place in the run.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Violation {
     /// The time of the violation.
     pub at: Time,
@@ -252,7 +250,6 @@ pub struct Violation {
 
 /// A role that a node has declared ([`Context::role`](crate::Context::role)).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RoleTaken {
     /// The time of the declaration.
     pub at: Time,

@@ -25,7 +25,6 @@ pub(crate) use sweep::Study;
 
 /// The results of a sweep, as the plots need them.
 #[derive(Clone, Copy)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Plotted<'a> {
     /// The name of the scenario, which is the title of each plot.
     pub scenario: &'a str,

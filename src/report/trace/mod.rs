@@ -39,7 +39,6 @@ use crate::kernel::Time;
 
 /// An export format of a trace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TraceForm {
     /// Partita's own JSONL, described in `docs/reference/trace-format.md`.
     Jsonl,

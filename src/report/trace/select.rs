@@ -12,7 +12,6 @@ use super::window::Window;
 
 /// A filter for events. An event must match every field, and an empty list matches anything.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Selection {
     /// Names of nodes or clients. An event matches if it happens at one of them or comes from one.
     pub nodes: Vec<String>,

@@ -36,8 +36,6 @@ type Asked<'a> = (&'a str, &'a str, Key);
 
 /// A turning point, and the interval of the run that shows it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Turn {
     pub from: Time,
     pub to: Time,
@@ -46,8 +44,6 @@ pub struct Turn {
 
 /// The event at a turning point. Operations are indices into the history.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum TurnEvent {
     /// The steady state: how many of the first requests are answered, and how long that usually takes.
     Beginning { answered: u64, of: u64, usually: Span },

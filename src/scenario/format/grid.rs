@@ -54,7 +54,6 @@ fn range(fields: &mut Fields<'_>) -> Option<Vec<Spanned<Value>>> {
 ///
 /// # Errors
 /// If the arguments do not form a range; the message explains why.
-#[doc(hidden)]
 pub fn range_values(from: &Value, to: &Value, step: &Value) -> Result<Vec<Value>, String> {
     Range::in_steps(from, to, step)
 }
@@ -75,7 +74,6 @@ impl WrittenGrid {
 }
 
 /// Returns the pointer for a key of a grid, which is a pointer or the name of a parameter.
-#[doc(hidden)]
 #[must_use]
 pub fn pointer_of(key: &str) -> String {
     match key {

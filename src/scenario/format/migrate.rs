@@ -27,7 +27,6 @@ const FIELDS_OF_RESOLVED: [&str; 5] = ["ties", "limits", "heal", "nemesis", "may
 
 /// What the place of a file says about it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Provenance {
     /// Only its content can tell whether Partita has written it.
     Unknown,

@@ -2,7 +2,6 @@
 
 /// A setting of a scenario that a reader can adjust.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Control {
     /// Its label.
     pub title: String,
@@ -18,7 +17,6 @@ pub struct Control {
 
 /// The type of a control.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum ControlKind {
     /// One of several values.
     Choice,
@@ -30,7 +28,6 @@ pub enum ControlKind {
 
 /// One of the values that a control can have.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Setting {
     /// Its label.
     pub label: String,

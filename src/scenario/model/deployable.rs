@@ -11,7 +11,6 @@ use std::sync::{Arc, LazyLock};
 
 /// The properties of a service that are monitored while it runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Watched {
     /// Whether the invariants of its replicas are checked. See [`Protocol::invariants`].
     pub invariants: bool,

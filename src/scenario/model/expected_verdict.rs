@@ -6,7 +6,6 @@ use partita_check::{Class, Verdict};
 
 /// The verdict with which a scenario passes in a suite.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "hidden: only the command line uses it")]
 pub enum ExpectedVerdict {
     /// The hypothesis holds.
     #[default]

@@ -2,7 +2,6 @@
 
 /// The values and seeds of a file's `sweep`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Grid {
     /// The varied values; every combination is a point of the grid.
     pub dimensions: Vec<Dimension>,
@@ -12,7 +11,6 @@ pub struct Grid {
 
 /// One dimension of a grid.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Dimension {
     /// The JSON Pointer of the varied value.
     pub pointer: String,

@@ -5,7 +5,6 @@ use partita_store::Promise;
 
 /// A property that follows from the settings of a service or a client, without a run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum Guarantee {
     /// A promise that the kind declares.
     Promise(Promise),

@@ -199,7 +199,6 @@ pub(crate) struct ClientSpec {
 
 /// The service and zone of a node.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Home {
     /// The service that it is a replica of; `None` for a client.
     pub service: Option<String>,

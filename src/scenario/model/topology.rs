@@ -18,7 +18,6 @@ use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
 /// The call graph of a scenario.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Topology {
     /// The clients and services, clients first, each in the order of the file.
     pub members: Vec<Participant>,
@@ -38,7 +37,6 @@ pub struct Topology {
 
 /// A client or a service.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Participant {
     /// Its name.
     pub name: String,
@@ -52,7 +50,6 @@ pub struct Participant {
 
 /// Calls from a client or service to a service.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Connection {
     /// The caller.
     pub from: String,
@@ -70,7 +67,6 @@ pub struct Connection {
 
 /// A single point of failure.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct SinglePoint {
     /// The name of the replica, service or zone.
     pub name: String,
@@ -80,7 +76,6 @@ pub struct SinglePoint {
 
 /// A call that may take longer than an upstream client or service waits for the request.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct LateCall {
     /// The caller.
     pub from: String,
@@ -96,7 +91,6 @@ pub struct LateCall {
 
 /// Retries that multiply along a path.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Multiplied {
     /// The path from a client to a service. If there are several, it is the one that most requests take.
     pub path: Vec<String>,

@@ -34,7 +34,6 @@ impl Scenario {
 }
 
 /// What the replicas of a group hold at one instant. Replicas are given by their place in the group.
-#[doc(hidden)]
 #[derive(Debug)]
 pub struct HeldCopies {
     /// The versions of each replica; empty if it is down.

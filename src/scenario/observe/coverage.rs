@@ -15,7 +15,6 @@ use crate::run::deploy::RunOptions;
 
 /// A category of coverage.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Aspect {
     /// A rare path in the code of nodes ([`Context::reached`](partita_host::Context::reached)).
     Path,
@@ -52,7 +51,6 @@ impl fmt::Display for Aspect {
 
 /// The coverage of runs, by aspect and name.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Covered {
     /// See [`Aspect::Path`].
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]

@@ -15,7 +15,6 @@ pub(crate) const RESTARTS: &str = "restarts";
 
 /// A value over time, of all replicas of a service together, or of a client.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Gauge {
     /// The name of the gauge, such as `requests`.
     pub name: &'static str,

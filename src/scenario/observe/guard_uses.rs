@@ -8,7 +8,6 @@ use crate::model::scenario::Home;
 
 /// The statistics of a guard of one process, over all its incarnations.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct GuardUse {
     /// The service or client.
     pub of: String,

@@ -13,7 +13,6 @@ use crate::observe::guard_uses::GuardUse;
 
 /// A finished run.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Run {
     /// The seed of the run.
     pub seed: u64,

@@ -17,7 +17,6 @@ use crate::run::error::RunError;
 
 /// A point at which a run could take another course.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Choice {
     /// A message is about to arrive, and could be delayed until after the next event at its receiver.
     Delivery {

@@ -142,7 +142,6 @@ static NO_DETAILS: RunDetails = RunDetails {
 
 /// What may have made two runs of one seed differ.
 #[derive(Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct DivergenceClues {
     /// The sentence on code that could not be simulated, if only one of the runs has met it.
     pub refusal: Option<String>,
@@ -152,7 +151,6 @@ pub struct DivergenceClues {
 
 /// The time that the excerpt of a trace covers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct TraceWindow {
     /// The start of the excerpt.
     pub from: Time,

@@ -15,7 +15,6 @@ const LONGEST_TRACE_OF_PAGE: usize = 1_500_000;
 
 /// The records that the outputs of a run need.
 #[derive(Clone, Copy, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct WantedRecords {
     /// Whether the requests are recorded, for causes. Without them, a trace is always an excerpt.
     pub requests: bool,

@@ -27,7 +27,6 @@ const FREE_OBJECTS: u64 = 1_000_000;
 const OBJECTS_PER_EVENT: u64 = 20;
 
 /// The name of a column, such as `db-1.lag`, and its value in each bucket, in millionths.
-#[doc(hidden)]
 pub type ReplicaColumn = (String, Vec<Option<u64>>);
 
 impl Scenario {

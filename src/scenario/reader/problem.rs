@@ -15,7 +15,6 @@ use crate::reader::tree::escaped;
 
 /// A position in a scenario file: a JSON Pointer (RFC 6901) and a byte range.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Place {
     /// The JSON Pointer; empty for the whole document.
     pub pointer: String,
@@ -34,7 +33,6 @@ impl Place {
 
 /// An error or warning, with its position.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Problem {
     /// The position of the offending value or key.
     pub place: Place,

@@ -2,7 +2,6 @@
 
 /// The source of a document, with its name for error messages, usually a path.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Source {
     /// The name in error messages.
     pub name: String,

@@ -6,7 +6,6 @@ use serde_json::{Map, Value};
 
 /// A JSON value with its source position.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Tree {
     /// The value.
     pub node: TreeValue,
@@ -16,7 +15,6 @@ pub struct Tree {
 
 /// The content of a JSON value.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TreeValue {
     /// `null`
     Null,
@@ -34,7 +32,6 @@ pub enum TreeValue {
 
 /// One key of an object with its value.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Member {
     /// The key, unescaped.
     pub key: String,

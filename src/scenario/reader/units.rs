@@ -16,7 +16,6 @@ pub use time::{duration, in_one_unit};
 /// An average rate of `events` per `per`, in lowest terms: `"0.5/s"` is 1 per 2 s. It lies between one event per nanosecond and one
 /// per maximum [`Span`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Frequency {
     /// The number of events.
     pub events: u64,
@@ -101,7 +100,6 @@ pub(crate) fn rate_or_zero(text: &str) -> Result<f64, String> {
 }
 
 /// Returns the events per second of a rate such as `200/s`, if the text is one.
-#[doc(hidden)]
 #[must_use]
 pub fn per_second(text: &str) -> Option<f64> {
     rate_or_zero(text).ok()

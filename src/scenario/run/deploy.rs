@@ -11,7 +11,6 @@ use crate::model::scenario::{Scenario, ServiceSpec};
 
 /// How to run a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct RunOptions {
     /// The seed of all random choices.
     pub seed: u64,

@@ -19,7 +19,6 @@ const LEASE: Span = Span::from_secs(10);
 
 /// The kind `cache` without a service behind it, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct CacheBeside {
     /// How long an object is fresh after it was put in.
     pub ttl: Span,
@@ -98,7 +97,6 @@ type Reader = (RequestId, u64);
 
 /// The timers of a cache beside its store.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CacheBesideTimer {
     /// The holder of the lease of this object has taken too long.
     Late(u64),

@@ -23,7 +23,6 @@ pub use node::{CacheNode, CacheTimer};
 
 /// The kind `cache`, with its settings.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Cache {
     /// The service that has the objects.
     pub of: String,
@@ -55,7 +54,6 @@ pub struct Cache {
 
 /// What a cache does with a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CacheWrites {
     /// It passes the write on, and forgets the object.
     #[default]

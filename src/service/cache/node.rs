@@ -93,7 +93,6 @@ struct Behind {
 
 /// The timers of a cache.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum CacheTimer {
     /// The guards of a call want to be woken.
     Call(Ticket),

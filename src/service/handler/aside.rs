@@ -9,7 +9,6 @@ use super::strand::{Awaited, PartialAnswer};
 
 /// The cache beside a call.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Aside {
     /// The cache. Each object is at one of its replicas.
     pub service: String,

@@ -17,9 +17,7 @@ use super::group_link::{ASK_AGAIN, Channel, GroupLink, LinkResult};
 use super::node::{ActiveRequest, HandlerNode, HandlerTimer, Origin};
 
 /// The settings of a group's member, besides those in [`Work`](super::Work).
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct ConsumerSpec {
     pub group: Arc<str>,
     /// Whether it follows the changes of a store, and not a topic.

@@ -11,7 +11,6 @@ use super::{Aside, CallStep, Deadlines, HandlerNode, HandlerSpec, StepSpec, Work
 
 /// The kind `handler`, with its settings.
 #[derive(Clone, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Handler {
     /// The guards at the entry of each replica, outermost first. Only gates matter there; without any, it serves all requests at once.
     pub guards: Arc<[Guard]>,

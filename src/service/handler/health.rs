@@ -13,9 +13,7 @@ use super::{HandlerSpec, StepSpec};
 const PROBE_READ: Request = Request::Read { key: Key::PROBE };
 
 /// The health checks of a handler.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct HealthSpec {
     /// Its `calls`, `reads` and `needs` follow from the steps, and are empty here.
     pub checks: HealthChecks,

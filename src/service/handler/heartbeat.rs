@@ -7,9 +7,7 @@ use partita_kernel::{Span, SplitMix64, Table, Time};
 use super::node::{HandlerNode, HandlerTimer};
 
 /// The settings of a worker's heartbeats.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct HeartbeatSpec {
     /// The interval, which is also the timeout of one heartbeat.
     pub every: Span,

@@ -31,9 +31,7 @@ const RELEASE_TIMEOUT: Span = Span::from_secs(10);
 const RETRY: Purpose = Purpose::new("handler lock retry");
 
 /// The settings of a call that acquires a lock.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct LockSpec {
     /// `None` takes the key of the request.
     pub key: Option<Key>,

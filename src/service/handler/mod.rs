@@ -54,7 +54,6 @@ pub use worker::LONG_POLL;
 
 /// How a handler works on the messages of a queue.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Work {
     /// The queue.
     pub from: String,
@@ -69,7 +68,6 @@ pub struct Work {
 
 /// How a handler treats the deadlines of its callers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Deadlines {
     /// It drops requests whose time has run out, and its calls take no longer than what is left.
     #[default]

@@ -142,7 +142,6 @@ pub(super) struct ActiveRequest {
 
 /// The timers of a handler.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum HandlerTimer {
     /// The wait of a strand is over.
     Strand(u64),

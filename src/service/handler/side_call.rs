@@ -25,9 +25,7 @@ const REQUESTS: Purpose = Purpose::new("side call requests");
 const VALUES: RangeInclusive<u64> = 1 << 62..=i64::MAX.cast_unsigned();
 
 /// The settings of a side call. Without `kind`, `key` and `times` it passes the request on unchanged.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct SideCall {
     /// `None` keeps the kind of the request.
     pub kind: Option<GeneratedKind>,
@@ -39,9 +37,7 @@ pub struct SideCall {
 }
 
 /// The operations that a side call can generate.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum GeneratedKind {
     Read,
     Write,
@@ -51,9 +47,7 @@ pub enum GeneratedKind {
 }
 
 /// The choice of keys for generated requests.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum KeyChoice {
     Uniform(u64),
     Zipf(Zipf),

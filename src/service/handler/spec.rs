@@ -12,9 +12,7 @@ use partita_store::Provenance;
 use super::{Aside, ConsumerSpec, Deadlines, HealthSpec, HeartbeatSpec, SideCall, Work};
 
 /// The settings of a handler. The fields that [`Handler`](super::Handler) has too mean the same.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct HandlerSpec {
     pub guards: Arc<[Guard]>,
     pub deadlines: Deadlines,
@@ -26,9 +24,7 @@ pub struct HandlerSpec {
 }
 
 /// A step. The variants that [`HandlerStep`](super::HandlerStep) has too mean the same.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum StepSpec {
     Work(Sampler),
     Wait(Sampler, Span),
@@ -63,7 +59,6 @@ pub enum StepSpec {
 }
 
 /// An endpoint with its name.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
 pub struct EndpointName {
     pub(super) name: String,
@@ -78,9 +73,7 @@ impl EndpointName {
 }
 
 /// A call to another service.
-#[doc(hidden)]
 #[derive(Clone, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct CallStep {
     pub service: String,
     pub guards: Arc<[Guard]>,
@@ -111,9 +104,7 @@ pub struct CallStep {
 }
 
 /// The compensation of a call.
-#[doc(hidden)]
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct UndoSpec {
     /// Its guards, with its own timeout as the outermost.
     pub guards: Arc<[Guard]>,

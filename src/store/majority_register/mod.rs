@@ -35,7 +35,6 @@ use replica::RegisterStorage;
 
 /// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum MajorityRegisterSafeguard {
     /// A read writes its result back to a majority before it replies.
     ReadWriteBack,
@@ -62,7 +61,6 @@ impl MajorityRegisterSafeguard {
 
 /// The kind `majority_register`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct MajorityRegister {
     /// The time after which a coordinator resends to the replicas that have not replied; above zero.
     pub resend_after: Span,

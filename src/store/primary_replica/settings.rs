@@ -7,9 +7,7 @@ use std::collections::BTreeSet;
 use partita_kernel::{Sampler, Span};
 
 /// The kind `primary_replica`, with its settings.
-#[doc(hidden)]
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct PrimaryReplica {
     /// The number of nodes with data, including the primary. The witnesses follow them.
     pub replicas: u32,
@@ -28,9 +26,7 @@ pub struct PrimaryReplica {
 }
 
 /// The confirmations that a write needs before the primary acknowledges it.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct ReplicationWait {
     /// The number of replicas besides the primary.
     pub replicas: u32,
@@ -40,9 +36,7 @@ pub struct ReplicationWait {
 }
 
 /// How far an entry has got at a replica.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum ReplicationStage {
     Received,
     Synced,
@@ -50,9 +44,7 @@ pub enum ReplicationStage {
 }
 
 /// When a replica replaces the primary.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct FailoverRule {
     pub after: Span,
     pub witnesses: u32,
@@ -63,9 +55,7 @@ pub struct FailoverRule {
 }
 
 /// A part of the protocol that can be left out.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum PrimaryReplicaSafeguard {
     PromoteMostRecent,
     PersistEpoch,

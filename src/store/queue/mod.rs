@@ -20,7 +20,6 @@ pub use node::{QueueNode, QueueTimer};
 
 /// The kind `queue`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Queue {
     /// Whether a message is on the disk before it is acknowledged to its sender. Otherwise a crash loses all messages.
     pub durable: bool,
@@ -40,7 +39,6 @@ pub struct Queue {
 
 /// The reply that the sender of a message gets.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueReplies {
     /// An acknowledgement as soon as the message is enqueued.
     #[default]
@@ -55,7 +53,6 @@ pub enum QueueReplies {
 
 /// The order in which a queue delivers messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueOrder {
     /// The oldest available message first.
     #[default]

@@ -53,7 +53,6 @@ pub struct QueueNode {
 
 /// The timers of a queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QueueTimer {
     /// The visibility timeout of the message with this number has expired. A dead letter is sent to its queue again.
     Back(u64),

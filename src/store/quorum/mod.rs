@@ -38,7 +38,6 @@ use version::Versions;
 
 /// How two writes of one object are ordered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Versioning {
     /// By causal context. Concurrent writes become siblings, and reads return all of them.
     #[default]
@@ -49,7 +48,6 @@ pub enum Versioning {
 
 /// What a coordinator does when too few replicas seem to be alive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TooFew {
     /// It refuses the request at once, without effect.
     #[default]
@@ -61,7 +59,6 @@ pub enum TooFew {
 /// A safeguard of the protocol, which can be removed to see what it prevents. Overlapping quorums and
 /// [`Versioning::VersionVectors`] are ordinary settings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum QuorumSafeguard {
     /// A read sends the newest versions to the replicas that it finds stale.
     ReadRepair,
@@ -88,7 +85,6 @@ impl QuorumSafeguard {
 
 /// The kind `quorum`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Quorum {
     /// How many replicas hold an object (N); from 1 to the number of replicas.
     pub n: u32,

@@ -26,18 +26,14 @@ const INHERITED: &str = "a new leader started a lease again";
 const LEASES_EXPIRED: &str = "leases_expired";
 
 /// The kind `lock`, with its settings.
-#[doc(hidden)]
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct LockService {
     pub lease: Span,
     pub without: Vec<LockSafeguard>,
 }
 
 /// A part of the protocol that can be left out.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum LockSafeguard {
     /// A lease ends after its time.
     Expiry,

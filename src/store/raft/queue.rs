@@ -24,7 +24,6 @@ use super::{Cx, Raft, RaftNode, RaftTimer, Role};
 
 /// A [`Queue`] whose messages are replicated with Raft.
 #[derive(Clone, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct ReplicatedQueue {
     /// The settings of the queue.
     pub queue: Queue,

@@ -6,7 +6,6 @@ use partita_kernel::Span;
 
 /// How reads are answered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum RaftReads {
     /// Through the log, as writes are (section 6.4, first paragraph).
     #[default]
@@ -25,7 +24,6 @@ pub enum RaftReads {
 
 /// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum RaftSafeguard {
     /// Term and vote are durable before they are sent (section 3.8); otherwise a restart forgets both.
     PersistVote,
@@ -76,7 +74,6 @@ impl RaftSafeguard {
 
 /// The kind `raft`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Raft {
     /// The minimum election timeout.
     pub election_timeout_min: Span,

@@ -28,7 +28,6 @@ use order::WriteOrder;
 
 /// When written records are made durable.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SyncPolicy {
     /// Before they are acknowledged. Concurrent writes share one sync.
     #[default]
@@ -41,7 +40,6 @@ pub enum SyncPolicy {
 
 /// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum SingleSafeguard {
     /// With [`SyncPolicy::Always`], a write is acknowledged only when its sync has completed.
     SyncBeforeAck,
@@ -62,7 +60,6 @@ impl SingleSafeguard {
 
 /// The kind `single`, with its settings.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Single {
     /// When written records are made durable.
     pub sync: SyncPolicy,

@@ -25,7 +25,6 @@ use crate::{
 
 /// The settings of the kind `topic`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct TopicSpec {
     /// The number of partitions, at least one.
     pub partitions: u32,

@@ -44,7 +44,6 @@ use versions::Timestamp;
 
 /// The isolation level of a store's transactions.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum Isolation {
     /// Reads may see uncommitted writes. The writes of two transactions do not interleave.
     ReadUncommitted,
@@ -58,7 +57,6 @@ pub enum Isolation {
 
 /// A safeguard of the protocol, which can be removed to see what it prevents.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-#[expect(clippy::exhaustive_enums, reason = "frozen API")]
 pub enum TransactionalSafeguard {
     /// A shard votes to commit only when its prepared state is durable.
     DurablePrepare,
@@ -97,7 +95,6 @@ impl TransactionalSafeguard {
 
 /// The kind `transactional`, with its settings. A replica is a shard.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Transactional {
     /// The isolation level.
     pub isolation: Isolation,

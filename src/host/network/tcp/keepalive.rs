@@ -14,7 +14,6 @@ use crate::{CallId, CallLoss, NodeId, Simulation};
 
 /// The timers of the pings on a connection.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Keepalive {
     /// The silence after which a caller sends a ping.
     pub time: Span,

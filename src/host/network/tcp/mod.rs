@@ -33,7 +33,6 @@ pub const RETRANSMISSIONS: &str = "retransmissions";
 
 /// The behaviour of the connections to a service.
 #[derive(Clone, Copy, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct TcpSettings {
     /// Whether all calls from one process to one replica share a connection.
     pub is_multiplexed: bool,

@@ -22,7 +22,6 @@ const SHOWN_BYTES: usize = 32;
 
 /// One packet of a connection. Positions count the bytes of one direction, and the end of the stream counts as one more.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Segment {
     /// The number of the connection, which is unique in a run. Its low half counts the connections of the client's machine.
     pub connection: u64,
@@ -31,7 +30,6 @@ pub struct Segment {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum SegmentContent {
     /// A SYN. If the client has a stand-in for the service, the host answers for any process that takes calls.
     Connect {
@@ -67,7 +65,6 @@ pub enum SegmentContent {
 
 /// The window that a server announces, if it has set the size of its buffer. The usual one is no part of the digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct FirstWindow(pub Option<u64>);
 
 impl Hash for FirstWindow {
@@ -80,7 +77,6 @@ impl Hash for FirstWindow {
 
 /// The reason why a segment that has reached a machine brings its process nothing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum FutileSegment {
     /// The machine already has its bytes.
     Repeated,
@@ -90,7 +86,6 @@ pub enum FutileSegment {
 
 /// What the sender of a segment has received so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Receipt {
     pub received: u64,
     /// The end of its window.
@@ -104,7 +99,6 @@ pub struct Receipt {
 
 /// Only its length is part of the digest, because cryptographic libraries may take randomness from the processor.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[expect(clippy::exhaustive_structs, reason = "hidden from users")]
 pub struct Payload(pub Arc<[u8]>);
 
 impl Hash for Payload {

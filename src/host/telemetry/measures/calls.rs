@@ -13,7 +13,6 @@ use crate::{
 };
 
 /// The outcomes of the calls that a node has made or received.
-#[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
 pub struct CallCounts {

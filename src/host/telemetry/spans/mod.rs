@@ -124,8 +124,6 @@ pub enum Activity {
 
 /// The kinds of span.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum SpanKind {
     /// A client's operation, from the time at which it was due.
     Operation,
@@ -156,8 +154,6 @@ pub enum SpanKind {
 
 /// How a span ended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum SpanOutcome {
     Open,
     Done,
@@ -192,8 +188,6 @@ pub enum SpanOutcome {
 
 /// Why the request or the reply of a call did not arrive.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-#[doc(hidden)]
-#[expect(clippy::exhaustive_enums, reason = "hidden from users")]
 pub enum CallLoss {
     Lost,
     Corrupted,
@@ -225,7 +219,6 @@ pub enum CallLoss {
 
 /// The time in which the request or the reply of a call waited for a retransmission.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct CallStall {
     pub start: Time,
     /// [`Time::MAX`] if the run ended first.
@@ -238,7 +231,6 @@ pub struct CallStall {
 
 /// A span. Indices refer to its [`SpanTrees`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[doc(hidden)]
 pub struct RequestSpan {
     pub kind: SpanKind,
     pub outcome: SpanOutcome,
@@ -260,7 +252,6 @@ pub struct RequestSpan {
 
 /// The request of a call and its result, as far as explanations need them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct CallSummary {
     pub key: Option<Key>,

@@ -9,7 +9,6 @@ use crate::CallId;
 
 /// All spans of a run, by index. A span comes after its parent, and no span ends after the run.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[doc(hidden)]
 pub struct SpanTrees {
     spans: Vec<RequestSpan>,
     names: Vec<String>,

@@ -4,7 +4,6 @@ macro_rules! settings {
     ($($variant:ident = $name:literal,)*) => {
         /// A field or a guard of a scenario file.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-        #[expect(clippy::exhaustive_enums, reason = "hidden from users")]
         pub enum SettingName {
             $(#[doc = $name] $variant,)*
         }

@@ -72,7 +72,6 @@ mod short_forms;
 pub(crate) mod tuning;
 
 pub(crate) use amount::{Amount, amount, factor};
-#[doc(hidden)]
 pub use compound::titled;
 pub use compound::{by_pointer, either, list, map, named, non_empty_list, service_name};
 pub(crate) use compound::{point_names, remarking, with_hint_for_name};

@@ -20,7 +20,6 @@ impl<T> Clone for Shape<T> {
 
 /// A value that was read, and its JSON with every default filled in.
 #[derive(Clone, PartialEq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Reading<T> {
     /// The value.
     pub value: T,
@@ -30,7 +29,6 @@ pub struct Reading<T> {
 
 /// A value with its source position.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Spanned<T> {
     /// The value.
     pub value: T,
@@ -172,7 +170,6 @@ impl Types {
 }
 
 /// One variant of a tagged object, such as `"crash"`, with the shape of its settings.
-#[expect(clippy::exhaustive_structs, reason = "frozen API")]
 pub struct Kind<T> {
     /// The key that selects this kind.
     pub name: String,

@@ -130,7 +130,6 @@ pub(super) fn split_rate(text: &str) -> Result<(Decimal, TimeUnit), String> {
 
 /// Rewrites the ends of a range of durations or rates so that each is one number with the same unit: `30s` and `1m30s` become
 /// `30s` and `90s`. Returns `None` if they have that form already, or are not two durations or two rates.
-#[doc(hidden)]
 pub fn in_one_unit(ends: [&str; 2]) -> Option<[String; 2]> {
     let [one, other] = ends.map(|end| split_number(split_sign(end).1).ok().map(|(_, unit)| unit));
     if one == other && one.is_some_and(|unit| !unit.contains(|c: char| c.is_ascii_digit())) {

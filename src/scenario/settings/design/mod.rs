@@ -1,11 +1,5 @@
 //! What a design says about itself without a run: who needs what, how long it takes to react, and what it expects. The search for
 //! weaknesses derives its experiments from these facts.
-#![allow(
-    clippy::exhaustive_enums,
-    clippy::exhaustive_structs,
-    reason = "only Partita's own packages use this module"
-)]
-
 mod expectations;
 mod flows;
 mod limits;

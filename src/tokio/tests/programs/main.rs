@@ -6,7 +6,6 @@
     reason = "the programs use the standard library on purpose"
 )]
 
-mod api_375d3784;
 mod commands;
 mod hunts;
 mod linux;
