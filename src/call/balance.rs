@@ -37,8 +37,9 @@ pub struct BalanceSpec {
     pub rule: Option<rule::InitialRule>,
     /// Whether the rule applies to the candidates in the caller's zone, as long as there is one.
     pub prefers_zone: bool,
-    /// Whether a refused connection and a retry stay with the replica of the first attempt.
-    pub keeps_replica: bool,
+    /// Whether a refused connection and a retry may leave the replica of the first attempt. By default they may, except that the
+    /// refusal of a draining replica fails the attempt.
+    pub redispatch: Option<bool>,
     /// Whether `two_choices` may draw the same replica twice.
     pub draws_with_replacement: bool,
     /// The rule that replaces `consecutive_failures`.

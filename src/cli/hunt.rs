@@ -378,6 +378,7 @@ impl HuntOutcome<'_> {
         match &self.catch {
             Some(catch) => catch.original.verdict,
             None if self.report.hunt.is_inconclusive() => Verdict::Inconclusive,
+            None if self.report.scenario.doubt_about_hunt().is_some() => Verdict::Inconclusive,
             None => Verdict::Holds,
         }
     }
@@ -441,6 +442,7 @@ impl HuntOutcome<'_> {
     fn text_without_failure(&self, program: &str, width: usize, seconds: &str) -> String {
         let hunt = self.report.hunt;
         let seeds = counted(hunt.runs, "seed");
+        let doubt = self.report.scenario.doubt_about_hunt();
         let mut text = match self.verdict() {
             _ if hunt.has_nothing_to_check => {
                 let mut text = "INCONCLUSIVE  There is nothing to check, so no seed was run.\n\n".to_owned();
@@ -449,10 +451,18 @@ impl HuntOutcome<'_> {
             }
             _ if hunt.runs == 0 => return format!("INCONCLUSIVE  No run had ended after {seconds}.\n"),
             Verdict::Holds => self.report.pass_line(seconds) + "\n\n",
+            _ if doubt.is_some() => {
+                format!("INCONCLUSIVE  No failure in {seeds}, but none of them judged the file's expectations.\n\n")
+            }
             _ => format!("INCONCLUSIVE  No failure in {seeds}, but too few of them tested the system.\n\n"),
         };
         text += &self.report.table(width);
 
+        if let Some(doubt) = doubt {
+            text.push('\n');
+            wrap(&mut text, &doubt, "  ", width);
+            return text + "\n";
+        }
         if let Some(run) = &self.doubt {
             for check in run.checks.iter().filter(|check| check.verdict != Verdict::Holds) {
                 text.push('\n');

@@ -345,6 +345,12 @@ pub(super) fn rolling_turns(nodes: &NodeSet, (down, gap): (Span, Span), rollout:
     let at_once = rollout.max_surge.max(1);
     let rounds = nodes.len().div_ceil(at_once);
 
+    // A successor that starts beside a replica has another address. So callers that still list the old one cannot reach it.
+    let down = match rollout.drain {
+        Some(drain) if rollout.max_surge > 0 => down.max(rollout.callers_learn_after - drain.delay),
+        _ => down,
+    };
+
     let mut stages = Vec::new();
     for (place, node) in nodes.iter().enumerate() {
         let round = place / at_once;

@@ -148,7 +148,8 @@ pub(super) fn hunt(
     }
 
     let lines = HuntReport { scenario: &scenario, hunt: &hunt }.lines();
-    Ok(json!({ "runs": hunt.runs, "doubt": doubt.filter(|_| hunt.is_inconclusive()), "lines": lines }))
+    let doubt = if hunt.is_inconclusive() { doubt } else { scenario.doubt_about_hunt() };
+    Ok(json!({ "runs": hunt.runs, "doubt": doubt, "lines": lines }))
 }
 
 fn check(run: &Run, check: &Check) -> Value {

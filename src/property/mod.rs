@@ -295,6 +295,9 @@ impl Property {
             )),
             _ => {
                 if let Some((scenario, hunt)) = &hunted {
+                    if let Some(doubt) = scenario.doubt_about_hunt() {
+                        return Err(doubt);
+                    }
                     let table = HuntReport { scenario, hunt }.table(WIDTH);
                     inform(&format!(
                         "{}: no failure in {}

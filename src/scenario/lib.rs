@@ -19,6 +19,7 @@ pub mod settings;
 pub use reader::input;
 
 pub use format::chaos::chaos_page;
+pub use format::clients::DRIVER_FIELDS;
 pub use format::distribution::distribution;
 pub use format::faults::is_fault;
 pub use format::grid::check_pointer;

@@ -102,6 +102,21 @@ fn a_pass_says_what_it_judged_and_how_hard_it_looked() {
 }
 
 #[test]
+fn a_hunt_that_sets_aside_the_only_expectation_about_data_is_inconclusive() {
+    let folder = folder("hunt-set-aside");
+    let hunt = |expectations: &str, code| {
+        folder.run(
+            &format!(r#"hunt db.json {REPAIR} --set /hypothesis={{"always":[{expectations}]}} --seeds 0..2"#),
+            code,
+        )
+    };
+
+    let stdout = hunt(r#"{"age":{"at_most":"5s"}}"#, 3).stdout;
+    assert!(stdout.contains("none of them judged the file's expectations"), "{stdout}");
+    hunt(r#"{"age":{"at_most":"5s"}},"lost_writes""#, 0);
+}
+
+#[test]
 fn a_hunt_without_a_check_is_inconclusive() {
     let handler = r#"--set /services/db={"handler":{"steps":[{"work":"1ms"}]}}"#;
     let stdout = folder("hunt-vacuous").run(&format!("hunt db.json {handler} --seeds 0..3"), 3).stdout;

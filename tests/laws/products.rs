@@ -118,7 +118,7 @@ fn failover(failover: &mut Json, draws: &mut SplitMix64) {
 
 fn balance(balance: &mut Json, draws: &mut SplitMix64) {
     if balance.is_object() && is_drawn(draws) {
-        balance["redispatch"] = json!(false);
+        balance["redispatch"] = json!(draws.below(3) == 0);
     }
     if let Some(detection) = balance.get_mut("outlier_detection").filter(|_| is_drawn(draws)) {
         let count = draws.in_range(1..=4);

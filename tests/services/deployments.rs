@@ -43,13 +43,31 @@ fn only_the_work_beyond_the_grace_is_lost() {
 #[test]
 fn a_replica_that_closes_before_its_callers_know_refuses_them() {
     let mut file = rollout(&json!({ "delay": "400ms" }));
+    // The callers send it 50 requests a second for another 0.6s.
+    let run = run_file(&file, 1);
+    assert_cause(&run, "All 30 unanswered requests were refused by api-0, which was draining: the fault \"deploy\"");
+    assert_cause(&run, "Its `drain.delay` is 400ms, but callers learn only after 1s");
+
+    file["clients"]["app"]["balance"] = json!({ "redispatch": true });
     assert_eq!(run_file(&file, 1).verdict, Verdict::Holds);
 
-    file["clients"]["app"]["balance"] = json!({ "redispatch": false });
-    assert_cause(
-        &run_file(&file, 1),
-        "All 30 unanswered requests were refused by api-0, which was draining: the fault \"deploy\"",
-    );
+    file["clients"]["app"]["balance"] = json!({});
+    file["clients"]["app"]["guards"] = json!([{ "retry": { "attempts": 20 } }]);
+    assert_eq!(run_file(&file, 1).verdict, Verdict::Holds);
+}
+
+/// The successor has another address, however soon it starts.
+#[test]
+fn a_replaced_replica_refuses_its_callers_until_they_know() {
+    let mut file = rollout(&json!({ "delay": "0s" }));
+    file["services"]["api"]["handler"]["steps"] = json!([{ "wait": "1ms" }]);
+    file["faults"][0]["rolling_restart"]["down"] = json!("0s");
+    file["faults"][0]["rolling_restart"]["max_surge"] = json!(1);
+
+    // With the spare, a third of 100 requests a second go to the old replica for a second. Callers learn of the spare meanwhile.
+    let run = run_file(&file, 1);
+    let unanswered = run.recording.history.operations.iter().filter(|it| !it.outcome.is_answered()).count();
+    assert!((33..=50).contains(&unanswered), "{unanswered}");
 }
 
 #[test]

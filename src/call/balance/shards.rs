@@ -41,6 +41,10 @@ impl ShardBalancers {
         &self.each[0]
     }
 
+    pub(crate) fn is_departing(&self, replica: NodeId) -> bool {
+        self.directory.is_departing(replica)
+    }
+
     pub(crate) fn shard_for(&self, request: &Request) -> usize {
         self.directory.shards(self.service()).map_or(0, |shards| shards.shard_for(request) as usize)
     }

@@ -51,7 +51,7 @@ impl CallSite {
             self.balancer.of(call.shard).has_chosen(to);
             call.pinned = Some(to);
         }
-        call.kept = self.keeps_replica.then_some(to);
+        call.kept = (self.redispatch == Some(false)).then_some(to);
         self.balancer.of(call.shard).begin(to, now);
         let (level, state) = (self.guards.len(), LayerState::Asks { replica: to, refused: NodeSet::default() });
         call.layers.push(Layer { number: ticket.part, parent, level, since: now, until, state });
@@ -93,7 +93,10 @@ impl CallSite {
         self.balancer.of(call.shard).end(replica, has_failed, since, now);
         self.balancer.of(call.shard).observe(replica, || feedback_for_rule(result), since, now);
 
-        if may_fail_over && now < until && (redirect.is_some() || !self.keeps_replica) {
+        // A platform that drains replicas hides them behind one address, as a service of Kubernetes does. So the caller has no
+        // other address to try.
+        let redispatches = self.redispatch.unwrap_or_else(|| !self.balancer.is_departing(replica));
+        if may_fail_over && now < until && (redirect.is_some() || redispatches) {
             let mut asked = refused.clone();
             asked.insert(replica);
             let leader = redirect.and_then(|named| {
@@ -132,7 +135,7 @@ impl CallSite {
         };
         refused.insert(std::mem::replace(replica, to));
         *since = now;
-        call.kept = self.keeps_replica.then_some(to);
+        call.kept = (self.redispatch == Some(false)).then_some(to);
         self.balancer.of(call.shard).begin(to, now);
         self.directives.push_back(Directive::Send { call: ticket.call, ticket, to, timeout: until.since(now) });
     }

@@ -45,8 +45,8 @@ pub struct CallSite {
     /// What each guard remembers.
     memories: Vec<GuardState>,
     balancer: ShardBalancers,
-    /// See [`BalanceSpec::keeps_replica`].
-    keeps_replica: bool,
+    /// See [`BalanceSpec::redispatch`].
+    redispatch: Option<bool>,
     /// See [`BalanceSpec::ignores_abandoned`].
     ignores_abandoned: bool,
     /// See [`BalanceSpec::connect_timeout`].
@@ -85,7 +85,7 @@ impl CallSite {
             memories: guards.iter().map(GuardState::of).collect(),
             guards,
             balancer: ShardBalancers::new(Balancer::new(replicas, balance, first)),
-            keeps_replica: false,
+            redispatch: None,
             ignores_abandoned: false,
             connect_timeout: None,
             entrances: vec![Entrance { level: 0, passes_errors: None }],
@@ -113,7 +113,7 @@ impl CallSite {
     ) -> Self {
         let mut site = Self::new(guards, replicas, balance.common.clone(), first);
         site.balancer.of(0).configure(caller, balance);
-        site.keeps_replica = balance.keeps_replica;
+        site.redispatch = balance.redispatch;
         site.ignores_abandoned = balance.ignores_abandoned;
         site.connect_timeout = balance.connect_timeout;
         site.entrances[0] = Entrance::new(0, &*site.guards, balance);

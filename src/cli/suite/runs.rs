@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::check::{Class, counted};
+use crate::check::{Class, Verdict, counted};
 use crate::cli::ending::interrupted;
 use crate::cli::many::MOST_RUNS;
 use crate::cli::output::CommandError;
@@ -125,7 +125,9 @@ pub(super) fn run_all(
 
 fn run_one(scenario: &Scenario, seed: u64) -> Result<(CaseVerdict, Caveats, Duration), CommandError> {
     let (run, elapsed) = quietly(|| scenario.measure(seed))?;
-    let verdict = CaseVerdict { expected: scenario.expected_verdict(), actual: run.verdict, seed, alike: 1, runs: 1 };
+    let is_unjudged = run.verdict == Verdict::Holds && scenario.doubt_about_hunt().is_some();
+    let actual = if is_unjudged { Verdict::Inconclusive } else { run.verdict };
+    let verdict = CaseVerdict { expected: scenario.expected_verdict(), actual, seed, alike: 1, runs: 1 };
     Ok((verdict, Caveats::of(&run), elapsed))
 }
 
@@ -185,6 +187,9 @@ fn explain(
     // The report begins with the answer.
     if !scenario.answer_for(seed).is_empty() {
         wrap(&mut text, &scenario.question, "  ", width);
+    }
+    if let Some(doubt) = scenario.doubt_about_hunt() {
+        wrap(&mut text, &doubt, "  ", width);
     }
     let label = label(names, index);
     run.map(|(run, _)| text + &labelled_outcome(scenario, &run, &audience, &label)).unwrap_or_default()

@@ -101,7 +101,8 @@ fn reset_settings(index: &IndexedSetting<'_>, smaller: &Value, resolved: &Value)
 fn is_of_removed_driver(pointer: &str, resolved: &Value) -> bool {
     let Some((owner, name)) = pointer.rsplit_once('/') else { return false };
     owner.starts_with("/clients/")
-        && ["attempt_timeout", "backoff", "resend_writes"].contains(&name)
+        && name != "attempts"
+        && partita_scenario::DRIVER_FIELDS.contains(&name)
         && resolved.pointer(&format!("{owner}/attempts")).is_none()
 }
 

@@ -25,6 +25,8 @@ struct DirectoryEntries {
     /// The zone of each node.
     zones: Arc<[u32]>,
     unlisted: NodeSet,
+    /// The replicas that are being drained, or are down after that.
+    departing: NodeSet,
     /// The replicas of the services whose health probes have left no replica to call.
     none_ready: NodeSet,
     /// The replicas of the services that follow the read preference of a request.
@@ -48,6 +50,12 @@ impl Directory {
     #[must_use]
     pub fn is_listed(&self, replica: NodeId) -> bool {
         !self.0.unlisted.contains(replica)
+    }
+
+    /// Whether a rollout or an autoscaler drains a replica, or has stopped it after that.
+    #[must_use]
+    pub fn is_departing(&self, replica: NodeId) -> bool {
+        self.0.departing.contains(replica)
     }
 
     /// Whether health probes have taken all replicas of the service of `replica` off the list, so that calls to it fail at once.
@@ -123,10 +131,22 @@ impl Directory {
         }
     }
 
+    pub(crate) fn set_departing(&mut self, replica: NodeId, is_departing: bool) {
+        if is_departing == self.is_departing(replica) {
+            return;
+        }
+        let departing = &mut Arc::make_mut(&mut self.0).departing;
+        if is_departing {
+            departing.insert(replica);
+        } else {
+            departing.remove(replica);
+        }
+    }
+
     /// Lists all replicas again.
     pub(crate) fn reset(&mut self) {
         let entries = Arc::make_mut(&mut self.0);
-        (entries.unlisted, entries.none_ready, entries.disconnected) = Default::default();
+        (entries.unlisted, entries.departing, entries.none_ready, entries.disconnected) = Default::default();
     }
 }
 

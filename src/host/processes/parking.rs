@@ -59,6 +59,8 @@ impl Simulation {
         let departures = &mut self.core.part(node).departures;
         departures.retain(|&(other, _)| other != fault);
         departures.extend(departure.map(|departure| (fault, departure)));
+        let is_departing = !departures.is_empty();
+        self.core.directory.set_departing(node, is_departing);
 
         match departure {
             Some(Departure::Announced) => {
@@ -74,7 +76,7 @@ impl Simulation {
     /// Whether a replica is being drained with `drain`, or a rolling fault keeps it down after that.
     #[must_use]
     pub fn is_departing(&self, node: NodeId) -> bool {
-        !self.core.parts[node.0 as usize].departures.is_empty()
+        self.core.directory.is_departing(node)
     }
 
     /// Whether the autoscaler has parked a replica or is removing it.

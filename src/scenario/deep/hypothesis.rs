@@ -19,6 +19,17 @@ pub(super) fn is_of_data(clause: &Clause) -> bool {
     !matches!(clause.what.judged_by, JudgedBy::EachService(Expectation::InRole(_)) | JudgedBy::Callers(_))
 }
 
+/// Whether an expectation is about the values that are read or stored, and not about the number or the speed of answers.
+pub(super) fn is_about_values(clause: &Clause) -> bool {
+    match &clause.what.judged_by {
+        JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) => {
+            matches!(it, Expectation::Age { .. } | Expectation::TVisibility { .. }) || !it.is_of_load()
+        }
+        JudgedBy::Stores(_) | JudgedBy::Script(_) => true,
+        JudgedBy::Callers(_) | JudgedBy::Observations(_) => false,
+    }
+}
+
 /// Returns the expectations that the seeds judge.
 pub(super) fn judged(base: &Scenario, profile: &SystemProfile) -> Vec<Value> {
     let mut judged = probed(base, profile);

@@ -144,6 +144,21 @@ impl Scenario {
         !self.has_own_kinds || profile.is_some_and(|profile| !profile.services_with_leader.is_empty())
     }
 
+    /// Explains why its deep search cannot pass: the file asks about data, but the search judges none of its expectations.
+    #[must_use]
+    pub fn doubt_about_hunt(&self) -> Option<String> {
+        let names = self.expectations_set_aside()?;
+        let asks_about_data = self.hypothesis.clauses().iter().any(hypothesis::is_about_values);
+        if !asks_about_data || self.hypothesis.has_any_for_deep() {
+            return None;
+        }
+        Some(format!(
+            "A hunt draws its own load and faults, so it cannot judge any expectation of this file: {}. Test them with `partita sweep` \
+             or `partita weaknesses`, or add one that holds under any faults, such as `lost_writes`.",
+            names.join(", ")
+        ))
+    }
+
     /// Returns the names of the expectations that its deep search does not judge, or `None` if it has no such search.
     #[must_use]
     pub fn expectations_set_aside(&self) -> Option<Vec<String>> {

@@ -27,6 +27,7 @@ pub(crate) fn notes(run: &FinishedRun<'_>, checks: &[Check]) -> Vec<String> {
     let FinishedRun { scenario, simulation, .. } = run;
     let mut notes = Vec::from_iter(lost_failure_note(run, checks));
     notes.extend(stuck_calls_note(run, checks));
+    notes.extend(timeout_notes(run, checks));
     notes.extend(work_note(run));
     notes.extend(tolerance_notes(scenario, &run.frozen, simulation));
     notes.extend(restart_note(run));
@@ -63,6 +64,29 @@ fn stuck_calls_note(run: &FinishedRun<'_>, checks: &[Check]) -> Option<String> {
         return None;
     }
     run.stuck_calls().first().map(|calls| stuck_calls::sentence(run.scenario, calls).to_string())
+}
+
+/// Names the timeout of each client that never got an answer in time, unless a check of its answers has failed and explains that.
+fn timeout_notes(run: &FinishedRun<'_>, checks: &[Check]) -> Vec<String> {
+    /// A few scripted operations may well be meant to time out.
+    const FEWEST_OPERATIONS: usize = 10;
+
+    let is_of_answers = |check: &Check| check.name.starts_with("availability") || check.name.starts_with("latency");
+    if checks.iter().any(|check| is_of_answers(check) && check.verdict.class().is_some()) {
+        return Vec::new();
+    }
+
+    let mut notes = Vec::new();
+    for (index, client) in (0..).zip(&run.scenario.clients) {
+        let timeout = client.written.timeout;
+        let operations = || run.recording.history.operations.iter().filter(|it| it.client == index);
+        let all_timed_out = operations().all(|it| !it.outcome.is_answered() && it.completed >= it.invoked + timeout);
+        if all_timed_out && operations().count() >= FEWEST_OPERATIONS {
+            let name = &client.name;
+            notes.push(format!("All operations of \"{name}\" ran into its `timeout` of {timeout}."));
+        }
+    }
+    notes
 }
 
 /// Says how long the work took that was open at the end of the run, or which work never ended.

@@ -93,8 +93,9 @@ pub(crate) fn balance(policies: &Policies) -> Shape<BalanceSpec> {
             );
             let redispatch = fields.maybe(
                 "redispatch",
-                "Whether a refused connection goes to another replica and the rule chooses anew for a retry, as by default; it may \
-                 choose the same one. Otherwise both stay with their replica, as in HAProxy without `option redispatch`. Hedges and redirects to a leader always leave it.",
+                "Whether a refused connection goes to another replica, and the rule chooses anew for a retry. With `false` both stay with \
+                 their replica, as in HAProxy without `option redispatch`. By default both move, except that the refusal of a draining \
+                 replica fails the attempt, as in Kubernetes. Hedges and redirects to a leader always leave the replica.",
                 boolean().tuned(Tuning::NeverAdded),
             );
             let passes_errors = fields.maybe(
@@ -119,7 +120,7 @@ pub(crate) fn balance(policies: &Policies) -> Shape<BalanceSpec> {
                 connect_timeout: connect_timeout?,
                 common: Balance { by: by.common.by, slow_start: slow_start?, ..ejections.common },
                 prefers_zone: prefers_zone?.unwrap_or(false),
-                keeps_replica: redispatch? == Some(false),
+                redispatch: redispatch?,
                 passes_errors: passes_errors?.flatten(),
                 ..ejections
             })

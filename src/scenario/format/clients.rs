@@ -30,7 +30,7 @@ mod transactions;
 mod weights;
 
 pub(crate) use batch::BATCH;
-pub(crate) use calling::DRIVER_FIELDS;
+pub use calling::DRIVER_FIELDS;
 use calling::{Calling, calling};
 pub(crate) use endpoints::MOST_ENDPOINTS;
 use transactions::{element, value};

@@ -31,7 +31,7 @@ const DRAIN_CHECK: Span = Span::from_secs(1);
 const CALLERS_LEARN_AFTER: Span = Span::from_secs(1);
 
 /// Returns the time until the callers of a service learn that a replica has come or gone.
-pub(super) fn callers_learn_after(service: &ServiceSpec) -> Span {
+pub(crate) fn callers_learn_after(service: &ServiceSpec) -> Span {
     let of_scale = service.operated.scale.as_ref().map(|scale| scale.value.callers_learn_after);
     of_scale.or_else(|| service.health()?.callers_learn_after).unwrap_or(CALLERS_LEARN_AFTER)
 }

@@ -184,22 +184,6 @@ pub fn first_item(code: &str) -> &str {
     &code[..item_end(code)]
 }
 
-/// The keyword of an item, such as `fn`, and the word after it. A variant of an enum has no keyword.
-pub fn head(item: &str) -> (&str, &str) {
-    const KEYWORDS: [&str; 10] = ["const", "enum", "fn", "impl", "mod", "static", "struct", "trait", "type", "use"];
-    let mut rest = item.trim_start();
-    while let Some((_, after)) = rest.strip_prefix("#[").and_then(|attribute| attribute.split_once(']')) {
-        rest = after.trim_start();
-    }
-    let tokens = tokens(rest);
-    let words = tokens.strip_prefix(&["pub"]).unwrap_or(&tokens);
-    match *words {
-        ["const", "fn", name, ..] => ("fn", name),
-        [keyword, name, ..] if KEYWORDS.contains(&keyword) => (keyword, name),
-        _ => ("", words.first().copied().unwrap_or_default()),
-    }
-}
-
 /// The `impl` blocks at the top level of the code that implement no trait, each with the name of its type.
 pub fn impl_blocks(code: &str) -> Vec<(&str, &str)> {
     let inherent = |(at, _)| {

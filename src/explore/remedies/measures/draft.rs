@@ -220,7 +220,7 @@ impl Draft {
         let mut guards = Vec::from_iter((retry["attempts"] != 1).then(|| json!({ "retry": retry })));
         guards.extend(self.span(client, "attempt_timeout").map(|timeout| json!({ "timeout": timeout.to_string() })));
 
-        for replaced in ["attempts", "backoff", "resend_writes", "attempt_timeout"] {
+        for replaced in partita_scenario::DRIVER_FIELDS {
             if self.file.pointer(&format!("{}/{replaced}", client.pointer)).is_some() {
                 self.set(client, replaced, Value::Null);
             }

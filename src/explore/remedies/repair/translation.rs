@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::json;
 
-use partita_scenario::{Document, Registry, Scenario};
+use partita_scenario::{DRIVER_FIELDS, Document, Registry, Scenario};
 
 use crate::remedies::change::{Action, Change, Edit, Versions, edits, is_within};
 use crate::remedies::trial::Original;
@@ -28,7 +28,10 @@ impl<'a> KeptFile<'a> {
     #[must_use]
     pub fn is_setting_of(design: &Scenario, pointer: &str) -> bool {
         let changes = single_changes(&design.resolved, design, &BTreeSet::new());
-        changes.iter().any(|change| is_within(pointer, &change.target))
+        // No repair gives a plain client a driver, but a user may.
+        let selects_driver = pointer.starts_with("/clients/")
+            && pointer.rsplit_once('/').is_some_and(|(_, name)| DRIVER_FIELDS.contains(&name));
+        selects_driver || changes.iter().any(|change| is_within(pointer, &change.target))
     }
 
     /// Returns the edits that make changes of the design in this file, without those for which it has no place.

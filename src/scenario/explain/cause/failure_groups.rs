@@ -16,6 +16,7 @@ use crate::explain::facts::time::Sightings;
 use crate::explain::facts::time::{Admitter, TimeUse};
 use crate::explain::facts::weaknesses::TcpTimer;
 use crate::format::faults::Harm;
+use crate::run::replica_set::callers_learn_after;
 
 /// The maximum number of groups in an account of the operations of clients. Other accounts have one.
 const GROUPS: usize = 3;
@@ -165,7 +166,7 @@ impl<'a> Diagnosis<'_, 'a> {
         let lack_of_tcp = if population.is_of_clients() { self.lack_of_tcp(loss, &faults, &places) } else { None };
         let behind = match loss {
             CallLoss::NoConnection => self.pool_holders(group),
-            CallLoss::Down => self.short_drain(group).or(lack_of_tcp),
+            CallLoss::Down | CallLoss::Draining => self.short_drain(group).or(lack_of_tcp),
             _ => lack_of_tcp,
         };
         (FailureMode::Lost(loss, fault_names(&faults)), behind.into())
@@ -174,7 +175,8 @@ impl<'a> Diagnosis<'_, 'a> {
     fn short_drain(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
         let [only] = self.faults_named_by(group)[..] else { return None };
         let delay = self.explainer.run.scenario.rollouts.get(&only.id)?.drain?.delay;
-        let notice = self.explainer.health_of(group[0].node)?.callers_learn_after;
+        let notice =
+            callers_learn_after(&self.explainer.run.scenario.services[self.explainer.service(group[0].node)?]);
         (delay < notice).then_some(FailureCause::ShortDrain { delay, notice })
     }
 

@@ -107,7 +107,10 @@ impl Diagnosis<'_, '_> {
         let mean_cores = explainer.core_time(nodes, interval).filter(|&time| time > 0)? * Rate::ONE.0 / length;
         let capacity = Rate::from_millionths(mean_cores * 1_000_000_000 / u128::from(cost.as_nanos()));
 
-        let calm = calm_until(interval.0, triggers);
+        // An earlier fault, such as a partition that kept the requests away, would distort the usual load.
+        let starts = explainer.run.faults.iter().filter_map(|fault| fault.start);
+        let late_starts = starts.filter(|start| start.since(Time::ZERO) >= SHORTEST_BEFORE);
+        let calm = late_starts.fold(calm_until(interval.0, triggers), Time::min);
         let before = (calm.since(Time::ZERO) >= SHORTEST_BEFORE).then(|| explainer.demand(nodes, (Time::ZERO, calm)));
         let before = before.filter(|before| before.requests > 0);
 

@@ -15,7 +15,7 @@ use crate::reader::input::{Fields, Role, Tuning, boolean, count, duration, posit
 use crate::reader::problem::Problem;
 
 /// The fields of which any one selects the driver.
-pub(crate) const DRIVER_FIELDS: [&str; 4] = ["attempts", "attempt_timeout", "backoff", "resend_writes"];
+pub const DRIVER_FIELDS: [&str; 4] = ["attempts", "attempt_timeout", "backoff", "resend_writes"];
 
 /// A remedy tunes a driver, but it does not give one to a client in passing.
 const OF_DRIVER: Tuning = Tuning::AddedOnlyWith("attempts");
