@@ -77,7 +77,7 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
                 account_for_dropped_messages(run, services, &clause, finding);
                 finding.weigh_doubts();
                 lead.take_if(|_| was_refuted && !finding.is_refuted());
-                account_for_stuck_calls(run, &clause, finding);
+                account_for_stuck_calls(run, &clause, finding, lead);
             }
         }
         expectations.push((phase, judged.len() - earlier));

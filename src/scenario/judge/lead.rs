@@ -10,6 +10,7 @@ use crate::model::indices::StoreIndex;
 use crate::model::observations::Suspect;
 use crate::observe::endpoints::CallerFilter;
 use crate::observe::load::Named;
+use crate::run::stuck_calls::StuckCalls;
 
 pub(crate) struct Judged {
     pub(crate) finding: Finding,
@@ -29,6 +30,8 @@ pub(crate) enum Lead {
     Wait(NodeId, (Time, Time)),
     /// The reads that did not complete after the load.
     StuckProbes,
+    /// The calls that hold the work for which the check has waited.
+    StuckCalls(StuckCalls),
     /// The busiest replica, if each replica is judged by itself.
     BusyReplica(NodeId),
     /// Another expectation about the load of a client or service, or of all.

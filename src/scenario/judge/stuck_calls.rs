@@ -4,6 +4,7 @@
 use partita_check::finding::{Finding, Reason, Text, text};
 use partita_check::{Class, Verdict};
 
+use crate::judge::lead::Lead;
 use crate::judge::unfinished_work::judged_services;
 use crate::model::faults::Heal;
 use crate::model::hypothesis::Clause;
@@ -24,7 +25,12 @@ const DOUBTS_OF_WAITING: [Reason; 5] = [
 ];
 
 /// Changes a finding whose doubts have been weighed.
-pub(super) fn account_for_stuck_calls(run: &FinishedRun<'_>, clause: &Clause, finding: &mut Finding) {
+pub(super) fn account_for_stuck_calls(
+    run: &FinishedRun<'_>,
+    clause: &Clause,
+    finding: &mut Finding,
+    lead: &mut Option<Lead>,
+) {
     let judged = judged_services(run.scenario, clause, finding);
     let routes = &run.scenario.routes;
     let is_related = |calls: &StuckCalls| {
@@ -58,6 +64,7 @@ pub(super) fn account_for_stuck_calls(run: &FinishedRun<'_>, clause: &Clause, fi
         finding.verdict = Verdict::Refuted(Class::Liveness);
         finding.explanation = cause;
         finding.witness.anomaly = Some(ANOMALY.to_owned());
+        *lead = Some(Lead::StuckCalls(calls));
     }
 }
 

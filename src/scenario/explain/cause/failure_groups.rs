@@ -61,7 +61,13 @@ impl<'a> Diagnosis<'_, 'a> {
             let mut lesser = Chain::default();
             let mut unlisted = total - groups[0].len();
             for group in groups.iter().take(GROUPS).skip(1).filter(|group| group.len() * SMALLEST >= total) {
-                let (failure, behind) = self.weaknesses.ignoring(|| self.of_group(group, population));
+                let (failure, mut behind) = self.weaknesses.ignoring(|| self.of_group(group, population));
+
+                // A short drain fails requests both before and after the process stops.
+                let is_short_drain = |cause: &Cause| matches!(cause, Cause::Failure(FailureCause::ShortDrain { .. }));
+                if chain.0.iter().any(is_short_drain) {
+                    behind.0.retain(|cause| !is_short_drain(cause));
+                }
                 lesser = lesser.then(FailureCause::Further(failure)).then(behind);
                 unlisted -= group.len();
             }

@@ -15,6 +15,7 @@ use crate::explain::facts::messages::{ConsumerEvent, MessageCause};
 use crate::explain::facts::names::Owner;
 use crate::explain::facts::requests::FailureCause;
 use crate::explain::facts::signature::{CauseSignature, Mechanism};
+use crate::explain::facts::weaknesses::Hop;
 use crate::explain::facts::writes::{Compensation, WriteCause, WriteFate};
 use crate::judge::lead::{Disagreement, Lead, ServiceFinding, ServiceTrail, Symptom};
 use crate::model::observations::Suspect;
@@ -74,6 +75,10 @@ fn of_lead(
         Lead::Requests(callers, symptom) => return Some(of_requests(diagnosis?, finding, callers, symptom)),
         Lead::Wait(node, interval) => return Some(diagnosis?.of_wait((node, interval))),
         Lead::StuckProbes => diagnosis?.stuck_probes()?,
+        Lead::StuckCalls(calls) => {
+            let owner = |service| Owner(run.scenario.service(service).name.clone());
+            Cause::StuckCalls(Hop { caller: owner(calls.caller), callee: owner(calls.callee) }).into()
+        }
         Lead::BusyReplica(node) => diagnosis?.busiest_service(&[node])?,
         Lead::Strain(expectation, subject) => diagnosis?.of_strain(&expectation, subject)?,
         Lead::Service { service, expectation, trail } => {

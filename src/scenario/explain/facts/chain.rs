@@ -11,7 +11,7 @@ use super::reads::ReadCause;
 use super::requests::FailureCause;
 use super::signature::CauseSignature;
 use super::time::TimeCause;
-use super::weaknesses::Weakness;
+use super::weaknesses::{Hop, Weakness};
 use super::writes::{ClockInversion, ResentWrite, WriteCause, WriteLoss};
 
 #[derive(Clone, Debug)]
@@ -30,6 +30,8 @@ pub(crate) enum Cause {
     Requests(Chain),
     /// The causes of smaller groups of requests, which a short report leaves out.
     Lesser(Chain),
+    /// Calls without a timeout wait for ever. The finding itself says so.
+    StuckCalls(Hop),
     /// All failures were due before this service had elected its first leader, at this time.
     FirstElection(Owner, Time),
     /// Why the store of one of the finding's [explanations](Finding::explanations) lost its first write.

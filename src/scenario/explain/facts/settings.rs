@@ -117,6 +117,7 @@ impl Settings {
                     loss.iter().for_each(|loss| self.of_loss(loss));
                     self.chain(behind);
                 }
+                Cause::StuckCalls(hop) => self.cause(On(hop), &[S::Timeout]),
                 Cause::ClockOrder(_) => self.cause(Anywhere, &[S::Versions]),
                 Cause::Origin(Origin::InFrontOf { resent: Some(resent), .. }) => self.of_duplicates(&resent.store),
                 Cause::Origin(_) | Cause::FirstElection(..) => {}

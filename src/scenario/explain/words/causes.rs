@@ -81,6 +81,7 @@ fn sentences(cause: &Cause) -> Text {
         ),
         Cause::LostWrite { loss, behind, .. } => writes::loss(loss.as_ref(), paragraph(behind)),
         Cause::ClockOrder(inversions) => inversions.first().map(writes::clock_inversion).into(),
+        Cause::StuckCalls(_) => Text::default(),
         Cause::Origin(it) => origin(it),
         Cause::Check(finding, causes) => explanation(finding, causes),
     }

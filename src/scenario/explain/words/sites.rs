@@ -59,6 +59,7 @@ pub(crate) fn sites(Chain(causes): &Chain) -> Vec<CauseSite> {
             Cause::Read(cause) => found.extend(of_read(cause)),
             Cause::Write(cause) => found.extend(of_write(cause)),
             Cause::Requests(inner) | Cause::Check(_, inner) => found.extend(sites(inner)),
+            Cause::StuckCalls(hop) => found.push(at(&hop.caller.0, "no timeout")),
             Cause::FirstElection(service, _) => found.push(at(&service.0, "first election")),
             Cause::LostWrite { loss, behind, .. } => {
                 found.extend(loss.iter().filter_map(of_loss).chain(sites(behind)))

@@ -65,6 +65,11 @@ impl<'a> Diagnosis<'_, 'a> {
         let peers = explainer.peers(node);
         let faulty: Vec<_> = peers.iter().copied().filter(is_hit).collect();
 
+        // A rollout that drains has already taken its replica out of service.
+        let is_drained = |fault: &&FaultReport| {
+            explainer.run.scenario.rollouts.get(&fault.id).is_some_and(|rollout| rollout.drain.is_some())
+        };
+
         match peers.len() {
             0 => None,
             1 => faults
@@ -72,6 +77,7 @@ impl<'a> Diagnosis<'_, 'a> {
                 .any(|it| stops_machines(it))
                 .then(|| Weakness::SingleReplica(explainer.node_name(node).group)),
             all if all == faulty.len() => self.crowded_zone(node, faults),
+            _ if faults.iter().all(is_drained) => None,
             _ => {
                 let start = faults.iter().filter_map(|fault| fault.start).min()?;
                 self.hanging_leader(node, start, places)
