@@ -35,6 +35,7 @@ pub struct Declaration {
     acknowledges_before_work: bool,
     traces_writes: bool,
     session_timeout: Span,
+    own_time: Span,
     max_poll: Option<Span>,
     max_age: Option<Span>,
     retention: Option<Span>,
@@ -554,6 +555,16 @@ impl Declaration {
 
     pub const fn session_timeout(&self) -> Span {
         self.session_timeout
+    }
+
+    /// Declares the longest time that a request spends in the service by its settings, apart from its calls.
+    #[must_use]
+    pub fn with_own_time(self, own_time: Span) -> Self {
+        Self { own_time, ..self }
+    }
+
+    pub const fn own_time(&self) -> Span {
+        self.own_time
     }
 
     /// Declares how long a member of a group may work on one batch.

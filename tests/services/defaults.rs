@@ -123,3 +123,55 @@ fn a_proxy_need_not_count_a_request_that_its_client_has_abandoned() {
         assert!((least..=most).contains(&failed), "{counts_abandoned} {timeout}: {failed}");
     }
 }
+
+/// One read a second for ten seconds, which all have to be answered.
+fn patient_reader(services: Json) -> Json {
+    json!({
+        "version": 1, "title": "A client without a timeout", "duration": "10s", "services": services,
+        "clients": { "c": { "calls": "api", "arrivals": { "constant": "1/s" }, "operations": { "read": 1 } } },
+        "hypothesis": { "always": [{ "availability": { "at_least": "100%" } }] },
+    })
+}
+
+#[test]
+fn the_default_timeout_outlasts_what_the_design_states() {
+    let slow = json!({ "handler": { "steps": [{ "wait": "3s" }] } });
+    let calling = |guards: Json| json!({ "handler": { "steps": [{ "call": "slow", "guards": guards }] } });
+    let limited = json!({ "handler": { "steps": [{ "wait": "5ms" }], "guards": [{ "rate_limit": { "rate": "0.8/s", "burst": 1, "max_wait": "3s" } }] } });
+
+    for (services, timeout) in [
+        (json!({ "api": slow }), "7s"),
+        (json!({ "api": calling(json!([])), "slow": slow }), "7s"),
+        (json!({ "api": calling(json!(["fallback", { "timeout": "1s" }])), "slow": slow }), "2s"),
+        (json!({ "api": limited }), "7010ms"),
+    ] {
+        let mut file = patient_reader(services);
+        let run = run_file(&file, 1);
+        let resolved = partita_scenario::duration(run.resolved["clients"]["c"]["timeout"].as_str().unwrap());
+        assert_eq!((run.verdict, resolved), (Verdict::Holds, partita_scenario::duration(timeout)), "{file}");
+
+        file["clients"]["c"]["timeout"] = json!("1s");
+        assert!(matches!(run_file(&file, 1).verdict, Verdict::Refuted(_)), "{file}");
+    }
+}
+
+#[test]
+fn a_fault_does_not_raise_the_default_timeout() {
+    let mut file = patient_reader(json!({ "api": { "handler": { "steps": [{ "wait": "400ms" }] } } }));
+    file["faults"] = json!([{ "pause": { "where": ["api-0"], "at": "2s", "for": "3s" } }]);
+
+    let run = run_file(&file, 1);
+    assert_eq!(run.resolved["clients"]["c"]["timeout"], "1s");
+    assert!(matches!(run.verdict, Verdict::Refuted(_)));
+}
+
+#[test]
+fn a_note_names_a_timeout_that_no_operation_has_met() {
+    let mut file = patient_reader(json!({ "api": { "handler": { "steps": [{ "wait": "3s" }] } } }));
+    file["duration"] = json!("20s");
+    file["clients"]["c"]["timeout"] = json!("2s");
+    file["hypothesis"] = json!({ "always": [{ "of": "api", "waiting": { "at_most": 100 } }] });
+
+    let notes = run_file(&file, 1).notes;
+    assert!(notes.contains(&r#"All operations of "c" ran into its `timeout` of 2s."#.to_owned()), "{notes:?}");
+}

@@ -57,6 +57,9 @@ fn assert_stuck(file: &Json, name: &str) {
     assert_eq!((run.verdict, check(&run, name).verdict), (STUCK, STUCK), "{text}");
     assert!(check(&run, name).explanation.contains(CAUSE), "{text}");
     assert_eq!(text.matches("has no timeout").count(), 1, "{text}");
+
+    let settings = run.details().finding(check(&run, name)).settings();
+    assert!(settings.iter().any(|setting| setting.name == "timeout" && setting.is_cause), "{text}");
 }
 
 #[track_caller]
@@ -153,6 +156,25 @@ fn tcp_gives_up_a_call_that_gets_no_packet_through() {
     let write = &run.history().operations[0];
     assert!(!write.outcome.is_answered(), "{write:?}");
     assert_eq!(write.completed.since(write.invoked).as_nanos() / 1_000_000_000, 30, "{write:?}");
+}
+
+/// The caller repeats its unacknowledged request, and gets an answer to that after the cut.
+#[test]
+fn a_lost_refusal_is_not_stuck_if_the_callee_crashes_again() {
+    for silent in [false, true] {
+        let file = json!({
+            "version": 1, "title": "A refusal behind a cut", "duration": "10s",
+            "services": { "db": { "single": {} }, "api": { "handler": { "steps": [{ "call": "db" }] } } },
+            "clients": { "app": { "calls": "api", "timeout": "5m", "operations": { "script": [{ "number": 0, "at": "1.1s", "read": { "key": 0 } }] } } },
+            "faults": [
+                { "partition": { "from": ["db-0"], "to": ["api-0"], "at": "1s", "for": "1s" } },
+                { "crash": { "where": ["db-0"], "at": "1.05s", "for": "100ms" } },
+                { "crash": { "where": ["db-0"], "at": "1.5s", "for": "10ms", "silent": silent } },
+            ],
+            "hypothesis": { "always": [{ "liveness": { "within": "30s" } }] },
+        });
+        assert_not_stuck(&file, Verdict::Holds);
+    }
 }
 
 #[test]

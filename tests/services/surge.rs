@@ -84,6 +84,7 @@ fn callers_do_not_wait_to_reconnect_to_a_new_process() {
     file["services"]["api"]["tcp"] = json!({ "multiplexed": true, "reconnect_backoff": { "initial": "100s" } });
     file["services"]["api"]["handler"]["health"]["callers_learn_after"] = json!("1s");
     file["clients"]["c"]["arrivals"]["constant"] = json!("40/s");
+    file["clients"]["c"]["balance"] = json!({ "redispatch": true });
     file["faults"][0]["rolling_restart"]["drain"]["delay"] = json!("0s");
 
     let run = run_file_traced(&file, 1);

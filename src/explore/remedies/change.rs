@@ -37,8 +37,8 @@ pub struct Change {
     /// What real software has to do, so that the change works there as in the model.
     pub assumption: Option<&'static str>,
     pub edit: Edit,
-    /// The edit that keeps the timeout of a client, whose default would grow with this change.
-    pub kept_timeout: Option<Edit>,
+    /// The edits that keep the timeouts of clients, whose defaults would grow with this change.
+    pub kept_timeouts: Vec<Edit>,
     /// Whether the change raises a count such as a number of attempts.
     pub(super) raises_threshold: bool,
     /// Whether it adds attempts to a call, or removes a timeout.
@@ -75,7 +75,7 @@ impl Change {
             replaces: None,
             assumption: None,
             edit,
-            kept_timeout: None,
+            kept_timeouts: Vec::new(),
             raises_threshold: false,
             keeps_trying: false,
             isolates: false,
@@ -134,7 +134,7 @@ impl Change {
         }
 
         set(&mut merged.edit.value, &next.edit.pointer[self.edit.pointer.len()..], next.edit.value.clone());
-        merged.kept_timeout = merged.kept_timeout.or_else(|| next.kept_timeout.clone());
+        merged.kept_timeouts.extend_from_slice(&next.kept_timeouts);
         merged.raises_threshold |= next.raises_threshold && inner.is_empty();
         Some(merged)
     }
@@ -279,7 +279,7 @@ pub(super) fn edits(changes: &[Change]) -> Vec<Edit> {
     let mut edits: Vec<_> =
         changes.iter().enumerate().filter(is_kept).map(|(_, change)| change.edit.clone()).collect();
 
-    for kept in changes.iter().filter_map(|change| change.kept_timeout.as_ref()) {
+    for kept in changes.iter().flat_map(|change| &change.kept_timeouts) {
         if !edits.contains(kept) {
             edits.push(kept.clone());
         }

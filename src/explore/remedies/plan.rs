@@ -12,7 +12,7 @@ use partita_scenario::{Document, Guarantee, Run, Scenario};
 use super::candidates::candidates;
 use super::change::{Action, Change, Relevance, Tier, Versions, edits, is_within};
 use super::path::{WitnessPath, pinned_services};
-use super::patience::{keep_timeouts, may_raise_timeout};
+use super::patience::{has_default_timeout, keep_timeouts};
 use super::price::lost_guarantees;
 use super::row::Row;
 use super::spares::with_spare_standby;
@@ -197,7 +197,10 @@ impl Plan {
         });
         changes.retain(|it| it.balanced.as_ref().is_none_or(|service| !self.suspect_stores.contains(service)));
 
-        for change in changes.iter_mut().filter(|change| may_raise_timeout(change, versions.file)) {
+        if !has_default_timeout(versions.file) {
+            return changes;
+        }
+        for change in &mut changes {
             let all_edits = [edits(earlier), vec![change.edit.clone()]].concat();
             if let Some((_, changed)) = original.edited(&all_edits) {
                 keep_timeouts(std::slice::from_mut(change), scenario, &changed);

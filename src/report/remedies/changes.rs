@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use crate::check::finding::Text;
 use crate::explore::remedies::{Action, Change};
+use crate::scenario::unescaped;
 
 /// Describes some changes, such as `db: failover.fence false -> true`.
 pub(crate) fn changes_words(changes: &[Change]) -> String {
@@ -14,10 +15,12 @@ pub(crate) fn changes_words(changes: &[Change]) -> String {
         let mut words =
             if is_said { action_words(change) } else { format!("{}: {}", subject(change), action_words(change)) };
 
-        if let Some(kept) = &change.kept_timeout
-            && changes[place + 1..].iter().all(|later| later.kept_timeout != change.kept_timeout)
-        {
-            words += &format!(", and keep its timeout of {}", plain(&kept.value));
+        // Several changes may keep the same timeout, which the last one says.
+        let later: Vec<_> = changes[place + 1..].iter().flat_map(|later| &later.kept_timeouts).collect();
+        for kept in change.kept_timeouts.iter().filter(|kept| !later.contains(kept)) {
+            let client = unescaped(kept.pointer.split('/').nth(2).unwrap_or_default());
+            let whose = if client == change.owner { "its".to_owned() } else { format!("{client}'s") };
+            words += &format!(", and keep {whose} timeout of {}", plain(&kept.value));
         }
         words
     };

@@ -16,7 +16,7 @@ use crate::format::layout::Layout;
 use crate::format::network::{LinkChanges, NetworkSpec};
 use crate::format::synonyms::problems_with_synonyms;
 use crate::format::written::{WrittenFile, file};
-use crate::format::{extends, faults, nemesis, neutral_faults, parameters, points, tcp};
+use crate::format::{client_timeouts, extends, faults, nemesis, neutral_faults, parameters, points, tcp};
 use crate::lint::fencing::check_fences;
 use crate::lint::flow::Flow;
 use crate::lint::operations::{check_comparisons, check_requests};
@@ -114,7 +114,6 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
     if layout.zone_names().len() == 1 {
         warnings::preferring_the_only_zone(written_services, written_clients, &mut warnings);
     }
-    warnings::cut_patience(written_clients, &mut warnings);
     warnings::late_heartbeats(written_services, &mut warnings);
     warnings::backoff_without_links(written_services, &mut warnings);
     if let Some(chaos) = &written.breaks.chaos.chaos {
@@ -226,6 +225,9 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
     };
     state_deadline(&mut scenario.resolved, written.settle_is_deadline);
     if problems.is_empty() {
+        client_timeouts::raise_defaults(&mut scenario);
+        warnings::cut_patience(&mut scenario, written_clients.iter().map(|(name, _)| name));
+
         let is_built_in = |name| scenario.kind_of(name).is_some_and(|kind| registry.is_built_in(kind));
         let has_own_kinds = !scenario.services.iter().all(|service| is_built_in(&service.name));
         // A read may repair the damage that a script is meant to find.

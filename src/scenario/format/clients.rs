@@ -31,6 +31,7 @@ mod weights;
 
 pub(crate) use batch::BATCH;
 pub use calling::DRIVER_FIELDS;
+pub(super) use calling::USUAL_TIMEOUT;
 use calling::{Calling, calling};
 pub(crate) use endpoints::MOST_ENDPOINTS;
 use transactions::{element, value};
@@ -119,6 +120,7 @@ pub(crate) fn client(policies: &Policies) -> Shape<WrittenClient> {
             asks,
             endpoints,
             timeout,
+            has_written_timeout: fields.has("timeout"),
             has_written_keys: fields.has("keys"),
             answers: answers?,
             inserts: inserts?,

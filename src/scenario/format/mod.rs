@@ -4,6 +4,7 @@ mod alternatives;
 pub(crate) mod assemble;
 pub(crate) mod balance;
 pub(crate) mod chaos;
+mod client_timeouts;
 pub(crate) mod clients;
 pub(crate) mod controls;
 pub(crate) mod distribution;

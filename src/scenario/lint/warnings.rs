@@ -107,13 +107,13 @@ pub(crate) fn without_batch<'a>(scenario: &mut Scenario, mut clients: impl Itera
 }
 
 /// Warns about clients whose `timeout` is shorter than more than a thousandth of the values drawn for their `patience`.
-pub(crate) fn cut_patience(clients: &[(Spanned<String>, Option<WrittenClient>)], warnings: &mut Problems) {
-    for (name, client) in clients {
-        let Some(WrittenClient { patience: Some(patience), timeout, .. }) = client else { continue };
+pub(crate) fn cut_patience<'a>(scenario: &mut Scenario, names: impl Iterator<Item = &'a Spanned<String>>) {
+    for (client, name) in scenario.clients.iter().zip(names) {
+        let WrittenClient { patience: Some(patience), timeout, .. } = &client.written else { continue };
         let mut draws = SplitMix64::new(0);
         if (0..4_000).filter(|_| patience.sample(&mut draws) > *timeout).count() > 4 {
             let says = format!("the `timeout` of {}, {timeout}, cuts its `patience` short", quoted(&name.value));
-            warnings.add(Problem::new(&name.place, says).help("raise \"timeout\""));
+            scenario.warnings.add(Problem::new(&name.place, says).help("raise \"timeout\""));
         }
     }
 }

@@ -28,6 +28,7 @@ pub(crate) struct WrittenClient {
     pub(crate) answers: Answers,
     pub(crate) inserts: Inserts,
     pub(crate) reads: partita_host::ReadPreference,
+    pub(crate) has_written_timeout: bool,
     pub(crate) has_written_keys: bool,
     /// The settings of its driver. A client without one has the defaults, which the probes of liveness and the final reads use.
     pub(crate) policy: Policy,

@@ -7,6 +7,7 @@ use partita_store::{Declaration, SideCalls};
 use super::dependencies::call_plan;
 use super::locked::LOCK_WAITS_EXPIRED;
 use super::node::EXPIRED_IN_LINE;
+use super::own_time::own_time;
 use super::renewal::LOCKS_LOST;
 use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
 use super::side_call::OPTIONAL_FAILURES;
@@ -32,6 +33,7 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
         .ignoring_deadlines(handler.deadlines == Deadlines::Ignore)
         .with_call_plan(call_plan(&handler.steps))
         .counting(COUNTS)
+        .with_own_time(own_time(handler))
         .with_slow_after(circuits::slow_after(&handler.guards))
         .with_health(handler.health.as_ref().map(HealthSpec::declared));
     for step in &steps {

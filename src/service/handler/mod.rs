@@ -19,6 +19,7 @@ mod heartbeat;
 mod locked;
 mod merge;
 mod node;
+mod own_time;
 mod pool;
 mod program;
 mod renewal;

@@ -87,12 +87,12 @@ impl Variant {
     fn changed_to(&self, file: Value, changes: &mut [Change], registry: &Registry) -> Option<Self> {
         let changed = Self::of(file, registry)?;
         keep_timeouts(changes, &self.scenario, &changed.scenario);
-        if changes.iter().all(|change| change.kept_timeout.is_none()) {
+        if changes.iter().all(|change| change.kept_timeouts.is_empty()) {
             return Some(changed);
         }
 
         let mut file = changed.draft.file.clone();
-        for kept in changes.iter().filter_map(|change| change.kept_timeout.as_ref()) {
+        for kept in changes.iter().flat_map(|change| &change.kept_timeouts) {
             set(&mut file, &kept.pointer, kept.value.clone());
         }
         Self::of(file, registry)

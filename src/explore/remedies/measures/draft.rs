@@ -262,8 +262,12 @@ impl Draft {
         }
 
         for made in &mut self.changes[first..] {
-            *made =
-                Change { edit: made.edit.clone(), action: made.action.clone(), kept_timeout: None, ..change.clone() };
+            *made = Change {
+                edit: made.edit.clone(),
+                action: made.action.clone(),
+                kept_timeouts: Vec::new(),
+                ..change.clone()
+            };
         }
     }
 

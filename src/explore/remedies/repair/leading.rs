@@ -14,7 +14,7 @@ use crate::pool::Pool;
 use crate::remedies::change::{Change, Relevance, edits};
 use crate::remedies::measures::{Draft, Profile, at_place_of, usual_repairs};
 use crate::remedies::path::causes_of;
-use crate::remedies::patience::{keep_timeouts, may_raise_timeout};
+use crate::remedies::patience::{has_default_timeout, keep_timeouts};
 use crate::remedies::strain::with_length;
 use crate::remedies::trial::{FailingFile, HEALTHY_REQUESTS, Original, healthy_file};
 use crate::weaknesses::seconds;
@@ -53,7 +53,7 @@ pub(crate) fn leading_proposals(failing: &FailingFile<'_>, registry: &Registry, 
                 !it.isolates || it.endpoint.is_none() || cause.endpoint.is_none() || it.endpoint == cause.endpoint
             });
 
-            if changes.iter().any(|change| may_raise_timeout(change, &draft.file))
+            if has_default_timeout(&draft.file)
                 && let Ok(changed) = Scenario::read(&Document::without_text(&changed.file), registry)
             {
                 keep_timeouts(&mut changes, scenario, &changed);

@@ -9,6 +9,7 @@ use partita_kernel::{Span, Time, stable_hash};
 
 use super::RETRANSMISSIONS;
 use super::stall::{HeldPacket, Stall, StallId, WireLoss};
+use crate::calls::call_packet::CallPacket;
 use crate::core::Core;
 use crate::event::{Body, Event, Packet, class};
 use crate::network::link_faults::Letter;
@@ -179,8 +180,28 @@ impl Core {
         }
 
         for id in closed {
-            let stall = self.take_stall(id);
-            stall.line.iter().for_each(|held| self.give_up_packet(held.packet, stall.loss));
+            let mut stall = self.take_stall(id);
+            for held in std::mem::take(&mut stall.line) {
+                if id.from == node && self.outlives_process(held.packet) {
+                    stall.line.push_back(held);
+                } else {
+                    self.give_up_packet(held.packet, stall.loss);
+                }
+            }
+            if !stall.line.is_empty() {
+                self.keep_stall(id, stall);
+            }
+        }
+    }
+
+    /// Whether a packet still reaches the caller after its sender has crashed. A reset belongs to the kernel, which only a silent crash
+    /// stops. A refusal survives that too, because the caller goes on sending a request that nobody has acknowledged.
+    fn outlives_process(&self, packet: Packet) -> bool {
+        match self.call_packet(packet) {
+            CallPacket::Answer { result: Err(error), .. } => {
+                error.certainly_not_done() || !self.is_silent(packet.from)
+            }
+            _ => false,
         }
     }
 

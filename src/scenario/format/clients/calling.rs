@@ -20,7 +20,7 @@ pub const DRIVER_FIELDS: [&str; 4] = ["attempts", "attempt_timeout", "backoff", 
 /// A remedy tunes a driver, but it does not give one to a client in passing.
 const OF_DRIVER: Tuning = Tuning::AddedOnlyWith("attempts");
 
-const USUAL_TIMEOUT: Span = Span::from_secs(1);
+pub(crate) const USUAL_TIMEOUT: Span = Span::from_secs(1);
 
 pub(super) struct Calling {
     pub(super) timeout: Span,
@@ -55,7 +55,7 @@ pub(super) fn calling(fields: &mut Fields<'_>, policies: &Policies) -> Option<Ca
     let timeout = fields.optional(
         "timeout",
         "The time after which the outcome of an operation is unknown. The default grows to the time that `guards` or the attempts \
-         of a driver can take.",
+         of a driver can take, and beyond the steps, waits and timeouts of the services behind it.",
         positive_duration().role(Role::Timeout),
         usual_timeout.to_string(),
     );

@@ -1,0 +1,61 @@
+//! The default `timeout` of a client, which cuts nothing short that the design states.
+//!
+//! A client that left after its usual second would blame a service whose work takes two, or whose fallback comes after a timeout of
+//! one.
+
+use partita_kernel::Span;
+
+use crate::format::clients::USUAL_TIMEOUT;
+use crate::format::guards::{LONGEST_DEFAULT_TIMEOUT, time_for_guards};
+use crate::model::scenario::Scenario;
+
+/// A service's own steps count this many times, to leave room for a queue.
+const ROOM_FOR_STEPS: u64 = 2;
+
+/// Raises the timeout of each client that states none, if its service may take a second or longer.
+pub(super) fn raise_defaults(scenario: &mut Scenario) {
+    let mut known = vec![None; scenario.services.len()];
+    for index in 0..scenario.clients.len() {
+        if scenario.clients[index].written.has_written_timeout {
+            continue;
+        }
+        let stated = stated_time(scenario, scenario.clients[index].service, &mut known);
+        if stated < USUAL_TIMEOUT {
+            continue;
+        }
+
+        let client = &mut scenario.clients[index];
+        let attempt = (stated + USUAL_TIMEOUT).min(LONGEST_DEFAULT_TIMEOUT);
+        let with_guards =
+            client.written.guarded.as_ref().map_or(attempt, |(guards, _)| time_for_guards(guards, attempt));
+        client.written.timeout = client.written.timeout.max(with_guards);
+        scenario.resolved["clients"][&client.name]["timeout"] = client.written.timeout.to_string().into();
+    }
+}
+
+/// Returns the time in which a service answers by its settings: its own steps, and its slowest call.
+fn stated_time(scenario: &Scenario, service: usize, known: &mut [Option<Span>]) -> Span {
+    if let Some(time) = known[service] {
+        return time;
+    }
+    // A circle of calls adds nothing the second time.
+    known[service] = Some(Span::ZERO);
+
+    let declaration = scenario.services[service].what.declaration();
+    let mut slowest_call = Span::ZERO;
+    for call in declaration.calls().iter().filter(|call| declaration.takes_from() != Some(&call.service)) {
+        let Some(callee) = scenario.routes.place(&call.service) else { continue };
+        slowest_call = slowest_call.max(call.patience.unwrap_or_else(|| stated_time(scenario, callee, known)));
+    }
+
+    // Some queues answer only when a worker has finished.
+    if declaration.reports_completion() && !declaration.notifies() {
+        for &worker in scenario.routes.workers(service) {
+            slowest_call = slowest_call.max(stated_time(scenario, worker, known));
+        }
+    }
+
+    let time = declaration.own_time().times(ROOM_FOR_STEPS) + slowest_call;
+    known[service] = Some(time);
+    time
+}
