@@ -1,11 +1,9 @@
-//! The writer of `--repair` turns any file into any other design: its output parses to that design, and keeps the encoding.
+//! The writer of `--repair` turns any file into any other design: its output parses to that design, and keeps the line ends.
 //!
 //! An input is the old file and the new one, with a form feed between them. The writer is private, so its sources are included.
 
 #![no_main]
 
-#[path = "../../src/cli/encoding.rs"]
-mod encoding;
 #[path = "../../src/course/edits/references.rs"]
 mod references;
 #[path = "../../src/course/edits/text.rs"]
@@ -31,13 +29,10 @@ fn with_base(document: &Document) -> Option<Value> {
 }
 
 /// Writes a value over an old file, and returns the result as it is read back.
-fn written(bytes: &[u8], old: &Document, wanted: &Value) -> Document {
-    let output = encoding::encoded_like(bytes, &text::rewritten(old, wanted));
-    let new = parsed(&output).expect("the output parses");
+fn written(old: &Document, wanted: &Value) -> Document {
+    let output = text::rewritten(old, wanted);
+    let new = parsed(output.as_bytes()).expect("the output parses");
     assert_eq!(new.tree().to_value(), *wanted);
-
-    let has_mark = |bytes: &[u8]| encoding::in_utf8(bytes.to_vec()) != bytes;
-    assert_eq!(has_mark(&output), has_mark(bytes));
 
     let has_bare_line_feed = |document: &Document| document.source().text.replace("\r\n", "").contains('\n');
     assert!(!old.source().text.contains("\r\n") || has_bare_line_feed(old) || !has_bare_line_feed(&new));
@@ -54,15 +49,15 @@ fn check(bytes: &[u8], edited: &[u8]) -> Option<()> {
     let old = parsed(bytes)?;
     let own = old.tree().to_value();
     own.get("version").or(own.get("extends"))?;
-    assert_eq!(encoding::encoded_like(bytes, &text::rewritten(&old, &own)), bytes);
+    assert_eq!(text::rewritten(&old, &own), old.source().text);
 
     let mut wanted = parsed(edited)?.tree().to_value();
     wanted.get("version")?;
-    written(bytes, &old, &wanted);
+    written(&old, &wanted);
 
     let assembled = with_base(&old)?;
     if is_repair(&assembled, &wanted) {
-        let new = written(bytes, &old, &references::own_part(&own, &assembled, &wanted));
+        let new = written(&old, &references::own_part(&own, &assembled, &wanted));
         assert_eq!(differences(&with_base(&new)?, &wanted), []);
     }
 

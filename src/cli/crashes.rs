@@ -10,7 +10,7 @@ use crate::check::{Verdict, by_number, counted};
 use crate::explore::{CrashPoint, CrashPoints, crash_points_and_rest};
 use crate::kernel::Span;
 use crate::load::Outcome;
-use crate::report::{Caveats, explanation_of_check, named_request, request_id};
+use crate::report::{Caveats, columns, explanation_of_check, left_aligned, named_request, request_id};
 use crate::scenario::{Registry, Run, duration};
 
 use super::ending::{INTERRUPTED, interrupted};
@@ -149,11 +149,11 @@ fn story(found: &CrashPoints, left_out: usize, explanations: &BTreeMap<String, S
             ]
         })
         .collect();
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or_default();
+    let width = |column: usize| rows.iter().map(|row| columns(&row[column])).max().unwrap_or_default();
     let widths = [0, 1, 2].map(width);
     for [after, node, step, result] in &rows {
-        let [one, two, three] = widths;
-        text += &format!("  +{after:<one$}  {node:<two$}  {step:<three$}  {result}\n");
+        let cells = [left_aligned(after, widths[0]), left_aligned(node, widths[1]), left_aligned(step, widths[2])];
+        text += &format!("  +{}  {result}\n", cells.join("  "));
     }
     let refuting: Vec<_> = crashes.iter().filter(|crash| !crash.refuted.is_empty()).collect();
     let what = if already.is_empty() { "the hypothesis" } else { "anything else" };

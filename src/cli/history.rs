@@ -31,7 +31,6 @@ use crate::kernel::Gather;
 use crate::load::History;
 
 use super::destinations::{self, Destination};
-use super::encoding::in_utf8;
 use super::output::{CommandError, Output};
 use super::{inputs, writing};
 use contract::{Contract, allowed};
@@ -477,7 +476,7 @@ impl HistoryArguments {
     }
 
     fn judge(&self, path: &Path, task: Inquiry, budget: Budget) -> Result<Judged, CommandError> {
-        let bytes = in_utf8(inputs::read_file_or_stdin(path)?);
+        let bytes = inputs::read_file_or_stdin(path)?;
         let format = self.input_format.map(|format| match format {
             FormatName::Jsonl => Format::Jsonl,
             FormatName::Edn => Format::Edn,

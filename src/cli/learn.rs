@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::{Map, Value};
 
 use crate::kernel::Gather;
-use crate::report::{shell_word, wrap};
+use crate::report::{columns, left_aligned, shell_word, wrap};
 
 use super::output::{CommandError, Output};
 use super::{courses, files};
@@ -149,10 +149,10 @@ fn literal(text: &str) -> String {
 /// A line for each lesson, the routes through them, and where to get the playground.
 fn contents(taught: &Taught<'_>, width: usize) -> String {
     let course = &taught.course;
-    let widest = course.lessons.iter().map(|lesson| lesson.title.chars().count()).max().unwrap_or_default();
+    let widest = course.lessons.iter().map(|lesson| columns(&lesson.title)).max().unwrap_or_default();
     let row = |lesson: &Lesson| {
         let Lesson { number, title, minutes, .. } = lesson;
-        format!("{number:>3}  {title:<widest$}  {minutes:>2} min  {}\n", lesson.scenario())
+        format!("{number:>3}  {}  {minutes:>2} min  {}\n", left_aligned(title, widest), lesson.scenario())
     };
     let mut text: String = course.lessons.iter().map(row).collect();
     text.push('\n');

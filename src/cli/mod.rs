@@ -18,7 +18,6 @@ mod diagnostics;
 mod diff;
 mod discovery;
 mod drawn;
-mod encoding;
 mod ending;
 mod examples;
 mod explore;

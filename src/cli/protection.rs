@@ -7,7 +7,6 @@ use std::path::Path;
 use serde::de::IgnoredAny;
 
 use crate::explore::CorpusEntry;
-use crate::kernel::decode;
 
 use super::inputs::{self, LARGEST_FILE, STDIN};
 use super::layout::{self, Layout};
@@ -32,7 +31,7 @@ impl Valuable {
         }
         let is_readable = path.metadata().is_ok_and(|it| it.is_file() && it.len() <= LARGEST_FILE);
         let bytes = is_readable.then(|| fs::read(path).ok()).flatten()?;
-        let text = decode(&bytes).unwrap_or_else(|flawed| flawed.text.into());
+        let (text, ..) = encoding_rs::UTF_8.decode(&bytes);
         let text = text.trim_start();
         if CorpusEntry::parse(text.lines().next()?).is_ok() {
             return Some(Self::Corpus);

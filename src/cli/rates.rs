@@ -2,18 +2,16 @@
 
 use serde_json::{Value, json};
 
-use crate::kernel::{Span, decode, packed};
+use crate::kernel::{NotText, Span, decode};
 use crate::scenario::{duration, per_second};
 
 const MOST_ROWS: usize = 200_000;
 
 /// Returns the `rates` of a schedule. `name` is what messages call the file.
 pub(super) fn read(name: &str, bytes: &[u8]) -> Result<Value, String> {
-    if let Some(says) = packed(bytes) {
-        return Err(format!("{name}: {says}; save the sheet as CSV"));
-    }
-    // Only a header can have other characters than ASCII, so its encoding does not matter.
-    let text = decode(bytes).unwrap_or_else(|_| String::from_utf8_lossy(bytes));
+    let text = decode(bytes).map_err(|NotText { text, at, says }| {
+        format!("{name}, line {}: {says}; save the sheet as CSV in UTF-8", line_at(&text, at))
+    })?;
     let is_data = |line: &&str| line.trim_start_matches(['"', ' ']).starts_with(|c: char| c.is_ascii_digit());
     let sample = text.split(['\n', '\r']).find(is_data).unwrap_or_default();
     let delimiter = [b'\t', b';'].into_iter().find(|&it| sample.contains(char::from(it))).unwrap_or(b',');
@@ -127,7 +125,7 @@ mod tests {
         let files: [&[u8]; 6] = [
             b"0,2.5\n90,0",
             b"\xef\xbb\xbf\"time, s\",rate\r\n\"0\",\"2.5\",\r\n,,\r\n90s,0/s\r\n",
-            b"sep=;\nZeit;Auftr\xe4ge\n0:00:00;2,5\n00:01:30;0\n",
+            "sep=;\nZeit;Aufträge\n0:00:00;2,5\n00:01:30;0\n".as_bytes(),
             b"# measured\n0, 2.5\n\n90.0, 0.0\n",
             b"0,2.5\r90,0\r",
             &utf16,
@@ -156,5 +154,8 @@ mod tests {
         check("time,requests per minute\n0,600\n", "a.csv, line 2: plain numbers are seconds");
         check("rate,time\n5,0\n", "a.csv, line 2: the first column must have the times");
         check("time,rate\n", "a.csv has no rows");
+
+        let says = "a.csv, line 2: the file is not UTF-8 text: byte 16 is 0xe4; save the sheet as CSV in UTF-8";
+        assert_eq!(read("a.csv", b"sep=;\nZeit;Auftr\xe4ge\n0;2,5\n"), Err(says.to_owned()));
     }
 }

@@ -11,7 +11,6 @@ use crate::explore::remedies::design::RepairedDesign;
 use crate::scenario::{Document, ExpectedVerdict, Registry, Scenario};
 
 use super::destinations::Destination;
-use super::encoding::encoded_like;
 use super::files::{self, ChangedFile};
 use super::output::{CommandError, Output};
 use super::{backups, inputs};
@@ -98,7 +97,7 @@ impl RepairSource<'_> {
                 for (pointer, reference) in references::replaced(&old, &wanted) {
                     output.hint(&format!("note: {pointer} no longer refers to {reference}, so a sweep over that parameter does not reach it"));
                 }
-                return Ok((encoded_like(&bytes, &text), scenario));
+                return Ok((text.into_bytes(), scenario));
             }
         }
 
@@ -109,7 +108,7 @@ impl RepairSource<'_> {
         let scenario = self.read_back(&text, name, result).ok_or_else(|| {
             CommandError::usage(format!("error: {name} would not read as the repaired design, so it was not written; --format json lists the edits"))
         })?;
-        Ok((encoded_like(&bytes, &text), scenario))
+        Ok((text.into_bytes(), scenario))
     }
 
     /// Adjusts the paths of the base and of the schedules to the folder of the new file.

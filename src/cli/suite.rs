@@ -67,7 +67,7 @@ pub(super) fn suite(
         width: output.width,
     };
     let is_human = arguments.format == OutputFormat::Human;
-    let widest = names.iter().map(|name| name.chars().count()).max().unwrap_or_default();
+    let widest = names.iter().map(|name| crate::report::columns(name)).max().unwrap_or_default();
     let cases = runs::run_all(&names, &scenarios, &settings, |case| {
         if is_human {
             output.say(&summary::line(case, widest));

@@ -4,14 +4,6 @@ use super::edn::{Edn, EdnForm};
 use super::event::events;
 use super::forms::{Forms, Syntax};
 use super::imported::Format;
-use partita_kernel::packed;
-
-/// Returns advice for a binary file of a known type.
-pub(super) fn binary(bytes: &[u8]) -> Option<&'static str> {
-    let is_test = bytes.starts_with(b"JEPSEN");
-    packed(bytes)
-        .or(is_test.then_some("this is Jepsen's binary file of a whole test; its history is also in history.edn"))
-}
 
 /// Whether the beginning of a file is JSON whose first object is a Jepsen event.
 #[must_use]

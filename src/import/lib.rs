@@ -62,7 +62,8 @@ pub fn read_with_uncertainty(
     kind: ObjectKind,
     nil: Nil,
 ) -> Result<(Imported, Option<Span>), ReadError> {
-    if let Some(says) = content::binary(bytes) {
+    if bytes.starts_with(b"JEPSEN") {
+        let says = "this is Jepsen's binary file of a whole test; its history is also in history.edn";
         return Err(place("", Flaw::other(0, says)));
     }
     let text = &*decode(bytes).map_err(|NotText { text, at, says }| place(&text, Flaw::new(at, says)))?;

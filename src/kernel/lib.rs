@@ -31,7 +31,6 @@ pub use random::{Purpose, Stream, StreamClash, StreamName, Streams};
 pub use sampler::normal_quantile;
 pub use sampler::{Sampler, SamplerError};
 pub use table::Table;
-pub use text::packed;
 pub use text::{NotText, decode};
 pub use time::{Span, Time};
 pub use trace::{DecodedTrace, Fact, LabelId, Record, Trace, TraceError};

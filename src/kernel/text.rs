@@ -1,6 +1,11 @@
-//! Decoding of text files: UTF-8 or UTF-16, with or without a byte order mark.
+//! Decoding of text files: UTF-8, or UTF-16 with a byte order mark.
 
 use std::borrow::Cow;
+
+use encoding_rs::{DecoderResult, UTF_8};
+
+/// A decoder reads on only while its output has room for the longest character.
+const SPARE_BYTES: usize = 4;
 
 /// The error for bytes that are not valid text.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -13,7 +18,7 @@ pub struct NotText {
     pub says: String,
 }
 
-/// Decodes a text and drops its byte order mark. UTF-16 is recognised by that mark, or by a zero byte in the first character.
+/// Decodes a text and drops its byte order mark. A text without that mark is UTF-8.
 ///
 /// # Errors
 /// The first byte that belongs to no character.
@@ -25,60 +30,24 @@ pub struct NotText {
 /// assert_eq!(decode(b"\xff\xfe{\0}\0").unwrap(), "{}");
 /// ```
 pub fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, NotText> {
-    match bytes {
-        [0xef, 0xbb, 0xbf, rest @ ..] => utf_8(rest, 3).map(Cow::Borrowed),
-        [0xff, 0xfe, rest @ ..] => utf_16(rest, 2, u16::from_le_bytes).map(Cow::Owned),
-        [0xfe, 0xff, rest @ ..] => utf_16(rest, 2, u16::from_be_bytes).map(Cow::Owned),
-        [first, 0, ..] if *first != 0 => utf_16(bytes, 0, u16::from_le_bytes).map(Cow::Owned),
-        [0, second, ..] if *second != 0 => utf_16(bytes, 0, u16::from_be_bytes).map(Cow::Owned),
-        _ => utf_8(bytes, 0).map(Cow::Borrowed),
+    let (text, encoding, has_errors) = UTF_8.decode(bytes);
+    if !has_errors {
+        return Ok(text);
     }
-}
 
-/// The first bytes of compressed files, each with advice on how to unpack it.
-const PACKED: [(&[u8], &str); 5] = [
-    (b"\x1f\x8b", "this is compressed with gzip; unpack it first, as with `gunzip -k FILE`"),
-    (b"\x28\xb5\x2f\xfd", "this is compressed with zstd; unpack it first, as with `unzstd FILE`"),
-    (b"\xfd7zXZ\0", "this is compressed with xz; unpack it first, as with `unxz -k FILE`"),
-    (b"BZh", "this is compressed with bzip2; unpack it first, as with `bunzip2 -k FILE`"),
-    (b"PK\x03\x04", "this is a zip archive; unpack it first, as with `unzip FILE`"),
-];
+    // A file may contain U+FFFD itself, so only a decoder that stops at the first error finds its place.
+    let mut decoder = UTF_8.new_decoder();
+    let mut valid = String::with_capacity(text.len() + SPARE_BYTES);
+    let (result, read) = decoder.decode_to_string_without_replacement(bytes, &mut valid, true);
+    let DecoderResult::Malformed(length, read_beyond) = result else { unreachable!("the text has an error") };
+    let byte = read - usize::from(length + read_beyond);
 
-/// Returns advice on how to unpack a file, if its bytes are compressed.
-pub fn packed(bytes: &[u8]) -> Option<&'static str> {
-    PACKED.iter().find(|(start, _)| bytes.starts_with(start)).map(|&(_, says)| says)
-}
-
-/// Decodes UTF-8. `skipped` is the number of bytes before these in the file.
-fn utf_8(bytes: &[u8], skipped: usize) -> Result<&str, NotText> {
-    std::str::from_utf8(bytes).map_err(|error| {
-        let at = error.valid_up_to();
-        let says = format!("the file is not UTF-8 text: byte {} is 0x{:02x}", skipped + at, bytes[at]);
-        NotText { text: String::from_utf8_lossy(bytes).into_owned(), at, says }
-    })
-}
-
-fn utf_16(bytes: &[u8], skipped: usize, unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let (mut text, mut read, mut flaw) = (String::new(), skipped, None);
-    for character in char::decode_utf16(pairs.iter().copied().map(unit)) {
-        let character = character.unwrap_or_else(|_| {
-            flaw.get_or_insert((text.len(), read));
-            char::REPLACEMENT_CHARACTER
-        });
-        text.push(character);
-        read += 2 * character.len_utf16();
-    }
-    if !rest.is_empty() {
-        flaw.get_or_insert((text.len(), read));
-        text.push(char::REPLACEMENT_CHARACTER);
-    }
-    let Some((at, byte)) = flaw else { return Ok(text) };
-    Err(NotText {
-        text,
-        at,
-        says: format!("the file is not UTF-16 text: byte {byte} does not start a valid character"),
-    })
+    let says = if encoding == UTF_8 {
+        format!("the file is not UTF-8 text: byte {byte} is 0x{:02x}", bytes[byte])
+    } else {
+        format!("the file is not UTF-16 text: byte {byte} does not start a valid character")
+    };
+    Err(NotText { text: text.into_owned(), at: valid.len(), says })
 }
 
 #[cfg(test)]
@@ -96,15 +65,12 @@ mod tests {
 
         #[test]
         fn a_text_is_the_same_however_it_was_saved(text in "(\\{\\PC*)?") {
-            let (little, big) = (utf_16(&text, u16::to_le_bytes), utf_16(&text, u16::to_be_bytes));
             let marked = |mark: &[u8], text: &[u8]| [mark, text].concat();
             let saved = [
                 text.clone().into_bytes(),
                 marked(b"\xef\xbb\xbf", text.as_bytes()),
-                marked(b"\xff\xfe", &little),
-                marked(b"\xfe\xff", &big),
-                little,
-                big,
+                marked(b"\xff\xfe", &utf_16(&text, u16::to_le_bytes)),
+                marked(b"\xfe\xff", &utf_16(&text, u16::to_be_bytes)),
             ];
             for bytes in saved {
                 let read = decode(&bytes);
@@ -121,13 +87,15 @@ mod tests {
     #[test]
     fn the_first_byte_that_is_no_text_is_named() {
         let check = |bytes: &[u8], text: &str, says: &str| {
-            let at = text.find(char::REPLACEMENT_CHARACTER).expect("a flaw");
+            let at = text.rfind(char::REPLACEMENT_CHARACTER).expect("a flaw");
             let expected = NotText { text: text.to_owned(), at, says: format!("the file is not {says}") };
             assert_eq!(decode(bytes), Err(expected), "{bytes:?}");
         };
         check(b"ab\xe9", "ab\u{fffd}", "UTF-8 text: byte 2 is 0xe9");
         check(b"\xef\xbb\xbfab\xe9c", "ab\u{fffd}c", "UTF-8 text: byte 5 is 0xe9");
+        check(b"\xef\xbf\xbd\xe9", "\u{fffd}\u{fffd}", "UTF-8 text: byte 3 is 0xe9");
+        check(b"\xef\xbb", "\u{fffd}", "UTF-8 text: byte 0 is 0xef");
         check(b"\xff\xfea\0\0\xd8b\0", "a\u{fffd}b", "UTF-16 text: byte 4 does not start a valid character");
-        check(b"a\0b\0c", "ab\u{fffd}", "UTF-16 text: byte 4 does not start a valid character");
+        check(b"\xff\xfea\0b\0c", "ab\u{fffd}", "UTF-16 text: byte 6 does not start a valid character");
     }
 }

@@ -1,7 +1,8 @@
 //! The reader of a report: the width of the terminal, its colours, and the commands that were typed.
 
-use std::fmt::Write as _;
 use std::path::Path;
+
+use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
 use crate::check::Verdict;
 use crate::scenario::{Run, Scenario};
@@ -108,20 +109,21 @@ fn quoted_for_windows(word: &str) -> String {
 
 /// Writes prose in lines of at most `width` columns, each after `indent`.
 pub(crate) fn wrap(text: &mut String, prose: &str, indent: &str, width: usize) {
-    let mut line = String::new();
-    for word in prose.split_whitespace() {
-        if !line.is_empty() && indent.len() + line.chars().count() + 1 + word.chars().count() > width {
-            let _ = writeln!(text, "{indent}{line}");
-            line.clear();
-        }
-        if !line.is_empty() {
-            line.push(' ');
-        }
-        line.push_str(word);
+    let words: Vec<_> = prose.split_whitespace().collect();
+    if words.is_empty() {
+        return;
     }
-    if !line.is_empty() {
-        let _ = writeln!(text, "{indent}{line}");
-    }
+
+    // Paths and options such as `--dry-run` stay whole, so that they can be copied.
+    let options = Options::new(width)
+        .initial_indent(indent)
+        .subsequent_indent(indent)
+        .wrap_algorithm(WrapAlgorithm::FirstFit)
+        .word_separator(WordSeparator::AsciiSpace)
+        .word_splitter(WordSplitter::NoHyphenation)
+        .break_words(false);
+    text.push_str(&textwrap::fill(&words.join(" "), options));
+    text.push('\n');
 }
 
 #[cfg(test)]

@@ -14,7 +14,7 @@ use super::audience::{Audience, wrap};
 use super::figures::{quantity, words_of};
 use super::needed::needed_sentences;
 use super::prose::answered;
-use super::screen::{LINES, Part, fitted, height};
+use super::screen::{LINES, Part, columns, fitted, height};
 use super::served::served;
 use super::visible::Paint;
 
@@ -37,7 +37,7 @@ pub fn opening(scenario: &Scenario, seed: u64, audience: &Audience<'_>) -> Strin
     let paint = Paint(audience.colour);
     let name = format!("{}, seed {seed}", audience.scenario);
     let (title, width) = (&scenario.title, audience.width);
-    let room = width.saturating_sub(title.chars().count() + name.chars().count());
+    let room = width.saturating_sub(columns(title) + columns(&name));
     let mut text = match room {
         0 | 1 => {
             let mut lines = String::new();

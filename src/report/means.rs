@@ -10,7 +10,8 @@ use crate::explore::{Estimate, FigureMean, Summary, figure_name, pooled_quantile
 use super::dimensions::VariedColumns;
 use super::many::{PointSummary, SummarySubject, estimate};
 use super::paired::words;
-use super::table::line;
+use super::screen::{columns, left_aligned};
+use super::table::CsvTable;
 use super::values::integer;
 
 /// Returns an estimate in words, with its interval if it has one.
@@ -105,7 +106,7 @@ pub(super) fn write_means(
     listed: &[&FigureMean],
     figures: &[FigureMean],
 ) {
-    let Some(width) = listed.iter().map(|figure| figure.column.chars().count()).max() else { return };
+    let Some(width) = listed.iter().map(|figure| columns(&figure.column)).max() else { return };
 
     let _ = writeln!(text, "  mean per run, or quantile of all runs together, with its interval");
     for figure @ FigureMean { column, runs, without, .. } in listed {
@@ -115,7 +116,7 @@ pub(super) fn write_means(
             String::new()
         };
         let caveat = caveat(figure, figures).map_or_else(String::new, |caveat| format!("; {caveat}"));
-        let _ = writeln!(text, "    {column:<width$}  {}{without}{caveat}", estimated(figure));
+        let _ = writeln!(text, "    {}  {}{without}{caveat}", left_aligned(column, width), estimated(figure));
     }
     let _ = writeln!(text, "    confidence of each interval: {}%", subject.confidence * 1e2);
 }
@@ -143,7 +144,7 @@ pub(super) const COLUMNS: [&str; 8] =
 #[must_use]
 pub fn figures_table(subject: SummarySubject<'_>, points: &[PointSummary]) -> String {
     let varied = VariedColumns::of_points(points);
-    let mut table = line(varied.header(&["scenario"], &COLUMNS).into_iter());
+    let mut table = CsvTable::new(varied.header(&["scenario"], &COLUMNS));
     let end = |end: f64| if end.is_finite() { end.to_string() } else { String::new() };
     for (place, point) in points.iter().enumerate() {
         for figure in &point.summary.figures {
@@ -159,8 +160,8 @@ pub fn figures_table(subject: SummarySubject<'_>, points: &[PointSummary]) -> St
                 needed.map_or_else(String::new, |runs| runs.to_string()),
                 note(figure, &point.summary).unwrap_or_default(),
             ];
-            table += &line(varied.row(place, [subject.scenario.to_owned()], cells));
+            table.push(varied.row(place, [subject.scenario.to_owned()], cells));
         }
     }
-    table
+    table.into_text()
 }

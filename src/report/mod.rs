@@ -93,6 +93,8 @@ pub(crate) use price::{add_price, price_words};
 pub(crate) use remedies::json::remedies_document;
 #[cfg(feature = "cli")]
 pub(crate) use repaired::RepairReport;
+#[cfg(feature = "cli")]
+pub(crate) use screen::{columns, left_aligned};
 pub use shrunk::{failed_story, shrunk_story};
 pub(crate) use shrunk::{other_run_note, shrunk_steps};
 #[cfg(feature = "cli")]

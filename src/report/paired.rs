@@ -11,6 +11,7 @@ use crate::kernel::Span;
 use super::audience::shell_word;
 use super::figures::{rounded, share};
 use super::many::{estimate, percentages};
+use super::screen::{columns, left_aligned};
 use super::side_by_side::{changes_in_effect, with};
 use super::values::integer;
 
@@ -106,10 +107,10 @@ fn figures(text: &mut String, pair: Pair<'_>, paired: &Paired) {
     let interval = format!("{}% interval", pair.confidence * 1e2);
     let mut table = vec![["mean per run".to_owned(), "A".into(), "B".into(), "B - A".into(), interval]];
     table.extend(paired.figures.iter().map(cells));
-    let width = |column: usize| table.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
+    let width = |column: usize| table.iter().map(|row| columns(&row[column])).max().unwrap_or(0);
     let [name, a, b, difference] = [0, 1, 2, 3].map(width);
     for [column, one, other, by, interval] in &table {
-        let line = format!("{column:<name$}  {one:>a$}  {other:>b$}  {by:>difference$}  {interval}");
+        let line = format!("{}  {one:>a$}  {other:>b$}  {by:>difference$}  {interval}", left_aligned(column, name));
         let _ = writeln!(text, "{}", line.trim_end());
     }
     if paired.figures.iter().any(|figure| figure.is_clear) {
@@ -162,7 +163,7 @@ const COLUMNS: [&str; 8] =
 #[cfg(feature = "cli")]
 pub(crate) fn paired_table(points: &[(Vec<(String, String)>, Paired)], confidence: f64) -> String {
     let varied = super::dimensions::VariedColumns::of_values(points.iter().map(|(values, _)| values.as_slice()));
-    let mut table = super::table::line(varied.header(&[], &COLUMNS).into_iter());
+    let mut table = super::table::CsvTable::new(varied.header(&[], &COLUMNS));
     for (place, (_, paired)) in points.iter().enumerate() {
         let counts = paired.holding;
         let holding = counts.difference(confidence).map(|difference| PairedFigure {
@@ -185,10 +186,10 @@ pub(crate) fn paired_table(points: &[(Vec<(String, String)>, Paired)], confidenc
                 .chain(values)
                 .chain(ends)
                 .chain([is_clear.to_string()]);
-            table += &super::table::line(varied.row(place, [], cells));
+            table.push(varied.row(place, [], cells));
         }
     }
-    table
+    table.into_text()
 }
 
 /// The comparison as one JSON document.

@@ -1,5 +1,7 @@
 //! Reports that fit a screen: each part has shorter forms, and the least important part is shortened first.
 
+use unicode_width::UnicodeWidthStr;
+
 use crate::check::counted;
 use crate::kernel::Arrange;
 
@@ -84,9 +86,19 @@ pub(super) fn height(text: &str, width: usize) -> usize {
     text.lines().map(|line| columns(line).div_ceil(width.max(1)).max(1)).sum()
 }
 
-/// Returns the width of a line, not counting colour marks.
-pub(super) fn columns(line: &str) -> usize {
-    line.chars().filter(|c| !matches!(c, '\u{fdd0}'..='\u{fdef}')).count()
+/// Returns the width of a line in a terminal, not counting colour marks.
+pub(crate) fn columns(line: &str) -> usize {
+    line.split(|c| matches!(c, '\u{fdd0}'..='\u{fdef}')).map(UnicodeWidthStr::width).sum()
+}
+
+/// Pads a cell on the right to `width` columns. The padding of `format!` would count characters.
+pub(crate) fn left_aligned(cell: &str, width: usize) -> String {
+    cell.to_owned() + &" ".repeat(width.saturating_sub(columns(cell)))
+}
+
+/// Pads a cell on the left to `width` columns.
+pub(super) fn right_aligned(cell: &str, width: usize) -> String {
+    " ".repeat(width.saturating_sub(columns(cell))) + cell
 }
 
 /// Returns `1 more fault` or `2 more faults`.
@@ -108,6 +120,12 @@ pub(super) fn line(begins: &str, says: &str, width: usize) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn cells_are_padded_by_their_width_in_a_terminal() {
+        assert_eq!(left_aligned("漢字", 5), "漢字 ");
+        assert_eq!(right_aligned("e\u{301}", 2), " e\u{301}");
+    }
 
     #[test]
     fn the_least_important_part_gives_way_first() {

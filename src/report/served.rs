@@ -7,7 +7,7 @@ use crate::check::{ServedByPhase, ServedCounts, by_number, counted, served_by_co
 use crate::scenario::Run;
 
 use super::audience::wrap;
-use super::screen::Part;
+use super::screen::{self, Part, left_aligned, right_aligned};
 
 /// The largest number of clients that are shown.
 const CLIENTS: usize = 5;
@@ -106,7 +106,7 @@ fn unstarted(run: &Run) -> String {
 /// Writes columns, or a line for each row if there is no room for them.
 fn table(text: &mut String, lines: &[Vec<String>], width: usize) {
     let columns = lines[0].len();
-    let widest = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or_default();
+    let widest = |column: usize| lines.iter().map(|line| screen::columns(&line[column])).max().unwrap_or_default();
     let widths: Vec<usize> = (0..columns).map(widest).collect();
     if 2 + widths.iter().sum::<usize>() + 3 * (columns - 1) > width {
         for line in &lines[1..] {
@@ -117,9 +117,9 @@ fn table(text: &mut String, lines: &[Vec<String>], width: usize) {
         return;
     }
     for line in lines {
-        let mut written = format!("  {:<1$}", line[0], widths[0]);
+        let mut written = format!("  {}", left_aligned(&line[0], widths[0]));
         for (cell, width) in line.iter().zip(&widths).skip(1) {
-            let _ = write!(written, "   {cell:>width$}");
+            let _ = write!(written, "   {}", right_aligned(cell, *width));
         }
         let _ = writeln!(text, "{}", written.trim_end());
     }

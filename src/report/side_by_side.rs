@@ -13,6 +13,7 @@ use super::figures::{heading, label, quantity, value, words, words_of};
 use super::findings::Printer;
 use super::json::document;
 use super::prose::story_of;
+use super::screen::{columns, left_aligned, right_aligned};
 use super::text::broke;
 use super::visible::Paint;
 
@@ -225,10 +226,10 @@ fn verdict_in_table(run: &Run, check: &Check) -> String {
 
 /// Rows of cells, each column as wide as its widest cell.
 fn write_table(text: &mut String, rows: &[[String; 3]]) {
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0).min(WIDEST);
+    let width = |column: usize| rows.iter().map(|row| columns(&row[column])).max().unwrap_or(0).min(WIDEST);
     let (first, second) = (width(0), width(1));
     for [name, one, other] in rows {
-        let _ = writeln!(text, "{name:<first$}  {one:>second$}  {other}");
+        let _ = writeln!(text, "{}  {}  {other}", left_aligned(name, first), right_aligned(one, second));
     }
 }
 

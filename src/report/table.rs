@@ -29,7 +29,7 @@ pub fn results(runs: Runs<'_>, confidence: f64) -> String {
     appended.extend(has_omissions.then_some(Row::NOT_JUDGED));
     let columns = REST.into_iter().chain(measured.iter().copied()).chain(WITHIN).chain(appended.iter().copied());
     let varied = runs.varied();
-    let mut table = line(Runs::header(&varied, columns));
+    let mut table = CsvTable::new(Runs::header(&varied, columns));
     for row in runs.rows() {
         let [measured, appended] =
             [&measured, &appended].map(|columns| columns.iter().map(|column| cell(row.measure(column))));
@@ -39,9 +39,9 @@ pub fn results(runs: Runs<'_>, confidence: f64) -> String {
             within(row.served, (1e-9, 1.0), binomial, confidence),
         ];
         let cells = rest(row).into_iter().chain(measured).chain(within.into_iter().flatten()).chain(appended);
-        table += &runs.line(&varied, row, cells);
+        table.push(runs.labelled(&varied, row, cells));
     }
-    table
+    table.into_text()
 }
 
 /// Whether, judging by this run, a column belongs at the end of the table.
@@ -76,7 +76,7 @@ const SERIES: [&str; 10] = [
 pub fn series(runs: Runs<'_>, bucket: Span) -> String {
     let varied = runs.varied();
     let of_replicas = runs.replica_columns();
-    let mut table = line(Runs::header(&varied, SERIES.into_iter().chain(of_replicas.iter().copied())));
+    let mut table = CsvTable::new(Runs::header(&varied, SERIES.into_iter().chain(of_replicas.iter().copied())));
     let seconds = bucket.as_nanos() as f64 / 1e9;
     for row in runs.rows() {
         let own = runs.exports_of(row).into_iter().flat_map(|exports| &exports.replica_columns);
@@ -95,10 +95,10 @@ pub fn series(runs: Runs<'_>, bucket: Span) -> String {
 
             let millionths = of_replicas.iter().map(|column| *own.get(column)?.get(number as usize)?);
             let levels = millionths.map(|level| level.map_or_else(String::new, |it| (it as f64 / 1e6).to_string()));
-            table += &runs.line(&varied, row, cells.chain(levels));
+            table.push(runs.labelled(&varied, row, cells.chain(levels)));
         }
     }
-    table
+    table.into_text()
 }
 
 const REQUESTS: [&str; 10] = [
@@ -119,7 +119,7 @@ const REQUESTS: [&str; 10] = [
 pub fn requests(runs: Runs<'_>) -> String {
     let varied = runs.varied();
     let further = if runs.exports.is_some() { &Exports::REQUEST_COLUMNS[..] } else { &[] };
-    let mut table = line(Runs::header(&varied, REQUESTS.into_iter().chain(further.iter().copied())));
+    let mut table = CsvTable::new(Runs::header(&varied, REQUESTS.into_iter().chain(further.iter().copied())));
     for row in runs.rows() {
         let own = runs.exports_of(row).map_or(&[][..], |exports| &exports.request_cells);
         for (place, asked) in row.requests.iter().enumerate() {
@@ -138,10 +138,10 @@ pub fn requests(runs: Runs<'_>) -> String {
                 is_warm_up(row, asked.intended_ns),
             ];
             let further = own.get(place).cloned().unwrap_or_default().into_iter().take(further.len());
-            table += &runs.line(&varied, row, cells.into_iter().chain(further));
+            table.push(runs.labelled(&varied, row, cells.into_iter().chain(further)));
         }
     }
-    table
+    table.into_text()
 }
 
 /// Whether an instant lies in the warm-up of a run, which no figure counts; empty if its length was not kept.
@@ -201,9 +201,9 @@ impl<'a> Runs<'a> {
         varied.header(&["scenario", "seed"], &rest.collect::<Vec<_>>()).into_iter()
     }
 
-    /// Returns the line of a run with these cells after those that identify it: scenario, seed and varied values.
-    fn line(self, varied: &VariedColumns, row: &Row, cells: impl Iterator<Item = String>) -> String {
-        line(varied.row(row.point, [self.scenario.to_owned(), row.seed.to_string()], cells))
+    /// Returns the row of a run with these cells after those that identify it: scenario, seed and varied values.
+    fn labelled(self, varied: &VariedColumns, row: &Row, cells: impl Iterator<Item = String>) -> Vec<String> {
+        varied.row(row.point, [self.scenario.to_owned(), row.seed.to_string()], cells).collect()
     }
 }
 
@@ -262,16 +262,29 @@ fn cell(measure: Measure) -> String {
     }
 }
 
-pub(super) fn line(cells: impl Iterator<Item = String>) -> String {
-    cells.map(|cell| quoted(&super::visible(&cell))).collect::<Vec<_>>().join(",") + "\n"
-}
+/// A table in CSV (RFC 4180), with line feeds.
+pub(super) struct CsvTable(csv::Writer<Vec<u8>>);
 
-/// Quotes a cell by RFC 4180. A cell that a spreadsheet would evaluate as a formula gets a leading apostrophe.
-fn quoted(cell: &str) -> String {
-    if is_formula(cell) {
-        return quoted(&format!("'{cell}"));
+impl CsvTable {
+    pub(super) fn new(header: impl IntoIterator<Item = String>) -> Self {
+        let mut table = Self(csv::WriterBuilder::new().flexible(true).from_writer(Vec::new()));
+        table.push(header);
+        table
     }
-    if cell.contains([',', '"', '\n', '\r']) { format!("\"{}\"", cell.replace('"', "\"\"")) } else { cell.to_owned() }
+
+    /// Adds a row. A cell that a spreadsheet would evaluate as a formula gets a leading apostrophe.
+    pub(super) fn push(&mut self, cells: impl IntoIterator<Item = String>) {
+        let cells = cells.into_iter().map(|cell| {
+            let cell = super::visible(&cell);
+            if is_formula(&cell) { format!("'{cell}") } else { cell.into_owned() }
+        });
+        self.0.write_record(cells).expect("writing to memory cannot fail");
+    }
+
+    pub(super) fn into_text(self) -> String {
+        let bytes = self.0.into_inner().expect("writing to memory cannot fail");
+        String::from_utf8(bytes).expect("the cells are UTF-8")
+    }
 }
 
 /// Whether a spreadsheet would evaluate a cell as a formula. Numbers and quantities such as `-20ms` do not count.
@@ -303,7 +316,9 @@ mod tests {
 
     #[test]
     fn cells_are_texts_for_every_reader() {
-        let check = |cell: &str, expected: &str| assert_eq!(quoted(cell), expected, "{cell}");
+        let check = |cell: &str, expected: &str| {
+            assert_eq!(CsvTable::new([cell.to_owned()]).into_text(), format!("{expected}\n"))
+        };
         check("plain", "plain");
         check("a,b", "\"a,b\"");
         check("he said \"no\"\nand left", "\"he said \"\"no\"\"\nand left\"");

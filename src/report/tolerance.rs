@@ -9,7 +9,8 @@ use crate::explore::{Endurance, Estimate, TestedPoint, ToleranceResult};
 
 use super::audience::shell_word;
 use super::many::{SummarySubject, estimate, group, name, percent};
-use super::table::line;
+use super::screen::{columns, right_aligned};
+use super::table::CsvTable;
 use super::values::{integer, nanos_or_never, plain as text_of};
 
 /// How wide the bar of a rate of 100% is.
@@ -19,7 +20,7 @@ const BAR: f64 = 40.0;
 #[must_use]
 pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult) -> String {
     let mut text = format!("{}: how much of {} is tolerated?\n\n", subject.scenario, tolerance.pointer);
-    let width = tolerance.points.iter().map(|point| plain(point).chars().count()).max().unwrap_or(0);
+    let width = tolerance.points.iter().map(|point| columns(&plain(point))).max().unwrap_or(0);
     for point in &tolerance.points {
         let rate = point.holding.map_or(0.0, |holding| holding.value);
         let bar = "#".repeat((rate * BAR) as usize);
@@ -31,8 +32,8 @@ pub fn tolerance_story(subject: SummarySubject<'_>, tolerance: &ToleranceResult)
         };
         let _ = writeln!(
             text,
-            "  {:>width$}  {:<10} {share:>6} of {runs:<9} |{bar:<40}|{ignored}",
-            plain(point),
+            "  {}  {:<10} {share:>6} of {runs:<9} |{bar:<40}|{ignored}",
+            right_aligned(&plain(point), width),
             point.endurance.name()
         );
     }
@@ -146,7 +147,7 @@ const COLUMNS: [&str; 11] = [
 pub fn tolerance_table(tolerance: &ToleranceResult) -> String {
     let quantiles = tolerance.points.iter().map(|point| point.summary.quantiles.as_slice()).max_by_key(|of| of.len());
     let names = quantiles.unwrap_or_default().iter().map(|&(share, _)| format!("{}_ns", name(share)));
-    let mut table = line(COLUMNS.map(str::to_owned).into_iter().chain(names.clone()));
+    let mut table = CsvTable::new(COLUMNS.map(str::to_owned).into_iter().chain(names.clone()));
     for point in &tolerance.points {
         let count = |verdict: &str| point.summary.verdicts.get(verdict).copied().unwrap_or(0);
         let first = [
@@ -161,9 +162,9 @@ pub fn tolerance_table(tolerance: &ToleranceResult) -> String {
             |&(_, nanos): &(f64, u64)| if nanos == u64::MAX { "inf".to_owned() } else { nanos.to_string() };
         let quantiles = point.summary.quantiles.iter().map(quantile);
         let rest = quantiles.chain(std::iter::repeat(String::new())).take(names.len());
-        table += &line(first.into_iter().chain(intervals).chain(rest));
+        table.push(first.into_iter().chain(intervals).chain(rest));
     }
-    table
+    table.into_text()
 }
 
 /// Returns the cells of an estimate and its bounds. Missing and infinite values are empty.

@@ -86,12 +86,12 @@ fn what_is_no_scenario_is_refused() {
 #[test]
 fn a_scenario_is_the_same_however_it_was_saved() {
     let folder = Folder::new("saved");
-    let utf_16 = |mark: &[u8]| [mark, &SMALL.encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>()].concat();
+    let utf_16 = format!("\u{feff}{SMALL}").encode_utf16().flat_map(u16::to_le_bytes).collect();
     folder.write("small.json", SMALL);
     let digest = folder.digest("run small.json");
     let marked = [b"\xef\xbb\xbf", SMALL.as_bytes()].concat();
     let typed = SMALL.replace("\"2ms\"", "\"2000 \u{b5}s\"").replace("\"1s\"", "\"1000\u{a0}ms\"").into_bytes();
-    for saved in [marked, utf_16(b"\xff\xfe"), utf_16(b""), typed] {
+    for saved in [marked, utf_16, typed] {
         folder.write("saved.json", saved);
         assert_eq!(folder.digest("run saved.json"), digest);
     }

@@ -43,19 +43,17 @@ fn a_bad_target_is_refused_before_the_work() {
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
-fn a_file_is_repaired_in_place_and_keeps_its_encoding() {
-    let encodings: [fn(&str) -> Vec<u8>; 2] = [
-        |text| format!("\u{feff}{}", text.replace('\n', "\r\n")).into_bytes(),
-        |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
-    ];
-    for encode in encodings {
+fn a_file_is_repaired_in_place_in_utf_8_and_keeps_its_line_ends() {
+    let for_windows = TINY.replace('\n', "\r\n");
+    let utf_16 = format!("\u{feff}{TINY}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for (text, saved) in [(for_windows.as_str(), format!("\u{feff}{for_windows}").into_bytes()), (TINY, utf_16)] {
         let folder = Folder::new("whole-in-place");
-        folder.write("a.json", encode(TINY)).check("weaknesses a.json", 1, "--repair repaired.json", "");
+        folder.write("a.json", &saved).check("weaknesses a.json", 1, "--repair repaired.json", "");
 
         for says in ["1 repair, written to a.json", "No repair was made"] {
             assert!(folder.run("weaknesses a.json --repair a.json", 0).stdout.starts_with(says));
-            assert_eq!(folder.bytes("a.json"), encode(&TINY.replace(r#""guards": []"#, BALANCED)));
-            assert_eq!(folder.bytes("a.json.bak"), encode(TINY));
+            assert_eq!(folder.bytes("a.json"), text.replace(r#""guards": []"#, BALANCED).as_bytes());
+            assert_eq!(folder.bytes("a.json.bak"), saved);
             assert_eq!(folder.files("."), ["a.json", "a.json.bak"]);
         }
     }

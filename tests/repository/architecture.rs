@@ -36,7 +36,7 @@ const NEIGHBOURS: [(&str, &str); 5] =
 const STRANGERS: [(&str, &str); 4] = [("load", "store"), ("check", "store"), ("store", "fault"), ("call", "fault")];
 
 /// The modules that may use a crate; `docs/internals/dependencies.md` has the reasons.
-const CRATES: [(&str, &[&str]); 21] = [
+const CRATES: [(&str, &[&str]); 24] = [
     ("libm", &["kernel", "call", "service", "explore", "report"]),
     ("rand_chacha", &["kernel"]),
     ("petgraph", &["host", "check", "scenario"]),
@@ -48,6 +48,9 @@ const CRATES: [(&str, &[&str]); 21] = [
     ("proptest", &["property"]),
     ("hdrhistogram", &["explore"]),
     ("strsim", &["scenario"]),
+    ("encoding_rs", &["kernel", "cli"]),
+    ("textwrap", &["report"]),
+    ("unicode_width", &["report"]),
     ("tempfile", &["property"]),
     ("nix", &["tracer"]),
     ("postcard", &["tracer"]),
@@ -56,7 +59,7 @@ const CRATES: [(&str, &[&str]); 21] = [
     ("clap_complete", &["cli"]),
     ("clap_mangen", &["cli"]),
     ("quick_xml", &["cli"]),
-    ("csv", &["cli"]),
+    ("csv", &["report", "cli"]),
     ("ctrlc", &["cli"]),
     ("indicatif", &["cli"]),
     ("annotate_snippets", &["cli"]),

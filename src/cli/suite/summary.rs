@@ -5,11 +5,11 @@ use std::fmt::Write as _;
 use serde_json::{Value, json};
 
 use crate::check::counted;
-use crate::report::integer;
+use crate::report::{integer, left_aligned};
 
 use super::case::{CaseStatus, SuiteCase, count};
 
-/// Returns the line of one scenario, with its name padded to `widest` characters, and a line for each of its warnings.
+/// Returns the line of one scenario, with its name padded to `widest` columns, and a line for each of its warnings.
 pub(super) fn line(case: &SuiteCase, widest: usize) -> String {
     let mark = match case.status {
         CaseStatus::Passed => "ok",
@@ -18,7 +18,7 @@ pub(super) fn line(case: &SuiteCase, widest: usize) -> String {
         CaseStatus::Skipped => "skipped",
     };
     let warnings: String = case.warnings.iter().map(|warning| format!("         warning: {warning}\n")).collect();
-    format!("{mark:<7}  {:<widest$}  {}\n{warnings}", case.name, case.message())
+    format!("{mark:<7}  {}  {}\n{warnings}", left_aligned(&case.name, widest), case.message())
 }
 
 /// Returns the details of the scenarios that have not passed, and the totals.

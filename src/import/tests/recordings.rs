@@ -173,7 +173,6 @@ fn what_a_file_is_instead_of_a_history_is_said() {
         let error = read(bytes, None, ObjectKind::Register, Nil::Value).expect_err("no history");
         assert_eq!((error.to_string().as_str(), error.is_other), (expected, true));
     };
-    check(b"\x1f\x8b\x08\0", "1:1: this is compressed with gzip; unpack it first, as with `gunzip -k FILE`");
     check(b"JEPSEN\0\0\xff", "1:1: this is Jepsen's binary file of a whole test; its history is also in history.edn");
     check(b"{:valid? true, :stats {}}", "1:1: these are the results of a test, not its history");
     check(b"{\"version\": 1, \"services\": {}}", "1:1: this is a scenario, not a history: `partita run` runs it");

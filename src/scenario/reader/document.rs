@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde_json::Value;
 
-use partita_kernel::{NotText, decode, packed};
+use partita_kernel::{NotText, decode};
 
 use crate::reader::origins::{Excerpt, Origins};
 use crate::reader::parse::{SyntaxError, parse};
@@ -55,10 +55,9 @@ impl Document {
     /// Parses the bytes of a file as they are, without a migration. The error is the first invalid byte, the first syntax error, or
     /// all duplicate keys.
     pub(crate) fn parse_plain(name: impl Into<String>, bytes: &[u8]) -> Result<Self, Problems> {
-        let (text, flaws) = match (packed(bytes), decode(bytes)) {
-            (Some(says), _) => (String::new(), vec![SyntaxError { span: 0..0, says: says.into(), label: None }]),
-            (None, Ok(text)) => (text.into_owned(), Vec::new()),
-            (None, Err(NotText { text, at, says })) => {
+        let (text, flaws) = match decode(bytes) {
+            Ok(text) => (text.into_owned(), Vec::new()),
+            Err(NotText { text, at, says }) => {
                 let span = at..at + char::REPLACEMENT_CHARACTER.len_utf8();
                 (text, vec![SyntaxError { span, says, label: Some("save the file as UTF-8".into()) }])
             }
@@ -461,9 +460,9 @@ mod tests {
     }
 
     #[test]
-    fn packed_files_are_named() {
+    fn packed_files_are_no_text() {
         let problems = Document::parse_plain("a.json.gz", b"\x1f\x8b\x08\0\0").expect_err("it is packed").to_string();
-        assert!(problems.contains("this is compressed with gzip; unpack it first"), "{problems}");
+        assert!(problems.contains("the file is not UTF-8 text: byte 1 is 0x8b"), "{problems}");
     }
 
     #[test]
