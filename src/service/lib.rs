@@ -14,10 +14,9 @@ use partita_kernel::stable_hash;
 
 pub use cache::{Cache, CacheBeside, CacheBesideNode, CacheBesideTimer, CacheNode, CacheTimer, CacheWrites};
 pub use circuits::CircuitState;
-pub use handler::{Aside, Deadlines, Handler, HandlerNode, HandlerStep, HandlerTimer, Work};
 pub use handler::{
-    CallStep, ConsumerSpec, EndpointName, GeneratedKind, HandlerSpec, HealthSpec, HeartbeatSpec, KeyChoice,
-    LONG_POLL, LockSpec, SideCall, StepSpec, UndoSpec,
+    Aside, CallStep, ConsumerSpec, Deadlines, EndpointName, GeneratedKind, Handler, HandlerNode, HandlerStep,
+    HandlerTimer, HealthSpec, HeartbeatSpec, KeyChoice, LONG_POLL, LockSpec, SideCall, UndoSpec, Work,
 };
 
 /// Returns a call site for a replica's calls to a service; `None` if there is no such service.

@@ -11,7 +11,7 @@ use super::renewal::LOCKS_LOST;
 use super::saga::{COMPENSATIONS, FAILED_COMPENSATIONS};
 use super::side_call::OPTIONAL_FAILURES;
 use super::strand::FAIL_STEPS;
-use super::{CallStep, Deadlines, GeneratedKind, HandlerSpec, HealthSpec, StepSpec};
+use super::{CallStep, Deadlines, GeneratedKind, Handler, HandlerStep, HealthSpec};
 use crate::circuits;
 
 /// What every handler may count.
@@ -24,8 +24,8 @@ const COUNTS: [&str; 6] = [
     EXPIRED_AT_WORK,
 ];
 
-pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
-    let steps = StepSpec::flattened(&handler.steps);
+pub(super) fn declaration(handler: &Handler) -> Declaration {
+    let steps = HandlerStep::flattened(&handler.steps);
     let mut declaration = Declaration::of(handler)
         .tracing_writes()
         .router()
@@ -36,28 +36,29 @@ pub(super) fn declaration(handler: &HandlerSpec) -> Declaration {
         .with_health(handler.health.as_ref().map(HealthSpec::declared));
     for step in &steps {
         declaration = match step {
-            StepSpec::Call(call) => with_call(declaration, call),
-            StepSpec::Locked(call, _) => with_call(declaration, call)
+            HandlerStep::Call(call) => with_call(declaration, call),
+            HandlerStep::Locked(call, _) => with_call(declaration, call)
                 .with_locks([call.service.clone()])
                 .counting([LOCK_WAITS_EXPIRED])
                 .counting(call.lock.and_then(|lock| lock.renew_every).map(|_| LOCKS_LOST)),
-            StepSpec::ByEndpoint(branches, _) => {
+            HandlerStep::ByEndpoint(branches, _) => {
                 declaration.with_endpoints(branches.iter().map(|(endpoint, _)| endpoint.name.clone()))
             }
-            StepSpec::Fail => declaration.counting([FAIL_STEPS]),
+            HandlerStep::Fail => declaration.counting([FAIL_STEPS]),
             _ => declaration,
         };
     }
-    let probing = handler.health.iter().flat_map(|health| &health.steps).flat_map(|steps| StepSpec::flattened(steps));
+    let probing =
+        handler.health.iter().flat_map(|health| &health.steps).flat_map(|steps| HandlerStep::flattened(steps));
     for step in probing {
-        if let StepSpec::Call(call) = step {
+        if let HandlerStep::Call(call) = step {
             declaration = declaration.with_endpoints(call.endpoint.iter().map(|endpoint| endpoint.name.clone()));
         }
     }
-    if !steps.iter().any(|step| matches!(step, StepSpec::Work(_))) {
+    if !steps.iter().any(|step| matches!(step, HandlerStep::Work(_))) {
         declaration = declaration.without_computation();
     }
-    let prefers_zone = steps.iter().any(|step| matches!(step, StepSpec::Call(call) if call.balance.prefers_zone));
+    let prefers_zone = steps.iter().any(|step| matches!(step, HandlerStep::Call(call) if call.balance.prefers_zone));
     declaration = declaration.preferring_zone(prefers_zone).with_heartbeat(handler.heartbeat.map(|it| it.every));
     if let Some(consumer) = &handler.consumer {
         declaration = declaration

@@ -7,13 +7,13 @@ use partita_host::{IdempotencyKey, Request, Value};
 use partita_kernel::Span;
 use partita_store::{CallPlan, CallSelection, Dependency, OnwardCall, OnwardCalls, Provenance, RoutedRequest};
 
-use super::{Aside, CallStep, GeneratedKind, StepSpec};
+use super::{Aside, CallStep, GeneratedKind, HandlerStep};
 
 /// Returns the service whose answer is the answer of these steps; `None` if that depends on the request, or none is called.
-pub(super) fn answering(steps: &[StepSpec]) -> Option<&str> {
+pub(super) fn answering(steps: &[HandlerStep]) -> Option<&str> {
     steps.iter().rev().find_map(|step| match step {
-        StepSpec::Call(call) => call.side.is_none().then_some(Some(call.service.as_str())),
-        StepSpec::All { branches, .. } => branches.first().and_then(|first| answering(first)).map(Some),
+        HandlerStep::Call(call) => call.side.is_none().then_some(Some(call.service.as_str())),
+        HandlerStep::All { branches, .. } => branches.first().and_then(|first| answering(first)).map(Some),
         choice => {
             let branches = Some(choice.branches()).filter(|branches| !branches.is_empty())?;
             let branches = branches.into_iter().filter(|steps| !always_fail(steps));
@@ -23,21 +23,21 @@ pub(super) fn answering(steps: &[StepSpec]) -> Option<&str> {
     })?
 }
 
-fn always_fail(steps: &[StepSpec]) -> bool {
-    steps.iter().any(|step| matches!(step, StepSpec::Fail))
+fn always_fail(steps: &[HandlerStep]) -> bool {
+    steps.iter().any(|step| matches!(step, HandlerStep::Fail))
 }
 
 /// Returns the services whose answer may be the answer of these steps, for any request.
-pub(super) fn all_answering(steps: &[StepSpec]) -> Vec<String> {
+pub(super) fn all_answering(steps: &[HandlerStep]) -> Vec<String> {
     let mut search = CallSearch::new(None, CallSelection::Answering);
     search.add_answering(steps);
     search.calls.iter().map(|call| call.service.clone()).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
 /// Returns all calls of these steps, with those to the caches beside them.
-pub(super) fn all_calls(steps: &[StepSpec]) -> Vec<Dependency> {
+pub(super) fn all_calls(steps: &[HandlerStep]) -> Vec<Dependency> {
     let mut dependencies = Vec::new();
-    for step in StepSpec::flattened(steps) {
+    for step in HandlerStep::flattened(steps) {
         let Some(call) = step.call() else { continue };
         dependencies.push(dependency(call));
         dependencies.extend(cache_dependency(call));
@@ -46,15 +46,15 @@ pub(super) fn all_calls(steps: &[StepSpec]) -> Vec<Dependency> {
 }
 
 /// Returns the calls that these steps make for one request.
-pub(super) fn call_plan(steps: &[StepSpec]) -> CallPlan {
-    let of_step = |step: &StepSpec| match step {
-        StepSpec::ByKind { reads, writes } => {
+pub(super) fn call_plan(steps: &[HandlerStep]) -> CallPlan {
+    let of_step = |step: &HandlerStep| match step {
+        HandlerStep::ByKind { reads, writes } => {
             CallPlan::ByKind { reads: Box::new(call_plan(reads)), writes: Box::new(call_plan(writes)) }
         }
-        StepSpec::ByEndpoint(branches, _) => {
+        HandlerStep::ByEndpoint(branches, _) => {
             CallPlan::ByEndpoint(branches.iter().map(|(endpoint, steps)| (endpoint.id, call_plan(steps))).collect())
         }
-        StepSpec::If { .. } | StepSpec::Chance { .. } => {
+        HandlerStep::If { .. } | HandlerStep::Chance { .. } => {
             CallPlan::OneOf(step.branches().into_iter().map(call_plan).collect())
         }
         _ => {
@@ -99,13 +99,13 @@ fn cache_dependency(call: &CallStep) -> Option<Dependency> {
 }
 
 /// Returns the selected calls that pass a request on unchanged.
-pub(super) fn passing_on(steps: &[StepSpec], asked: &RoutedRequest, selection: CallSelection) -> Vec<Dependency> {
+pub(super) fn passing_on(steps: &[HandlerStep], asked: &RoutedRequest, selection: CallSelection) -> Vec<Dependency> {
     let calls = CallSearch::through(steps, asked, selection).calls;
     calls.into_iter().filter(|call| !call.generates()).map(dependency).collect()
 }
 
 /// Returns the selected calls for a request.
-pub(super) fn onward(steps: &[StepSpec], asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
+pub(super) fn onward(steps: &[HandlerStep], asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls {
     let CallSearch { calls, missing_branches, .. } = CallSearch::through(steps, asked, selection);
     let mut onward = OnwardCalls { calls: Vec::new(), missing_branches };
     let is_undo = matches!(asked.request, Request::Undo { .. });
@@ -160,7 +160,7 @@ impl<'s> CallSearch<'s> {
         Self { asked, selection, calls: Vec::new(), missing_branches: Vec::new() }
     }
 
-    pub(super) fn through(steps: &'s [StepSpec], asked: &'s RoutedRequest, selection: CallSelection) -> Self {
+    pub(super) fn through(steps: &'s [HandlerStep], asked: &'s RoutedRequest, selection: CallSelection) -> Self {
         let mut search = Self::new(Some(asked), selection);
         if selection == CallSelection::Answering {
             search.add_answering(steps);
@@ -171,17 +171,17 @@ impl<'s> CallSearch<'s> {
     }
 
     /// Returns the branches of a step that matter to the selection.
-    fn branches(&mut self, step: &'s StepSpec) -> Vec<&'s [StepSpec]> {
+    fn branches(&mut self, step: &'s HandlerStep) -> Vec<&'s [HandlerStep]> {
         let is_possible = self.selection == CallSelection::Possible;
         match (step, self.asked) {
             // The first branch provides the answer. If another branch fails, the answer is only degraded.
-            (StepSpec::All { branches, .. }, _) if !is_possible && self.may_degrade() => {
+            (HandlerStep::All { branches, .. }, _) if !is_possible && self.may_degrade() => {
                 branches.iter().take(1).map(Vec::as_slice).collect()
             }
-            (StepSpec::ByKind { reads, writes }, Some(asked)) => {
+            (HandlerStep::ByKind { reads, writes }, Some(asked)) => {
                 vec![if asked.request.is_read() { reads } else { writes }]
             }
-            (StepSpec::ByEndpoint(branches, written_at), Some(asked)) => {
+            (HandlerStep::ByEndpoint(branches, written_at), Some(asked)) => {
                 let own = branches.iter().find(|(endpoint, _)| Some(endpoint.id) == asked.endpoint);
                 if own.is_none() {
                     let names = branches.iter().map(|(endpoint, _)| endpoint.name.clone()).collect();
@@ -194,9 +194,9 @@ impl<'s> CallSearch<'s> {
     }
 
     /// Adds the calls whose answer may be the answer of these steps. Returns whether one is certain to answer.
-    fn add_answering(&mut self, steps: &'s [StepSpec]) -> bool {
+    fn add_answering(&mut self, steps: &'s [HandlerStep]) -> bool {
         steps.iter().rev().any(|step| {
-            if let StepSpec::Call(call) = step {
+            if let HandlerStep::Call(call) = step {
                 self.calls.extend(call.side.is_none().then_some(&**call));
                 return call.side.is_none();
             }
@@ -206,16 +206,16 @@ impl<'s> CallSearch<'s> {
         })
     }
 
-    fn add(&mut self, steps: &'s [StepSpec], asked: &RoutedRequest) {
+    fn add(&mut self, steps: &'s [HandlerStep], asked: &RoutedRequest) {
         let is_possible = self.selection == CallSelection::Possible;
         for step in steps {
             match step {
-                StepSpec::Call(call) if is_possible || self.is_needed(call, asked) => self.calls.push(call),
-                StepSpec::Locked(call, steps) => {
+                HandlerStep::Call(call) if is_possible || self.is_needed(call, asked) => self.calls.push(call),
+                HandlerStep::Locked(call, steps) => {
                     self.calls.push(call);
                     self.add(steps, asked);
                 }
-                StepSpec::All { branches, is_required: true } => {
+                HandlerStep::All { branches, is_required: true } => {
                     branches.iter().for_each(|branch| self.add(branch, asked));
                 }
                 _ => {

@@ -7,7 +7,7 @@ use partita_host::{Context, Key, Request};
 use partita_store::{CallSelection, HealthChecks, Protocol, RoutedRequest};
 
 use super::node::{ActiveRequest, HandlerNode};
-use super::{HandlerSpec, StepSpec};
+use super::{Handler, HandlerStep};
 
 /// The request for which the steps of a probe run.
 const PROBE_READ: Request = Request::Read { key: Key::PROBE };
@@ -18,15 +18,15 @@ pub struct HealthSpec {
     /// Its `calls`, `reads` and `needs` follow from the steps, and are empty here.
     pub checks: HealthChecks,
     /// The steps of the readiness probe, and of the liveness probe.
-    pub steps: [Vec<StepSpec>; 2],
+    pub steps: [Vec<HandlerStep>; 2],
 }
 
 impl HealthSpec {
     /// The checks with the calls of their steps.
     pub(super) fn declared(&self) -> HealthChecks {
-        let [readiness, liveness] = self.steps.clone().map(|steps| HandlerSpec { steps, ..HandlerSpec::default() });
+        let [readiness, liveness] = self.steps.clone().map(|steps| Handler { steps, ..Handler::default() });
         let asked = RoutedRequest { request: PROBE_READ, endpoint: None };
-        let selected = |probe: &HandlerSpec, selection| probe.onward(&asked, selection).calls;
+        let selected = |probe: &Handler, selection| probe.onward(&asked, selection).calls;
         let mut needs = selected(&liveness, CallSelection::NeededAtFirst);
         if !self.checks.lists_all_if_none {
             needs.extend(selected(&readiness, CallSelection::NeededAtFirst));

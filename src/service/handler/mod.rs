@@ -11,7 +11,6 @@ mod declaration;
 mod dependencies;
 mod draws;
 mod entry;
-mod frozen;
 mod group_link;
 mod guarded_cache;
 mod health;
@@ -42,14 +41,13 @@ use super::circuits;
 pub use aside::Aside;
 pub use consumer::ConsumerSpec;
 use dependencies::{all_answering, all_calls, answering, onward, passing_on};
-pub use frozen::{Handler, HandlerStep};
 pub use health::HealthSpec;
 pub use heartbeat::HeartbeatSpec;
 pub use locked::LockSpec;
 pub use node::{HandlerNode, HandlerTimer};
 use program::HandlerProgram;
 pub use side_call::{GeneratedKind, KeyChoice, SideCall};
-pub use spec::{CallStep, EndpointName, HandlerSpec, StepSpec, UndoSpec};
+pub use spec::{CallStep, EndpointName, Handler, HandlerStep, UndoSpec};
 pub use worker::LONG_POLL;
 
 /// How a handler works on the messages of a queue.
@@ -76,7 +74,7 @@ pub enum Deadlines {
     Ignore,
 }
 
-impl Protocol for HandlerSpec {
+impl Protocol for Handler {
     type Node = HandlerNode;
 
     fn node(&self, birth: Birth) -> HandlerNode {

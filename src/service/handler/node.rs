@@ -26,7 +26,7 @@ use super::saga::Saga;
 use super::side_call::OutgoingRequest;
 use super::strand::{Awaited, Parent, Strand, StrandNumbers};
 use super::worker::QueueCall;
-use super::{Deadlines, HandlerSpec, Work};
+use super::{Deadlines, Handler, Work};
 
 /// A request was dropped because its caller no longer waited when its turn came.
 pub(super) const EXPIRED: &str = "handler.expired_while_waiting";
@@ -162,7 +162,7 @@ impl HandlerTimer {
 }
 
 impl HandlerNode {
-    pub(super) fn new(settings: &HandlerSpec, program: Arc<HandlerProgram>, birth: Birth) -> Self {
+    pub(super) fn new(settings: &Handler, program: Arc<HandlerProgram>, birth: Birth) -> Self {
         Self {
             sites: program.calls.iter().map(|_| None).collect(),
             calling: program.calls.iter().map(|_| Table::new()).collect(),

@@ -7,7 +7,7 @@ use partita_kernel::{Sampler, Span};
 
 use super::super::circuits::has_breaker;
 use super::sites::SitePlan;
-use super::{CallStep, EndpointName, HealthSpec, StepSpec};
+use super::{CallStep, EndpointName, HandlerStep, HealthSpec};
 
 /// An instruction. Unless it says otherwise, the next one follows.
 #[derive(Clone, Debug)]
@@ -65,7 +65,7 @@ pub(super) struct HandlerProgram {
 }
 
 impl HandlerProgram {
-    pub(super) fn new(steps: &[StepSpec]) -> Self {
+    pub(super) fn new(steps: &[HandlerStep]) -> Self {
         let mut program = Self::default();
         program.add(steps);
         program.instructions.push(Instruction::Answer);
@@ -81,7 +81,7 @@ impl HandlerProgram {
         for (probe, steps) in steps.iter().enumerate() {
             self.probe_starts[probe] = self.instructions.len();
             // Even a probe without work of its own needs its turn at a core.
-            if !matches!(steps.first(), Some(StepSpec::Work(_))) {
+            if !matches!(steps.first(), Some(HandlerStep::Work(_))) {
                 self.instructions.push(Instruction::Work(Sampler::constant(Span::ZERO)));
             }
             self.add(steps);
@@ -124,27 +124,27 @@ impl HandlerProgram {
         if let Some(Instruction::Call(place)) = self.instructions.get(instruction) { Some(*place) } else { None }
     }
 
-    fn add(&mut self, steps: &[StepSpec]) {
+    fn add(&mut self, steps: &[HandlerStep]) {
         for step in steps {
             match step {
-                StepSpec::Work(span) => self.instructions.push(Instruction::Work(span.clone())),
-                StepSpec::Wait(span, each) => self.instructions.push(Instruction::Wait(span.clone(), *each)),
-                StepSpec::Understands(version) => self.instructions.push(Instruction::Understands(*version)),
-                StepSpec::Call(call) => self.add_call(call),
-                StepSpec::Locked(call, steps) => {
+                HandlerStep::Work(span) => self.instructions.push(Instruction::Work(span.clone())),
+                HandlerStep::Wait(span, each) => self.instructions.push(Instruction::Wait(span.clone(), *each)),
+                HandlerStep::Understands(version) => self.instructions.push(Instruction::Understands(*version)),
+                HandlerStep::Call(call) => self.add_call(call),
+                HandlerStep::Locked(call, steps) => {
                     self.instructions.push(Instruction::Lock(self.calls.len()));
                     self.calls.push((**call).clone());
                     self.add(steps);
                     self.instructions.push(Instruction::Unlock);
                 }
-                StepSpec::Fail => self.instructions.push(Instruction::Fail),
-                StepSpec::Chance { share, then, otherwise } => {
+                HandlerStep::Fail => self.instructions.push(Instruction::Fail),
+                HandlerStep::Chance { share, then, otherwise } => {
                     self.add_choice(|there| Instruction::UnlessChance(*share, there), then, otherwise);
                 }
-                StepSpec::ByEndpoint(branches, _) => self.add_endpoints(branches),
-                StepSpec::All { branches, is_required } => self.add_fork(branches, *is_required),
-                StepSpec::ByKind { reads, writes } => self.add_choice(Instruction::IfWrite, reads, writes),
-                StepSpec::If { switch, usual, then, otherwise } => {
+                HandlerStep::ByEndpoint(branches, _) => self.add_endpoints(branches),
+                HandlerStep::All { branches, is_required } => self.add_fork(branches, *is_required),
+                HandlerStep::ByKind { reads, writes } => self.add_choice(Instruction::IfWrite, reads, writes),
+                HandlerStep::If { switch, usual, then, otherwise } => {
                     self.add_choice(|there| Instruction::IfOff(*switch, *usual, there), then, otherwise);
                 }
             }
@@ -194,7 +194,7 @@ impl HandlerProgram {
         calls
     }
 
-    fn add_endpoints(&mut self, branches: &[(EndpointName, Vec<StepSpec>)]) {
+    fn add_endpoints(&mut self, branches: &[(EndpointName, Vec<HandlerStep>)]) {
         let (choice, mut starts, mut ends) = (self.reserve(), Vec::new(), Vec::new());
         for (endpoint, steps) in branches {
             starts.push((endpoint.id, self.instructions.len()));
@@ -206,7 +206,7 @@ impl HandlerProgram {
         ends.into_iter().for_each(|end| self.instructions[end] = Instruction::Jump(after));
     }
 
-    fn add_fork(&mut self, branches: &[Vec<StepSpec>], is_required: bool) {
+    fn add_fork(&mut self, branches: &[Vec<HandlerStep>], is_required: bool) {
         let fork = self.reserve();
         let mut starts = Vec::with_capacity(branches.len());
         for branch in branches {
@@ -218,7 +218,12 @@ impl HandlerProgram {
     }
 
     /// Adds two lists of steps, and before them the instruction that goes to the second one.
-    fn add_choice(&mut self, choose: impl FnOnce(usize) -> Instruction, first: &[StepSpec], second: &[StepSpec]) {
+    fn add_choice(
+        &mut self,
+        choose: impl FnOnce(usize) -> Instruction,
+        first: &[HandlerStep],
+        second: &[HandlerStep],
+    ) {
         let choice = self.reserve();
         self.add(first);
         let end_of_first = self.reserve();

@@ -1,4 +1,4 @@
-//! The internal form of a handler's settings and steps. Scenario files are read into it, and it may grow.
+//! The settings and steps of a handler.
 
 #![allow(missing_docs, reason = "hidden from users")]
 
@@ -11,30 +11,38 @@ use partita_store::Provenance;
 
 use super::{Aside, ConsumerSpec, Deadlines, HealthSpec, HeartbeatSpec, SideCall, Work};
 
-/// The settings of a handler. The fields that [`Handler`](super::Handler) has too mean the same.
+/// The kind `handler`, with its settings.
 #[derive(Clone, Debug, Default)]
-pub struct HandlerSpec {
+pub struct Handler {
+    /// The guards at the entry of each replica, outermost first. Only gates matter there; without any, it serves all requests at once.
     pub guards: Arc<[Guard]>,
     pub deadlines: Deadlines,
-    pub steps: Vec<StepSpec>,
+    pub steps: Vec<HandlerStep>,
+    /// The queue whose messages it works on, besides the requests that it gets.
     pub work: Option<Work>,
     pub heartbeat: Option<HeartbeatSpec>,
     pub consumer: Option<ConsumerSpec>,
     pub health: Option<HealthSpec>,
 }
 
-/// A step. The variants that [`HandlerStep`](super::HandlerStep) has too mean the same.
+/// One step of a handler. The steps of a request run in order.
 #[derive(Clone, Debug)]
-pub enum StepSpec {
+pub enum HandlerStep {
+    /// Computes on a core of the machine.
     Work(Sampler),
+    /// Waits without using a core: a base time, plus a time for each request that the replica is serving.
     Wait(Sampler, Span),
+    /// Calls another service. The answer of a plain call becomes the handler's, unless a later call replaces it.
     Call(Box<CallStep>),
+    /// Requests of a later version than this fail here: old code does not know their form.
     Understands(u32),
+    /// Lists of steps in parallel. The handler goes on when all have ended, and the answer is that of the first list.
     All {
         branches: Vec<Vec<Self>>,
         /// Whether the failure of any branch fails the step, and not only that of the first.
         is_required: bool,
     },
+    /// A choice between two lists of steps by a switch that an operator can set.
     If {
         switch: SwitchId,
         usual: bool,
@@ -144,7 +152,7 @@ impl CallStep {
     }
 }
 
-impl StepSpec {
+impl HandlerStep {
     /// Returns the lists of steps within this step.
     pub(super) fn branches(&self) -> Vec<&[Self]> {
         match self {

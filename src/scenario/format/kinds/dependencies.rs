@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use partita_call::{BalanceSpec, Guard};
-use partita_service::{CallStep, HealthSpec, StepSpec};
+use partita_service::{CallStep, HandlerStep, HealthSpec};
 
 use super::steps::pool;
 use crate::format::balance::balance;
@@ -49,13 +49,13 @@ fn dependency(fields: &mut Fields<'_>, policies: &Policies) -> Option<DeclaredDe
 /// Gives each call to a declared dependency its shared settings, also in compensations and probes.
 pub(super) fn link(
     declared: &Dependencies,
-    steps: &mut [StepSpec],
+    steps: &mut [HandlerStep],
     health: Option<&mut HealthSpec>,
     problems: &mut Problems,
 ) {
-    let of_probes = health.into_iter().flat_map(|health| &mut health.steps).flat_map(|it| StepSpec::calls_mut(it));
+    let of_probes = health.into_iter().flat_map(|health| &mut health.steps).flat_map(|it| HandlerStep::calls_mut(it));
     let mut by_callee = BTreeMap::<_, Vec<_>>::new();
-    for call in StepSpec::calls_mut(steps).into_iter().chain(of_probes) {
+    for call in HandlerStep::calls_mut(steps).into_iter().chain(of_probes) {
         by_callee.entry(call.service.clone()).or_default().push(call);
     }
 

@@ -1,7 +1,7 @@
 //! The settings of the kind `handler`.
 
 use partita_call::{Bulkhead, Guard};
-use partita_service::{Deadlines, HandlerSpec};
+use partita_service::{Deadlines, Handler};
 
 use super::dependencies::{dependencies, link};
 use super::health::health;
@@ -13,7 +13,7 @@ use crate::model::policies::Policies;
 use crate::reader::input::{Fields, Role, Tuning, count, one_of};
 use crate::reader::problem::Problem;
 
-pub(super) fn handler(fields: &mut Fields<'_>, policies: &Policies) -> Option<HandlerSpec> {
+pub(super) fn handler(fields: &mut Fields<'_>, policies: &Policies) -> Option<Handler> {
     let max_concurrent = fields.maybe(
         "max_concurrent",
         "The largest number of requests that a replica serves at once; by default unlimited. Others wait.",
@@ -54,7 +54,7 @@ pub(super) fn handler(fields: &mut Fields<'_>, policies: &Policies) -> Option<Ha
     let is_worker = !matches!(source, Some(None));
     let with_guards = |guards| {
         let MessageSource { work, heartbeat, consumer } = source?.unwrap_or_default();
-        Some(HandlerSpec { guards, deadlines: deadlines?, steps: steps?, work, health: health?, heartbeat, consumer })
+        Some(Handler { guards, deadlines: deadlines?, steps: steps?, work, health: health?, heartbeat, consumer })
     };
     let (max_concurrent, max_waiting, line) = (max_concurrent?, max_waiting?, line?);
     let Some(max_concurrent) = max_concurrent else {

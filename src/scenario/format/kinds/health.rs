@@ -1,7 +1,7 @@
 //! The `health` of a handler. Names and defaults are those of Kubernetes.
 
 use partita_kernel::Span;
-use partita_service::{HealthSpec, StepSpec};
+use partita_service::{HandlerStep, HealthSpec};
 use partita_store::{HealthChecks, ProbeTiming};
 
 use super::steps::steps;
@@ -84,7 +84,7 @@ pub(super) fn health(fields: &mut Fields<'_>, policies: &Policies) -> Option<Hea
 }
 
 /// The settings that both probes have.
-fn probe(fields: &mut Fields<'_>, policies: &Policies) -> Option<(ProbeTiming, Vec<StepSpec>)> {
+fn probe(fields: &mut Fields<'_>, policies: &Policies) -> Option<(ProbeTiming, Vec<HandlerStep>)> {
     // A long delay or a fallback would switch the probe off, which is no remedy.
     let initial_delay = fields.optional(
         "initial_delay",
@@ -133,7 +133,7 @@ fn probe(fields: &mut Fields<'_>, policies: &Policies) -> Option<(ProbeTiming, V
         steps(policies).tuned(Tuning::NeverAdds("fallback")).tuned(Tuning::MayDrop("call")),
         serde_json::json!([]),
     )?;
-    if let Some(setting) = StepSpec::flattened(&steps).into_iter().find_map(unfit_for_probe) {
+    if let Some(setting) = HandlerStep::flattened(&steps).into_iter().find_map(unfit_for_probe) {
         fields.refuse("steps", format!("a probe only works, waits and reads, so its steps cannot have `{setting}`"));
         return None;
     }
@@ -157,17 +157,17 @@ fn probe(fields: &mut Fields<'_>, policies: &Policies) -> Option<(ProbeTiming, V
 }
 
 /// If the step makes sense only for a request and not for a probe, returns the name of the offending step or setting.
-fn unfit_for_probe(step: &StepSpec) -> Option<&'static str> {
+fn unfit_for_probe(step: &HandlerStep) -> Option<&'static str> {
     match step {
-        StepSpec::Call(call) if call.cache.is_some() => Some("cache"),
-        StepSpec::Call(call) if call.side.as_ref().is_some_and(|side| side.kind.is_some()) => Some("as"),
-        StepSpec::Call(call) if call.side.as_ref().is_some_and(|side| side.key.is_some()) => Some("key"),
-        StepSpec::Call(call) if call.undo.is_some() => Some("undo"),
-        StepSpec::Call(call) if call.is_fenced => Some("fencing"),
-        StepSpec::Locked(..) => Some("locked"),
-        StepSpec::ByEndpoint(..) => Some("by_endpoint"),
-        StepSpec::ByKind { .. } => Some("by_request"),
-        StepSpec::Understands(_) => Some("understands"),
+        HandlerStep::Call(call) if call.cache.is_some() => Some("cache"),
+        HandlerStep::Call(call) if call.side.as_ref().is_some_and(|side| side.kind.is_some()) => Some("as"),
+        HandlerStep::Call(call) if call.side.as_ref().is_some_and(|side| side.key.is_some()) => Some("key"),
+        HandlerStep::Call(call) if call.undo.is_some() => Some("undo"),
+        HandlerStep::Call(call) if call.is_fenced => Some("fencing"),
+        HandlerStep::Locked(..) => Some("locked"),
+        HandlerStep::ByEndpoint(..) => Some("by_endpoint"),
+        HandlerStep::ByKind { .. } => Some("by_request"),
+        HandlerStep::Understands(_) => Some("understands"),
         _ => None,
     }
 }

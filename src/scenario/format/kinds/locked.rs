@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_call::Guard;
 use partita_host::Key;
 use partita_kernel::Span;
-use partita_service::{CallStep, LockSpec, StepSpec};
+use partita_service::{CallStep, HandlerStep, LockSpec};
 
 use crate::format::guards::guards;
 use crate::model::policies::Policies;
@@ -14,7 +14,11 @@ use crate::reader::input::{
 };
 use crate::reader::problem::{Place, Problem};
 
-pub(super) fn locked(fields: &mut Fields<'_>, policies: &Policies, steps: Shape<Vec<StepSpec>>) -> Option<StepSpec> {
+pub(super) fn locked(
+    fields: &mut Fields<'_>,
+    policies: &Policies,
+    steps: Shape<Vec<HandlerStep>>,
+) -> Option<HandlerStep> {
     const SHORTEST_RENEWAL: Span = Span::from_millis(1);
     let service = fields.required("by", "The service that grants the lock.", service_name());
     let steps = fields.required("steps", "The steps that run under the lock.", steps);
@@ -57,7 +61,7 @@ pub(super) fn locked(fields: &mut Fields<'_>, policies: &Policies, steps: Shape<
         return None;
     }
     fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));
-    Some(StepSpec::Locked(Box::new(call), steps?))
+    Some(HandlerStep::Locked(Box::new(call), steps?))
 }
 
 /// Reads `inserts` and `fencing`: whether a call inserts by a read and a write, and whether it sends its token.
@@ -76,8 +80,8 @@ pub(super) fn critical_section(fields: &mut Fields<'_>) -> Option<(Option<bool>,
 }
 
 /// Rejects a call that has `fencing` but is not inside a `locked` step.
-pub(super) fn check_fencing(fields: &mut Fields<'_>, steps: &[StepSpec]) {
-    let Some(call) = StepSpec::fenced_without_lock(steps) else { return };
+pub(super) fn check_fencing(fields: &mut Fields<'_>, steps: &[HandlerStep]) {
+    let Some(call) = HandlerStep::fenced_without_lock(steps) else { return };
     fields.check(|place, problems| {
         let place = call.written_at.as_deref().and_then(|it| it.downcast_ref::<Place>()).unwrap_or(place);
         let says =

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use partita_call::Guard;
 use partita_host::SwitchId;
 use partita_kernel::Span;
-use partita_service::{Aside, CallStep, EndpointName, StepSpec};
+use partita_service::{Aside, CallStep, EndpointName, HandlerStep};
 
 use super::locked::{critical_section, locked};
 use super::side_call::side_call;
@@ -63,7 +63,7 @@ pub(super) fn pool() -> Shape<Guard> {
     count(1..=100_000).role(Role::Limit).map(Guard::Pool)
 }
 
-pub(super) fn steps(policies: &Policies) -> Shape<Vec<StepSpec>> {
+pub(super) fn steps(policies: &Policies) -> Shape<Vec<HandlerStep>> {
     let step = policies.named("step", |policies| {
         let in_full = policies.object(step).part(Part::Call("call"));
         either(
@@ -74,7 +74,7 @@ pub(super) fn steps(policies: &Policies) -> Shape<Vec<StepSpec>> {
     list(step).try_map(with_pivot_last)
 }
 
-fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
+fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<HandlerStep> {
     let step = fields.kind("step", kinds(policies));
     let guards = fields.maybe("guards", "The guards of a `call`, the outermost first.", guards(policies));
     let balance = fields.maybe(
@@ -141,7 +141,7 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
         return None;
     }
     let step = match (step, each?) {
-        (StepSpec::Wait(span, _), Some(each)) => StepSpec::Wait(span, each),
+        (HandlerStep::Wait(span, _), Some(each)) => HandlerStep::Wait(span, each),
         (step, None) => step,
         (_, Some(_)) => {
             fields.refuse("per_request", "this applies only to a \"wait\"");
@@ -149,7 +149,7 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
         }
     };
     let step = match (step, is_required?) {
-        (StepSpec::All { branches, .. }, Some(is_required)) => StepSpec::All { branches, is_required },
+        (HandlerStep::All { branches, .. }, Some(is_required)) => HandlerStep::All { branches, is_required },
         (step, None) => step,
         (_, Some(_)) => {
             fields.refuse(
@@ -173,7 +173,7 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
         (side.field, side.call.is_some()),
     ];
     match (step, given.into_iter().find(|(_, is_given)| *is_given)) {
-        (StepSpec::Call(mut call), _) => {
+        (HandlerStep::Call(mut call), _) => {
             if let Some(place) = pool.as_ref().map(|it| &it.place).or(balance.as_ref().map(|it| &it.place)) {
                 call.own_connections_at = Some(Arc::new(place.clone()));
             }
@@ -187,7 +187,7 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
             }
             (call.endpoint, call.side, call.undo) = (endpoint, side.call, undo);
             fields.check(|place, _| call.written_at = Some(Arc::new(place.clone())));
-            Some(StepSpec::Call(call))
+            Some(HandlerStep::Call(call))
         }
         (_, Some((name, _))) => {
             fields.refuse(name, "this applies only to a \"call\"");
@@ -197,42 +197,44 @@ fn step(fields: &mut Fields<'_>, policies: &Policies) -> Option<StepSpec> {
     }
 }
 
-fn by_endpoint(Spanned { value, place }: Spanned<Vec<(Spanned<String>, Vec<StepSpec>)>>) -> Result<StepSpec, String> {
+fn by_endpoint(
+    Spanned { value, place }: Spanned<Vec<(Spanned<String>, Vec<HandlerStep>)>>,
+) -> Result<HandlerStep, String> {
     if !(1..=MOST_ENDPOINTS).contains(&value.len()) {
         return Err(format!("list from 1 to {MOST_ENDPOINTS} endpoints, each with its steps"));
     }
     let branches = value.into_iter().map(|(name, steps)| (EndpointName::new(name.value), steps));
-    Ok(StepSpec::ByEndpoint(branches.collect(), Some(Arc::new(place))))
+    Ok(HandlerStep::ByEndpoint(branches.collect(), Some(Arc::new(place))))
 }
 
-fn kinds(policies: &Policies) -> Vec<Kind<StepSpec>> {
+fn kinds(policies: &Policies) -> Vec<Kind<HandlerStep>> {
     vec![
         kind(
             "work",
             "A core of the machine is busy for this long.",
-            distribution().role(Role::Load).map(StepSpec::Work),
+            distribution().role(Role::Load).map(HandlerStep::Work),
         ),
         kind(
             "wait",
             "Time passes without using a core.",
-            distribution().role(Role::Load).map(|span| StepSpec::Wait(span, Span::ZERO)),
+            distribution().role(Role::Load).map(|span| HandlerStep::Wait(span, Span::ZERO)),
         ),
         kind(
             "call",
             "Another service gets the request. Its answer becomes the answer to the request, unless a later call replaces it. With `as`, `key`, `times` or `optional` it is a side call, which never provides the answer.",
-            service_name().map(|service| StepSpec::Call(Box::new(CallStep::to(service)))),
+            service_name().map(|service| HandlerStep::Call(Box::new(CallStep::to(service)))),
         ),
         kind(
             "understands",
             "The newest request version that this code understands; with a later one, such as during a rolling \
              upgrade, the request fails here.",
-            count(0..=1_000).role(Role::Other).map(StepSpec::Understands),
+            count(0..=1_000).role(Role::Other).map(HandlerStep::Understands),
         ),
         kind(
             "all",
             "Lists of steps that run in parallel. The next step follows when all have ended; the first list \
              provides the answer. See also `required`.",
-            non_empty_list(steps(policies)).map(|branches| StepSpec::All { branches, is_required: false }),
+            non_empty_list(steps(policies)).map(|branches| HandlerStep::All { branches, is_required: false }),
         ),
         kind(
             "if",
@@ -245,7 +247,7 @@ fn kinds(policies: &Policies) -> Vec<Kind<StepSpec>> {
                 let otherwise =
                     fields.optional("else", "The steps while it is off.", steps(policies), serde_json::json!([]));
                 let switch = SwitchId::new(&switch?);
-                Some(StepSpec::If { switch, usual: usual?, then: then?, otherwise: otherwise? })
+                Some(HandlerStep::If { switch, usual: usual?, then: then?, otherwise: otherwise? })
             }),
         ),
         kind(
@@ -255,7 +257,7 @@ fn kinds(policies: &Policies) -> Vec<Kind<StepSpec>> {
                 let reads = fields.optional("reads", "The steps for reads.", steps(policies), serde_json::json!([]));
                 let writes =
                     fields.optional("writes", "The steps for all others.", steps(policies), serde_json::json!([]));
-                Some(StepSpec::ByKind { reads: reads?, writes: writes? })
+                Some(HandlerStep::ByKind { reads: reads?, writes: writes? })
             }),
         ),
         kind(
@@ -276,7 +278,7 @@ fn kinds(policies: &Policies) -> Vec<Kind<StepSpec>> {
                 );
                 let otherwise =
                     fields.optional("else", "The steps otherwise.", steps(policies), serde_json::json!([]));
-                Some(StepSpec::Chance { share: share?, then: then?, otherwise: otherwise? })
+                Some(HandlerStep::Chance { share: share?, then: then?, otherwise: otherwise? })
             }),
         ),
         kind(
@@ -284,6 +286,6 @@ fn kinds(policies: &Policies) -> Vec<Kind<StepSpec>> {
             "Steps that run under a lock, which is released when they have ended or failed.",
             policies.object(|fields, policies| locked(fields, policies, steps(policies))).part(Part::Call("by")),
         ),
-        bare("fail", "The request fails here.", StepSpec::Fail),
+        bare("fail", "The request fails here.", HandlerStep::Fail),
     ]
 }

@@ -1,7 +1,7 @@
 //! The field `undo` of a `call`.
 
 use partita_call::Guard;
-use partita_service::{StepSpec, UndoSpec};
+use partita_service::{HandlerStep, UndoSpec};
 
 use crate::format::guards::guards;
 use crate::model::policies::Policies;
@@ -34,9 +34,9 @@ fn settings(fields: &mut Fields<'_>, policies: &Policies) -> Option<UndoSpec> {
 }
 
 /// Refuses a list of steps with an `undo` that can never run, because a pivot before it has committed the saga.
-pub(super) fn with_pivot_last(steps: Vec<StepSpec>) -> Result<Vec<StepSpec>, String> {
+pub(super) fn with_pivot_last(steps: Vec<HandlerStep>) -> Result<Vec<HandlerStep>, String> {
     let mut undone = steps.iter().filter_map(|step| match step {
-        StepSpec::Call(call) => Some((&call.service, call.undo.as_ref()?)),
+        HandlerStep::Call(call) => Some((&call.service, call.undo.as_ref()?)),
         _ => None,
     });
     match undone.find(|(_, undo)| undo.is_pivot).zip(undone.next()) {
