@@ -188,10 +188,8 @@ impl Injector {
             let tracked = &mut self.faults[number];
             let class = tracked.class();
             simulation.name_fault(tracked.fault.host_id(), &tracked.fault.id);
-            if let (Some((Reaction { cue, service, delay, .. }, until)), Start::At(from)) =
-                (&tracked.reaction, &tracked.fault.start)
-            {
-                tracked.lookout = Some(simulation.await_cue(cue.clone(), service, *from..*until, *delay, class));
+            if let (Some((reaction, until)), Start::At(from)) = (&tracked.reaction, &tracked.fault.start) {
+                tracked.lookout = Some(simulation.look_out(reaction.lookout(*from..*until, simulation, class)));
                 continue;
             }
 

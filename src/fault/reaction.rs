@@ -3,8 +3,10 @@
 //! Such a fault waits from its planned start until that of its successor. If its cue comes, it becomes an ordinary fault with an
 //! instant and named nodes. Otherwise it is no part of the run.
 
-use partita_host::{Cue, NodeId, Simulation};
-use partita_kernel::{Draw, Span, SplitMix64, Time};
+use std::ops::Range;
+
+use partita_host::{Lookout, NodeId, Sign, Simulation};
+use partita_kernel::{Draw, EventClass, Span, SplitMix64, Time};
 
 use super::links::{LinkEffect, LinkSelector};
 use super::partition::{Group, PartitionShape};
@@ -14,9 +16,9 @@ use super::selector::{Selector, Which};
 /// The event that the faults of a generator wait for. In their effect, [`Which::One`] means the node of that event.
 #[derive(Clone, Debug)]
 pub struct Reaction {
-    pub(super) cue: Cue,
-    pub(super) service: String,
-    pub(super) delay: Span,
+    cue: Sign,
+    service: String,
+    delay: Span,
     has_placeholders: bool,
     pub(super) is_exclusive: bool,
 }
@@ -24,7 +26,7 @@ pub struct Reaction {
 impl Reaction {
     /// Returns the reaction that follows a cue at a replica of a service after a delay.
     #[must_use]
-    pub const fn new(cue: Cue, service: String, delay: Span) -> Self {
+    pub const fn new(cue: Sign, service: String, delay: Span) -> Self {
         Self { cue, service, delay, has_placeholders: false, is_exclusive: false }
     }
 
@@ -41,6 +43,12 @@ impl Reaction {
     pub const fn exclusive(mut self) -> Self {
         self.is_exclusive = true;
         self
+    }
+
+    /// Returns the trigger for the first cue whose token falls into a window.
+    pub(super) fn lookout(&self, window: Range<Time>, simulation: &Simulation, class: EventClass) -> Lookout {
+        let at = simulation.replicas(&self.service).collect();
+        Lookout { sign: self.cue.clone(), at, times: 1, window, delay: self.delay, class }
     }
 
     /// Aims the effect of a fault that starts at `start`, after a cue at `node`.

@@ -5,7 +5,7 @@
 //! The host schedules the same token as for a fault at that instant, so a run and its replay have one trace.
 
 use partita_host::{Lookout, NodeSet, Sign, Simulation};
-use partita_kernel::{EventClass, Time};
+use partita_kernel::{EventClass, Span, Time};
 
 /// When a fault starts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,6 +47,7 @@ impl Trigger {
             Some(service) => simulation.replicas(service).collect(),
             None => simulation.nodes().collect(),
         };
-        Lookout { sign: self.sign.clone(), at, times: self.times, until: self.until, class }
+        let window = Time::ZERO..self.until;
+        Lookout { sign: self.sign.clone(), at, times: self.times, window, delay: Span::ZERO, class }
     }
 }

@@ -134,7 +134,6 @@ pub use telemetry::misuse::MisuseLog;
 pub use telemetry::readings::RUN_QUEUE;
 pub use telemetry::readings::{COMPUTED, EXPIRED_AT_WORK, FOR_CORE, MESSAGES, REQUESTS, WAITED, WAITING};
 pub use telemetry::record::{Census, Tag};
-pub use telemetry::sign::Cue;
 pub use telemetry::sign::{Lookout, Sign};
 pub use telemetry::spans::CallStall;
 pub use telemetry::spans::{Activity, SpanId};

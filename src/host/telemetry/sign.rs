@@ -27,6 +27,8 @@ pub enum Sign {
         /// The value.
         value: u64,
     },
+    /// A replica handles an event of this kind, such as a request or the end of a disk operation.
+    Handler(Tag),
 }
 
 /// A trigger: an event to watch for.
@@ -38,29 +40,12 @@ pub struct Lookout {
     pub at: NodeSet,
     /// The number of occurrences that fire the trigger; at least 1.
     pub times: u64,
-    /// The time from which events no longer count.
-    pub until: Time,
-    /// The class of the token that reports it, a nanosecond after the event.
+    /// The times at which its token may be due. Other events do not count.
+    pub window: Range<Time>,
+    /// The time from the event to its token, which is raised to a nanosecond.
+    pub delay: Span,
+    /// The class of the token that reports it.
     pub class: EventClass,
-}
-
-/// An event that a generated fault can wait for. The frozen [`Sign`] cannot hold all of them.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Cue {
-    /// An event that a scenario file can name too.
-    Sign(Sign),
-    /// A replica handles an event of this kind, such as a request or the end of a disk operation.
-    Handler(Tag),
-}
-
-impl Cue {
-    fn is(&self, seen: SeenSign<'_>) -> bool {
-        match self {
-            Self::Sign(sign) => sign.is(seen),
-            Self::Handler(wanted) => matches!(seen, SeenSign::Handler(tag) if tag == *wanted),
-        }
-    }
 }
 
 /// A sign as it happens.
@@ -84,6 +69,7 @@ impl Sign {
             | (Self::Reached(wanted), SeenSign::Reached(seen))
             | (Self::Message(wanted), SeenSign::Message(seen)) => wanted == seen,
             (Self::Acknowledgement, SeenSign::Acknowledgement) => true,
+            (Self::Handler(wanted), SeenSign::Handler(seen)) => *wanted == seen,
             (Self::Above { gauge, value }, SeenSign::Gauge(seen, before, now)) => {
                 gauge == seen && before <= *value && now > *value
             }
@@ -92,7 +78,7 @@ impl Sign {
     }
 }
 
-/// The delay from an event to the fault that it triggers.
+/// The shortest delay from an event to the fault that it triggers.
 const REACTION: Span = Span::from_nanos(1);
 
 /// The armed triggers of a run.
@@ -110,22 +96,16 @@ pub(crate) struct TriggerWatches {
 
 #[derive(Clone, Debug)]
 struct AwaitedSign {
-    cue: Cue,
-    at: NodeSet,
+    lookout: Lookout,
     /// The number of occurrences that are still missing.
     missing: u64,
-    /// The times at which its token may be due.
-    window: Range<Time>,
-    /// The time from the event to its token.
-    delay: Span,
-    class: EventClass,
     firing_node: Option<NodeId>,
 }
 
 impl TriggerWatches {
     /// Arms a trigger, and returns its number.
-    fn add(&mut self, awaited: AwaitedSign) -> usize {
-        self.waiting.push(awaited);
+    fn add(&mut self, lookout: Lookout) -> usize {
+        self.waiting.push(AwaitedSign { missing: lookout.times, lookout, firing_node: None });
         self.watch_for(self.waiting.len() - 1);
         self.waiting.len() - 1
     }
@@ -134,13 +114,14 @@ impl TriggerWatches {
     pub(crate) fn see(&mut self, now: Time, node: NodeId, sign: SeenSign<'_>) -> Vec<(Time, EventClass)> {
         let mut tokens = Vec::new();
         for (number, awaited) in self.waiting.iter_mut().enumerate().filter(|(_, awaited)| awaited.missing > 0) {
-            let at = now + awaited.delay;
-            if awaited.window.contains(&at) && awaited.at.contains(node) && awaited.cue.is(sign) {
+            let lookout = &awaited.lookout;
+            let at = now + lookout.delay.max(REACTION);
+            if lookout.window.contains(&at) && lookout.at.contains(node) && lookout.sign.is(sign) {
                 awaited.missing -= 1;
                 if awaited.missing == 0 {
                     awaited.firing_node = Some(node);
                     self.fired.push((number, at));
-                    tokens.push((at, awaited.class));
+                    tokens.push((at, lookout.class));
                 }
             }
         }
@@ -156,7 +137,7 @@ impl TriggerWatches {
         self.watches_gauges
     }
 
-    /// Whether any trigger waits for a [`Cue::Handler`].
+    /// Whether any trigger waits for a [`Sign::Handler`].
     pub(crate) const fn watches_handlers(&self) -> bool {
         self.watches_handlers
     }
@@ -171,12 +152,12 @@ impl TriggerWatches {
     /// Lets the frequent events through that a trigger still waits for.
     fn watch_for(&mut self, number: usize) {
         let awaited = &self.waiting[number];
-        match &awaited.cue {
+        match &awaited.lookout.sign {
             _ if awaited.missing == 0 => {}
-            Cue::Sign(Sign::Message(kind)) if !self.kinds.contains(kind) => self.kinds.push(kind.clone()),
-            Cue::Sign(Sign::Above { .. }) => self.watches_gauges = true,
-            Cue::Sign(_) => {}
-            Cue::Handler(_) => self.watches_handlers = true,
+            Sign::Message(kind) if !self.kinds.contains(kind) => self.kinds.push(kind.clone()),
+            Sign::Above { .. } => self.watches_gauges = true,
+            Sign::Handler(_) => self.watches_handlers = true,
+            Sign::Role(_) | Sign::Note(_) | Sign::Reached(_) | Sign::Message(_) | Sign::Acknowledgement => {}
         }
     }
 
@@ -220,21 +201,10 @@ impl Core {
 }
 
 impl Simulation {
-    /// Arms a trigger and returns its number. A nanosecond after it fires, a token 0 of its class is due, and [`Self::signs`]
+    /// Arms a trigger and returns its number. After it has fired, a token 0 of its class is due, and [`Self::signs`]
     /// reports it.
     pub fn look_out(&mut self, lookout: Lookout) -> usize {
-        let Lookout { sign, at, times, until, class } = lookout;
-        let cue = Cue::Sign(sign);
-        let window = Time::ZERO..until;
-        self.core.lookouts.add(AwaitedSign {
-            cue,
-            at,
-            missing: times,
-            window,
-            delay: REACTION,
-            class,
-            firing_node: None,
-        })
+        self.core.lookouts.add(lookout)
     }
 
     /// Returns the triggers that have fired since the last call: the number of each, and the time of its token.
@@ -245,23 +215,6 @@ impl Simulation {
     /// Disarms all triggers.
     pub fn stop_looking_out(&mut self) {
         self.core.lookouts.clear();
-    }
-}
-
-#[doc(hidden)]
-impl Simulation {
-    /// As [`Self::look_out`], for the first cue at a service whose token, `delay` later, falls into a window.
-    pub fn await_cue(
-        &mut self,
-        cue: Cue,
-        service: &str,
-        window: Range<Time>,
-        delay: Span,
-        class: EventClass,
-    ) -> usize {
-        let at = self.replicas(service).collect();
-        let delay = delay.max(REACTION);
-        self.core.lookouts.add(AwaitedSign { cue, at, missing: 1, window, delay, class, firing_node: None })
     }
 
     /// Returns the node at which a trigger has fired.

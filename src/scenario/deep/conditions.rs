@@ -2,7 +2,7 @@
 
 use partita_check::LEADER;
 use partita_fault::Reaction;
-use partita_host::{Cue, Sign};
+use partita_host::Sign;
 use partita_kernel::Span;
 use partita_store::Tolerance;
 use serde_json::{Value, json};
@@ -196,8 +196,7 @@ fn add_bursts(draft: &mut Draft<'_>, stage: &Stage<'_>, dice: &mut Dice) {
     let length = dice.share(stage.scale, 20, 300);
     let surge = json!({ "where": names, "factor": 1 + ratio(stage.scale.times(2), length) });
     let with_leader = stage.targets.iter().find(|target| stage.has_leader(target));
-    let reaction =
-        with_leader.map(|it| Reaction::new(Cue::Sign(Sign::Role(LEADER.to_owned())), it.name.to_owned(), Span::ZERO));
+    let reaction = with_leader.map(|it| Reaction::new(Sign::Role(LEADER.to_owned()), it.name.to_owned(), Span::ZERO));
 
     let every =
         stage.scale.times(if reaction.is_some() { 2 } else { 4 }).max(share(stage.duration, 1_000 / MOST_TURNS));

@@ -5,7 +5,7 @@
 
 mod episode;
 
-use partita_host::{Cue, Tag};
+use partita_host::{Sign, Tag};
 use partita_kernel::Span;
 
 use crate::deep::dice::{Dice, share};
@@ -31,7 +31,7 @@ pub(super) fn add_changing_quorums(
     let restarts = if may_crash(target) { dice.pick(&[0, 30, 80]) } else { 0 };
     let pace = dice.share(stage.scale, 2_500, 11_000).max(share(stage.duration, 1_000 / MOST_EPISODES));
 
-    let is_request = |cue: &ObservedCue| if cue.cue == Cue::Handler(Tag::Request) { 1_000 } else { 1 };
+    let is_request = |cue: &ObservedCue| if cue.cue == Sign::Handler(Tag::Request) { 1_000 } else { 1 };
 
     // The first change causes the recoveries that the others wait for. It follows a request, which even a stalled system gets.
     for number in 0..7 {
@@ -68,7 +68,7 @@ pub(super) fn add_changing_quorums(
 /// Lets a broadcast reach only some replicas, and takes its sender out. Further faults decide who takes part in the recovery.
 pub(super) fn add_broadcasts(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {
     add_in_turns(draft, stage, "partial broadcasts", dice, |dice| {
-        let weight = |cue: &ObservedCue| if cue.cue == Cue::Handler(Tag::Request) { 3 } else { 1 };
+        let weight = |cue: &ObservedCue| if cue.cue == Sign::Handler(Tag::Request) { 3 } else { 1 };
         let mut episode = Episode::begin(stage, target, weight, dice)?;
 
         // The broadcast that counts may be that of the next operation, so the links may be cut for a while before the sender fails.

@@ -5,7 +5,7 @@
 //! link is cut would have to know the filter. A hunt lists up to 600 `message` faults instead, which also shrink to
 //! the few that matter. The price is that they reach only the first dozens of messages of a kind on each link.
 
-use partita_host::{Cue, Sign};
+use partita_host::Sign;
 use partita_kernel::Span;
 use serde_json::json;
 
@@ -23,7 +23,7 @@ const MOST_REPLICAS: u32 = 7;
 
 pub(super) fn add(draft: &mut Draft<'_>, stage: &Stage<'_>, target: &ChaosTarget<'_>, dice: &mut Dice) {
     let kinds = stage.profile.cues_of(target.name).filter_map(|cue| match &cue.cue {
-        Cue::Sign(Sign::Message(kind)) if target.tolerance.messages => Some((kind.as_str(), cue)),
+        Sign::Message(kind) if target.tolerance.messages => Some((kind.as_str(), cue)),
         _ => None,
     });
     let mut kinds: Vec<_> = kinds.collect();

@@ -2,7 +2,7 @@
 
 use partita_check::LEADER;
 use partita_fault::Reaction;
-use partita_host::{Cue, Sign, Tag};
+use partita_host::{Sign, Tag};
 use partita_kernel::Span;
 use partita_store::Crashes;
 use serde_json::{Value, json};
@@ -186,12 +186,12 @@ pub(super) fn around(mean: Span) -> Value {
 /// Often draws an election or the answer to a call, and otherwise any event that the probe has seen, the rare ones more often.
 pub(super) fn draw_cue<'a>(stage: &Stage<'a>, target: &ChaosTarget<'_>, dice: &mut Dice) -> Option<&'a ObservedCue> {
     let cues = || stage.profile.cues_of(target.name);
-    let election = cues().find(|it| matches!(&it.cue, Cue::Sign(Sign::Role(role)) if role == LEADER));
+    let election = cues().find(|it| matches!(&it.cue, Sign::Role(role) if role == LEADER));
     if election.is_some() && stage.has_leader(target) && dice.percent(40) {
         return election;
     }
 
-    let answer = cues().find(|it| it.cue == Cue::Handler(Tag::Answer));
+    let answer = cues().find(|it| it.cue == Sign::Handler(Tag::Answer));
     if answer.is_some() && dice.percent(50) {
         return answer;
     }

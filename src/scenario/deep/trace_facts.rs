@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::LEADER;
-use partita_host::{Cue, Passage, Sign, Tag};
+use partita_host::{Passage, Sign, Tag};
 use partita_kernel::{Span, Time};
 
 use crate::model::deep::ObservedCue;
@@ -106,12 +106,12 @@ fn mean_hop(run: &Run) -> Span {
 
 fn cue((service, tag, kind): (&str, u8, &str), interval: Span, is_of_recovery: bool) -> Option<ObservedCue> {
     let (cue, name) = match Tag::from_number(tag)? {
-        Tag::Role => (Cue::Sign(Sign::Role(kind.to_owned())), format!("the role {kind}")),
-        Tag::Deliver => (Cue::Sign(Sign::Message(kind.to_owned())), format!("the message {kind}")),
-        Tag::Reached => (Cue::Sign(Sign::Reached(kind.to_owned())), format!("the path \"{kind}\"")),
-        Tag::Request => (Cue::Handler(Tag::Request), "a request".to_owned()),
-        Tag::Answer => (Cue::Handler(Tag::Answer), "an answer".to_owned()),
-        tag => (Cue::Handler(tag), "a disk operation".to_owned()),
+        Tag::Role => (Sign::Role(kind.to_owned()), format!("the role {kind}")),
+        Tag::Deliver => (Sign::Message(kind.to_owned()), format!("the message {kind}")),
+        Tag::Reached => (Sign::Reached(kind.to_owned()), format!("the path \"{kind}\"")),
+        Tag::Request => (Sign::Handler(Tag::Request), "a request".to_owned()),
+        Tag::Answer => (Sign::Handler(Tag::Answer), "an answer".to_owned()),
+        tag => (Sign::Handler(tag), "a disk operation".to_owned()),
     };
     Some(ObservedCue { service: service.to_owned(), cue, name, interval, is_of_recovery })
 }

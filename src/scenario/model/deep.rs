@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
 
-use partita_host::{Cue, End, Sign};
+use partita_host::{End, Sign};
 use partita_kernel::Span;
 use serde_json::Value;
 
@@ -198,7 +198,7 @@ impl SystemProfile {
 /// An event that the probe has seen at the replicas of a service.
 pub(crate) struct ObservedCue {
     pub(crate) service: String,
-    pub(crate) cue: Cue,
+    pub(crate) cue: Sign,
     /// A noun phrase for the description of a recipe.
     pub(crate) name: String,
     /// The mean time between two of them.
@@ -209,6 +209,6 @@ pub(crate) struct ObservedCue {
 
 impl ObservedCue {
     pub(crate) const fn is_message(&self) -> bool {
-        matches!(self.cue, Cue::Sign(Sign::Message(_)))
+        matches!(self.cue, Sign::Message(_))
     }
 }

@@ -1,7 +1,7 @@
 //! The probe of a recovery without a leader. Such a system recovers only if a replica fails in the middle of an operation.
 
 use partita_fault::Reaction;
-use partita_host::{Cue, Tag};
+use partita_host::{Sign, Tag};
 use partita_kernel::{Span, Time};
 use serde_json::json;
 
@@ -70,7 +70,7 @@ fn add_outages(draft: &mut Draft<'_>, service: &ServiceSpec, turn: Span) {
         draft.add_nemesis(
             "outage",
             nemesis,
-            Some(Reaction::new(Cue::Handler(Tag::Request), service.name.clone(), delay)),
+            Some(Reaction::new(Sign::Handler(Tag::Request), service.name.clone(), delay)),
         );
     }
 }
