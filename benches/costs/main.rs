@@ -126,8 +126,14 @@ fn scenario(text: &str) -> Scenario {
 /// Rows of a sweep with one thread, `seeds` in a turn, each of `units` units.
 fn sweep(text: &str, seeds: u64, units: u64) -> impl FnMut() -> f64 + use<> {
     let points = vec![GridPoint { values: Vec::new(), scenario: scenario(text) }];
-    let mut sweep =
-        Sweep { points, seeds: 0..0, shard: Shard::WHOLE, recheck_one_in: None, detail: Detail::default() };
+    let mut sweep = Sweep {
+        points,
+        seeds: 0..0,
+        shard: Shard::WHOLE,
+        recheck_one_in: None,
+        detail: Detail::default(),
+        is_exported: false,
+    };
     move || {
         sweep.seeds = sweep.seeds.end..sweep.seeds.end + seeds;
         let keep = |row| {

@@ -239,7 +239,7 @@ fn sweep(criterion: &mut Criterion<Ratio>) {
     let scenario = Scenario::parse("raft-200", RAFT_200.as_bytes(), &Registry::standard()).expect("a scenario");
     let points = vec![GridPoint { values: Vec::new(), scenario }];
     let (shard, detail) = (Shard::WHOLE, Detail::default());
-    let sweep = Sweep { points, seeds: 0..RUNS, shard, recheck_one_in: None, detail };
+    let sweep = Sweep { points, seeds: 0..RUNS, shard, recheck_one_in: None, detail, is_exported: false };
     let jobs = |jobs| {
         per_unit(RUNS, || {
             let mut rows = Vec::new();

@@ -39,11 +39,11 @@ pub(super) fn carried_over(
     if !(is_whole(header) && is_whole(found) && is_alike && has_seeds && is_same_scenario) {
         return None;
     }
-    let moved = |(row, exports): (Row, _)| {
+    let moved = |row: Row| {
         let (point, is_rechecked) = (places[row.point], sweep.is_rechecked(row.seed));
         let index = point as u64 * (header.seeds.1 - header.seeds.0) + (row.seed - header.seeds.0);
         // Drop a run that now needs a determinism recheck and has had none, so that it is run again.
-        (row.is_rechecked || !is_rechecked).then_some((Row { index, point, is_rechecked, ..row }, exports))
+        (row.is_rechecked || !is_rechecked).then_some((index, Row { index, point, is_rechecked, ..row }))
     };
-    Some(rows.into_runs().filter_map(moved).collect())
+    Some(rows.into_values().filter_map(moved).collect())
 }

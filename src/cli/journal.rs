@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::explore::{Detail, Exports, Row};
+use crate::explore::{Detail, Row};
 use crate::kernel::Span;
 use crate::scenario::{Covered, SIMULATION_REVISION};
 
@@ -265,8 +265,8 @@ impl Journal {
     }
 
     /// Appends a row to the journal.
-    pub(super) fn add(&mut self, row: &Row, exports: &Exports) -> Result<(), CommandError> {
-        let line = row_line(row, Some(exports));
+    pub(super) fn add(&mut self, row: &Row) -> Result<(), CommandError> {
+        let line = json(row) + "\n";
         let written = self.file.write_all(line.as_bytes());
         written.map_err(|error| CommandError::io("write", &self.folder.join(PARTIAL_ROWS), &error))
     }
@@ -311,9 +311,8 @@ pub(super) fn read(folder: &Path) -> Result<Option<StoredJournal>, CommandError>
     let mut rows = Rows::new();
     while let Some((line, number)) = lines.next() {
         match serde_json::from_slice::<Row>(line) {
-            Ok(row) if header.has(&row) && header.detail == Detail::default() => rows.add(row, Exports::default()),
             Ok(row) if header.has(&row) => {
-                rows.add(row, serde_json::from_slice(line).map_err(|error| wrong(number, &error))?);
+                rows.insert(row.index, row);
             }
             Ok(row) => {
                 let Row { index, point, seed, .. } = row;
@@ -330,21 +329,8 @@ pub(super) fn read(folder: &Path) -> Result<Option<StoredJournal>, CommandError>
 
 /// Returns the content of a journal.
 pub(super) fn lines(header: &JournalHeader, rows: &Rows) -> String {
-    let of_rows = rows.values().map(|row| row_line(row, rows.exports().get(&row.index)));
+    let of_rows = rows.values().map(|row| json(row) + "\n");
     std::iter::once(json(header) + "\n").chain(of_rows).collect()
-}
-
-/// Returns the line of a run. Its further columns are fields beside those of the row, which earlier releases ignore.
-fn row_line(row: &Row, exports: Option<&Exports>) -> String {
-    #[derive(Serialize)]
-    struct Line<'a> {
-        #[serde(flatten)]
-        row: &'a Row,
-        #[serde(flatten)]
-        exports: Option<&'a Exports>,
-    }
-
-    json(&Line { row, exports }) + "\n"
 }
 
 fn json(value: &impl Serialize) -> String {

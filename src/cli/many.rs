@@ -10,7 +10,7 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
 use crate::explore::endless_code::note_refutation;
-use crate::explore::{Discord, Exports, Measure, Row, Sweep, SweepError};
+use crate::explore::{Discord, Measure, Row, Sweep, SweepError};
 use crate::report::{omissions_sentence, shell_word, starvation_sentence};
 use crate::scenario::Scenario;
 
@@ -92,35 +92,23 @@ pub(super) struct BatchEnd {
 /// interrupted.
 pub(super) fn make(
     sweep: &Sweep,
-    effort: &Effort,
+    jobs: usize,
     done: &BTreeSet<u64>,
     progress: &ProgressBar,
     mut row: impl FnMut(Row) -> ControlFlow<()>,
 ) -> Result<BatchEnd, CommandError> {
-    make_with(effort.jobs(), false, sweep, done, progress, |finished, _| row(finished))
-}
-
-/// Like `make`, with a given number of threads, and with the further columns of the tables if `exports` is set.
-pub(super) fn make_with(
-    jobs: usize,
-    exports: bool,
-    sweep: &Sweep,
-    done: &BTreeSet<u64>,
-    progress: &ProgressBar,
-    mut row: impl FnMut(Row, Exports) -> ControlFlow<()>,
-) -> Result<BatchEnd, CommandError> {
     let interrupted = interrupted();
     let mut has_enough = false;
-    let counted = |finished: Row, exports| {
+    let counted = |finished: Row| {
         if finished.class.is_some() {
             note_refutation(|| format!("the run of seed {}.", finished.seed));
         }
         progress.inc(1);
-        let flow = row(finished, exports);
+        let flow = row(finished);
         has_enough |= flow.is_break();
         flow
     };
-    let (outcome, elapsed) = quietly(|| Ok(sweep.run_with_exports(exports, jobs, done, interrupted, counted)))?;
+    let (outcome, elapsed) = quietly(|| Ok(sweep.run(jobs, done, interrupted, counted)))?;
     let error = outcome.err();
     let is_interrupted = interrupted.load(Ordering::Relaxed) && !has_enough && error.is_none();
     Ok(BatchEnd { error, is_interrupted, elapsed })

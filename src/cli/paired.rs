@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use crate::check::{by_number, counted};
 use crate::explore::remedies::{Price, price_of};
-use crate::explore::{Detail, Exports, Failure, Paired, Row, Shard, Sweep};
+use crate::explore::{Detail, Failure, Paired, Row, Shard, Sweep};
 use crate::report::{
     Pair, Runs, add_price, paired_changed, paired_document, paired_table, point_name, price_words, results, wrap,
 };
@@ -120,8 +120,14 @@ pub(super) fn paired(
     let points: Vec<_> = one.points.into_iter().zip(other.points).flat_map(<[_; 2]>::from).collect();
     memory::warn(points.iter().map(|point| &point.scenario), seeds.start, output);
     let recheck_one_in = effort.recheck_one_in();
-    let sweep =
-        Sweep { points, seeds: seeds.clone(), shard: Shard::WHOLE, recheck_one_in, detail: Detail::default() };
+    let sweep = Sweep {
+        points,
+        seeds: seeds.clone(),
+        shard: Shard::WHOLE,
+        recheck_one_in,
+        detail: Detail::default(),
+        is_exported: false,
+    };
     many::bounded(&sweep)?;
     let open = |folder: &PathBuf| ResultsFolder::open(folder, Layout::Comparison, false, output);
     let folder = options.out.as_ref().map(open).transpose()?;
@@ -130,8 +136,8 @@ pub(super) fn paired(
         return Err(CommandError::usage(says));
     }
     let (mut rows, progress) = (Rows::new(), many::progress(sweep.len()));
-    let ended = many::make(&sweep, effort, &BTreeSet::new(), &progress, |row| {
-        rows.add(row, Exports::default());
+    let ended = many::make(&sweep, effort.jobs(), &BTreeSet::new(), &progress, |row| {
+        rows.insert(row.index, row);
         ControlFlow::Continue(())
     })?;
     progress.finish_and_clear();

@@ -122,7 +122,7 @@ impl SweepPlan {
 
     /// Returns the rows that the shards have made so far.
     pub(super) fn rows(&self) -> Result<Rows, CommandError> {
-        Ok(self.shard_journals()?.into_iter().flat_map(|(_, rows)| rows.into_runs()).collect())
+        Ok(self.shard_journals()?.into_iter().flat_map(|(_, rows)| rows).collect())
     }
 
     /// Returns the journals of the shards that have begun.
@@ -176,7 +176,14 @@ pub(super) fn stored_sweep(
         points.push(GridPoint { values: varied.iter().cloned().zip(own.iter().cloned()).collect(), scenario });
     }
 
-    Ok(Sweep { points, seeds: seeds.0..seeds.1, shard: Shard::WHOLE, recheck_one_in: None, detail: *detail })
+    Ok(Sweep {
+        points,
+        seeds: seeds.0..seeds.1,
+        shard: Shard::WHOLE,
+        recheck_one_in: None,
+        detail: *detail,
+        is_exported: true,
+    })
 }
 
 /// Returns ascending numbers as ranges, in the notation of job arrays: `1-3,7`.

@@ -68,11 +68,11 @@ pub(super) fn shard(
     let done: BTreeSet<u64> = earlier.keys().chain(rows.keys()).copied().collect();
     let (progress, mut kept) =
         (many::progress(sweep.indexes().filter(|it| !done.contains(it)).count() as u64), Ok(()));
-    let ended = many::make_with((*jobs).into(), true, &sweep, &done, &progress, |row, exports| {
+    let ended = many::make(&sweep, (*jobs).into(), &done, &progress, |row| {
         if kept.is_ok() {
-            kept = journal.add(&row, &exports);
+            kept = journal.add(&row);
         }
-        rows.add(row, exports);
+        rows.insert(row.index, row);
         if kept.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     })?;
     progress.finish_and_clear();

@@ -57,19 +57,27 @@ pub(super) fn whole(folders: &[PathBuf]) -> Result<Whole, CommandError> {
             )));
         }
         sweep.get_or_insert(header);
-        for (mut row, exports) in part.into_runs() {
-            let index = row.index;
+        for (index, mut row) in part {
             let Some(known) = rows.get(&index) else {
                 owners.insert(index, folder);
-                rows.add(row, exports);
+                rows.insert(index, row);
                 continue;
             };
 
-            // Whether a run was rechecked is not part of its result.
+            // Whether a run was rechecked or exported is not part of its result.
             row.is_rechecked |= known.is_rechecked;
-            let known = Row { is_rechecked: row.is_rechecked, ..known.clone() };
+            if row.request_cells.is_empty() && row.replica_columns.is_empty() {
+                row.request_cells.clone_from(&known.request_cells);
+                row.replica_columns.clone_from(&known.replica_columns);
+            }
+            let known = Row {
+                is_rechecked: row.is_rechecked,
+                request_cells: row.request_cells.clone(),
+                replica_columns: row.replica_columns.clone(),
+                ..known.clone()
+            };
             if known == row {
-                rows.add(row, exports);
+                rows.insert(index, row);
             } else if contradiction.is_none() {
                 let folders = [owners[&index].to_owned(), folder.clone()];
                 contradiction = Some(Contradiction { folders, rows: [known, row] });
@@ -111,7 +119,7 @@ pub(super) fn of_plan(plan: &SweepPlan) -> Result<Whole, CommandError> {
 
     let journals = plan.journals()?;
     let (revision, mixed) = merged_revision(&journals);
-    let rows = journals.into_iter().flat_map(|(_, rows)| rows.into_runs()).collect();
+    let rows = journals.into_iter().flat_map(|(_, rows)| rows).collect();
     Ok(Whole { header: JournalHeader { revision, ..plan.sweep.clone() }, rows, mixed, contradiction: None })
 }
 

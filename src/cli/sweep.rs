@@ -138,6 +138,7 @@ pub(super) fn sweep(
         shard: arguments.shard.unwrap_or(Shard::WHOLE),
         recheck_one_in: effort.recheck_one_in(),
         detail: Detail { bucket_ns, requests: arguments.requests },
+        is_exported: arguments.out.is_some(),
     };
     bounded(&sweep)?;
     let (header, cluster) = (header(arguments, &sweep, changes, plotted), &arguments.cluster);
@@ -181,7 +182,7 @@ pub(super) fn sweep(
         output.say(&discord);
         return Ok(Verdict::Nondeterministic.exit_code());
     }
-    rows.extend(plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default().into_runs());
+    rows.extend(plan.as_ref().map(SweepPlan::rows).transpose()?.unwrap_or_default());
     if !is_delegated {
         ended = add_rows(arguments, &sweep, &mut rows, journal.as_mut())?;
     }
@@ -297,19 +298,18 @@ fn add_rows(
     if enough.is_none() {
         // Runs that were done earlier do not count towards the progress bar's rate.
         let progress = progress(sweep.runs().saturating_sub(done.len() as u64));
-        ended =
-            many::make_with(arguments.effort.jobs(), journal.is_some(), sweep, &done, &progress, |row, exports| {
-                let kept = journal.as_mut().map_or(Ok(()), |journal| journal.add(&row, &exports));
-                rows.add(row, exports);
-                failure = kept.err();
-                enough = enough.or_else(|| decided(rows));
-                if failure.is_some() || enough.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-            })?;
+        ended = many::make(sweep, arguments.effort.jobs(), &done, &progress, |row| {
+            let kept = journal.as_mut().map_or(Ok(()), |journal| journal.add(&row));
+            rows.insert(row.index, row);
+            failure = kept.err();
+            enough = enough.or_else(|| decided(rows));
+            if failure.is_some() || enough.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
         progress.finish_and_clear();
     }
     // Drop the runs beyond the deciding prefix, because their number depends on timing.
     if let Some(count) = enough {
-        rows.truncate(count);
+        rows.split_off(&count);
     }
     failure.map_or(Ok(ended), Err)
 }

@@ -31,7 +31,7 @@ pub(super) fn stage(
         staging.write(&name, bytes)?;
     }
     let listed: Vec<_> = rows.values().collect();
-    let runs = Runs::new(&header.scenario, &header.varied, &header.values, &listed).with_exports(rows.exports());
+    let runs = Runs::new(&header.scenario, &header.varied, &header.values, &listed);
     staging.write(RESULTS, results(runs, subject.confidence))?;
     if let Some(width) = header.detail.bucket_ns {
         staging.write(SERIES, series(runs, Span::from_nanos(width)))?;

@@ -8,8 +8,8 @@ use clap::Args;
 
 use crate::check::{Verdict, counted};
 use crate::explore::{
-    Detail, Endurance, Exports, GridPoint, Row, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint,
-    ToleranceResult, Trial,
+    Detail, Endurance, GridPoint, Row, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult,
+    Trial,
 };
 use crate::kernel::Arrange;
 use crate::report::{SummarySubject, tolerance_document, tolerance_story, tolerance_table};
@@ -113,7 +113,7 @@ pub(super) fn tolerate(
         let confidence = arguments.effort.confidence;
         points.push((step, TestedPoint::new(value, endurance, rows.values(), confidence)));
         if endurance == Endurance::Tolerated {
-            tolerated.extend(rows.into_runs().map(|(row, _)| Row { point: step as usize, ..row }));
+            tolerated.extend(rows.into_values().map(|row| Row { point: step as usize, ..row }));
         }
     }
     points.arrange_by_key(|&(step, _)| step);
@@ -199,12 +199,13 @@ fn point(scenario: Scenario, arguments: &TolerateArguments, test: SequentialTest
         shard: Shard::WHOLE,
         recheck_one_in: arguments.effort.recheck_one_in(),
         detail: Detail::default(),
+        is_exported: false,
     };
     many::bounded(&sweep)?;
     let (mut rows, mut trial, mut heard, mut decided) = (Rows::new(), Trial::new(test), 0, None);
     let progress = many::progress(sweep.len());
-    let ended = many::make(&sweep, &arguments.effort, &BTreeSet::new(), &progress, |row| {
-        rows.add(row, Exports::default());
+    let ended = many::make(&sweep, arguments.effort.jobs(), &BTreeSet::new(), &progress, |row| {
+        rows.insert(row.index, row);
         while let (None, Some(row)) = (decided, rows.get(&heard)) {
             decided = trial.add(row);
             heard += 1;
@@ -212,7 +213,7 @@ fn point(scenario: Scenario, arguments: &TolerateArguments, test: SequentialTest
         if decided.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })?;
     progress.finish_and_clear();
-    rows.truncate(heard);
+    rows.split_off(&heard);
     Ok(match (decided, ended.error) {
         (Some(endurance), _) => Tried::Decided(rows, endurance),
         (None, Some(error)) => Tried::Stopped(error),

@@ -10,7 +10,6 @@ mod detail;
 mod determinism;
 pub mod endless_code;
 mod exhaustive;
-mod exports;
 mod figures;
 mod hunt;
 mod latencies;
@@ -22,6 +21,7 @@ mod pool;
 mod quantiles;
 mod quiet;
 pub mod remedies;
+mod request_cells;
 mod row;
 mod shrink;
 mod statistics;
@@ -49,6 +49,4 @@ pub use statistics::{Estimate, PairedCounts, batch_interval, mean, observations_
 pub use summary::{FailureGroup, Summary, pooled};
 pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
 pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
-pub use {
-    exports::Exports, figures::pooled_quantile, hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart,
-};
+pub use {figures::pooled_quantile, hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart};

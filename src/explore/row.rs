@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use partita_check::finding::CheckTraits;
 use partita_check::{BILLION, Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
-use partita_scenario::{Covered, Run};
+use partita_scenario::{Covered, ReplicaColumn, Run};
 
 use super::detail::{Asked, Bucket, Detail, WithinRun, requests, series, warm_up, within_run};
 use super::latencies::{Counts, counted};
@@ -65,6 +65,12 @@ pub struct Row {
     pub requests: Vec<Asked>,
     /// The run's coverage.
     pub covered: Covered,
+    /// For each request, its cells under [`Self::REQUEST_COLUMNS`]. Only the rows of an exported sweep have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub request_cells: Vec<[String; 5]>,
+    /// The series of the replicas. Only the rows of an exported sweep have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replica_columns: Vec<ReplicaColumn>,
 }
 
 /// The value of a figure in one run.
@@ -228,6 +234,9 @@ impl fmt::Display for Failure {
 }
 
 impl Row {
+    /// The headers of [`Self::request_cells`].
+    pub const REQUEST_COLUMNS: [&'static str; 5] = ["client", "replica", "value", "found", "found_length"];
+
     /// The column with the number of checks that left out something that could have changed their verdicts. Only the row of a run that
     /// holds has it, and only if the number is positive. It is no figure, so [`figure_columns`] lacks it.
     #[doc(hidden)]
@@ -280,6 +289,8 @@ impl Row {
             series: detail.bucket_ns.map_or_else(Vec::new, |width| series(run, Span::from_nanos(width))),
             requests: if detail.requests { requests(run) } else { Vec::new() },
             covered: run.covered.clone(),
+            request_cells: Vec::new(),
+            replica_columns: Vec::new(),
         }
     }
 
@@ -387,6 +398,8 @@ pub(super) mod testing {
             series: Vec::new(),
             requests: Vec::new(),
             covered: partita_scenario::Covered::default(),
+            request_cells: Vec::new(),
+            replica_columns: Vec::new(),
         }
     }
 }

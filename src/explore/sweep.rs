@@ -16,8 +16,8 @@ use partita_scenario::{Run, RunError, Scenario};
 
 use super::detail::Detail;
 use super::determinism::{Difference, recheck};
-use super::exports::{Exports, request_cells};
 use super::pool::Pool;
+use super::request_cells::request_cells;
 use super::row::Row;
 
 /// A scenario at one point of the grid.
@@ -72,6 +72,8 @@ pub struct Sweep {
     pub recheck_one_in: Option<NonZeroU64>,
     /// The data to keep of each run besides its figures.
     pub detail: Detail,
+    /// Whether the rows also get the cells of requests and the series of replicas, as far as `detail` asks for requests and series.
+    pub is_exported: bool,
 }
 
 /// Why a sweep cannot go on.
@@ -140,21 +142,8 @@ impl Sweep {
         cancel: &AtomicBool,
         mut row: impl FnMut(Row) -> ControlFlow<()>,
     ) -> Result<(), SweepError> {
-        self.run_with_exports(false, jobs, done, cancel, |finished, _| row(finished))
-    }
-
-    /// [`Self::run`] with the further columns of the requests and the series that `detail` asks for, if `exports` is set.
-    #[doc(hidden)]
-    pub fn run_with_exports(
-        &self,
-        exports: bool,
-        jobs: usize,
-        done: &BTreeSet<u64>,
-        cancel: &AtomicBool,
-        mut row: impl FnMut(Row, Exports) -> ControlFlow<()>,
-    ) -> Result<(), SweepError> {
-        let width = if exports && self.has_room_for_replica_series() { self.detail.bucket_ns } else { None };
-        let wanted = WantedExports { requests: exports && self.detail.requests, series: width.map(Span::from_nanos) };
+        let has_series = self.is_exported && self.has_room_for_replica_series();
+        let series_width = if has_series { self.detail.bucket_ns.map(Span::from_nanos) } else { None };
         let scenarios = self.points.iter().map(|point| &point.scenario);
         let pool = Pool::new(jobs, scenarios, || cancel.load(Ordering::Relaxed));
         let indexes = (0..self.len()).map(|turn| self.in_turn(turn));
@@ -163,9 +152,9 @@ impl Sweep {
         let mut errors = Vec::new();
         pool.run_unordered(
             missing,
-            |index| self.one(index, wanted),
+            |index| self.one(index, series_width),
             |result| match result {
-                Ok((finished, exports)) => row(finished, exports),
+                Ok(finished) => row(finished),
                 Err(SweepError::Run(RunError::Cancelled)) => ControlFlow::Break(()),
                 Err(error) => {
                     errors.push(error);
@@ -207,15 +196,15 @@ impl Sweep {
         of_one_seed.saturating_mul(self.seeds_per_point()) <= Self::MOST_REPLICA_BUCKETS
     }
 
-    /// Makes the run with the given index.
-    fn one(&self, index: u64, wanted: WantedExports) -> Result<(Row, Exports), SweepError> {
+    /// Makes the run with the given index. With a `series_width`, it samples the replicas in such buckets.
+    fn one(&self, index: u64, series_width: Option<Span>) -> Result<Row, SweepError> {
         let seeds = self.seeds_per_point();
         let (point, seed) = ((index / seeds) as usize, self.seeds.start + index % seeds);
         let scenario = &self.points[point].scenario;
         let is_rechecked = self.is_rechecked(seed);
 
         // Real processes show neither their load nor their objects.
-        let width = if scenario.has_processes() { None } else { wanted.series };
+        let width = if scenario.has_processes() { None } else { series_width };
         let sampled =
             width.map(|width| scenario.measure_with_series(seed, width)).transpose().map_err(SweepError::Run)?;
         let (sampled_run, replica_columns) = sampled.unzip();
@@ -227,20 +216,14 @@ impl Sweep {
             _ => scenario.measure(seed).map_err(SweepError::Run)?,
         };
 
-        let exports = Exports {
-            request_cells: if wanted.requests { request_cells(&run) } else { Vec::new() },
+        let has_cells = self.is_exported && self.detail.requests;
+        Ok(Row {
+            is_rechecked,
+            request_cells: if has_cells { request_cells(&run) } else { Vec::new() },
             replica_columns: replica_columns.unwrap_or_default(),
-        };
-        Ok((Row { is_rechecked, ..Row::new(index, point, &run, self.detail) }, exports))
+            ..Row::new(index, point, &run, self.detail)
+        })
     }
-}
-
-/// The parts of [`Exports`] that a sweep makes.
-#[derive(Clone, Copy)]
-struct WantedExports {
-    requests: bool,
-    /// The width of a bucket.
-    series: Option<Span>,
 }
 
 /// Makes a run twice, and returns it if both are the same.
@@ -278,7 +261,14 @@ mod tests {
         let scenario = Scenario::parse("idle.json", text, &Registry::standard()).expect("it is right");
         let point = GridPoint { values: Vec::new(), scenario };
         let recheck_one_in = NonZeroU64::new(1_000_000);
-        Sweep { points: vec![point; points], seeds, shard, recheck_one_in, detail: Detail::default() }
+        Sweep {
+            points: vec![point; points],
+            seeds,
+            shard,
+            recheck_one_in,
+            detail: Detail::default(),
+            is_exported: false,
+        }
     }
 
     /// The rows of a sweep that is stopped after `most` runs.

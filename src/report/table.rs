@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::{ColumnPlace, FigureSpec};
 use crate::explore::{
-    Bucket, Estimate, Exports, Latencies, Measure, Row, WithinRun, batch_interval, figure_columns, figure_name, rate,
+    Bucket, Estimate, Latencies, Measure, Row, WithinRun, batch_interval, figure_columns, figure_name, rate,
 };
 use crate::kernel::Span;
 
@@ -79,8 +79,8 @@ pub fn series(runs: Runs<'_>, bucket: Span) -> String {
     let mut table = CsvTable::new(Runs::header(&varied, SERIES.into_iter().chain(of_replicas.iter().copied())));
     let seconds = bucket.as_nanos() as f64 / 1e9;
     for row in runs.rows() {
-        let own = runs.exports_of(row).into_iter().flat_map(|exports| &exports.replica_columns);
-        let own: BTreeMap<_, _> = own.map(|(column, values)| (column.as_str(), values)).collect();
+        let own: BTreeMap<_, _> =
+            row.replica_columns.iter().map(|(column, values)| (column.as_str(), values)).collect();
         for (number, Bucket { invoked, answered, latencies }) in (0u64..).zip(&row.series) {
             let mut pooled = Latencies::default();
             pooled.add_all(latencies, invoked - answered);
@@ -118,10 +118,8 @@ const REQUESTS: [&str; 10] = [
 #[must_use]
 pub fn requests(runs: Runs<'_>) -> String {
     let varied = runs.varied();
-    let further = if runs.exports.is_some() { &Exports::REQUEST_COLUMNS[..] } else { &[] };
-    let mut table = CsvTable::new(Runs::header(&varied, REQUESTS.into_iter().chain(further.iter().copied())));
+    let mut table = CsvTable::new(Runs::header(&varied, REQUESTS.into_iter().chain(Row::REQUEST_COLUMNS)));
     for row in runs.rows() {
-        let own = runs.exports_of(row).map_or(&[][..], |exports| &exports.request_cells);
         for (place, asked) in row.requests.iter().enumerate() {
             let is_answered = ["ok", "no"].contains(&asked.outcome.as_str());
             let latency = if is_answered { asked.completed_ns - asked.intended_ns } else { u64::MAX };
@@ -137,7 +135,7 @@ pub fn requests(runs: Runs<'_>) -> String {
                 nanoseconds(latency),
                 is_warm_up(row, asked.intended_ns),
             ];
-            let further = own.get(place).cloned().unwrap_or_default().into_iter().take(further.len());
+            let further = row.request_cells.get(place).cloned().unwrap_or_default();
             table.push(runs.labelled(&varied, row, cells.into_iter().chain(further)));
         }
     }
@@ -156,8 +154,6 @@ pub struct Runs<'a> {
     varied: &'a [String],
     values: &'a [Vec<String>],
     rows: &'a [&'a Row],
-    /// The further columns by the indices of their rows, if the tables have them.
-    exports: Option<&'a BTreeMap<u64, Exports>>,
 }
 
 impl<'a> Runs<'a> {
@@ -170,22 +166,13 @@ impl<'a> Runs<'a> {
         values: &'a [Vec<String>],
         rows: &'a [&'a Row],
     ) -> Self {
-        Self { scenario, varied, values, rows, exports: None }
-    }
-
-    #[cfg(feature = "cli")]
-    pub(crate) const fn with_exports(self, exports: &'a BTreeMap<u64, Exports>) -> Self {
-        Self { exports: Some(exports), ..self }
-    }
-
-    fn exports_of(self, row: &Row) -> Option<&'a Exports> {
-        self.exports?.get(&row.index)
+        Self { scenario, varied, values, rows }
     }
 
     /// Returns the columns of the replicas in any run, in the order of their first occurrence.
     fn replica_columns(self) -> Vec<&'a str> {
         let mut known = BTreeSet::new();
-        let all = self.rows().filter_map(|row| self.exports_of(row)).flat_map(|exports| &exports.replica_columns);
+        let all = self.rows().flat_map(|row| &row.replica_columns);
         all.map(|(column, _)| column.as_str()).filter(|column| known.insert(*column)).collect()
     }
 

@@ -33,10 +33,15 @@ impl RunCost {
         let (mut seconds, mut ended) = (0.0, BatchEnd::default());
         for place in BTreeSet::from([0, sweep.points.len() / 2, sweep.points.len() - 1]) {
             let (points, seeds) = (vec![sweep.points[place].clone()], sweep.seeds.start..sweep.seeds.start + 1);
-            let trial = Sweep { points, seeds, shard: Shard::WHOLE, recheck_one_in: None, detail: sweep.detail };
-            ended = many::make_with(1, true, &trial, &BTreeSet::new(), &ProgressBar::hidden(), |_, _| {
-                ControlFlow::Continue(())
-            })?;
+            let trial = Sweep {
+                points,
+                seeds,
+                shard: Shard::WHOLE,
+                recheck_one_in: None,
+                detail: sweep.detail,
+                is_exported: true,
+            };
+            ended = many::make(&trial, 1, &BTreeSet::new(), &ProgressBar::hidden(), |_| ControlFlow::Continue(()))?;
             seconds = ended.elapsed.as_secs_f64().max(seconds);
             if ended.is_interrupted || ended.error.is_some() {
                 break;

@@ -1,36 +1,11 @@
-//! The further data of a run in `requests.csv` and `series.csv`, for which the frozen [`Row`](super::Row) has no fields.
-
-use serde::{Deserialize, Serialize};
+//! The cells of `requests.csv` that say who asked whom, and what was written and found.
 
 use partita_host::{Request, Value};
 use partita_load::{Operation, Outcome};
-use partita_scenario::{ReplicaColumn, Run};
+use partita_scenario::Run;
 
 /// A longer list is exported only by its length. Each read of a growing set returns all of it, so the table would grow quadratically.
 const LONGEST_LIST: usize = 100;
-
-/// The further columns of one run.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Exports {
-    /// For each request of the row, its cells under [`Self::REQUEST_COLUMNS`].
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub request_cells: Vec<[String; 5]>,
-    /// The series of the replicas.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub replica_columns: Vec<ReplicaColumn>,
-}
-
-impl Exports {
-    /// The headers of the cells of a request.
-    pub const REQUEST_COLUMNS: [&str; 5] = ["client", "replica", "value", "found", "found_length"];
-
-    /// Whether there is nothing to store.
-    #[must_use]
-    pub const fn is_empty(&self) -> bool {
-        self.request_cells.is_empty() && self.replica_columns.is_empty()
-    }
-}
 
 /// Returns the cells of each operation of a run's load.
 pub(super) fn request_cells(run: &Run) -> Vec<[String; 5]> {
