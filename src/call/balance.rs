@@ -27,13 +27,7 @@ pub struct Balance {
     /// The time in which the weight of a replica grows from a tenth to one, after it has joined or has come back from an ejection.
     /// It has no effect on [`BalanceBy::ByKey`].
     pub slow_start: Option<Span>,
-}
-
-/// The internal form of [`Balance`], with the settings that only scenario files have.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct BalanceSpec {
-    pub common: Balance,
-    /// The rule that chooses instead of `common.by`.
+    /// The rule that chooses instead of `by`.
     pub rule: Option<rule::InitialRule>,
     /// Whether the rule applies to the candidates in the caller's zone, as long as there is one.
     pub prefers_zone: bool,
@@ -72,11 +66,10 @@ pub enum PassedErrors {
     NonIdempotent,
 }
 
-impl BalanceSpec {
+impl Balance {
     /// Returns the default settings with a rule. Like `two_choices`, the rule may draw random numbers and compare loads.
     pub fn with_rule(rule: impl BalanceRule + Clone) -> Self {
-        let common = Balance { by: BalanceBy::TwoChoices, ..Balance::default() };
-        Self { rule: Some(rule::InitialRule(Arc::new(rule))), ..common.into() }
+        Self { by: BalanceBy::TwoChoices, rule: Some(rule::InitialRule(Arc::new(rule))), ..Self::default() }
     }
 
     /// Returns the default settings with the rule `peak_ewma`.
@@ -86,13 +79,7 @@ impl BalanceSpec {
 
     /// Whether the choice of a replica may draw random numbers.
     pub const fn is_random(&self) -> bool {
-        self.common.slow_start.is_some() || matches!(self.common.by, BalanceBy::Random | BalanceBy::TwoChoices)
-    }
-}
-
-impl From<Balance> for BalanceSpec {
-    fn from(common: Balance) -> Self {
-        Self { common, ..Self::default() }
+        self.slow_start.is_some() || matches!(self.by, BalanceBy::Random | BalanceBy::TwoChoices)
     }
 }
 

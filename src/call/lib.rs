@@ -18,7 +18,7 @@ pub use backoff::{Backoff, Jitter};
 pub use balance::{
     Balance, BalanceBy, BalanceRule, EligibleReplica, FinishedAttempt, OutlierDetection, ReplicaChoice, SuccessRate,
 };
-pub use balance::{BalanceSpec, Balancer, CountedFailures, PassedErrors, ReplicaQuery};
+pub use balance::{Balancer, CountedFailures, PassedErrors, ReplicaQuery};
 pub use driver::{Attempt, Done, Driver, Next, Policy};
 pub use guard::{
     AdaptiveLimit, Admission, Algorithm, Attempts, BreakerWindow, Bulkhead, Candidate, CircuitBreaker, CoDel,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
-use partita_call::{Attempt, BalanceSpec, Directive, Done, Guard, Next, Policy, Reason, Ticket};
+use partita_call::{Attempt, Balance, Directive, Done, Guard, Next, Policy, Reason, Ticket};
 use partita_host::{
     Activity, CallError, CallId, CausalContext, Directory, EndpointId, GuardAccount, Headers, IdempotencyKey, Key,
     NodeId, ReadPreference, Reply, Request, SpanId, Terms, Value,
@@ -157,7 +157,7 @@ impl Client {
     }
 
     /// Lets its calls go through guards.
-    pub(super) fn guard(&mut self, guards: Arc<[Guard]>, balance: BalanceSpec, seed: u64) {
+    pub(super) fn guard(&mut self, guards: Arc<[Guard]>, balance: Balance, seed: u64) {
         self.guarded = Some(GuardedCalls::new(guards, &self.targets, (self.node, balance), (seed, &self.name)));
     }
 

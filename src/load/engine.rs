@@ -5,7 +5,7 @@ mod pacing;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use partita_call::{Attempt, Balance, BalanceSpec, Directive, Guard, Ticket};
+use partita_call::{Attempt, Balance, Directive, Guard, Ticket};
 use partita_host::{
     Activity, CallError, CausalContext, EndpointId, GuardAccount, NodeId, ReadPreference, Reply, Request, Simulation,
     SpanOutcome, class,
@@ -101,12 +101,6 @@ impl Load {
 
     /// Lets all calls of a client go through guards, which its sessions share, instead of by its [`Policy`](partita_call::Policy).
     pub fn guard(&mut self, client: NodeId, guards: Arc<[Guard]>, balance: Balance) {
-        self.guard_as_specified(client, guards, balance.into());
-    }
-
-    /// As [`Self::guard`], with the settings of a scenario file.
-    #[doc(hidden)]
-    pub fn guard_as_specified(&mut self, client: NodeId, guards: Arc<[Guard]>, balance: BalanceSpec) {
         let is_own = |guard: &Guard| {
             matches!(guard, Guard::Gate(_) | Guard::Repeater(_) | Guard::NamedGate(..) | Guard::NamedRepeater(..))
         };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, CallSite, Directive, Guard, Ticket};
+use partita_call::{Balance, CallSite, Directive, Guard, Ticket};
 use partita_host::{Activity, CallError, GuardAccount, NodeId, ReadPreference, Reply, Request};
 use partita_kernel::{FateKey, LinkKey, Purpose, Span, SplitMix64, Table, Time, stable_hash_str};
 
@@ -15,7 +15,7 @@ const GUARDS: Purpose = Purpose::new("client guards");
 #[derive(Clone, Debug)]
 pub(super) struct GuardedCalls {
     guards: Arc<[Guard]>,
-    balance: BalanceSpec,
+    balance: Balance,
     node: NodeId,
     site: CallSite,
     /// What its guards had counted before the last crash.
@@ -40,11 +40,11 @@ impl GuardedCalls {
     pub(super) fn new(
         guards: Arc<[Guard]>,
         targets: &ClientTargets,
-        (node, balance): (NodeId, BalanceSpec),
+        (node, balance): (NodeId, Balance),
         (seed, name): (u64, &str),
     ) -> Self {
         let mut calls = Self {
-            site: CallSite::of_caller((node, 0), Arc::clone(&guards), Arc::clone(&targets.all), &balance),
+            site: CallSite::new(Arc::clone(&guards), Arc::clone(&targets.all), balance.clone(), 0).with_caller(node),
             node,
             past: Vec::new(),
             guards,
@@ -62,8 +62,8 @@ impl GuardedCalls {
     /// Forgets everything, as a crash does. Replies to earlier attempts are ignored.
     pub(super) fn reset(&mut self, targets: &ClientTargets, now: Time) {
         self.past.extend(self.site.accounts(now));
-        self.site =
-            CallSite::of_caller((self.node, 0), Arc::clone(&self.guards), Arc::clone(&targets.all), &self.balance);
+        self.site = CallSite::new(Arc::clone(&self.guards), Arc::clone(&targets.all), self.balance.clone(), 0)
+            .with_caller(self.node);
         self.follow(targets);
         self.sessions.clear();
         self.asked.clear();
@@ -97,7 +97,7 @@ impl GuardedCalls {
         now: Time,
     ) {
         let mut draws = self.draws();
-        let call = self.site.begin_with_reads(request, patience, first, now, &mut draws);
+        let call = self.site.begin_at(0, request, patience, first, now, &mut draws);
         self.sessions.insert(call, session);
     }
 

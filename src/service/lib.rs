@@ -8,7 +8,7 @@ mod handler;
 
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, CallSite, Guard, Reason, Ticket};
+use partita_call::{Balance, CallSite, Guard, Reason, Ticket};
 use partita_host::{Context, Headers, Key, Node, NodeId, Request, Terms};
 use partita_kernel::stable_hash;
 
@@ -21,13 +21,14 @@ pub use handler::{
 
 /// Returns a call site for a replica's calls to a service; `None` if there is no such service.
 fn call_site<N: Node>(
-    (service, guards, balance): (&str, &Arc<[Guard]>, &BalanceSpec),
+    (service, guards, balance): (&str, &Arc<[Guard]>, &Balance),
     replica: u32,
     cx: &Context<'_, N>,
 ) -> Option<CallSite> {
     let replicas = cx.service(service)?.collect::<Arc<[_]>>();
     let exists = !replicas.is_empty();
-    exists.then(|| CallSite::of_caller((cx.me(), replica as usize), Arc::clone(guards), replicas, balance))
+    exists
+        .then(|| CallSite::new(Arc::clone(guards), replicas, balance.clone(), replica as usize).with_caller(cx.me()))
 }
 
 /// Returns the call site, if there is one, after updating its directory.

@@ -7,7 +7,7 @@ use partita_kernel::{Draw, Span, Time};
 
 use super::outliers::Outliers;
 use super::rule::{ClonableRule, EligibleReplica, FinishedAttempt, ReplicaChoice, two_indices};
-use super::{Balance, BalanceBy, BalanceSpec};
+use super::{Balance, BalanceBy};
 use crate::Feedback;
 
 /// The weight of a replica after its slow start, and at its beginning.
@@ -83,13 +83,15 @@ impl Balancer {
         let count = replicas.len();
         Self {
             by: balance.by,
-            rule: None,
+            rule: balance.rule.map(|initial| initial.0.boxed_clone()),
             slow_start: balance.slow_start.filter(|_| balance.by != BalanceBy::ByKey),
-            outliers: balance.outlier_detection.map(|settings| Outliers::new(settings, count)),
+            outliers: balance
+                .outlier_detection
+                .map(|settings| Outliers::new(settings, balance.counted_failures, count)),
             caller: None,
             spare_candidates: Vec::new(),
-            prefers_zone: false,
-            draws_with_replacement: false,
+            prefers_zone: balance.prefers_zone,
+            draws_with_replacement: balance.draws_with_replacement,
             replicas,
             known: vec![KnownReplica::default(); count],
             directory: Directory::default(),
@@ -105,7 +107,7 @@ impl Balancer {
     /// Returns a new balancer with the same settings for other replicas.
     pub(super) fn for_replicas(&self, replicas: Arc<[NodeId]>) -> Self {
         let outliers = self.outliers.as_ref().map(|outliers| outliers.for_replicas(replicas.len()));
-        let balance = Balance { by: self.by, slow_start: self.slow_start, outlier_detection: None };
+        let balance = Balance { by: self.by, slow_start: self.slow_start, ..Balance::default() };
         Self {
             outliers,
             rule: self.rule.clone(),
@@ -116,13 +118,9 @@ impl Balancer {
         }
     }
 
-    /// Takes over the settings of a caller for which [`Balance`] has no field.
-    pub(crate) fn configure(&mut self, caller: NodeId, spec: &BalanceSpec) {
+    /// Names the node that calls, whose zone a rule may prefer.
+    pub(crate) const fn set_caller(&mut self, caller: NodeId) {
         self.caller = Some(caller);
-        self.rule = spec.rule.as_ref().map(|initial| initial.0.boxed_clone());
-        self.prefers_zone = spec.prefers_zone;
-        self.draws_with_replacement = spec.draws_with_replacement;
-        self.outliers.iter_mut().for_each(|outliers| outliers.counted_failures = spec.counted_failures);
     }
 
     /// The first replica, which stands for the service.

@@ -22,8 +22,8 @@ struct ReplicaHealth {
 #[derive(Clone, Debug)]
 pub(super) struct Outliers {
     settings: OutlierDetection,
-    /// See [`BalanceSpec::counted_failures`](super::BalanceSpec::counted_failures).
-    pub(super) counted_failures: Option<CountedFailures>,
+    /// See [`Balance::counted_failures`](super::Balance::counted_failures).
+    counted_failures: Option<CountedFailures>,
     health: Vec<ReplicaHealth>,
     next_comparison: Time,
     /// The ejections that the caller has not counted yet.
@@ -31,10 +31,14 @@ pub(super) struct Outliers {
 }
 
 impl Outliers {
-    pub(super) fn new(settings: OutlierDetection, replicas: usize) -> Self {
+    pub(super) fn new(
+        settings: OutlierDetection,
+        counted_failures: Option<CountedFailures>,
+        replicas: usize,
+    ) -> Self {
         Self {
             settings,
-            counted_failures: None,
+            counted_failures,
             health: vec![ReplicaHealth::default(); replicas],
             next_comparison: Time::ZERO,
             uncounted: 0,
@@ -43,7 +47,7 @@ impl Outliers {
 
     /// Returns a new record with the same settings.
     pub(super) fn for_replicas(&self, replicas: usize) -> Self {
-        Self { counted_failures: self.counted_failures, ..Self::new(self.settings.clone(), replicas) }
+        Self::new(self.settings.clone(), self.counted_failures, replicas)
     }
 
     /// Forgets the past of a replica that joins.

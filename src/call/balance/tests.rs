@@ -152,8 +152,8 @@ fn a_replica_that_joins_starts_slowly_where_that_is_wanted() {
 
 #[test]
 fn peak_ewma_forgets_a_replica_that_rejoins() {
-    let mut balancer = balancer(2, Balance::default());
-    balancer.configure(NodeId(9), &BalanceSpec::peak_ewma(Span::from_secs(1_000), Span::from_millis(30)));
+    let mut balancer = balancer(2, Balance::peak_ewma(Span::from_secs(1_000), Span::from_millis(30)));
+    balancer.set_caller(NodeId(9));
     let mut draws = SplitMix64::new(1);
     balancer.observe(NodeId(0), || crate::Feedback::Success, at(9), at(10));
     balancer.observe(NodeId(1), || crate::Feedback::Success, at(0), at(10));

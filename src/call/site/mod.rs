@@ -23,7 +23,7 @@ use partita_kernel::{Draw, Span, Table, Time};
 
 use super::balance::{Balancer, ShardBalancers};
 use super::guard::{Attempts, Came, FailureKind, Feedback};
-use super::{Balance, BalanceSpec, Done, Guard, Reason};
+use super::{Balance, Done, Guard, Reason};
 use memory::{GuardState, note_budget};
 use parts::{ActiveCall, Conclusion, Layer, LayerState, Transition};
 use shared::{Entrance, EntranceLevels};
@@ -45,11 +45,11 @@ pub struct CallSite {
     /// What each guard remembers.
     memories: Vec<GuardState>,
     balancer: ShardBalancers,
-    /// See [`BalanceSpec::redispatch`].
+    /// See [`Balance::redispatch`].
     redispatch: Option<bool>,
-    /// See [`BalanceSpec::ignores_abandoned`].
+    /// See [`Balance::ignores_abandoned`].
     ignores_abandoned: bool,
-    /// See [`BalanceSpec::connect_timeout`].
+    /// See [`Balance::connect_timeout`].
     connect_timeout: Option<Span>,
     entrances: Vec<Entrance>,
     levels: EntranceLevels,
@@ -83,12 +83,12 @@ impl CallSite {
     pub fn new(guards: Arc<[Guard]>, replicas: Arc<[NodeId]>, balance: Balance, first: usize) -> Self {
         Self {
             memories: guards.iter().map(GuardState::of).collect(),
+            entrances: vec![Entrance::new(0, &*guards, &balance)],
             guards,
+            redispatch: balance.redispatch,
+            ignores_abandoned: balance.ignores_abandoned,
+            connect_timeout: balance.connect_timeout,
             balancer: ShardBalancers::new(Balancer::new(replicas, balance, first)),
-            redispatch: None,
-            ignores_abandoned: false,
-            connect_timeout: None,
-            entrances: vec![Entrance { level: 0, passes_errors: None }],
             levels: EntranceLevels::default(),
             calls: Table::new(),
             begun: 0,
@@ -102,22 +102,12 @@ impl CallSite {
         }
     }
 
-    /// As [`Self::new`], with the settings of a scenario file and the node that calls.
+    /// Names the node that calls, whose zone the choice of a replica may prefer.
     #[doc(hidden)]
     #[must_use]
-    pub fn of_caller(
-        (caller, first): (NodeId, usize),
-        guards: Arc<[Guard]>,
-        replicas: Arc<[NodeId]>,
-        balance: &BalanceSpec,
-    ) -> Self {
-        let mut site = Self::new(guards, replicas, balance.common.clone(), first);
-        site.balancer.of(0).configure(caller, balance);
-        site.redispatch = balance.redispatch;
-        site.ignores_abandoned = balance.ignores_abandoned;
-        site.connect_timeout = balance.connect_timeout;
-        site.entrances[0] = Entrance::new(0, &*site.guards, balance);
-        site
+    pub fn with_caller(mut self, caller: NodeId) -> Self {
+        self.balancer.of(0).set_caller(caller);
+        self
     }
 
     /// Limits calls to the first `count` replicas, for a service whose number of replicas changes.
@@ -148,23 +138,10 @@ impl CallSite {
         now: Time,
         draws: &mut dyn Draw,
     ) -> u64 {
-        self.begin_with_reads((request, ReadPreference::Primary), patience, first, now, draws)
+        self.begin_at(0, (request, ReadPreference::Primary), patience, first, now, draws)
     }
 
-    /// As [`Self::begin`], for a request whose headers have this read preference.
-    #[inline]
-    pub fn begin_with_reads(
-        &mut self,
-        (request, reads): (&Request, ReadPreference),
-        patience: Span,
-        first: Option<NodeId>,
-        now: Time,
-        draws: &mut dyn Draw,
-    ) -> u64 {
-        self.begin_at(0, (request, reads), patience, first, now, draws)
-    }
-
-    /// As [`Self::begin_with_reads`], at one of [several entrances](Self::with_entrances).
+    /// As [`Self::begin`], with a read preference, at one of [several entrances](Self::with_entrances). Otherwise `entrance` is 0.
     #[doc(hidden)]
     pub fn begin_at(
         &mut self,

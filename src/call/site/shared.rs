@@ -7,20 +7,20 @@ use std::sync::Arc;
 use partita_host::NodeId;
 
 use super::CallSite;
-use crate::{BalanceSpec, Guard, PassedErrors};
+use crate::{Balance, Guard, PassedErrors};
 
 /// The place at which some calls enter a site.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Entrance {
     /// The level of their outermost guard.
     pub(super) level: usize,
-    /// See [`BalanceSpec::passes_errors`].
+    /// See [`Balance::passes_errors`].
     pub(super) passes_errors: Option<PassedErrors>,
 }
 
 impl Entrance {
     /// Returns the entrance of calls that pass these guards.
-    pub(super) fn new<'g>(level: usize, guards: impl IntoIterator<Item = &'g Guard>, balance: &BalanceSpec) -> Self {
+    pub(super) fn new<'g>(level: usize, guards: impl IntoIterator<Item = &'g Guard>, balance: &Balance) -> Self {
         let mut repeaters = guards.into_iter().filter_map(Guard::repeater);
         let passes_errors = balance
             .passes_errors
@@ -45,19 +45,19 @@ impl EntranceLevels {
 }
 
 impl CallSite {
-    /// As [`Self::of_caller`], with an entrance for each of the lists in `own`. The [accounts](Self::accounts) of the site are those
+    /// As [`Self::new`], with an entrance for each of the lists in `own`. The [accounts](Self::accounts) of the site are those
     /// of these lists, and then those of the `shared` guards.
     #[doc(hidden)]
     #[must_use]
     pub fn with_entrances(
-        caller: (NodeId, usize),
+        (caller, first): (NodeId, usize),
         own: &[&[Guard]],
         shared: &[Guard],
         replicas: Arc<[NodeId]>,
-        balance: &BalanceSpec,
+        balance: &Balance,
     ) -> Self {
         let guards = own.iter().copied().flatten().chain(shared).cloned().collect();
-        let mut site = Self::of_caller(caller, guards, replicas, balance);
+        let mut site = Self::new(guards, replicas, balance.clone(), first).with_caller(caller);
         let first_shared = site.guards.len() - shared.len();
 
         site.entrances.clear();

@@ -1,6 +1,6 @@
 //! The load balancing settings in scenario files.
 
-use partita_call::{Balance, BalanceBy, BalanceSpec, CountedFailures, OutlierDetection, PassedErrors, SuccessRate};
+use partita_call::{Balance, BalanceBy, CountedFailures, OutlierDetection, PassedErrors, SuccessRate};
 
 use crate::format::distribution::weight_ppb;
 use crate::format::network::empty;
@@ -15,15 +15,15 @@ use crate::reader::problem::Problem;
 /// The names of the rules without settings, in the order of [`BalanceBy`].
 const PLAIN_RULES: [&str; 5] = ["round_robin", "random", "least_request", "two_choices", "by_key"];
 
-pub(super) fn rules(policies: &Policies) -> Vec<Kind<BalanceSpec>> {
+pub(super) fn rules(policies: &Policies) -> Vec<Kind<Balance>> {
     use BalanceBy::{ByKey, LeastRequest, Random, RoundRobin, TwoChoices};
 
     let plain = PLAIN_RULES.into_iter().zip([RoundRobin, Random, LeastRequest, TwoChoices, ByKey]);
-    let plain = plain.map(|(name, by)| bare(name, "", Balance { by, ..Balance::default() }.into()));
+    let plain = plain.map(|(name, by)| bare(name, "", Balance { by, ..Balance::default() }));
     plain.chain(rules_with_settings(policies)).collect()
 }
 
-fn rules_with_settings(policies: &Policies) -> Vec<Kind<BalanceSpec>> {
+fn rules_with_settings(policies: &Policies) -> Vec<Kind<Balance>> {
     let peak_ewma = kind(
         "peak_ewma",
         "The better of two random replicas, by their estimated latency times their requests in flight plus one.",
@@ -32,7 +32,7 @@ fn rules_with_settings(policies: &Policies) -> Vec<Kind<BalanceSpec>> {
     [peak_ewma].into_iter().chain(policies.0.balancers.iter().cloned()).collect()
 }
 
-fn peak_ewma(fields: &mut Fields<'_>) -> Option<BalanceSpec> {
+fn peak_ewma(fields: &mut Fields<'_>) -> Option<Balance> {
     let decay = fields.optional(
         "decay",
         "The time in which an estimate loses 63% of its weight. A higher latency replaces it at once.",
@@ -45,11 +45,11 @@ fn peak_ewma(fields: &mut Fields<'_>) -> Option<BalanceSpec> {
         positive_duration().role(Role::Timer),
         "30ms",
     );
-    Some(BalanceSpec::peak_ewma(decay?, initial?))
+    Some(Balance::peak_ewma(decay?, initial?))
 }
 
 /// Reads the load balancing settings, which decide how a caller chooses a replica.
-pub(crate) fn balance(policies: &Policies) -> Shape<BalanceSpec> {
+pub(crate) fn balance(policies: &Policies) -> Shape<Balance> {
     policies.named("balance", |policies| {
         let in_full = policies.object(|fields, policies| {
             let with_settings = policies.object(|fields, policies| fields.kind("rule", rules_with_settings(policies)));
@@ -107,18 +107,19 @@ pub(crate) fn balance(policies: &Policies) -> Shape<BalanceSpec> {
             );
 
             let ejections = outlier_detection?.unwrap_or_default();
-            let by = by?;
+            let Balance { by, rule, .. } = by?;
             let draws_with_replacement = with_replacement? == Some(true);
-            if draws_with_replacement && (by.common.by != BalanceBy::TwoChoices || by.rule.is_some()) {
+            if draws_with_replacement && (by != BalanceBy::TwoChoices || rule.is_some()) {
                 let problem = |place: &_| Problem::new(place, "`with_replacement` has no effect on this rule");
                 fields.check(|place, problems| problems.remark(problem(place).help(r#"add `"by": "two_choices"`"#)));
             }
 
-            Some(BalanceSpec {
-                rule: by.rule,
+            Some(Balance {
+                rule,
                 draws_with_replacement,
                 connect_timeout: connect_timeout?,
-                common: Balance { by: by.common.by, slow_start: slow_start?, ..ejections.common },
+                by,
+slow_start: slow_start?,
                 prefers_zone: prefers_zone?.unwrap_or(false),
                 redispatch: redispatch?,
                 passes_errors: passes_errors?.flatten(),
@@ -126,12 +127,12 @@ pub(crate) fn balance(policies: &Policies) -> Shape<BalanceSpec> {
             })
         });
         let rule_alone = untagged_for_field("by", "rule", rules(policies));
-        remarking(either(rule_alone, in_full), |balance: &BalanceSpec| of_balance(&balance.common))
+        remarking(either(rule_alone, in_full), of_balance)
     }).tuned(Tuning::AmongReplicas)
 }
 
 /// Returns the default settings with those of `outlier_detection`.
-fn outlier_detection(fields: &mut Fields<'_>) -> Option<BalanceSpec> {
+fn outlier_detection(fields: &mut Fields<'_>) -> Option<Balance> {
     let usual = OutlierDetection::default();
     let consecutive_failures = fields.optional(
         "consecutive_failures",
@@ -194,10 +195,11 @@ fn outlier_detection(fields: &mut Fields<'_>) -> Option<BalanceSpec> {
         max_ejected: max_ejected?,
         panic_below: panic_below?,
     };
-    Some(BalanceSpec {
+    Some(Balance {
         counted_failures: counted_failures?,
         ignores_abandoned: counts_abandoned? == Some(false),
-        ..Balance { outlier_detection: Some(detection), ..Balance::default() }.into()
+        outlier_detection: Some(detection),
+        ..Balance::default()
     })
 }
 

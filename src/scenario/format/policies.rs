@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use partita_call::{Attempts, BalanceRule, BalanceSpec, Gate, Guard, Repeater};
+use partita_call::{Attempts, Balance, BalanceRule, Gate, Guard, Repeater};
 use partita_kernel::{Draw, Span, Time};
 
 use crate::format::balance::rules;
@@ -28,7 +28,7 @@ impl Registry {
         read: impl Fn(&mut Fields<'_>) -> Option<R> + Send + Sync + 'static,
     ) -> Self {
         assert_free(name, &rules(&self.policies));
-        let settings = object(read).map(BalanceSpec::with_rule).tuned(Tuning::Fixed);
+        let settings = object(read).map(Balance::with_rule).tuned(Tuning::Fixed);
         self.with_policy(|all| all.balancers.push(kind(name, doc, settings)))
     }
 

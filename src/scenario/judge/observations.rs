@@ -70,8 +70,7 @@ fn declared_counts(scenario: &Scenario) -> Vec<(Subject, &str)> {
         counts.extend(names.map(|name| (Subject::Service(service.name.clone()), name.as_str())));
     }
     for client in &scenario.clients {
-        let names =
-            client.written.guarded.iter().flat_map(|(guards, balance)| refusal_counts(guards, &balance.common));
+        let names = client.written.guarded.iter().flat_map(|(guards, balance)| refusal_counts(guards, balance));
         counts.extend(names.map(|name| (Subject::Client(client.name.clone()), name)));
     }
     counts

@@ -1,6 +1,6 @@
 //! The settings of a client, as its file gives them.
 
-use partita_call::{BalanceSpec, Guard, Policy};
+use partita_call::{Balance, Guard, Policy};
 use partita_host::EndpointId;
 use partita_kernel::{Sampler, Span, Time};
 use partita_load::{Answers, Inserts, RateSchedule, Workload};
@@ -42,7 +42,7 @@ impl WrittenClient {
     }
 
     pub(crate) fn has_balancer(&self) -> bool {
-        self.guarded.as_ref().is_some_and(|(_, balance)| *balance != BalanceSpec::default())
+        self.guarded.as_ref().is_some_and(|(_, balance)| *balance != Balance::default())
     }
 
     /// Whether any of its operations overrides the size of a store's quorum.
@@ -53,7 +53,7 @@ impl WrittenClient {
 }
 
 /// The guards of a client's calls, and the choice of replicas.
-pub(crate) type Guarded = (Arc<[Guard]>, BalanceSpec);
+pub(crate) type Guarded = (Arc<[Guard]>, Balance);
 
 /// A closed loop without think time that ends after its last item.
 #[derive(Clone, Copy, Debug)]

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, Guard};
+use partita_call::{Balance, Guard};
 
 use crate::reader::input::{Fields, Kind, Shape, named, object};
 
@@ -12,7 +12,7 @@ pub(crate) struct Policies(pub(crate) Arc<PolicyKinds>);
 
 #[derive(Clone, Default)]
 pub(crate) struct PolicyKinds {
-    pub(crate) balancers: Vec<Kind<BalanceSpec>>,
+    pub(crate) balancers: Vec<Kind<Balance>>,
     pub(crate) gates: Vec<Kind<Guard>>,
     pub(crate) repeaters: Vec<Kind<Guard>>,
 }

@@ -147,7 +147,7 @@ impl<'a> ActiveRun<'a> {
         for client in &scenario.clients {
             load.set_reads(client.node, client.written.reads, names_sessions);
             if let Some((guards, balance)) = &client.written.guarded {
-                load.guard_as_specified(client.node, Arc::clone(guards), balance.clone());
+                load.guard(client.node, Arc::clone(guards), balance.clone());
             }
             client.written.batch.iter().for_each(|job| load.limit_operations(client.node, job.items));
             client.written.schedule.iter().for_each(|it| load.follow_schedule(client.node, Arc::clone(it)));

@@ -64,19 +64,11 @@ pub enum CacheWrites {
     Behind(Span),
 }
 
-impl Cache {
-    /// A replica with the settings of load balancing for which [`Balance`] has no field.
-    #[doc(hidden)]
-    pub fn node_with_balance(&self, birth: Birth, balance: partita_call::BalanceSpec) -> CacheNode {
-        CacheNode::new(self.clone(), balance, birth)
-    }
-}
-
 impl Protocol for Cache {
     type Node = CacheNode;
 
     fn node(&self, birth: Birth) -> CacheNode {
-        self.node_with_balance(birth, self.balance.clone().into())
+        CacheNode::new(self.clone(), birth)
     }
 
     fn declaration(&self) -> Declaration {
@@ -87,6 +79,7 @@ impl Protocol for Cache {
             .with_max_age(self.ttl + self.stale_while_revalidate.max(self.stale_if_error))
             .writing_behind(matches!(self.writes, CacheWrites::Behind(_)))
             .with_eviction_age(self.capacity.map(|_| shortest_ttl(self.ttl, self.ttl_jitter)))
+            .preferring_zone(self.balance.prefers_zone)
             .with_slow_after(circuits::slow_after(&self.guards));
         cache.counting(counts).counting(refusal_counts(&self.guards, &self.balance))
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_call::{BalanceSpec, CallSite, Directive, Done, Ticket};
+use partita_call::{CallSite, Directive, Done, Ticket};
 use partita_host::{
     Activity, Birth, CallError, CallId, CausalContext, Context, GuardAccount, Key, Node, NotDone, Reply, Request,
     RequestId, Terms, Trail, Value, View,
@@ -22,7 +22,6 @@ const EARLY: Purpose = Purpose::new("cache refresh");
 #[derive(Clone, Debug)]
 pub struct CacheNode {
     settings: Cache,
-    balance: BalanceSpec,
     replica: u32,
     memory: Lru,
     /// The call site for the service behind, which is created at the first call.
@@ -101,12 +100,11 @@ pub enum CacheTimer {
 }
 
 impl CacheNode {
-    pub(super) fn new(settings: Cache, balance: BalanceSpec, birth: Birth) -> Self {
+    pub(super) fn new(settings: Cache, birth: Birth) -> Self {
         let capacity = settings.capacity.map_or(usize::MAX, |capacity| capacity as usize);
         Self {
             circuits: Circuits::new(has_breaker(&settings.guards)),
             settings,
-            balance,
             replica: birth.replica,
             memory: Lru::new(capacity),
             site: None,
@@ -170,14 +168,14 @@ impl CacheNode {
         let until = waiting.iter().map(|&(_, until)| until).max().unwrap_or(u64::MAX);
         if self.site.is_none() {
             let Cache { of, guards, .. } = &self.settings;
-            self.site = call_site((of, guards, &self.balance), self.replica, cx);
+            self.site = call_site((of, guards, &self.settings.balance), self.replica, cx);
         }
         let Some(site) = refreshed(&mut self.site, cx) else {
             return waiting.into_iter().for_each(|(id, _)| cx.reply(id, Reply::NotDone(NotDone::Failed)));
         };
         let mut draws = cx.chance(GUARDS, terms.idempotency, 0);
         let patience = Span::from_nanos(until.saturating_sub(monotonic));
-        let call = site.begin_with_reads((request, forwarded.headers.reads()), patience, None, now, &mut draws);
+        let call = site.begin_at(0, (request, forwarded.headers.reads()), patience, None, now, &mut draws);
         if let Some(key) = key {
             self.fetching.insert(key, call);
             self.reads.entry(key).or_default().0 += 1;

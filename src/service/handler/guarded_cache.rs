@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use partita_call::{BalanceSpec, CallSite, Done, Ticket};
+use partita_call::{Balance, CallSite, Done, Ticket};
 use partita_host::{CallError, CallId, Context, Headers, NodeId, ReadPreference, Reply, Request, SpanId, Terms};
 use partita_kernel::{Span, Table, Time};
 
@@ -64,7 +64,7 @@ impl HandlerNode {
             let step = &self.program.calls[site];
             let first = cx.service(&step.service).into_iter().flatten().take(1).collect();
             self.sites[site] =
-                Some(CallSite::of_caller((cx.me(), 0), step.guards.clone(), first, &BalanceSpec::default()));
+                Some(CallSite::new(step.guards.clone(), first, Balance::default(), 0).with_caller(cx.me()));
         }
 
         let now = Time::from_nanos(cx.monotonic_now());

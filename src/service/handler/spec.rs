@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, Guard};
+use partita_call::{Balance, Guard};
 use partita_host::{EndpointId, SwitchId};
 use partita_kernel::{Sampler, Span};
 use partita_store::Provenance;
@@ -87,7 +87,7 @@ pub struct CallStep {
     pub guards: Arc<[Guard]>,
     /// If the service is a declared dependency: how many of the innermost guards, also of its compensation, all calls to it share.
     pub shared_guards: Option<usize>,
-    pub balance: BalanceSpec,
+    pub balance: Balance,
     /// The position of the step's own `pool` or `balance`, which a call to a declared dependency may not have.
     pub own_connections_at: Provenance,
     /// `None` keeps the version of the request.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 
-use partita_call::{BalanceSpec, Guard, Policy};
+use partita_call::{Balance, Guard, Policy};
 use partita_kernel::Span;
 
 use crate::format::balance::balance;
@@ -116,7 +116,7 @@ fn time_for_driver(policy: Policy) -> Span {
 
 /// Combines guards and load balancing, and refuses the settings of a driver beside them. A default of the driver only gets a warning,
 /// because stored files have those.
-fn guarded(fields: &mut Fields<'_>, guards: Arc<[Guard]>, balance: BalanceSpec, policy: Policy) -> Option<Guarded> {
+fn guarded(fields: &mut Fields<'_>, guards: Arc<[Guard]>, balance: Balance, policy: Policy) -> Option<Guarded> {
     const ADVICE: &str = "write it as a guard, such as { \"retry\": { \"attempts\": 3 } }";
     let usual = Policy::default();
     let changes = [

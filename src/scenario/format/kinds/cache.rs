@@ -1,14 +1,10 @@
 //! The settings of the kind `cache`.
 
-use std::sync::Arc;
-
-use partita_call::BalanceSpec;
+use partita_call::Balance;
 use partita_service::{Cache, CacheBeside, CacheWrites};
-use partita_store::Protocol;
 
 use crate::format::balance::balance;
 use crate::format::guards::guards;
-use crate::model::deployable::Extended;
 use crate::model::policies::Policies;
 use crate::model::registry::EitherProtocol;
 use crate::reader::input::{
@@ -104,7 +100,7 @@ pub(super) fn cache(fields: &mut Fields<'_>, policies: &Policies) -> Option<Eith
             ("refresh_early", refreshes_early?),
             ("writes", writes? != CacheWrites::Invalidate),
             ("guards", !guards?.is_empty()),
-            ("balance", balance? != BalanceSpec::default()),
+            ("balance", balance? != Balance::default()),
         ];
         if let Some((name, _)) = only_in_front.into_iter().find(|(_, is_set)| *is_set) {
             fields.refuse(name, "this applies only to a cache in front of a service: name the service with \"of\"");
@@ -112,7 +108,6 @@ pub(super) fn cache(fields: &mut Fields<'_>, policies: &Policies) -> Option<Eith
         }
         return Some(EitherProtocol::Other(CacheBeside { ttl, ttl_jitter, capacity, coalesces, leases }));
     };
-    let balance = balance?;
     let cache = Cache {
         of,
         ttl: ttl?,
@@ -125,9 +120,7 @@ pub(super) fn cache(fields: &mut Fields<'_>, policies: &Policies) -> Option<Eith
         refreshes_early: refreshes_early?,
         writes: writes?,
         guards: guards?,
-        balance: balance.common.clone(),
+        balance: balance?,
     };
-    let declaration = cache.declaration().preferring_zone(balance.prefers_zone);
-    let build = Arc::new(move |cache: &Cache, birth| cache.node_with_balance(birth, balance.clone()));
-    Some(EitherProtocol::One(Box::new(Extended { protocol: cache, declaration, build })))
+    Some(EitherProtocol::One(Box::new(cache.into())))
 }

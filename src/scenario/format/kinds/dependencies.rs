@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use partita_call::{BalanceSpec, Guard};
+use partita_call::{Balance, Guard};
 use partita_service::{CallStep, HandlerStep, HealthSpec};
 
 use super::steps::pool;
@@ -19,7 +19,7 @@ pub(super) type Dependencies = Vec<(Spanned<String>, DeclaredDependency)>;
 pub(super) struct DeclaredDependency {
     /// The pool is the last of them.
     guards: Vec<Guard>,
-    balance: BalanceSpec,
+    balance: Balance,
 }
 
 pub(super) fn dependencies(fields: &mut Fields<'_>, policies: &Policies) -> Option<Dependencies> {
