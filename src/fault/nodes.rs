@@ -1,8 +1,8 @@
 //! Faults of nodes: of their processes, their disks and their clocks.
 
 use partita_host::{
-    CrashKeeps, CrashSettings, DiskFault, Drift, FaultId, LinkFault, MemoryLimit, NodeId, NodeSet, PlantedPanic,
-    Simulation, SwitchId,
+    CrashKeeps, CrashSettings, DiskFault, Drift, FaultId, InjectedErrors, LinkFault, MemoryLimit, NodeId, NodeSet,
+    PlantedPanic, Simulation, SwitchId,
 };
 use partita_kernel::{Draw, Sampler, Span, Time};
 
@@ -83,6 +83,8 @@ pub enum NodeEffect {
         /// Its position while the fault lasts.
         is_on: bool,
     },
+    /// The host fails some requests before its process handles them, while the fault lasts.
+    Errors(InjectedErrors),
 }
 
 const SECTORS: Parameter = parameter("share", "ratio", "The share of the sectors.");
@@ -352,9 +354,7 @@ impl NodeEffect {
             Self::Settings { .. } => ("wrong_settings", Replicas, true, Given, TooMuch),
             Self::Upgrade { how, .. } => ("rolling_upgrade", Replicas, true, Given, death(how)),
             Self::Surge { .. } => ("surge", Targets::Clients, false, Given, Demand::Nothing),
-            Self::Switch { switch, .. } if switch.injected_errors().is_some() => {
-                ("errors", Replicas, false, Given, Demand::Messages)
-            }
+            Self::Errors(_) => ("errors", Replicas, false, Given, Demand::Messages),
             Self::Switch { .. } => ("switch", Replicas, false, Given, Demand::Nothing),
         };
         Profile { family, targets, takes_out, ends, demand }
@@ -432,6 +432,7 @@ impl NodeEffect {
             }
             Self::Surge { factor_ppb } => simulation.begin_surge(fault, node, factor_ppb),
             Self::Switch { switch, is_on } => simulation.begin_switch(fault, node, switch, is_on),
+            Self::Errors(errors) => simulation.begin_errors(fault, node, errors),
         }
     }
 
@@ -456,6 +457,7 @@ impl NodeEffect {
             Self::MemoryLimit(_) => simulation.end_memory_limit(fault, node),
             Self::Surge { .. } => simulation.end_surge(fault, node),
             Self::Switch { .. } => simulation.end_switch(fault, node),
+            Self::Errors(_) => simulation.end_errors(fault, node),
             Self::Settings { .. } => {
                 simulation.restore_settings(fault, node);
                 simulation.crash(fault, node, REPLACED);

@@ -8,52 +8,22 @@ use crate::{Context, FaultId, InjectedErrors, Node, NodeId, Simulation};
 
 /// The id of a feature switch in the code of nodes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct SwitchId(Switch);
-
-/// The set of fault effects is frozen API, so the fault `errors` is implemented as a switch that the host itself reads.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-enum Switch {
-    Named(u64),
-    Errors(InjectedErrors),
-}
+pub struct SwitchId(u64);
 
 impl SwitchId {
     /// The switch of this name.
     #[must_use]
     pub fn new(name: &str) -> Self {
-        Self(Switch::Named(stable_hash_str(name)))
-    }
-
-    /// The switch that makes a host fail these requests.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn injecting(errors: InjectedErrors) -> Self {
-        Self(Switch::Errors(errors))
-    }
-
-    /// Returns the requests that this switch fails, if it is no switch of a node's code.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn injected_errors(self) -> Option<InjectedErrors> {
-        if let Switch::Errors(errors) = self.0 { Some(errors) } else { None }
+        Self(stable_hash_str(name))
     }
 }
 
-/// The surges and switches that faults have set at a node, in the order in which they began.
+/// The surges, switches and errors that faults have set at a node, in the order in which they began.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct NodeOverrides {
     surges: Vec<(FaultId, u64)>,
     switches: Vec<(FaultId, SwitchId, bool)>,
-}
-
-impl NodeOverrides {
-    pub(crate) const fn has_switches(&self) -> bool {
-        !self.switches.is_empty()
-    }
-
-    pub(crate) fn errors(&self) -> impl Iterator<Item = (FaultId, InjectedErrors)> {
-        self.switches.iter().filter_map(|&(fault, switch, _)| Some((fault, switch.injected_errors()?)))
-    }
+    pub(crate) errors: Vec<(FaultId, InjectedErrors)>,
 }
 
 /// The load of a client as its settings have it, in parts per billion.

@@ -8,7 +8,7 @@ use crate::core::Core;
 use crate::internals::Internals;
 use crate::processes::request_work::AcceptedRequest;
 use crate::telemetry::tally::Touch;
-use crate::{EndpointId, IdempotencyKey, NodeId, Request, Simulation, SpanId};
+use crate::{EndpointId, FaultId, IdempotencyKey, NodeId, Request, Simulation, SpanId};
 
 const INJECTED_ERRORS: Purpose = Purpose::new("injected errors");
 
@@ -36,7 +36,7 @@ impl Core {
     /// Returns whether a fault fails a request to `node`, whose service begins with the replica `first`. Health probes are spared.
     #[inline]
     pub(crate) fn injects_error(&mut self, (node, first): (NodeId, u32), request: &AcceptedRequest) -> bool {
-        self.part(node).overrides.has_switches()
+        !self.part(node).overrides.errors.is_empty()
             && !request.id.call.is_probe()
             && self.draw_error((node, first), request)
     }
@@ -48,8 +48,8 @@ impl Core {
             let is_spared = if asked.is_read() { errors.spares_reads } else { errors.spares_writes };
             !is_spared && errors.endpoint.is_none_or(|endpoint| request.headers.endpoint() == Some(endpoint))
         };
-        let faults: Vec<_> = self.part(node).overrides.errors().filter(|(_, errors)| matches(errors)).collect();
-        let hit = faults.into_iter().find(|(fault, errors)| {
+        let faults = self.part(node).overrides.errors.clone();
+        let hit = faults.into_iter().filter(|(_, errors)| matches(errors)).find(|(fault, errors)| {
             self.chance(first, INJECTED_ERRORS, terms.idempotency, fault.0 >> u32::BITS).chance(errors.ppb)
         });
         let Some((fault, _)) = hit else { return false };
@@ -67,7 +67,7 @@ impl Internals<'_> {
         endpoint: Option<EndpointId>,
         span: SpanId,
     ) -> bool {
-        let faults: Vec<_> = self.core.part(self.me).overrides.errors().collect();
+        let faults = self.core.part(self.me).overrides.errors.clone();
         for (fault, errors) in faults {
             if !errors.fails_one_message || errors.endpoint.is_some_and(|wanted| endpoint != Some(wanted)) {
                 continue;
@@ -94,6 +94,16 @@ impl Internals<'_> {
 }
 
 impl Simulation {
+    /// Makes the host of a node fail some requests, until [`Self::end_errors`].
+    pub fn begin_errors(&mut self, fault: FaultId, node: NodeId, errors: InjectedErrors) {
+        self.core.part(node).overrides.errors.push((fault, errors));
+    }
+
+    /// Ends what [`Self::begin_errors`] did for this fault.
+    pub fn end_errors(&mut self, fault: FaultId, node: NodeId) {
+        self.core.part(node).overrides.errors.retain(|&(other, _)| other != fault);
+    }
+
     /// Returns the poison messages that were delivered again without failing: the name of the fault, the worker and the time.
     #[doc(hidden)]
     pub fn escaped_poison_messages(&self) -> impl Iterator<Item = (&str, NodeId, Time)> {

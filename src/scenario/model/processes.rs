@@ -61,9 +61,10 @@ fn obstacle_to(effect: NodeEffect) -> Option<&'static str> {
         NodeEffect::Panic(_) | NodeEffect::MemoryLimit(_) => {
             Some("only a model dies in this way. Use a crash instead")
         }
-        NodeEffect::Settings { .. } | NodeEffect::Upgrade { .. } | NodeEffect::Switch { .. } => {
-            Some("their settings cannot change during a run")
-        }
+        NodeEffect::Settings { .. }
+        | NodeEffect::Upgrade { .. }
+        | NodeEffect::Switch { .. }
+        | NodeEffect::Errors(_) => Some("their settings cannot change during a run"),
         NodeEffect::Pause
         | NodeEffect::ClockOffset { .. }
         | NodeEffect::ClockDrift(_)

@@ -268,7 +268,7 @@ fn errors(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {
     if errors.fails_one_message && errors.ppb != weight_ppb(1.0) {
         return fault.refuse("share", "\"one_message\" fails every delivery of its message: leave out \"share\"");
     }
-    Some(NodeEffect::Switch { switch: SwitchId::injecting(errors), is_on: true })
+    Some(NodeEffect::Errors(errors))
 }
 
 fn slow(fault: &mut FaultFields<'_, '_>) -> Option<NodeEffect> {
