@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 
 use crate::check::{Verdict, by_number, counted};
-use crate::explore::{CrashPoint, CrashPoints, crash_points_and_rest};
+use crate::explore::{CrashPoint, CrashPoints, crash_points};
 use crate::kernel::Span;
 use crate::load::Outcome;
 use crate::report::{Caveats, columns, explanation_of_check, left_aligned, named_request, request_id};
@@ -66,11 +66,11 @@ pub(super) fn crashes(
             explanations.entry(check.name.clone()).or_insert_with(|| explanation_of_check(run, check));
         }
     };
-    let found = crash_points_and_rest(&scenario, registry, seed, request, arguments.down, &is_over, &mut see);
-    let (found, left_out) = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
+    let found = crash_points(&scenario, registry, seed, request, arguments.down, &is_over, &mut see);
+    let found = found.map_err(|error| CommandError::usage(format!("error: {error}")))?;
     match arguments.format {
-        OutputFormat::Human => output.say(&story(&found, left_out, &explanations)),
-        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found, left_out))),
+        OutputFormat::Human => output.say(&story(&found, &explanations)),
+        OutputFormat::Json => output.say(&format!("{:#}\n", document(&found))),
     }
     many::warn_of_missing_hypothesis(&scenario, output);
     caveats.omissions().iter().for_each(|warning| output.hint(&format!("warning: {warning}")));
@@ -115,8 +115,8 @@ fn refuted(crash: &CrashPoint) -> Vec<&str> {
 }
 
 /// `explanations` has, by the name of a check, the explanation of the first run that refuted it.
-fn story(found: &CrashPoints, left_out: usize, explanations: &BTreeMap<String, String>) -> String {
-    let CrashPoints { request, asks, sent, outcome, refuted: already, crashes } = found;
+fn story(found: &CrashPoints, explanations: &BTreeMap<String, String>) -> String {
+    let CrashPoints { request, asks, sent, outcome, refuted: already, crashes, left_out } = found;
     let request = named_request(request, asks);
     let mut text = format!("{request}, sent at {sent}; without a crash: {}\n", learns(Some(outcome)));
     if !already.is_empty() {
@@ -131,7 +131,7 @@ fn story(found: &CrashPoints, left_out: usize, explanations: &BTreeMap<String, S
         ),
     };
     if crashes.is_empty() {
-        return text + if left_out == 0 { "No process handled this request.\n" } else { &rest };
+        return text + if *left_out == 0 { "No process handled this request.\n" } else { &rest };
     }
     let rows: Vec<[String; 4]> = crashes
         .iter()
@@ -165,7 +165,7 @@ fn story(found: &CrashPoints, left_out: usize, explanations: &BTreeMap<String, S
     text + &rest
 }
 
-fn document(found: &CrashPoints, left_out: usize) -> serde_json::Value {
+fn document(found: &CrashPoints) -> serde_json::Value {
     let crash = |crash: &CrashPoint| {
         json!({
             "at_ns": crash.at.as_nanos(),
@@ -183,6 +183,6 @@ fn document(found: &CrashPoints, left_out: usize) -> serde_json::Value {
         "outcome": learns(Some(&found.outcome)),
         "refuted": found.refuted,
         "crashes": found.crashes.iter().map(crash).collect::<Vec<_>>(),
-        "left_out": left_out,
+        "left_out": found.left_out,
     })
 }

@@ -487,8 +487,8 @@ impl HistoryArguments {
             NilName::Value => Nil::Value,
             NilName::Unknown => Nil::Unknown,
         };
-        let read = import::read_with_uncertainty(&bytes, format, self.model.objects(), nil);
-        let (mut imported, uncertainty) = read.map_err(|error| {
+        let read = import::read(&bytes, format, self.model.objects(), nil);
+        let mut imported = read.map_err(|error| {
             let right = if error.is_other { found::beside(path) } else { None };
             let hint =
                 right.map_or_else(String::new, |right| format!("\n  help: the history is {}", right.display()));
@@ -501,7 +501,7 @@ impl HistoryArguments {
                 Said::Operations { answer: contract.judge(&imported.history), prefix: None }
             }
             Inquiry::Operations(Consistency::DeltaAtomic(limit)) => Said::Operations {
-                answer: delay::within(limit, uncertainty, (&imported.history, &initial), budget),
+                answer: delay::within(limit, imported.uncertainty, (&imported.history, &initial), budget),
                 prefix: None,
             },
             Inquiry::Operations(consistency) => {
@@ -525,7 +525,8 @@ impl HistoryArguments {
             Inquiry::Operations(Consistency::DeltaAtomic(_))
                 | Inquiry::Contract(Contract::SetFull { is_strict: true })
         );
-        hints.extend((names_durations && uncertainty.is_none() && said.is_refuted()).then_some(UNTIMED_HINT));
+        hints
+            .extend((names_durations && imported.uncertainty.is_none() && said.is_refuted()).then_some(UNTIMED_HINT));
         let details = match task {
             Inquiry::Contract(contract) if self.format == Printed::Json => contract.details(&imported.history),
             _ => None,

@@ -27,6 +27,8 @@ pub struct CrashPoints {
     pub refuted: Vec<String>,
     /// The crashes, in time order.
     pub crashes: Vec<CrashPoint>,
+    /// The number of steps that were not tried.
+    pub left_out: usize,
 }
 
 /// A run in which a process crashes.
@@ -85,7 +87,7 @@ const MOST: usize = 1_000;
 /// Runs a scenario once, and then once more for each step that a request caused. In each repeat, the process that
 /// just took the step crashes and is down for `down`. `request` names the request; the default is the first that
 /// changes state and is answered after a quarter of the run. Only the first thousand steps are tried, and none at or
-/// after `duration`, when no fault can start.
+/// after `duration`, when no fault can start. Each run with a crash is passed to `see`.
 ///
 /// # Errors
 /// See [`CrashPointsError`].
@@ -96,21 +98,8 @@ pub fn crash_points(
     request: Option<&str>,
     down: Span,
     is_over: &dyn Fn() -> bool,
-) -> Result<CrashPoints, CrashPointsError> {
-    crash_points_and_rest(scenario, registry, seed, request, down, is_over, &mut |_| {}).map(|(found, _)| found)
-}
-
-/// Like [`crash_points`], but also returns the number of steps that were not tried. Each run with a crash is passed
-/// to `see`.
-pub fn crash_points_and_rest(
-    scenario: &Scenario,
-    registry: &Registry,
-    seed: u64,
-    request: Option<&str>,
-    down: Span,
-    is_over: &dyn Fn() -> bool,
     see: &mut dyn FnMut(&Run),
-) -> Result<(CrashPoints, usize), CrashPointsError> {
+) -> Result<CrashPoints, CrashPointsError> {
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true })).map_err(CrashPointsError::Run)?;
     if run.details().window.is_some() {
         return Err(CrashPointsError::TraceTooLarge);
@@ -154,16 +143,15 @@ pub fn crash_points_and_rest(
             refuted: refuted.map(|check| (check.name.clone(), check.explanation.clone())).collect(),
         });
     }
-    let left_out = count - crashes.len();
-    let found = CrashPoints {
+    Ok(CrashPoints {
         request: history.id(operation),
         asks: operation.request.to_string(),
         sent: operation.invoked,
         outcome: operation.outcome.clone(),
         refuted: refuted_already,
+        left_out: count - crashes.len(),
         crashes,
-    };
-    Ok((found, left_out))
+    })
 }
 
 /// The positions of the problems are omitted: they are in a text that the user has never seen.

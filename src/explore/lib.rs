@@ -32,7 +32,6 @@ pub mod weaknesses;
 
 pub use corpus::{CorpusEntry, Replay, ReplayOutcome, merge};
 pub use coverage::{Coverage, Plateau, Sight};
-pub use crash_points::crash_points_and_rest;
 pub use crash_points::{CrashPoint, CrashPoints, CrashPointsError, crash_points};
 pub use detail::{Asked, Bucket, Detail, WithinRun};
 pub use determinism::{Difference, check_determinism, first_difference};

@@ -234,13 +234,8 @@ impl Injector {
     }
 
     /// Starts, continues or ends the next fault of a class, whose token has come: `FAULT_END`, `FAULT_START` or `CLOCK`.
-    pub fn token(&mut self, simulation: &mut Simulation, class: EventClass) {
-        self.handle_token(simulation, class);
-    }
-
-    /// Like [`Self::token`]. Returns whether the token belonged to a muted fault, so that nothing should react to it.
-    #[doc(hidden)]
-    pub fn handle_token(&mut self, simulation: &mut Simulation, class: EventClass) -> bool {
+    /// Returns whether the token belonged to a muted fault, so that nothing should react to it.
+    pub fn token(&mut self, simulation: &mut Simulation, class: EventClass) -> bool {
         self.collect_triggers(simulation);
         let Some(due) = self.due.get_mut(&class) else { return false };
         // Tokens of cancelled faults still come after `heal_all`.

@@ -331,24 +331,6 @@ impl LinkEffect {
         Profile { family, targets: Targets::Links, takes_out, ends, demand }
     }
 
-    /// Its family's name in scenario files and reports.
-    #[must_use]
-    pub const fn kind(&self) -> &'static str {
-        self.profile().family
-    }
-
-    /// Whether it lets nothing through, now and then or all the time, so that nodes are cut off.
-    #[must_use]
-    pub const fn takes_out(&self) -> bool {
-        self.profile().takes_out
-    }
-
-    /// Whether it takes steps while it lasts, and so needs a length.
-    #[must_use]
-    pub const fn goes_by_steps(&self) -> bool {
-        matches!(self.profile().ends, FaultEnd::Required)
-    }
-
     /// Finds the first mistake in its numbers.
     pub(super) fn check(&self) -> Result<(), PlanMistake> {
         let shares = match *self {

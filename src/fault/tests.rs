@@ -83,7 +83,7 @@ fn go_on(simulation: &mut Simulation, injector: &mut Injector, until: Option<Tim
                 let to = NodeId((token % 7) as u32);
                 simulation.call(CLIENT, to, Request::Read { key: Key(token) }, ms(40), token);
             }
-            Step::Token { class, .. } => injector.token(simulation, class),
+            Step::Token { class, .. } => _ = injector.token(simulation, class),
             Step::Ended(end) => {
                 assert_eq!(end, End::Quiet);
                 assert!(simulation.census().balances());
@@ -375,7 +375,7 @@ fn any_plan() -> impl Strategy<Value = Plan> {
     let one = (any_effect(), 0u64..12, prop::option::of(0u64..6));
     prop::collection::vec(one, 0..7).prop_map(|drawn| {
         let numbered = drawn.into_iter().zip(1u32..).map(|((what, start, lasts), number)| {
-            let needs_length = matches!(&what, Effect::Links(effect) if effect.goes_by_steps());
+            let needs_length = matches!(what, Effect::Links(_)) && what.needs_length();
             let lasts =
                 lasts.or(needs_length.then_some(4)).filter(|_| !what.ends_by_itself()).map(|lasts| lasts * 30);
             let start = if what.is_one_message() { 0 } else { start * 30 };

@@ -11,7 +11,6 @@ use partita_kernel::{Agenda, Span, Streams, Time, Trace, stable_hash_str};
 
 use crate::calls::call::OpenCalls;
 use crate::calls::connections::OpenConnections;
-use crate::calls::kept::NeededCalls;
 use crate::calls::shards::{HostedShard, RoutingKey, ShardMap};
 use crate::core::{CLIENT, Core, CoreDraws, CurrentEvent, NO_RECORD};
 use crate::disk::drive::DiskTiming;
@@ -127,7 +126,6 @@ pub struct Builder {
     shards: Vec<ShardMap>,
     limits: Limits,
     keep_trace: bool,
-    keep_calls: bool,
     shuffle_ties: bool,
     priorities: Option<PrioritySettings>,
     maybes: BTreeMap<String, Point>,
@@ -149,7 +147,6 @@ impl Builder {
             shards: Vec::new(),
             limits: Limits::default(),
             keep_trace: false,
-            keep_calls: false,
             shuffle_ties: false,
             priorities: None,
             maybes: BTreeMap::new(),
@@ -191,12 +188,6 @@ impl Builder {
         self
     }
 
-    /// Keeps every call, for [`Simulation::exchanges`], and the nodes' metrics, for [`Simulation::readings`].
-    pub const fn keep_calls(&mut self) -> &mut Self {
-        self.keep_calls = true;
-        self
-    }
-
     /// Processes events of the same instant and class in random order instead of first-in first-out.
     pub const fn shuffle_ties(&mut self) -> &mut Self {
         self.shuffle_ties = true;
@@ -209,13 +200,8 @@ impl Builder {
         self
     }
 
-    /// Enables a point of [`crate::Context::maybe`], with a probability in parts per billion.
-    pub fn switch_on(&mut self, name: &str, ppb: u64) -> &mut Self {
-        self.switch_on_between(name, ppb, Time::ZERO, Time::MAX)
-    }
-
     /// Enables a point of [`crate::Context::maybe`] from `start` (inclusive) to `stop` (exclusive).
-    pub fn switch_on_between(&mut self, name: &str, ppb: u64, start: Time, stop: Time) -> &mut Self {
+    pub fn switch_on(&mut self, name: &str, ppb: u64, start: Time, stop: Time) -> &mut Self {
         self.maybes.insert(name.to_owned(), Point { start, stop, ..Point::always(ppb) });
         self
     }
@@ -292,14 +278,6 @@ impl Builder {
         part.clock.set_error_bound(settings.clock_error_bound);
         self.parts.push(part);
         node
-    }
-
-    /// Makes the hosts of these nodes step their wall clocks only after an offset above the threshold of their [`ClockSync`] has
-    /// lasted this long; by default they step at once. `ntpd` waits 300 s (its stepout threshold).
-    pub fn clock_stepout(&mut self, nodes: std::ops::Range<u32>, after: Span) -> &mut Self {
-        let nodes = nodes.start as usize..nodes.end as usize;
-        self.parts.get_mut(nodes).into_iter().flatten().for_each(|part| part.clock_stepout = after);
-        self
     }
 
     /// Builds the simulation.
@@ -392,10 +370,7 @@ impl Builder {
             lookouts: TriggerWatches::default(),
             client_turns: Vec::new(),
         };
-        if self.keep_calls {
-            core.calls.kept.needed = NeededCalls::All;
-        }
-        if self.keep_calls || core.trace.is_keeping() {
+        if core.trace.is_keeping() {
             core.readings.keep();
         }
         let mut simulation = Simulation {

@@ -160,7 +160,7 @@ pub(crate) struct Core {
     pub(crate) notes: Option<Vec<(Time, NodeId, String)>>,
     pub(crate) outages: crate::telemetry::world::LinkOutages,
     pub(crate) directory: Directory,
-    /// The result of [`crate::Simulation::listed`] for each service that has a list.
+    /// The result of [`crate::Context::listed`] for each service that has a list.
     pub(crate) listed: BTreeMap<String, u32>,
     pub(crate) streams: Streams,
     pub(crate) shuffle_ties: bool,

@@ -576,23 +576,10 @@ impl Simulation {
 
     /// Sends a request from a client to a node; the result arrives as [`Step::Answer`] with this `tag`.
     pub fn call(&mut self, client: NodeId, to: NodeId, request: Request, timeout: Span, tag: u64) -> CallId {
-        self.call_on_terms(client, to, request, Terms::NONE, timeout, tag)
+        self.call_with_headers((client, to), (request, Terms::NONE), crate::Headers::default(), timeout, tag)
     }
 
-    /// As [`Self::call`], with [`Terms`].
-    pub fn call_on_terms(
-        &mut self,
-        client: NodeId,
-        to: NodeId,
-        request: Request,
-        terms: Terms,
-        timeout: Span,
-        tag: u64,
-    ) -> CallId {
-        self.call_with_headers((client, to), (request, terms), crate::Headers::default(), timeout, tag)
-    }
-
-    /// As [`Self::call_on_terms`], with headers.
+    /// As [`Self::call`], with terms and headers.
     #[doc(hidden)]
     pub fn call_with_headers(
         &mut self,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use partita_host::Key;
+use partita_kernel::Span;
 use partita_load::History;
 
 use super::words::Words;
@@ -70,6 +71,8 @@ pub struct Imported {
     pub format: Format,
     /// Whether the times in `history` come from the file.
     pub is_timed: bool,
+    /// By how much a duration in `history` may be wrong; `None` if the file has no usable times.
+    pub uncertainty: Option<Span>,
     /// The file's names for its objects, if they are not small integers.
     pub names: BTreeMap<Key, String>,
     /// The file's non-integer values, if any: `history` represents each by a number.

@@ -15,16 +15,16 @@ use super::teller::{Clients, Teller, name, still_open};
 use super::transactions::MicroModel;
 use super::words::Words;
 use partita_host::{Request, Value};
-use partita_kernel::{Arrange, Span};
+use partita_kernel::Arrange;
 use partita_load::{History, Operation, Outcome};
 
-/// Converts events, in the order in which they happened, to a history. Also returns the uncertainty of their times.
+/// Converts events, in the order in which they happened, to a history.
 pub(super) fn history(
     events: impl Iterator<Item = Result<ImportedEvent, Flaw>>,
     words: Words,
     kind: ObjectKind,
     nil: Nil,
-) -> Result<(Imported, Option<Span>), Flaw> {
+) -> Result<Imported, Flaw> {
     let ImportedCalls { mut calls, clock, mut notes } = calls(events)?;
     notes.extend(separate_locks_from_data(&mut calls, kind));
     let mut teller =
@@ -38,7 +38,7 @@ pub(super) fn history(
     operations.arrange_by_key(|operation| (operation.invoked, operation.client, operation.number));
     let history = History { clients: clients.names, operations };
     let (is_timed, names) = (clock.is_timed(), keys.into_names());
-    Ok((Imported { history, format: Format::Edn, is_timed, names, words, notes }, clock.uncertainty()))
+    Ok(Imported { history, format: Format::Edn, is_timed, uncertainty: clock.uncertainty(), names, words, notes })
 }
 
 /// If a history has both a lock and the data under it, keeps the calls of the side that `kind` describes, and returns a note on the others.

@@ -13,7 +13,7 @@ use super::transactions::MicroModel;
 use super::words::Words;
 use partita_check::GENERATE;
 use partita_host::{Key, Request, Value};
-use partita_kernel::{Arrange, Time};
+use partita_kernel::{Arrange, Span, Time};
 use partita_load::{History, Operation, Outcome};
 
 /// One line of `history.jsonl`. The fields after `outcome` depend on the operation; a missing field counts as null.
@@ -101,7 +101,15 @@ pub(super) fn read(text: &str, words: Words, kind: ObjectKind, nil: Nil) -> Resu
     one_at_a_time(&operations)?;
     let operations = operations.into_iter().map(|(_, operation)| operation).collect();
     let history = History { clients, operations };
-    Ok(Imported { history, format: Format::Jsonl, is_timed: true, names, words: values.words, notes: stores.notes() })
+    Ok(Imported {
+        history,
+        format: Format::Jsonl,
+        is_timed: true,
+        uncertainty: Some(Span::ZERO),
+        names,
+        words: values.words,
+        notes: stores.notes(),
+    })
 }
 
 /// Checks that each session runs one operation at a time, and none after an unknown outcome.

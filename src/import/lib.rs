@@ -29,7 +29,7 @@ mod words;
 use event::events;
 use flaw::Flaw;
 use forms::Syntax;
-use partita_kernel::{NotText, Span, decode};
+use partita_kernel::{NotText, decode};
 
 pub use content::begins_as_events;
 pub use imported::{Format, Imported, Nil, ObjectKind, ReadError};
@@ -52,16 +52,6 @@ pub use words::Words;
 /// [`ReadError`]: bytes that are no text or not in this format; events that contradict each other (an answer to
 /// nothing, two open operations of one process); operations and values that such objects do not have.
 pub fn read(bytes: &[u8], format: Option<Format>, kind: ObjectKind, nil: Nil) -> Result<Imported, ReadError> {
-    read_with_uncertainty(bytes, format, kind, nil).map(|(imported, _)| imported)
-}
-
-/// As [`read`], and returns by how much a duration in the history may be wrong; `None` if the file has no usable times.
-pub fn read_with_uncertainty(
-    bytes: &[u8],
-    format: Option<Format>,
-    kind: ObjectKind,
-    nil: Nil,
-) -> Result<(Imported, Option<Span>), ReadError> {
     if bytes.starts_with(b"JEPSEN") {
         let says = "this is Jepsen's binary file of a whole test; its history is also in history.edn";
         return Err(place("", Flaw::other(0, says)));
@@ -70,18 +60,18 @@ pub fn read_with_uncertainty(
     let format = format.unwrap_or_else(|| content::format_of(text));
     let words = Words::of(text);
     let read = match format {
-        Format::Jsonl => jsonl::read(text, words, kind, nil).map(|imported| (imported, Some(Span::ZERO))),
+        Format::Jsonl => jsonl::read(text, words, kind, nil),
         Format::Edn => jepsen::history(events(text, Syntax::Edn), words, kind, nil),
         Format::Json => jepsen::history(events(text, Syntax::Json), words, kind, nil),
         Format::Log => jepsen::history(log::events(text), words, kind, nil),
     };
     let refuse = |flaw: Flaw| place(text, comments::cause(text, format, flaw.at).unwrap_or(flaw));
-    let (mut imported, uncertainty) = read.map_err(refuse)?;
+    let mut imported = read.map_err(refuse)?;
     if format == Format::Log && imported.history.operations.is_empty() {
         return Err(refuse(Flaw::other(0, "no line of this text contains a Jepsen event")));
     }
     imported.format = format;
-    Ok((imported, uncertainty))
+    Ok(imported)
 }
 
 /// The number of characters shown from each end of a long error message, which may quote a large value.

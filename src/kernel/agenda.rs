@@ -188,12 +188,6 @@ impl<E, Q: Pending> Agenda<E, Q> {
         None
     }
 
-    /// The event that is likely to be next, if that is known without a search.
-    #[inline]
-    pub fn upcoming(&self) -> Option<&E> {
-        self.entries[self.pending.upcoming(0)?.slot() as usize].event.as_ref()
-    }
-
     /// When the next event happens; the present instant stays.
     #[inline]
     pub fn peek_time(&mut self) -> Option<Time> {
@@ -253,21 +247,6 @@ impl<E, Q: Pending> Agenda<E, Q> {
             self.release(slot);
         }
         self.tombstones = 0;
-    }
-
-    /// A scheduled event that has neither happened nor been cancelled.
-    #[inline]
-    #[must_use]
-    pub fn get(&self, id: EventId) -> Option<&E> {
-        let entry = self.entries.get(id.slot as usize)?;
-        entry.event.as_ref().filter(|_| entry.generation == id.generation)
-    }
-
-    /// As [`get`](Self::get), to change the event; its place in the order stays.
-    #[inline]
-    pub fn get_mut(&mut self, id: EventId) -> Option<&mut E> {
-        let entry = self.entries.get_mut(id.slot as usize)?;
-        entry.event.as_mut().filter(|_| entry.generation == id.generation)
     }
 
     /// The events that are still to happen, in the order of their slots, which is not that of their times.

@@ -5,10 +5,8 @@
 //! changes a digest.
 
 use super::hash::fold;
-use std::ops::Range;
 
-/// A 64-bit digest of a sequence of records of five words, with a checkpoint every 1,024 records, so that two runs can be
-/// bisected to their first differing record.
+/// A 64-bit digest of a sequence of records of five words.
 ///
 /// With `fold(a, b)` the two halves of the 128-bit product, xored, and sums and products modulo 2^64:
 ///
@@ -25,7 +23,6 @@ use std::ops::Range;
 pub struct Digest {
     state: u64,
     count: u64,
-    checkpoints: Vec<u64>,
 }
 
 const START: u64 = 0x243f_6a88_85a3_08d3;
@@ -46,13 +43,10 @@ const FACTORS: [u64; 5] = [
 ];
 
 impl Digest {
-    /// The number of records from one checkpoint to the next.
-    pub const CHECKPOINT_EVERY: u64 = 1024;
-
     /// The digest of no record.
     #[must_use]
     pub const fn new() -> Self {
-        Self { state: START, count: 0, checkpoints: Vec::new() }
+        Self { state: START, count: 0 }
     }
 
     /// Takes in one record.
@@ -66,14 +60,6 @@ impl Digest {
             .wrapping_add(fold(w4 ^ MASKS[4], FACTORS[4]));
         self.state = (self.state ^ mixed).wrapping_mul(STEP).rotate_left(32);
         self.count += 1;
-        if self.count.is_multiple_of(Self::CHECKPOINT_EVERY) {
-            self.checkpoint();
-        }
-    }
-
-    #[cold]
-    fn checkpoint(&mut self) {
-        self.checkpoints.push(self.state);
     }
 
     /// The digest of the records so far.
@@ -90,24 +76,10 @@ impl Digest {
         self.count
     }
 
-    /// Where the first record lies that differs from the other run's (or that only one of them has), to within 1,024
-    /// records; nothing if both runs are the same.
-    #[must_use]
-    pub fn first_difference(&self, other: &Self) -> Option<Range<u64>> {
-        if self.state == other.state && self.count == other.count {
-            return None;
-        }
-        let same =
-            self.checkpoints.iter().zip(&other.checkpoints).take_while(|(ours, theirs)| ours == theirs).count();
-        let start = same as u64 * Self::CHECKPOINT_EVERY;
-        Some(start..(start + Self::CHECKPOINT_EVERY).min(self.count.max(other.count)))
-    }
-
-    /// Starts over and keeps the memory.
-    pub fn reset(&mut self) {
+    /// Starts over.
+    pub const fn reset(&mut self) {
         self.state = START;
         self.count = 0;
-        self.checkpoints.clear();
     }
 }
 
@@ -141,38 +113,13 @@ mod tests {
         check(&(0..2048).map(|n| [n, 0, n * n, 1, 7]).collect::<Vec<_>>(), GOLDEN[3]);
     }
 
-    /// Runs of `lengths` records, the second with another word in record `changed`.
-    #[test]
-    fn the_first_difference_is_found_to_within_a_checkpoint() {
-        let check = |lengths: [u64; 2], changed: Option<u64>, expected: Option<Range<u64>>| {
-            let [ours, theirs] = lengths.map(|length| (0..length).map(|n| [n, 0, 0, 0, n % 3]).collect::<Vec<_>>());
-            let mut theirs = theirs;
-            changed.into_iter().for_each(|n| theirs[n as usize][3] ^= 1);
-            assert_eq!(digest(&ours).first_difference(&digest(&theirs)), expected, "{lengths:?} {changed:?}");
-            assert_eq!(digest(&theirs).first_difference(&digest(&ours)), expected);
-        };
-        check([0, 0], None, None);
-        check([5000, 5000], None, None);
-        check([5000, 5000], Some(0), Some(0..1024));
-        check([5000, 5000], Some(1023), Some(0..1024));
-        check([5000, 5000], Some(1024), Some(1024..2048));
-        check([5000, 5000], Some(4999), Some(4096..5000));
-        check([5000, 3000], None, Some(2048..3072));
-        check([5000, 5000 - 4096], None, Some(0..1024));
-        check([2048, 2049], None, Some(2048..2049));
-    }
-
     #[test]
     fn a_reset_digest_is_a_new_one() {
         let mut used = digest(&[[9; 5]; 3000]);
         used.reset();
         assert_eq!((used.value(), used.count()), (START, 0));
         (0..1500).for_each(|n| used.record([n; 5]));
-        assert_eq!(used.first_difference(&digest(&(0..1500).map(|n| [n; 5]).collect::<Vec<_>>())), None);
-        used.record([0; 5]);
-        assert_eq!(used.first_difference(&digest(&[[7; 5]; 1501])), Some(0..1024));
-        let other = digest(&(0..1501).map(|n| [n; 5]).collect::<Vec<_>>());
-        assert_eq!(used.first_difference(&other), Some(1024..1501));
+        assert_eq!(used.value(), digest(&(0..1500).map(|n| [n; 5]).collect::<Vec<_>>()).value());
     }
 
     proptest! {

@@ -98,7 +98,13 @@ impl Harness {
     pub fn call_on_terms(&mut self, replica: u32, request: Request, terms: Terms) -> usize {
         let invoked = self.simulation.now();
         let (number, to, asked) = (self.calls.len(), NodeId(replica), request.clone());
-        self.simulation.call_on_terms(self.client, to, asked, terms, CALL_TIMEOUT, number as u64);
+        self.simulation.call_with_headers(
+            (self.client, to),
+            (asked, terms),
+            partita_host::Headers::default(),
+            CALL_TIMEOUT,
+            number as u64,
+        );
         self.calls.push(Call { request, invoked, end: None, seen: None });
         number
     }

@@ -67,7 +67,6 @@ impl Twins {
     fn cancel(&mut self, which: u64) {
         if !self.ids.is_empty() {
             let id = self.ids[(which % self.ids.len() as u64) as usize];
-            assert_eq!(self.ladder.get(id), self.heap.get(id));
             assert_eq!(self.ladder.cancel(id), self.heap.cancel(id));
         }
     }

@@ -324,7 +324,7 @@ impl<N: Node> Context<'_, N> {
     /// pool keeps its connections open, which counts against the `max_connections` of the callee's host. It does not make calls wait:
     /// limit them to `size` at once, for example with a bulkhead.
     pub fn use_pool(&mut self, call: CallId, number: u32, size: u32) {
-        self.internals().use_pool(call, number, size);
+        self.core.calls.get_mut(call).into_iter().for_each(|open| open.pool = Some(CallPool { number, size }));
     }
 }
 
@@ -340,10 +340,5 @@ impl Internals<'_> {
             Some(held) if self.core.calls.is_open(id.call) => held.outlasts_caller = false,
             _ => self.core.disconnect(id.call),
         }
-    }
-
-    /// See [`Context::use_pool`].
-    pub fn use_pool(&mut self, call: CallId, number: u32, size: u32) {
-        self.core.calls.get_mut(call).into_iter().for_each(|open| open.pool = Some(CallPool { number, size }));
     }
 }

@@ -231,12 +231,6 @@ impl Simulation {
     pub fn list(&mut self, service: &str, count: u32) {
         self.list_replicas(service, &self.replicas(service).take(count as usize).collect());
     }
-
-    /// The length of the shortest prefix of a service's replicas that contains all listed ones; `None` if it has no list.
-    #[must_use]
-    pub fn listed(&self, service: &str) -> Option<usize> {
-        self.core.listed.get(service).map(|&count| count as usize)
-    }
 }
 
 impl<N: Node> Context<'_, N> {
@@ -246,7 +240,8 @@ impl<N: Node> Context<'_, N> {
         &self.core.directory
     }
 
-    /// Like [`Simulation::listed`]. To find out whether one replica is listed, use [`Self::directory`].
+    /// Returns the length of the shortest prefix of a service's replicas that contains all listed ones; `None` if it has no list.
+    /// To find out whether one replica is listed, use [`Self::directory`].
     #[must_use]
     pub fn listed(&self, service: &str) -> Option<usize> {
         self.core.listed.get(service).map(|&count| count as usize)

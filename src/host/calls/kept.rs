@@ -15,11 +15,7 @@ pub(crate) enum NeededCalls {
     #[default]
     None,
     /// Every call that is no read, and the reads from one of the `readers` to one of the `callees`.
-    Some {
-        readers: NodeSet,
-        callees: NodeSet,
-    },
-    All,
+    Some { readers: NodeSet, callees: NodeSet },
 }
 
 impl NeededCalls {
@@ -30,7 +26,6 @@ impl NeededCalls {
             Self::Some { readers, callees } => {
                 !request.is_read() || callees.contains(callee) && readers.contains(caller)
             }
-            Self::All => true,
         }
     }
 }
@@ -154,8 +149,7 @@ impl KeptCalls {
 }
 
 impl Simulation {
-    /// Returns every call with its result, in the order of the calls, if the simulation [keeps
-    /// them](crate::Builder::keep_calls).
+    /// Returns every call with its result, in the order of the calls, if the simulation keeps them.
     #[must_use]
     pub fn exchanges(&self) -> &[Exchange] {
         &self.core.calls.kept.exchanges

@@ -3,7 +3,6 @@
 //! Checks follow a write by its request, and would lose the trail of such an insertion. The record is no part of the digest, and is
 //! kept only with the calls.
 
-use crate::internals::Internals;
 use crate::{CallId, Context, Exchange, Node, Request, Simulation};
 
 /// An insertion that is implemented as a read and a write of the whole set: see [`Context::note_merge`].
@@ -28,13 +27,6 @@ impl MergedInsert {
 
 impl<N: Node> Context<'_, N> {
     /// Notes that a call writes a set back for an insertion, so that checks can follow the insertion. It does not change the run.
-    pub fn note_merge(&mut self, write: CallId, merge: MergedInsert) {
-        self.internals().note_merge(write, merge);
-    }
-}
-
-impl Internals<'_> {
-    /// See [`Context::note_merge`].
     pub fn note_merge(&mut self, write: CallId, merge: MergedInsert) {
         if self.core.calls.kept.are_needed() {
             self.core.calls.merges.push((write, merge));

@@ -29,6 +29,8 @@ pub struct ClockSync {
     pub slew: Drift,
     /// An offset above this is corrected in one step.
     pub step_threshold: Span,
+    /// How long such an offset has to last before the step. `ntpd` waits 300 s.
+    pub stepout: Span,
 }
 
 /// The state of a host's time daemon.
@@ -122,7 +124,7 @@ impl Simulation {
         part.clock_faults.corrected();
         let shown = part.clock.monotonic_at(now);
         let is_far_off = missing > sync.step_threshold;
-        let is_spike = |at: u64| shown.saturating_sub(at) < part.clock_stepout.as_nanos();
+        let is_spike = |at: u64| shown.saturating_sub(at) < sync.stepout.as_nanos();
         if is_far_off && part.daemon.updated_at.is_some_and(is_spike) {
             return;
         }

@@ -47,8 +47,6 @@ pub(crate) struct Computations {
     limits: Table<ComputationId, u64>,
     /// The computations that missed their deadline, and so took no time.
     skipped: Table<ComputationId, ()>,
-    /// The total core time of the finished computations.
-    busy: Span,
     is_paused: bool,
 }
 
@@ -79,7 +77,6 @@ impl Computations {
             shown_waiting: None,
             limits: Table::new(),
             skipped: Table::new(),
-            busy: Span::ZERO,
             is_paused: false,
         }
     }
@@ -134,7 +131,7 @@ impl Computations {
         self.running.get_mut(id).into_iter().for_each(|running| running.ends = ends);
     }
 
-    /// Drops all computations, as a crash does. The total of busy time stays.
+    /// Drops all computations, as a crash does.
     fn clear(&mut self) {
         self.requests.clear();
         self.running.clear();
@@ -282,7 +279,6 @@ impl Simulation {
     pub(crate) fn end_computation(&mut self, node: NodeId, id: ComputationId) {
         let computations = &mut self.core.part(node).computations;
         let Some(RunningComputation { cause, cost, .. }) = computations.running.remove(id) else { return };
-        computations.busy = computations.busy + cost;
         let now = self.core.agenda.now();
         self.core.readings.add(node, (ReadingKind::Span, COMPUTED), now, cost.as_nanos());
         self.core.begin_computations(node);
@@ -298,11 +294,5 @@ impl Simulation {
     #[must_use]
     pub fn cores(&self, node: NodeId) -> u32 {
         self.core.parts[node.0 as usize].computations.cores
-    }
-
-    /// Returns the total core time of a node's finished computations.
-    #[must_use]
-    pub fn computed(&self, node: NodeId) -> Span {
-        self.core.parts[node.0 as usize].computations.busy
     }
 }

@@ -58,8 +58,6 @@ pub(crate) struct NodeParts {
     /// The maximum drift of the oscillator.
     pub(crate) clock_drift: Drift,
     pub(crate) clock_sync: Option<ClockSync>,
-    /// How long a large offset has to last before the clock is stepped.
-    pub(crate) clock_stepout: Span,
     /// The error bound that the wall clock reports right after a correction.
     pub(crate) clock_error_bound: Span,
     pub(crate) daemon: Daemon,
@@ -129,7 +127,6 @@ impl NodeParts {
             clock: Clock::new(),
             clock_drift: settings.clock_drift,
             clock_sync: settings.clock_sync,
-            clock_stepout: Span::ZERO,
             clock_error_bound: settings.clock_error_bound,
             daemon: Daemon::default(),
             clock_faults: ClockFaults::default(),

@@ -53,12 +53,6 @@ impl Simulation {
         self.core.add(node, name, time.as_nanos());
     }
 
-    /// Returns the longest recorded durations, by node and name.
-    pub fn measures(&self) -> impl Iterator<Item = (NodeId, &'static str, Span)> + '_ {
-        let of = |node| self.longest_in(node, WHOLE_RUN).into_iter().map(move |(name, span)| (node, name, span));
-        self.nodes().flat_map(of)
-    }
-
     /// Returns the counters, by node and name.
     pub fn counts(&self) -> impl Iterator<Item = (NodeId, &'static str, u64)> + '_ {
         let of = |node| self.counts_in(node, WHOLE_RUN).into_iter().map(move |(name, count)| (node, name, count));

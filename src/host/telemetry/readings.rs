@@ -114,7 +114,7 @@ impl Simulation {
     /// Returns a node's readings of one name, in chronological order: each change of a gauge
     /// ([`Context::gauge`](crate::Context::gauge)), each duration ([`Context::measure`](crate::Context::measure), in
     /// nanoseconds), each [computation](COMPUTED), or each increment of a counter ([`Context::count`](crate::Context::count)).
-    /// It is empty unless the simulation [keeps its calls](crate::Builder::keep_calls) or its trace.
+    /// It is empty unless the simulation keeps its calls or its trace.
     #[must_use]
     pub fn readings(&self, node: NodeId, name: &'static str) -> &[(Time, u64)] {
         let series = self.core.readings.series.as_ref();

@@ -14,6 +14,7 @@ const SYNC: ClockSync = ClockSync {
     error: Span::from_micros(200),
     slew: Drift::from_ppb(5_000_000).expect("in range"),
     step_threshold: Span::from_millis(3),
+    stepout: Span::ZERO,
 };
 
 /// Looks at its clocks every 10 ms: notes by how much the wall clock is wrong, in ns, and the bound that it claims.
@@ -31,19 +32,9 @@ const WATCHER: Play = |ticks, heard, cx| match heard {
 
 /// Error and bound, every 10 ms for a second and a half.
 fn watch(settings: &HostSettings, seed: u64, deeds: &[Deed<'_>]) -> (Vec<(i64, u64)>, u64) {
-    watch_with_stepout(settings, Span::ZERO, seed, deeds)
-}
-
-fn watch_with_stepout(
-    settings: &HostSettings,
-    stepout: Span,
-    seed: u64,
-    deeds: &[Deed<'_>],
-) -> (Vec<(i64, u64)>, u64) {
     let mut builder = Builder::new(seed);
     builder.keep_trace();
     actors(&mut builder, "n", 1, settings, WATCHER);
-    builder.clock_stepout(0..1, stepout);
     let mut simulation = builder.finish().expect("names are unique");
     for (&(at, _), token) in deeds.iter().zip(0..) {
         simulation.schedule_token(Time::ZERO + ms(at), class::FAULT_START, token);
@@ -130,13 +121,14 @@ fn a_big_difference_is_stepped_and_a_small_one_slewed() {
 #[test]
 fn a_jump_is_taken_for_a_spike_until_it_has_lasted() {
     let node = NodeId(0);
-    let still = busy(|settings| settings.clock_sync = Some(ClockSync { error: Span::ZERO, ..SYNC }));
     let off_for = |stepout: u64, back: u64| {
+        let sync = ClockSync { error: Span::ZERO, stepout: ms(stepout), ..SYNC };
+        let still = busy(|settings| settings.clock_sync = Some(sync));
         let by = 50_000_000;
         let deeds: [Deed<'_>; 2] =
             [(305, &|s| s.step_clock(FIRST, node, by)), (back, &|s| s.step_clock(FIRST, node, -by))];
         let deeds = if back > 0 { &deeds[..] } else { &deeds[..1] };
-        let (seen, _) = watch_with_stepout(&still, ms(stepout), 1, deeds);
+        let (seen, _) = watch(&still, 1, deeds);
         let off = seen.iter().filter(|(off, _)| off.unsigned_abs() > 1_000_000).count() as u64;
         let ends_right = seen.last().is_some_and(|(off, _)| *off == 0);
         (off * 10 / 100, ends_right)
@@ -173,12 +165,13 @@ proptest! {
     ) {
         let sync = ClockSync {
             poll: ms(poll), error: Span::from_micros(error), slew: drift(slew), step_threshold: ms(2),
+            stepout: ms(stepout),
         };
         let settings = busy(|settings| {
             settings.clock_drift = drift(most);
             settings.clock_sync = Some(sync);
         });
-        for (off, bound) in watch_with_stepout(&settings, ms(stepout), seed, &[]).0 {
+        for (off, bound) in watch(&settings, seed, &[]).0 {
             prop_assert!(off.unsigned_abs() <= bound, "off by {off}, and claims {bound}");
         }
     }

@@ -13,7 +13,6 @@ enum Call {
     ScheduleWithTie { delay: u64, class: u8, tie: u64 },
     Cancel(usize),
     CancelAll,
-    Change(usize),
     Pop,
     PeekTime,
     Reset,
@@ -26,7 +25,6 @@ fn call() -> impl Strategy<Value = Call> {
         // Few ties, so that some collide.
         4 => (delay(), 3..5_u8, 0..4_u64).prop_map(|(delay, class, tie)| Call::ScheduleWithTie { delay, class, tie }),
         4 => any::<usize>().prop_map(Call::Cancel),
-        1 => any::<usize>().prop_map(Call::Change),
         6 => Just(Call::Pop),
         2 => Just(Call::PeekTime),
     ]
@@ -87,17 +85,7 @@ fn check_against_model<Q: Pending>(agenda: &mut Agenda<u32, Q>, calls: &[Call]) 
                     assert_eq!(agenda.cancel(id), model.take(id));
                 }
             }
-            Call::Change(which) if !ids.is_empty() => {
-                let id = ids[which % ids.len()];
-                let living = model.events.values_mut().find(|(other, _)| *other == id);
-                assert_eq!(agenda.get(id), living.as_ref().map(|(_, event)| event));
-                let changed = agenda.get_mut(id);
-                assert_eq!(changed.is_some(), living.is_some());
-                for event in changed.into_iter().chain(living.map(|(_, event)| event)) {
-                    *event += 1_000_000;
-                }
-            }
-            Call::Cancel(_) | Call::Change(_) => {}
+            Call::Cancel(_) => {}
             Call::Pop => {
                 let expected = model.events.pop_first().map(|((time, class, ..), (_, event))| Fired {
                     time: Time::from_nanos(time),
@@ -249,17 +237,4 @@ fn a_peek_past_tombstones_leaves_room_for_earlier_events() {
     }
     let fired: Vec<_> = std::iter::from_fn(|| agenda.pop()).map(|fired| fired.event).collect();
     assert!(fired.len() == 1_000 && fired.is_sorted());
-}
-
-#[test]
-fn a_pop_brings_what_follows_into_sight() {
-    let mut agenda = Agenda::<u32>::new();
-    let ids: Vec<_> = (0..3).map(|n| agenda.schedule(Time::from_nanos(64), EventClass::new(0), n).unwrap()).collect();
-    assert_eq!(agenda.upcoming(), None);
-    agenda.pop();
-    assert_eq!(agenda.upcoming(), Some(&1));
-    agenda.cancel(ids[1]);
-    assert_eq!(agenda.upcoming(), None);
-    agenda.pop();
-    assert_eq!(agenda.upcoming(), None);
 }

@@ -71,11 +71,6 @@ impl Pending for Ladder {
     }
 
     #[inline]
-    fn upcoming(&self, after: usize) -> Option<EventKey> {
-        self.run.get(self.head + after).copied()
-    }
-
-    #[inline]
     fn len(&self) -> usize {
         self.len
     }

@@ -70,12 +70,6 @@ pub trait Pending: Clone + Default {
     /// Returns the least key without removing it. A smaller one may still be pushed.
     fn peek(&mut self) -> Option<EventKey>;
 
-    /// A key that is likely to be popped after this many others, if that is known without a search.
-    #[inline]
-    fn upcoming(&self, _after: usize) -> Option<EventKey> {
-        None
-    }
-
     /// How many keys are pending.
     fn len(&self) -> usize;
 

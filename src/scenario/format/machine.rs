@@ -2,7 +2,6 @@
 
 use partita_check::BILLION;
 use partita_host::{ClockSync, DiskTiming, Drift, HostSettings, MachineSize, RequestCosts};
-use partita_kernel::Span;
 
 use crate::format::distribution::distribution;
 use crate::format::network::empty;
@@ -45,7 +44,6 @@ pub(crate) fn machine() -> Shape<Machine> {
         );
         let size = size?;
         let (timing, capacity, is_persistent) = disk?;
-        let (clock_sync, stepout) = clock_sync?.unzip();
         let host = HostSettings {
             cores: size.cores?,
             cpu: size.cpu?,
@@ -56,11 +54,11 @@ pub(crate) fn machine() -> Shape<Machine> {
             disk_capacity: capacity,
             clock_error_bound: clock_error?,
             clock_drift: clock_drift?,
-            clock_sync,
+            clock_sync: clock_sync?,
             restart_after: restart_after?,
         };
         let size = MachineSize { queue: Some(host.queue), ..size };
-        Some(Machine { host, size, stepout: stepout.unwrap_or_default(), is_persistent })
+        Some(Machine { host, size, is_persistent })
     })
     .tuned(Tuning::Only(&["cores", "max_connections", "keeps_abandoned_connections", "queue"]))
 }
@@ -183,8 +181,8 @@ fn request_costs(fields: &mut Fields<'_>) -> Option<RequestCosts> {
     Some(costs.into_iter().collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
-/// Reads the clock synchronization settings and the stepout: how long a large offset must persist before the clock is stepped.
-fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
+/// Reads the clock synchronization settings.
+fn clock_sync(fields: &mut Fields<'_>) -> Option<ClockSync> {
     let poll = fields.optional(
         "poll",
         "The interval between queries of the time server, on its own clock.",
@@ -213,8 +211,7 @@ fn clock_sync(fields: &mut Fields<'_>) -> Option<(ClockSync, Span)> {
         duration().role(Role::Environment),
         "0s",
     );
-    let sync = ClockSync { poll: poll?, error: error?, slew: slew?, step_threshold: step_threshold? };
-    Some((sync, stepout?))
+    Some(ClockSync { poll: poll?, error: error?, slew: slew?, step_threshold: step_threshold?, stepout: stepout? })
 }
 
 fn disk(fields: &mut Fields<'_>) -> Option<(DiskTiming, u64, bool)> {

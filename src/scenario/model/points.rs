@@ -45,7 +45,7 @@ impl Switch {
     }
 
     pub(crate) fn switch_on(&self, builder: &mut Builder) {
-        builder.switch_on_between(&self.name, self.ppb, self.start, self.stop);
+        builder.switch_on(&self.name, self.ppb, self.start, self.stop);
     }
 
     pub(crate) const fn has_to_be_taken(&self) -> bool {

@@ -17,8 +17,6 @@ pub(crate) type WrittenService = (Arc<dyn Deployable>, Machine, OperatingRules);
 pub(crate) struct Machine {
     pub(crate) host: HostSettings,
     pub(crate) size: MachineSize,
-    /// How long an offset has to last before the clocks are stepped.
-    pub(crate) stepout: Span,
     /// Whether a disk keeps anything in a crash.
     pub(crate) is_persistent: bool,
 }

@@ -294,7 +294,7 @@ impl<'a> ActiveRun<'a> {
             }
             Step::Token { class, .. } => {
                 self.simulation.split_period();
-                if self.injector.handle_token(&mut self.simulation, class) {
+                if self.injector.token(&mut self.simulation, class) {
                     // The token of a muted fault must not even end the load earlier within an instant.
                     return None;
                 }

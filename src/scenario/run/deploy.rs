@@ -55,8 +55,7 @@ impl Scenario {
             let may_lose_writes = what.declaration().reports_destroyed_writes() && self.may_kill(service);
             let order = needs.order || behind_queues.contains(&number) || may_lose_writes;
             let watched = Watched { invariants: needs.invariants, order };
-            let nodes = what.deploy(name, placement, &machine.host, watched, others(number), &mut builder);
-            builder.clock_stepout(nodes, machine.stepout);
+            what.deploy(name, placement, &machine.host, watched, others(number), &mut builder);
         }
         let drawn = chaos.map_or(&[][..], |chaos| &chaos.points);
         self.points.iter().chain(drawn).for_each(|switch| switch.switch_on(&mut builder));

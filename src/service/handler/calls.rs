@@ -188,10 +188,10 @@ impl HandlerNode {
         cx.attach_headers(id, headers);
         cx.internals().name_read(id, Some((site, call)));
         if let Some((_, Some(merge))) = strand.detour.as_deref() {
-            cx.internals().note_merge(id, merge.clone());
+            cx.note_merge(id, merge.clone());
         }
         if let Some(size) = self.sites[site].as_ref().and_then(CallSite::pool) {
-            cx.internals().use_pool(id, u32::try_from(site).unwrap_or(u32::MAX), size);
+            cx.use_pool(id, u32::try_from(site).unwrap_or(u32::MAX), size);
             let until = cx.monotonic_now().saturating_add(timeout.as_nanos());
             self.pooled.insert((site, ticket), PooledAttempt { call, to, until });
         }

@@ -332,7 +332,7 @@ impl HandlerNode {
             let Some((partition, mut message, headers, source)) = consumer.next_message(at_once, is_draining) else {
                 return consumer.poll(cx);
             };
-            let (span, offset) = (cx.internals().begin_delivery(source, &message), message.receipt);
+            let (span, offset) = (cx.begin_delivery(source, &message), message.receipt);
             // Each group makes calls of its own, even to one store.
             let group = stable_hash_str(&consumer.settings.group);
             let received = message.terms.idempotency;

@@ -11,7 +11,6 @@ use std::fmt;
 
 use partita_kernel::{Span, Time};
 
-use crate::internals::Internals;
 use crate::{CallId, Context, EndpointId, Key, Node, NodeId, RequestId, Simulation};
 
 pub(crate) use recorder::SpanRecorder;
@@ -318,7 +317,7 @@ impl<N: Node> Context<'_, N> {
     /// Begins the work for one message of a batch that `source` has sent, in the record of the request that produced the message.
     /// Until now the message counts as waiting at its source.
     pub fn begin_delivery(&mut self, source: NodeId, message: &crate::QueuedRequest) -> SpanId {
-        self.internals().begin_delivery(source, message)
+        self.core.span_delivery((source, self.me), message)
     }
 
     /// Adds an activity to the record of a request. It changes only traces and explanations.
@@ -327,13 +326,6 @@ impl<N: Node> Context<'_, N> {
         if let Some(spans) = &mut self.core.spans {
             spans.add_activity(request.into(), self.me, activity, now);
         }
-    }
-}
-
-impl Internals<'_> {
-    /// See [`Context::begin_delivery`].
-    pub fn begin_delivery(&mut self, source: NodeId, message: &crate::QueuedRequest) -> SpanId {
-        self.core.span_delivery((source, self.me), message)
     }
 }
 

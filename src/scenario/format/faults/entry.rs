@@ -120,7 +120,7 @@ pub(super) struct FaultFields<'a, 'b> {
     pub(super) services: &'a Services,
     /// The field `wait_for_ready`, if the family has it and the file gives it.
     pub(super) waits_for_ready: Option<bool>,
-    /// The field `endpoint` of `latency`, for which the frozen [`LinkFault`] has no place.
+    /// The field `endpoint` of `latency`. It is not part of the [`LinkFault`], because the host has to know it before the fault starts.
     slow_endpoint: Option<EndpointId>,
     /// Set if a field makes the fault do nothing.
     neutral: Option<NeutralStrength>,
