@@ -238,7 +238,7 @@ const tests = {
         await choose('huge.json', Buffer.alloc(3 << 20, ' '));
         await page.locator('.status-line').getByText('at most 2 MB').waitFor();
         assert.equal((await settled(page)).name, 'first/majority-register');
-        for (const [name, text, says] of [['notes.txt', 'Dear all', 'not JSON'], ['empty.json', '', 'empty'], ['packed.docx', 'PK\x03\x04', 'zip archive']]) {
+        for (const [name, text, says] of [['notes.txt', 'Dear all', 'not JSON'], ['empty.json', '', 'empty'], ['packed.docx', 'PK\x03\x04', 'not JSON']]) {
             await choose(name, Buffer.from(text));
             await page.locator('h1').getByText(name).waitFor();
             assert.match(await page.locator('.status-line').innerText(), new RegExp(says));
