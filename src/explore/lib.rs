@@ -10,7 +10,6 @@ mod detail;
 mod determinism;
 pub mod endless_code;
 mod exhaustive;
-mod exports;
 mod figures;
 mod hunt;
 mod latencies;
@@ -22,6 +21,7 @@ mod pool;
 mod quantiles;
 mod quiet;
 pub mod remedies;
+mod request_cells;
 mod row;
 mod shrink;
 mod statistics;
@@ -32,7 +32,6 @@ pub mod weaknesses;
 
 pub use corpus::{CorpusEntry, Replay, ReplayOutcome, merge};
 pub use coverage::{Coverage, Plateau, Sight};
-pub use crash_points::crash_points_and_rest;
 pub use crash_points::{CrashPoint, CrashPoints, CrashPointsError, crash_points};
 pub use detail::{Asked, Bucket, Detail, WithinRun};
 pub use determinism::{Difference, check_determinism, first_difference};
@@ -49,6 +48,4 @@ pub use statistics::{Estimate, PairedCounts, batch_interval, mean, observations_
 pub use summary::{FailureGroup, Summary, pooled};
 pub use sweep::{Discord, GridPoint, Shard, Sweep, SweepError};
 pub use tolerance::{Endurance, Scale, Search, SequentialTest, TestedPoint, ToleranceResult, Trial};
-pub use {
-    exports::Exports, figures::pooled_quantile, hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart,
-};
+pub use {figures::pooled_quantile, hunt::Hunt, pool::Pool, row::figure_name, shrink::IrrelevantPart};

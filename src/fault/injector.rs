@@ -188,10 +188,8 @@ impl Injector {
             let tracked = &mut self.faults[number];
             let class = tracked.class();
             simulation.name_fault(tracked.fault.host_id(), &tracked.fault.id);
-            if let (Some((Reaction { cue, service, delay, .. }, until)), Start::At(from)) =
-                (&tracked.reaction, &tracked.fault.start)
-            {
-                tracked.lookout = Some(simulation.await_cue(cue.clone(), service, *from..*until, *delay, class));
+            if let (Some((reaction, until)), Start::At(from)) = (&tracked.reaction, &tracked.fault.start) {
+                tracked.lookout = Some(simulation.look_out(reaction.lookout(*from..*until, simulation, class)));
                 continue;
             }
 
@@ -236,13 +234,8 @@ impl Injector {
     }
 
     /// Starts, continues or ends the next fault of a class, whose token has come: `FAULT_END`, `FAULT_START` or `CLOCK`.
-    pub fn token(&mut self, simulation: &mut Simulation, class: EventClass) {
-        self.handle_token(simulation, class);
-    }
-
-    /// Like [`Self::token`]. Returns whether the token belonged to a muted fault, so that nothing should react to it.
-    #[doc(hidden)]
-    pub fn handle_token(&mut self, simulation: &mut Simulation, class: EventClass) -> bool {
+    /// Returns whether the token belonged to a muted fault, so that nothing should react to it.
+    pub fn token(&mut self, simulation: &mut Simulation, class: EventClass) -> bool {
         self.collect_triggers(simulation);
         let Some(due) = self.due.get_mut(&class) else { return false };
         // Tokens of cancelled faults still come after `heal_all`.
