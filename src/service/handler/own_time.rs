@@ -3,7 +3,7 @@
 use partita_call::Guard;
 use partita_kernel::{Sampler, Span, SplitMix64};
 
-use super::{HandlerSpec, StepSpec};
+use super::{Handler, HandlerStep};
 
 /// The longest of this many draws stands for the tail of a distribution.
 const DRAWS: usize = 200;
@@ -11,7 +11,7 @@ const DRAWS: usize = 200;
 /// The number of holders for which a request is expected to wait at a lock, unless its `max_wait` ends sooner.
 const HOLDERS_AHEAD: u64 = 10;
 
-pub(super) fn own_time(handler: &HandlerSpec) -> Span {
+pub(super) fn own_time(handler: &Handler) -> Span {
     handler.guards.iter().map(longest_wait).fold(time_of_steps(&handler.steps), |sum, wait| sum + wait)
 }
 
@@ -23,29 +23,29 @@ fn longest_wait(guard: &Guard) -> Span {
     }
 }
 
-fn time_of_steps(steps: &[StepSpec]) -> Span {
+fn time_of_steps(steps: &[HandlerStep]) -> Span {
     steps.iter().map(time_of_step).fold(Span::ZERO, |sum, time| sum + time)
 }
 
-fn time_of_step(step: &StepSpec) -> Span {
+fn time_of_step(step: &HandlerStep) -> Span {
     match step {
-        StepSpec::Work(time) | StepSpec::Wait(time, _) => tail(time),
-        StepSpec::All { branches, .. } => longest_branch(branches),
-        StepSpec::If { then, otherwise, .. } | StepSpec::Chance { then, otherwise, .. } => {
+        HandlerStep::Work(time) | HandlerStep::Wait(time, _) => tail(time),
+        HandlerStep::All { branches, .. } => longest_branch(branches),
+        HandlerStep::If { then, otherwise, .. } | HandlerStep::Chance { then, otherwise, .. } => {
             longest_branch([then, otherwise])
         }
-        StepSpec::ByKind { reads, writes } => longest_branch([reads, writes]),
-        StepSpec::ByEndpoint(branches, _) => longest_branch(branches.iter().map(|(_, steps)| steps)),
-        StepSpec::Locked(call, steps) => {
+        HandlerStep::ByKind { reads, writes } => longest_branch([reads, writes]),
+        HandlerStep::ByEndpoint(branches, _) => longest_branch(branches.iter().map(|(_, steps)| steps)),
+        HandlerStep::Locked(call, steps) => {
             let held = time_of_steps(steps);
             let max_wait = call.lock.map(|lock| lock.max_wait).unwrap_or_default();
             held + held.times(HOLDERS_AHEAD).min(max_wait)
         }
-        StepSpec::Call(_) | StepSpec::Understands(_) | StepSpec::Fail => Span::ZERO,
+        HandlerStep::Call(_) | HandlerStep::Understands(_) | HandlerStep::Fail => Span::ZERO,
     }
 }
 
-fn longest_branch<'a>(branches: impl IntoIterator<Item = &'a Vec<StepSpec>>) -> Span {
+fn longest_branch<'a>(branches: impl IntoIterator<Item = &'a Vec<HandlerStep>>) -> Span {
     branches.into_iter().map(|steps| time_of_steps(steps)).max().unwrap_or_default()
 }
 
