@@ -102,7 +102,7 @@ pub(super) fn both(
             output.hint(&format!("interrupted in {letter}: {}", how_far(run.simulated, scenario.duration)));
             return Ok(INTERRUPTED);
         }
-        run.details().missing_records.iter().for_each(|note| output.hint(&format!("note on {letter}: {note}")));
+        run.missing_records.iter().for_each(|note| output.hint(&format!("note on {letter}: {note}")));
         runs.push(run);
     }
     let side = |name, scenario, run| Side { name, scenario, run };

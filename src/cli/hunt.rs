@@ -319,8 +319,7 @@ fn keep(
         return Err(CommandError::usage(says));
     }
     let origin = Origin::new(design, FoundBy::seeds_of(scenario), original.seed);
-    let mut catch =
-        Catch { original_file: original.details().for_keeping(&original.resolved), original, shrunk: None, origin };
+    let mut catch = Catch { original_file: original.for_keeping(&original.resolved), original, shrunk: None, origin };
 
     if !arguments.no_shrink && !interrupted().load(Ordering::Relaxed) {
         // A second interrupt ends the process at once, so the failure is saved before it is shrunk.

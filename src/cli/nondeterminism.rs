@@ -39,7 +39,7 @@ pub(super) fn report(
             let mut document = document(name, one);
             document["changes"] = json!(changes);
             document["difference"] = json!({ "what": found.what, "event": found.event, "story": parts });
-            document["difference"]["statics"] = json!(one.details().divergence.statics);
+            document["difference"]["statics"] = json!(one.divergence.statics);
             output.say(&format!("{document:#}\n"));
         }
         OutputFormat::Human => {

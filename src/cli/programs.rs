@@ -37,7 +37,7 @@ pub(super) fn refuse_search(command: &str, scenario: &Scenario) -> Result<(), Co
 
 /// Returns the fingerprints of the computer and of the executables, for the manifest of a run.
 pub(super) fn environment(run: &Run) -> Map<String, Value> {
-    run.details().processes.environment.iter().map(|(name, print)| (name.clone(), print.as_str().into())).collect()
+    run.processes.environment.iter().map(|(name, print)| (name.clone(), print.as_str().into())).collect()
 }
 
 /// Says what has changed since a run with processes was stored with this manifest.

@@ -119,7 +119,7 @@ pub(super) fn run(
         output.hint("the second run agreed in digest, verdict, history, metrics and final state");
 
         // The excerpt of that check has the start of the run, and no charts.
-        if run.details().window.is_none() {
+        if run.trace_window.is_none() {
             return Ok(finish(registry, files, &run, None, output));
         }
     }
@@ -142,7 +142,7 @@ pub(super) fn run(
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
     if wants_trace && !wanted.has_trace() && !is_interrupted() {
         // Traces are recorded only on demand, so repeat the run with tracing. Determinism makes it the same run.
-        let missing = &run.details().missing_records;
+        let missing = &run.missing_records;
         let (mut traced, _) =
             watched(&scenario, seed, WantedRecords { export: true, requests: missing.is_empty(), ..wanted })?;
         missing.iter().for_each(|note| traced.note_missing_record(note.clone()));
@@ -364,7 +364,7 @@ fn stage_results(
     let drawn = drawn.as_ref().unwrap_or(scenario);
     staging.write(HISTORY, history_lines_of(drawn, run))?;
     staging.write(HISTORY_EDN, history_edn_of(drawn, run))?;
-    for (service, stores, history) in &run.details().judged_histories {
+    for (service, stores, history) in &run.judged_histories {
         staging.write(&format!("{OBJECTS}/{service}@{stores}.jsonl"), history_lines(history))?;
         staging.write(&format!("{OBJECTS}/{service}@{stores}.edn"), history_edn(history))?;
     }
@@ -373,7 +373,7 @@ fn stage_results(
     if let Some(bytes) = trace_file(name, run) {
         staging.write(TRACE, bytes)?;
     }
-    for (node, log) in &run.details().processes.logs {
+    for (node, log) in &run.processes.logs {
         staging.write(&format!("{LOGS}/{node}.log"), log)?;
     }
     let mut manifest = json!({

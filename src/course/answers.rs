@@ -258,7 +258,7 @@ fn meets_goals(scenario: &Scenario, task: &Task, seed: u64) -> bool {
 
 /// Returns a goal that a run misses, with its checks. Other checks do not count, such as that of a fault which a setting has made harmless.
 fn first_missed_goal<'a>(task: &'a Task, run: &'a Run) -> Option<(&'a Goal, &'a [Check])> {
-    let mut expectations = run.details().by_expectation(&run.checks);
+    let mut expectations = run.by_expectation();
     for goal in &task.goals {
         // The expectations of one phase are in the order of its goals.
         let place = expectations.iter().position(|expectation| expectation.phase.name() == goal.phase);

@@ -112,7 +112,7 @@ pub fn crash_points_and_rest(
     see: &mut dyn FnMut(&Run),
 ) -> Result<(CrashPoints, usize), CrashPointsError> {
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true })).map_err(CrashPointsError::Run)?;
-    if run.details().window.is_some() {
+    if run.trace_window.is_some() {
         return Err(CrashPointsError::TraceTooLarge);
     }
 
@@ -193,7 +193,7 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
 /// make for it.
 fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
     let (history, mut calls) = (run.history(), BTreeSet::new());
-    let Some(trees) = run.details().spans.as_ref() else { return calls };
+    let Some(trees) = run.spans.as_ref() else { return calls };
     let operation = &history.operations[place];
     let mut open = Vec::from_iter(trees.roots_of(&history.clients[operation.client as usize])(operation.number));
     while let Some(span) = open.pop() {

@@ -124,7 +124,7 @@ pub(super) fn within_run(run: &Run) -> [Option<WithinRun>; 2] {
     let latencies: Vec<f64> =
         answered.map(|operation| operation.completed.since(operation.intended).as_nanos() as f64).collect();
     let mut due: Vec<_> = operations.iter().map(|it| (it.intended, it.outcome.is_answered())).collect();
-    due.extend(run.details().overdue.iter().map(|&(_, at)| (at, false)));
+    due.extend(run.overdue.iter().map(|&(_, at)| (at, false)));
     due.arrange_by_key(|&(at, _)| at);
     let served: Vec<f64> = due.into_iter().map(|(_, is_answered)| if is_answered { 1e9 } else { 0.0 }).collect();
     [latencies, served].map(|observations| {

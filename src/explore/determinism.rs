@@ -48,7 +48,7 @@ pub fn check_determinism(scenario: &Scenario, seed: u64) -> Result<(Run, Run, Op
     }
 
     let event = first_difference(&first.trace, &second.trace);
-    first.note_divergence(clues(scenario, seed, [&expected, &Fingerprint::of(&second)]));
+    first.divergence = clues(scenario, seed, [&expected, &Fingerprint::of(&second)]);
     Ok((first, second, Some(Difference { what, event })))
 }
 
@@ -103,7 +103,7 @@ pub fn repeat_once(scenario: &Scenario, run: &Run) -> Result<Option<(Run, Run, D
 fn describe(scenario: &Scenario, seed: u64, seen: [&Fingerprint; 2]) -> Result<(Run, Run, Difference), RunError> {
     let (mut one, other, difference) = quietly(|| check_determinism(scenario, seed))?;
     if difference.is_none() {
-        one.note_divergence(clues(scenario, seed, seen));
+        one.divergence = clues(scenario, seed, seen);
     }
     let difference = difference.unwrap_or_else(|| Difference { what: seen[0].differences(seen[1]), event: None });
     Ok((one, other, difference))

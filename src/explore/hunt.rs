@@ -51,8 +51,8 @@ impl Hunt {
     /// Returns the failure of a run if a hunt looks for it. Availability and latency depend on the load, which most seeds change.
     #[must_use]
     pub fn failure_of(run: &Run) -> Option<Failure> {
-        let is_wanted = matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness)
-            || run.details().only_reorders_tasks;
+        let is_wanted =
+            matches!(run.verdict.class()?, Class::Safety | Class::Crash | Class::Liveness) || run.only_reorders_tasks;
         Failure::of_run(run).filter(|_| is_wanted)
     }
 
@@ -127,22 +127,21 @@ impl Hunt {
     }
 
     pub(crate) fn of(run: &Run) -> Self {
-        let details = run.details();
         let failure = Self::failure_of(run);
         let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
-        let is_partial = run.verdict == Verdict::Holds && details.checks_with_decisive_omissions().next().is_some();
-        let of_hypothesis = details.expectations.iter().map(|(_, count)| count).sum();
-        let judged_under_faults = if details.only_reorders_tasks { 0 } else { of_hypothesis };
+        let is_partial = run.verdict == Verdict::Holds && run.checks_with_decisive_omissions().next().is_some();
+        let of_hypothesis = run.expectations.iter().map(|(_, count)| count).sum();
+        let judged_under_faults = if run.only_reorders_tasks { 0 } else { of_hypothesis };
 
         Self {
             runs: 1,
-            events: run.events + details.epilogue_events + details.exposure.walk_events,
+            events: run.events + run.epilogue_events + run.exposure.walk_events,
             inconclusive: is_inconclusive.into(),
             inconclusive_seed: is_inconclusive.then_some(run.seed),
             is_unsupported: matches!(run.ended_early, Some(End::Unsupported { .. })),
             has_nothing_to_check: false,
             partly_judged: is_partial.into(),
-            exposure: details.exposure,
+            exposure: run.exposure,
             checks: run.checks.iter().take(judged_under_faults).map(|check| check.name.clone()).collect(),
             reached: run.covered.paths.clone(),
             found: failure.map(|failure| (run.seed, failure)),

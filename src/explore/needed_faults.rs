@@ -94,7 +94,7 @@ impl FaultSearch {
     #[must_use]
     pub fn new(run: &Run, limit: RepeatLimit) -> Self {
         let listed = run.resolved["faults"].as_array().map_or(0, Vec::len).min(run.faults.len());
-        let candidates: FaultSet = (0..listed).filter(|&place| !run.details().is_muted(&run.faults[place])).gather();
+        let candidates: FaultSet = (0..listed).filter(|&place| !run.is_muted(&run.faults[place])).gather();
         let is_target = |(_, check): &(usize, &Check)| is_refuted(check) && !candidates.is_empty();
         let target = |(index, check): (usize, &Check)| {
             let suspects = named_faults(run, check);
@@ -105,7 +105,7 @@ impl FaultSearch {
                 check: check.clone(),
                 occurrence: run.checks[..index].iter().filter(|other| is_same(other, check)).count(),
                 is_early_end: ["no_panic", "time_passes"].contains(&check.name.as_str()),
-                finding: run.details().finding(check).finding.clone(),
+                finding: run.finding(check).finding.clone(),
                 names_faults: !suspects.is_empty(),
                 knowledge: Knowledge::new(order, suspects),
                 refutations: BTreeMap::new(),
@@ -118,7 +118,7 @@ impl FaultSearch {
         let resolved = if targets.is_empty() { Value::Null } else { run.resolved.clone() };
         Self {
             resolved,
-            events_per_run: run.events + run.details().epilogue_events,
+            events_per_run: run.events + run.epilogue_events,
             left: limit,
             repeats: 0,
             candidates,
@@ -156,20 +156,18 @@ impl FaultSearch {
         }
         self.repeats += 1;
         self.left.runs -= 1;
-        self.left.events =
-            self.left.events.saturating_sub(repeat.map_or(0, |run| run.events + run.details().epilogue_events));
+        self.left.events = self.left.events.saturating_sub(repeat.map_or(0, |run| run.events + run.epilogue_events));
         for target in &mut self.targets {
             let outcome = repeat.map_or(RepeatOutcome::Inconclusive, |run| target.outcome_in(run));
             if let Some(run) = repeat.filter(|_| outcome == RepeatOutcome::Refuted) {
-                let refutation = |check| (active.clone(), run.details().finding(check).finding.clone());
+                let refutation = |check| (active.clone(), run.finding(check).finding.clone());
                 target.refutations.extend(target.check_in(run).map(refutation));
             }
             if let Some(run) = repeat
                 && active.is_empty()
                 && (run.ended_early.is_none() || outcome == RepeatOutcome::Refuted)
             {
-                target.finding_without_faults =
-                    target.check_in(run).map(|check| run.details().finding(check).finding.clone());
+                target.finding_without_faults = target.check_in(run).map(|check| run.finding(check).finding.clone());
             }
             target.knowledge.record(active.clone(), outcome);
         }
@@ -298,7 +296,7 @@ pub fn named_faults(run: &Run, check: &Check) -> BTreeSet<usize> {
             }
         }
     }
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let (text, mut ids) = (Text::from(explained.account()).then(explained.explanation()), BTreeSet::new());
     collect(&text, &mut ids);
     (0..run.faults.len()).filter(|&place| ids.contains(run.faults[place].id.as_str())).gather()

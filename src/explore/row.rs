@@ -209,7 +209,7 @@ impl Failure {
     pub(super) fn traits(&self, run: &Run) -> CheckTraits {
         let name = self.name();
         let check = run.checks.iter().find(|check| check.name == name);
-        check.map(|check| run.details().finding(check).finding.traits).unwrap_or_default()
+        check.map(|check| run.finding(check).finding.traits).unwrap_or_default()
     }
 
     /// Returns the check's name as reports print it: `linearizable`, or `linearizable:store` if several services are
@@ -246,7 +246,7 @@ impl Row {
     pub fn new(index: u64, point: usize, run: &Run, detail: Detail) -> Self {
         let metrics = &run.metrics;
         let [latency, served] = within_run(run);
-        let partial = run.details().checks_with_decisive_omissions().count() as u64;
+        let partial = run.checks_with_decisive_omissions().count() as u64;
         let not_judged = (run.verdict == Verdict::Holds && partial > 0)
             .then(|| (Self::NOT_JUDGED.to_owned(), Measure::Count(partial)));
         let mark = |name: &str, applies: bool| applies.then(|| (name.to_owned(), Measure::Count(1)));
@@ -271,7 +271,7 @@ impl Row {
                 .iter()
                 .map(|figure| (column(figure), figure.quantity.into()))
                 .chain(not_judged)
-                .chain(mark(Self::STARVED, run.details().exposure.starved_runs > 0))
+                .chain(mark(Self::STARVED, run.exposure.starved_runs > 0))
                 .collect(),
             latency,
             served,

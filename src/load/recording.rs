@@ -1,10 +1,6 @@
 //! The recorded results of a load.
 
-use std::any::Any;
 use std::collections::BTreeMap;
-use std::fmt;
-use std::panic::RefUnwindSafe;
-use std::sync::Arc;
 
 use partita_host::{CallId, EndpointId, IdempotencyKey, NodeId};
 use partita_kernel::{Arrange, Span, Time, permute};
@@ -40,7 +36,6 @@ pub struct Recording {
     unstarted: Vec<UnstartedOperation>,
     /// The endpoints of the operations that have one, by client and number.
     endpoints: BTreeMap<(u32, u64), EndpointId>,
-    attachment: Attachment,
 }
 
 /// An operation that was due and never started, because its client was down or had no free session.
@@ -55,24 +50,6 @@ pub struct UnstartedOperation {
     pub waited: Span,
     /// Whether its client crashed while it waited, or was down when it was due.
     pub is_client_down: bool,
-}
-
-/// Results of higher layers, for which their frozen types have no field. Recordings are equal whatever is attached to them.
-#[derive(Clone, Default)]
-struct Attachment(Option<Arc<dyn Any + Send + Sync + RefUnwindSafe>>);
-
-impl PartialEq for Attachment {
-    fn eq(&self, _: &Self) -> bool {
-        true
-    }
-}
-
-impl Eq for Attachment {}
-
-impl fmt::Debug for Attachment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("..")
-    }
 }
 
 /// A recording with fewer operations says too little about their rate.
@@ -222,27 +199,6 @@ impl Recording {
         let unstarted =
             later.unstarted.into_iter().map(|it| UnstartedOperation { client: first_client + it.client, ..it });
         self.unstarted.extend(unstarted);
-    }
-
-    /// Attaches a value in place of any earlier one.
-    #[doc(hidden)]
-    pub fn attach(&mut self, value: impl Any + Send + Sync + RefUnwindSafe) {
-        self.attachment = Attachment(Some(Arc::new(value)));
-    }
-
-    /// Returns the attached value, if it has this type.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn attachment<T: Any>(&self) -> Option<&T> {
-        let value: &dyn Any = self.attachment.0.as_deref()?;
-        value.downcast_ref()
-    }
-
-    /// Returns the attached value for a change, if it has this type and the recording has not been cloned.
-    #[doc(hidden)]
-    pub fn attachment_mut<T: Any>(&mut self) -> Option<&mut T> {
-        let value: &mut dyn Any = Arc::get_mut(self.attachment.0.as_mut()?)?;
-        value.downcast_mut()
     }
 
     /// How many operations were meant to start and never did, because no session was free in time. They are not in

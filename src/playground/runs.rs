@@ -90,7 +90,7 @@ pub(super) fn sweep(
         let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
         let digest = digest(run.digest().value());
         let checks: Vec<_> = run.checks.iter().map(|it| check(&run, it)).collect();
-        let expectations = run.details().by_expectation(&run.checks).into_iter();
+        let expectations = run.by_expectation().into_iter();
         let expectations: Vec<_> =
             expectations.map(|it| json!({ "phase": it.phase.name(), "holds": it.holds() })).collect();
         tell(json!({
@@ -153,7 +153,7 @@ pub(super) fn hunt(
 }
 
 fn check(run: &Run, check: &Check) -> Value {
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     json!({ "name": check.name, "kind": explained.finding.check, "phase": check.phase.name(), "verdict": { "name": check.verdict.name() } })
 }
 

@@ -269,7 +269,7 @@ impl Property {
                 hunted.get_or_insert((case.scenario, Hunt::default())).1.add(&run);
             }
             if !has_warned {
-                for note in run.details().mistakes.iter().chain(&run.details().spared_by_chaos) {
+                for note in run.mistakes.iter().chain(&run.spared_by_chaos) {
                     warn(&format!("{}, seed {}: {note}", tester.name, run.seed));
                     has_warned = true;
                 }
@@ -504,7 +504,7 @@ impl Tester<'_> {
             Some(file) => Origin::new(&file.document, FoundBy::seeds_of(scenario), *seed),
             None => Origin::of_resolved(scenario, *seed),
         };
-        let original = origin.written_into(&run.details().for_keeping(&run.resolved));
+        let original = origin.written_into(&run.for_keeping(&run.resolved));
         let document = Document::from_value("shrunk", &origin.written_into(&shrunk.scenario))
             .map_err(|problems| problems.to_string())?;
         let smaller = Scenario::read(&document, &self.property.registry).map_err(|problems| problems.to_string())?;

@@ -56,7 +56,7 @@ pub(super) fn programs_folder<'a>(audience: &Audience<'a>) -> Option<&'a str> {
 
 /// Whether a run had real processes.
 pub(super) fn has_processes(run: &Run) -> bool {
-    !run.details().processes.logs.is_empty()
+    !run.processes.logs.is_empty()
 }
 
 /// The command that looks for the causes and remedies of a refuted run.

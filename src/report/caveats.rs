@@ -47,14 +47,14 @@ impl Tally {
 
 impl Caveats {
     pub(crate) fn of(run: &Run) -> Self {
-        let partial = run.details().checks_with_decisive_omissions().filter(|_| run.verdict == Verdict::Holds);
+        let partial = run.checks_with_decisive_omissions().filter(|_| run.verdict == Verdict::Holds);
         let deciding = Failure::deciding(run.verdict, &run.checks);
         let of_early_end = deciding.filter(|_| run.ended_early.is_some());
         Self {
             runs: 1,
             not_judged: Tally::of(run, partial.map(|check| check.name.clone()).collect()),
             ended_early: Tally::of(run, of_early_end.map(|check| check.name.clone()).into_iter().collect()),
-            starved: run.details().exposure.starved_runs,
+            starved: run.exposure.starved_runs,
             has_faults: !run.faults.is_empty(),
             has_effective_faults: run.faults.iter().any(|fault| fault.touched > 0),
         }

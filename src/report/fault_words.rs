@@ -141,6 +141,6 @@ pub(super) fn turns<'a>(run: &'a Run, fault: &FaultReport) -> Vec<(Time, &'a str
     let Some(start) = fault.start else { return Vec::new() };
     let length = fault.end.unwrap_or(run.simulated).since(start);
 
-    let turns = run.details().turns.get(&fault.id).into_iter().flatten().filter(|turn| turn.from <= length);
+    let turns = run.turns.get(&fault.id).into_iter().flatten().filter(|turn| turn.from <= length);
     turns.map(|turn| (start + turn.from, run.name(turn.node), turn.until.min(length) - turn.from)).collect()
 }

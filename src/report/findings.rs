@@ -290,7 +290,7 @@ fn is_detail(first: &Piece) -> bool {
 /// Prints the whole explanation of a check of this run in one line.
 #[cfg(feature = "cli")]
 pub(crate) fn explanation_of_check(run: &Run, check: &crate::check::Check) -> String {
-    full_explanation(&run.details().finding(check), run)
+    full_explanation(&run.finding(check), run)
 }
 
 /// Prints the whole explanation of a finding, with all its causes, in one line.

@@ -19,7 +19,7 @@ const VERSION: u32 = 1;
 /// Returns the JSON document of a run. `scenario` is the scenario's name.
 #[must_use]
 pub fn document(scenario: &str, run: &Run) -> Value {
-    let served = run.metrics.with_never_started(run.details().overdue.len());
+    let served = run.metrics.with_never_started(run.overdue.len());
     json!({
         "version": VERSION,
         "scenario": scenario,
@@ -107,7 +107,7 @@ fn check(run: &Run, check: &Check) -> Value {
             "stuck": stuck.collect::<Vec<_>>(),
         })
     });
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let omission = |omission: &Omission| {
         json!({
             "reason": omission.reason.name(),
@@ -143,7 +143,7 @@ fn fault(run: &Run, fault: &FaultReport) -> Value {
         "touched": integer(fault.touched),
         "touches": touches(fault),
         "dropped": integer(fault.dropped),
-        "muted": run.details().is_muted(fault),
+        "muted": run.is_muted(fault),
     })
 }
 

@@ -41,7 +41,7 @@ pub(crate) fn causes_of_nondeterminism(run: &Run) -> String {
         return CAUSES_IN_PROCESSES.to_owned();
     }
 
-    let DivergenceClues { refusal, statics } = &run.details().divergence;
+    let DivergenceClues { refusal, statics } = &run.divergence;
     if let Some(refusal) = refusal {
         return format!(
             "Only one of the runs was refused, as happens if a library tries something once and keeps the result in a static:\n  {refusal}"

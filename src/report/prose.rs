@@ -58,7 +58,7 @@ impl NamedValue<'_> {
             }
             Self::Figure(figure) => in_prose(figure.quantity),
             Self::AvailabilityDuringFaults(share) => in_prose(Quantity::Share(share)),
-            Self::Check(check) => Printer::short(&run.details().finding(check).finding).measured(),
+            Self::Check(check) => Printer::short(&run.finding(check).finding).measured(),
         }
     }
 }
@@ -77,7 +77,7 @@ fn named<'a>(run: &'a Run, name: &str) -> Option<NamedValue<'a>> {
     }
     let wanted = name.strip_suffix(" of all").unwrap_or(name).replace('_', " ");
     let figure = run.figures.iter().find(|figure| label(figure).replace('_', " ") == wanted).map(NamedValue::Figure);
-    let is_named = |check: &&Check| run.details().finding(check).finding.check == name;
+    let is_named = |check: &&Check| run.finding(check).finding.check == name;
     figure.or_else(|| run.checks.iter().find(is_named).map(NamedValue::Check))
 }
 

@@ -52,7 +52,7 @@ pub(super) fn protocol_steps(run: &Run, climax: Time) -> (Vec<(Time, String)>, u
 
 /// Returns the instant at which the run failed, if it ended early or has violated an invariant.
 pub(super) fn climax(run: &Run) -> Option<Time> {
-    run.ended_early.as_ref().map(|_| run.simulated).or(run.details().first_violation)
+    run.ended_early.as_ref().map(|_| run.simulated).or(run.first_violation)
 }
 
 struct InnerStep {
@@ -70,7 +70,7 @@ fn around(steps: Vec<InnerStep>, climax: Time, most: usize) -> Vec<InnerStep> {
 
 /// Returns the remarks from the end of the start-up until just after the climax, each with whether it is major.
 fn remarks(run: &Run, climax: Time) -> Vec<(bool, InnerStep)> {
-    let all = &run.details().remarks;
+    let all = &run.remarks;
     let end = all.partition_point(|remark| remark.at <= climax) + LATE_REMARKS;
     let start_up = first_stimulus(run).filter(|&first| first < climax);
     let mut relevant: Vec<_> = all.iter().enumerate().take(end).collect();

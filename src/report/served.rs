@@ -17,7 +17,7 @@ const HEADINGS: [&str; 4] = ["before", "during faults", "in between", "after"];
 
 /// Says how many operations of each client were answered before, during, between and after the faults.
 pub(super) fn served(run: &Run, width: usize) -> Part {
-    let rows = served_by_column(run.history(), &run.windows, run.clients(), &run.details().overdue);
+    let rows = served_by_column(run.history(), &run.windows, run.clients(), &run.overdue);
     let is_shown = |column: &usize| rows.iter().any(|row| row.columns()[*column].due > 0);
     let columns: Vec<usize> = (0..HEADINGS.len()).filter(is_shown).collect();
     let total: ServedCounts = rows.iter().flat_map(ServedByPhase::columns).sum();
@@ -81,11 +81,11 @@ fn sentence(run: &Run, ServedCounts { due, answered, degraded }: ServedCounts) -
 /// Returns the sentence on operations that never started, unless a line `not judged` reports them.
 fn unstarted(run: &Run) -> String {
     let is_listed = |check| {
-        let explained = run.details().finding(check);
+        let explained = run.finding(check);
         let mut omissions = explained.finding.not_judged.iter();
         omissions.any(|it| it.could_change_verdict && [Reason::NoSession, Reason::ClientDown].contains(&it.reason))
     };
-    match (run.recording.never_started(), run.details().overdue.len()) {
+    match (run.recording.never_started(), run.overdue.len()) {
         (0, _) => String::new(),
         (all, 0) if run.ended_early.is_some() => {
             format!("{} had not started when the run ended.", counted(all, "further operation"))
@@ -130,6 +130,6 @@ fn fails_only_at_start(run: &Run) -> bool {
     let of = |is_answered| run.load_operations().iter().filter(move |it| it.outcome.is_answered() == is_answered);
     let first = of(true).map(|operation| operation.completed).min();
     let is_early = |first| of(false).all(|it| it.invoked < first) && of(true).any(|it| it.invoked > first);
-    let is_explained = run.checks.iter().any(|check| run.details().finding(check).blames_first_election());
-    run.faults.is_empty() && run.details().overdue.is_empty() && !is_explained && first.is_some_and(is_early)
+    let is_explained = run.checks.iter().any(|check| run.finding(check).blames_first_election());
+    run.faults.is_empty() && run.overdue.is_empty() && !is_explained && first.is_some_and(is_early)
 }

@@ -32,7 +32,7 @@ fn weight(line: &LoggedLine) -> u32 {
 
 /// Returns the steps for the lines from the first fault or operation until a time, and for all that Partita has noted in those logs.
 pub(super) fn steps(run: &Run, from: Time, until: Time) -> Vec<(Time, String)> {
-    let lines = run.details().processes.lines.iter().filter(|line| (from..=until).contains(&line.at));
+    let lines = run.processes.lines.iter().filter(|line| (from..=until).contains(&line.at));
     let (notes, logged): (Vec<_>, Vec<_>) = lines.partition(|line| line.is_note);
     let mut candidates: Vec<_> = logged.into_iter().map(|line| (weight(line), line)).collect();
     candidates.arrange_by_key(|&(weight, line)| (std::cmp::Reverse(weight), line.at));

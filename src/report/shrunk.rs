@@ -74,7 +74,7 @@ pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> Option<&'st
 /// Whether a run is refuted by a share or a limit, and not by a single violation.
 fn is_only_example(run: &Run) -> bool {
     let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) else { return false };
-    let finding = &run.details().finding(check).finding;
+    let finding = &run.finding(check).finding;
     // The limit of `in_role` is an invariant, such as one leader.
     let allows_some = |limit: Limit| !matches!(limit.bound, Measure::Count(0) | Measure::Duration(Span::ZERO));
     match run.verdict.class() {
@@ -134,7 +134,7 @@ fn happened(text: &mut String, run: &Run) {
         text.push_str("     The arrows are selected messages, each at the time of its first arrival or loss.\n");
     }
 
-    let stopped: Vec<_> = run.details().outside_the_core.iter().map(|&node| run.name(node)).collect();
+    let stopped: Vec<_> = run.outside_the_core.iter().map(|&node| run.name(node)).collect();
     if !stopped.is_empty() {
         let _ = writeln!(text, "     When the load had ended, `\"heal\": \"core\"` stopped {}.", stopped.join(", "));
     }
@@ -145,11 +145,11 @@ fn happened(text: &mut String, run: &Run) {
             matches!(operation.outcome, Outcome::Info(_))
                 || operation.request.is_read() && !operation.outcome.is_answered()
         });
-    for (node, tasks) in run.details().waiting_tasks.iter().filter(|_| has_hanging_request) {
+    for (node, tasks) in run.waiting_tasks.iter().filter(|_| has_hanging_request) {
         let _ = writeln!(text, "     At the end, these tasks of {} still wait: {tasks}.", run.name(*node));
     }
 
-    if left_out > 0 && run.details().remarks.is_empty() {
+    if left_out > 0 && run.remarks.is_empty() {
         let _ = writeln!(text, "     The story omits {left_out} of the notes and calls; the trace has all of them.");
     } else if left_out > 0 {
         let _ = writeln!(text, "     The story omits {left_out} of the steps inside nodes.");
@@ -201,9 +201,9 @@ fn list(text: &mut String, run: &Run, steps: &[StoryLine], shown: Vec<usize>) {
 /// Adds the explanation of the check that decided the verdict.
 fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
-        let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.details().finding(check), run));
+        let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.finding(check), run));
     }
-    for note in run.details().mistakes.iter().chain(&run.details().spared_by_chaos) {
+    for note in run.mistakes.iter().chain(&run.spared_by_chaos) {
         let _ = writeln!(text, "\nnote: {note}");
     }
 }
@@ -312,7 +312,7 @@ fn faults(run: &Run) -> impl Iterator<Item = StoryLine> {
 
 /// Describes a fault's effect and its targets.
 fn hit(run: &Run, fault: &FaultReport) -> String {
-    if run.details().is_muted(fault) {
+    if run.is_muted(fault) {
         return format!("{} \"{}\" is muted", fault.kind, fault.id);
     }
     let settings = settings(run, fault);

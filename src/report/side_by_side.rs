@@ -98,7 +98,7 @@ pub(crate) fn changed_beside(
     let differing: Vec<_> = figures.iter().filter(|row| row.differs()).collect();
     let mut table = vec![["".to_owned(), "A".to_owned(), "B".to_owned()]];
     // The harm of a permanent crash counts as after the faults, so the figures during them would hide it.
-    let has_permanent_crash = runs.iter().any(|run| run.faults.iter().any(|fault| run.details().is_permanent(fault)));
+    let has_permanent_crash = runs.iter().any(|run| run.faults.iter().any(|fault| run.is_permanent(fault)));
     let is_main = |figure: &Figure| {
         let misleads = has_permanent_crash && matches!(figure.subject, Subject::ClientDuringFaults(_));
         !misleads && FigureSpec::named(figure.name).is_some_and(|spec| spec.is_main)
@@ -139,7 +139,7 @@ fn why_inconclusive(run: &Run) -> Option<String> {
     }
 
     let check = run.checks.iter().find(|check| check.verdict == Verdict::Inconclusive)?;
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let explanation = Printer::short(&explained.finding).with_values_of(run).print(&explained.explanation());
     Some(format!("{} is undecided. {explanation}", check.name))
 }
@@ -206,7 +206,7 @@ fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
 
 /// Returns the verdict of a check. A refuted one comes with its value if the rounded figure in the table reads like the limit.
 fn verdict_in_table(run: &Run, check: &Check) -> String {
-    let finding = &run.details().finding(check).finding;
+    let finding = &run.finding(check).finding;
     let as_figure = |measure| match measure {
         Measure::Share(share) => Some(words(Quantity::Share(share))),
         Measure::Duration(span) => Some(words(Quantity::Time(span))),

@@ -204,7 +204,7 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
             _ => None,
         };
         let (stale, lost) = (counted(stale, "stale read"), counted(lost, "lost write"));
-        let findings = run.checks.iter().map(|check| run.details().finding(check));
+        let findings = run.checks.iter().map(|check| run.finding(check));
         let of_losses = findings
             .filter(|it| it.finding.check == "lost_writes" && it.finding.subject.service.as_deref() == Some(name));
         let undecided = of_losses.filter_map(|it| Printer::full(&it.finding).undecided()).max();
@@ -237,7 +237,7 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             continue;
         }
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
-        if run.details().is_muted(fault) {
+        if run.is_muted(fault) {
             let _ = writeln!(text, "{head:<9} {} \"{}\" from {start} to {end}: muted", fault.kind, fault.id);
             continue;
         }
@@ -276,7 +276,7 @@ fn judged(text: &mut String, run: &Run, needed: &[NeededFaults], audience: &Audi
             Verdict::Refuted(_) => paint.red("refuted     "),
             _ => paint.yellow("inconclusive"),
         };
-        let explained = run.details().finding(check);
+        let explained = run.finding(check);
         let printer = Printer::full(&explained.finding).with_values_of(run);
         let (observed, expected) = (printer.after_undecided(printer.observed()), printer.expected());
         let _ = writeln!(text, "{mark}  {:<6}  {}: {observed}; expected {expected}", check.phase, check.name);

@@ -67,7 +67,7 @@ impl ValueNames {
     pub(super) fn of(run: &Run) -> Self {
         let mut largest_sum = 0_u64;
         let mut largest_of_surge = 0;
-        let mut has_users_numbers = run.details().has_own_kinds || has_processes(run);
+        let mut has_users_numbers = run.has_own_kinds || has_processes(run);
         for operation in &run.history().operations {
             largest_sum = largest_sum.saturating_add(added_by(&operation.request));
             has_users_numbers |= may_look_random(&operation.request);

@@ -18,6 +18,7 @@ pub mod settings;
 
 pub use reader::input;
 
+pub use explain::outcome::{DivergenceClues, Run, TraceWindow};
 pub use format::chaos::chaos_page;
 pub use format::clients::DRIVER_FIELDS;
 pub use format::distribution::distribution;
@@ -40,9 +41,8 @@ pub use observe::coverage::{Aspect, Covered};
 pub use observe::exposure::Exposure;
 pub use observe::gauges::Gauge;
 pub use observe::guard_uses::GuardUse;
-pub use observe::outcome::Run;
-pub use observe::resolve::scripted;
 pub use pipeline::choices::{Choice, RunInProgress};
+pub use pipeline::scripted::scripted;
 pub use reader::document::Document;
 pub use reader::problem::{Place, Problem, Problems, closest};
 pub use reader::source::Source;
@@ -68,10 +68,6 @@ pub use {
     },
     observe::copies::{HeldCopies, Versions},
     pipeline::{
-        details::{DivergenceClues, TraceWindow},
-        records::WantedRecords,
-        replay::WholeFailure,
-        replica_series::ReplicaColumn,
-        upgrades::UpgradedDesign,
+        records::WantedRecords, replay::WholeFailure, replica_series::ReplicaColumn, upgrades::UpgradedDesign,
     },
 };

@@ -1,13 +1,13 @@
-//! The stages of a run in their order: drive the simulation, run its epilogue, observe, judge, explain, and build the public [`Run`].
+//! The stages of a run in their order: drive the simulation, run its epilogue, observe, judge, explain, and build the [`Run`].
 
 pub(crate) mod choices;
-pub(crate) mod details;
 mod excerpt;
 mod forecast;
 pub(crate) mod records;
 pub(crate) mod replay;
 mod replica_loads;
 pub(crate) mod replica_series;
+pub(crate) mod scripted;
 mod scripts;
 mod snapshots;
 pub(crate) mod upgrades;
@@ -23,6 +23,7 @@ use crate::explain::cause::Explainer;
 use crate::explain::findings::explain;
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
+use crate::explain::outcome::Run;
 use crate::explain::words::time::note_on_slowest;
 use crate::judge::hypothesis::{Judgement, judge};
 use crate::judge::open_questions::OpenQuestions;
@@ -35,10 +36,8 @@ use crate::observe::evidence::ServiceEvidence;
 use crate::observe::exposure::Exposure;
 use crate::observe::finished::FinishedRun;
 use crate::observe::gauges::gauges;
-use crate::observe::outcome::Run;
 use crate::observe::resolve::resolved;
 use crate::observe::rollouts::unfinished_rollouts;
-use crate::pipeline::details::RunDetails;
 use crate::pipeline::excerpt::PlannedWindow;
 use crate::pipeline::records::WantedRecords;
 use crate::run::active::ActiveRun;
@@ -78,14 +77,14 @@ impl Scenario {
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
         let options = RunOptions { seed, keep_trace: false };
         let run = self.measured_run(options, Detail::Figures, OptionalRecords::default())?;
-        if self.context.audit_checks == 0 || !run.details().has_spent_memory {
+        if self.context.audit_checks == 0 || !run.has_spent_memory {
             return Ok(run);
         }
 
         // The checks of an audit need calls that the hypothesis may not need, and must not cost the verdict.
         drop(run);
         let mut run = self.without_audit().measure(seed)?;
-        run.details_mut().lacks_audit = true;
+        run.lacks_audit = true;
         Ok(run)
     }
 
@@ -197,7 +196,7 @@ impl Scenario {
         let deep_run = probe.deep_run.map(|deep| DeepRun { is_probe: true, ..deep });
         let probe = Self { deep_run, ..probe }.cancelled_like(self);
         let run = probe.measured_run(options, Detail::Figures, records)?;
-        Ok(ProbeResult { exposure: run.details().exposure, run })
+        Ok(ProbeResult { exposure: run.exposure, run })
     }
 
     /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
@@ -296,23 +295,24 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
 
 /// Observes, judges and explains a run that has been driven to its end.
 fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_simulating: fn(bool)) -> Run {
+    let scenario = active.scenario;
     let footprint = active.simulation.footprint();
     let ended_early = match ended_early {
         Some(End::Unsupported { .. } | End::Cancelled) => ended_early,
-        _ => active.scenario.refusal_in_probe.clone().or(ended_early),
+        _ => scenario.refusal_in_probe.clone().or(ended_early),
     };
     let is_draining = ended_early.is_none() && active.life_cycles.open_grace(&active.simulation).is_some();
     let mut finished = FinishedRun::new(active, ended_early, footprint);
-    let has_work = is_draining || !finished.ending.open_work.is_empty() && !finished.scenario.is_probe();
+    let has_work = is_draining || !finished.ending.open_work.is_empty() && !scenario.is_probe();
 
     // The table of idempotency keys is large, and only an epilogue needs it.
-    if !has_work && !finished.scenario.follows_writes() {
+    if !has_work && !scenario.follows_writes() {
         finished.simulation.forget_keys();
     }
     let (endpoints, calls_of_trace) = set_aside_calls_of_trace(&mut finished);
 
     // Only explanations look at the requests of the epilogue. The trace ends with the run.
-    let explains_work = has_work && detail == Detail::Full && !finished.scenario.context.skips_epilogue;
+    let explains_work = has_work && detail == Detail::Full && !scenario.context.skips_epilogue;
     let mut spans_of_trace = None;
     if !explains_work {
         finished.spans = finished.simulation.take_spans();
@@ -324,12 +324,12 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let services = ServiceEvidence::of_all(&finished);
     let is_final = finished.ended_early.is_some()
         || !has_work && OpenQuestions::new(&finished, &services).are_answered_in(&finished.ending.sealed);
-    let has_skipped_epilogue = finished.scenario.context.skips_epilogue && !is_final;
+    let has_skipped_epilogue = scenario.context.skips_epilogue && !is_final;
     let services = if is_final {
         finished.simulation.forget_keys();
         services
     } else {
-        assert!(has_work || finished.scenario.follows_writes(), "an epilogue needs the table of keys");
+        assert!(has_work || scenario.follows_writes(), "an epilogue needs the table of keys");
         drop(services);
         if has_skipped_epilogue {
             finished.ending.is_cut_short = true;
@@ -339,7 +339,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         ServiceEvidence::of_all(&finished)
     };
 
-    let scripts = scripts::wanted_scripts(finished.scenario);
+    let scripts = scripts::wanted_scripts(scenario);
     let services = if scripts.is_empty() || finished.ended_early.is_some() {
         services
     } else {
@@ -382,9 +382,10 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let missing_records = Vec::from_iter(note_on_requests(&finished));
     all_notes.extend(missing_records.clone());
     let epilogue_events = finished.latest_simulation().events() - finished.simulation.events();
-    let is_unsafe = matches!(Check::verdict_of(&checks).class(), Some(Class::Safety | Class::Crash));
-    let redelivery = finished.scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
-    let ample_settle = redelivery.map(|redelivery| finished.settle + finished.scenario.duration + redelivery);
+    let verdict = Check::verdict_of(&checks);
+    let is_unsafe = matches!(verdict.class(), Some(Class::Safety | Class::Crash));
+    let redelivery = scenario.deep_run.map(|deep| deep.redelivery).filter(|it| is_unsafe && !it.is_zero());
+    let ample_settle = redelivery.map(|redelivery| finished.settle + scenario.duration + redelivery);
     let exposure = Exposure::of(&finished);
     let waiting_tasks = waiting_tasks(&finished);
     let untested_replicas = unfinished_rollouts(&finished)
@@ -394,15 +395,72 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let turns = finished.faults.iter().zip(finished.injector.turns()).filter(|(_, turns)| !turns.is_empty());
     let turns = turns.map(|(fault, turns)| (fault.id.clone(), turns.to_vec())).gather();
     let backlogs = backlogs(&finished);
-    finished.recording.attach(RunDetails {
-        processes: finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default(),
+    let has_unfinished_work = !finished.ending.unfinished_work().is_empty();
+
+    let (gauges, exchanges) = if has_trace(&finished) {
+        let gauges = [gauges(scenario, &finished.simulation), finished.life_cycles.gauges(scenario)].concat();
+        (gauges, calls_of_trace.unwrap_or_else(|| finished.simulation.take_exchanges()))
+    } else {
+        Default::default()
+    };
+    let remarks = finished.simulation.take_remarks();
+    let futile_segments = finished.simulation.take_futile_segments();
+    let processes = finished.processes.as_ref().map(|it| it.take_records()).unwrap_or_default();
+
+    let simulation = &finished.simulation;
+    let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
+    let (resolved, final_state) = match detail {
+        Detail::Full => (resolved(&finished, &names), simulation.final_state()),
+        Detail::FinalState => (Default::default(), simulation.final_state()),
+        Detail::Figures | Detail::Requests => Default::default(),
+    };
+    let covered = Covered::by(scenario, simulation, &finished.homes, &finished.faults);
+    let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
+    let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
+    let first_violation = simulation.violations().first().map(|violation| violation.at);
+    let reached = simulation.reached().collect();
+    let cancellation =
+        finished.ending.epilogue.and_then(|epilogue| epilogue.ended_early).filter(|end| *end == End::Cancelled);
+    let (trace, messages) = finished.simulation.into_trace();
+
+    Run {
+        seed: finished.seed,
+        verdict,
+        checks,
+        notes: all_notes,
+        chaos: finished.draws.description,
+        recording: finished.recording,
+        final_reads: finished.final_reads,
+        unavailable_by_design: finished.unavailable_by_design,
+        windows: finished.reported_windows,
+        metrics: finished.metrics,
+        figures: finished.figures.into_inner().unwrap_or_default(),
+        muted: scenario.muted_among(finished.faults.iter().map(|fault| &fault.id)),
+        faults: finished.faults,
+        census,
+        ended_early: finished.ended_early.or(cancellation),
+        simulated,
+        events,
+        final_state,
+        covered,
+        points,
+        reached,
+        names,
+        homes: finished.homes,
+        trace,
+        messages,
+        exchanges,
+        gauges,
+        guards: finished.guards,
+        resolved,
+        processes,
         turns,
         untested_replicas,
-        remarks: finished.simulation.take_remarks(),
-        futile_segments: finished.simulation.take_futile_segments(),
+        remarks,
+        futile_segments,
         divergence: Default::default(),
         waiting_tasks,
-        only_reorders_tasks: finished.scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
+        only_reorders_tasks: scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
         exposure,
         ample_settle,
         findings,
@@ -411,36 +469,34 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         lacks_audit: false,
         epilogue_events,
         backlogs,
-        has_unfinished_work: !finished.ending.unfinished_work().is_empty(),
+        has_unfinished_work,
         has_skipped_epilogue,
         spans,
         latency_note,
         mistakes,
         spared_by_chaos,
         judged_histories,
-        overdue: std::mem::take(&mut finished.overdue),
+        overdue: finished.overdue,
         replica_loads,
         endpoints,
-        window: None,
+        trace_window: None,
         traffic: None,
         has_dropped_requests: !missing_records.is_empty(),
         missing_records,
         needed_memory: footprint.needed(),
         has_spent_memory,
-        first_violation: finished.simulation.violations().first().map(|violation| violation.at),
-        outside_the_core: std::mem::take(&mut finished.frozen),
-        muted: finished.scenario.muted_among(finished.faults.iter().map(|fault| &fault.id)),
-        permanent: finished.scenario.permanent.clone(),
-        has_own_kinds: finished.scenario.has_own_kinds,
-    });
-    public_run(finished, checks, all_notes, calls_of_trace, detail)
+        first_violation,
+        outside_the_core: finished.frozen,
+        permanent: scenario.permanent.clone(),
+        has_own_kinds: scenario.has_own_kinds,
+    }
 }
 
 /// Returns the endpoints for the trace, and takes the calls out if only the trace needs them. Checks then see the same run with and
 /// without a trace.
 fn set_aside_calls_of_trace(run: &mut FinishedRun<'_>) -> (CallEndpoints, Option<Vec<Exchange>>) {
     if !has_trace(run) {
-        return (CallEndpoints::NONE, None);
+        return (CallEndpoints::default(), None);
     }
     let endpoints = CallEndpoints::of(run.scenario, &run.simulation);
     (endpoints, (!run.scenario.needs_calls()).then(|| run.simulation.take_exchanges()))
@@ -471,64 +527,4 @@ fn waiting_tasks(run: &FinishedRun<'_>) -> Vec<(NodeId, String)> {
 
 fn has_trace(run: &FinishedRun<'_>) -> bool {
     !run.simulation.trace().records().is_empty()
-}
-
-/// Moves the results into the public [`Run`], which outlives the scenario and the simulation.
-fn public_run(
-    mut run: FinishedRun<'_>,
-    checks: Vec<Check>,
-    notes: Vec<String>,
-    calls_of_trace: Option<Vec<Exchange>>,
-    detail: Detail,
-) -> Run {
-    let (gauges, exchanges) = if has_trace(&run) {
-        let gauges = [gauges(run.scenario, &run.simulation), run.life_cycles.gauges(run.scenario)].concat();
-        (gauges, calls_of_trace.unwrap_or_else(|| run.simulation.take_exchanges()))
-    } else {
-        Default::default()
-    };
-    let simulation = &run.simulation;
-    let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
-    let (resolved, final_state) = match detail {
-        Detail::Full => (resolved(&run, &names), simulation.final_state()),
-        Detail::FinalState => (Default::default(), simulation.final_state()),
-        Detail::Figures | Detail::Requests => Default::default(),
-    };
-    let covered = Covered::by(run.scenario, simulation, &run.homes, &run.faults);
-    let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
-    let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
-    let cancellation =
-        run.ending.epilogue.and_then(|epilogue| epilogue.ended_early).filter(|end| *end == End::Cancelled);
-    let reached = simulation.reached().collect();
-    let (trace, messages) = run.simulation.into_trace();
-    Run {
-        seed: run.seed,
-        verdict: Check::verdict_of(&checks),
-        checks,
-        notes,
-        chaos: run.draws.description,
-        recording: run.recording,
-        final_reads: run.final_reads,
-        unavailable_by_design: run.unavailable_by_design,
-        windows: run.reported_windows,
-        metrics: run.metrics,
-        figures: run.figures.into_inner().unwrap_or_default(),
-        faults: run.faults,
-        census,
-        ended_early: run.ended_early.or(cancellation),
-        simulated,
-        events,
-        final_state,
-        covered,
-        points,
-        reached,
-        names,
-        homes: run.homes,
-        trace,
-        messages,
-        exchanges,
-        gauges,
-        guards: run.guards,
-        resolved,
-    }
 }

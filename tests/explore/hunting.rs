@@ -59,7 +59,7 @@ fn assert_only_the_bug_is_found(with_bug: impl Fn(bool) -> Json) {
     assert_eq!(support::run_file(&with_bug(true), 1).verdict, Verdict::Holds, "the bug needs a fault");
     let failure = first_failure(&with_bug(true), 128).expect("the bug is found");
 
-    let mut kept = failure.details().for_keeping(&failure.resolved);
+    let mut kept = failure.for_keeping(&failure.resolved);
     assert_eq!(support::run_file(&kept, failure.seed).verdict, failure.verdict);
     kept["services"] = with_bug(false)["services"].take();
     assert_eq!(support::run_file(&kept, failure.seed).verdict.class(), None, "the repair passes");
@@ -237,7 +237,7 @@ fn a_kind_gets_no_fault_that_it_does_not_tolerate() {
     let file =
         system(json!({ "front": { "single": { "sync": "never" } } }), json!({ "read": 1, "write": 1 }), json!([]));
     for run in deep_runs(&file, by_tier(8, 100, 1_000)) {
-        assert_eq!(run.details().exposure.restarts, 0, "seed {}", run.seed);
+        assert_eq!(run.exposure.restarts, 0, "seed {}", run.seed);
         assert_eq!(run.checks[0].name.split(':').next(), Some("linearizable"));
     }
 }

@@ -166,7 +166,7 @@ fn a_start_without_ready_is_named() {
     stalled["faults"] = json!([{ "disk_stall": { "where": ["store-0"], "at": "0s" } }]);
     let run = run_traced(&read_with(&stalled, &registry()), 1);
     assert!(run.history().operations.iter().all(|operation| !operation.outcome.is_answered()));
-    assert_eq!(run.details().mistakes, [""; 0]);
+    assert_eq!(run.mistakes, [""; 0]);
 }
 
 #[test]
@@ -179,18 +179,15 @@ fn a_second_reply_is_named_unless_the_request_was_duplicated() {
     duplicated["network"]["duplication"] = json!("100%");
     let run = run_traced(&read_with(&duplicated, &registry()), 1);
     assert!(run.census.duplicated > 0);
-    assert_eq!(run.details().mistakes, [""; 0]);
+    assert_eq!(run.mistakes, [""; 0]);
 }
 
 #[test]
 fn a_kind_that_tolerates_nothing_is_named_under_chaos() {
     let mut scenario = scenario("none");
-    assert_eq!(run_traced(&read_with(&scenario, &registry()), 1).details().spared_by_chaos, [""; 0]);
+    assert_eq!(run_traced(&read_with(&scenario, &registry()), 1).spared_by_chaos, [""; 0]);
     scenario["swarm"] = json!("harsh");
-    assert!(
-        run_traced(&read_with(&scenario, &registry()), 1).details().spared_by_chaos[0]
-            .contains("`Protocol::tolerates`")
-    );
+    assert!(run_traced(&read_with(&scenario, &registry()), 1).spared_by_chaos[0].contains("`Protocol::tolerates`"));
     let (_, output) = command("sweep", &scenario, &["--seeds", "0..2"]);
     assert!(output.contains("`Protocol::tolerates`"), "{output}");
 }

@@ -91,7 +91,7 @@ fn a_request_that_is_not_done_has_changed_no_store() {
             return false;
         }
         let run = shared(file);
-        let trees = run.details().spans.as_ref().expect("spans");
+        let trees = run.spans.as_ref().expect("spans");
         // A cache may fetch for a reader after it has answered, or for several readers at once.
         let has_caches = file.to_string().contains("\"ttl\":");
         for operation in run.history().operations.iter().filter(|it| matches!(it.outcome, Outcome::Fail(_))) {

@@ -55,7 +55,7 @@ fn a_replica_refuses_connections_only_at_its_limit_and_counts_them() {
     for_all(|file| {
         let (run, scenario, mut is_limited) = (shared(file), read(file), false);
         let (warm_up, duration) = (scenario.warm_up.as_nanos(), scenario.duration.as_nanos());
-        let spans = run.details().spans.as_ref().expect("spans").all();
+        let spans = run.spans.as_ref().expect("spans").all();
         for (name, service) in file["services"].as_object().expect("services") {
             let Some(limit) = service["host"]["max_connections"].as_u64() else { continue };
             let count = |figure: &str| {

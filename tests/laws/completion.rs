@@ -69,7 +69,7 @@ fn nothing_is_reported_as_done_that_was_not() {
 #[test]
 fn built_in_kinds_get_no_note_on_mistakes() {
     for_all(|file| {
-        assert_eq!(shared(file).details().mistakes, [""; 0]);
+        assert_eq!(shared(file).mistakes, [""; 0]);
         true
     });
 }

@@ -83,9 +83,9 @@ fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
         };
         let (hits, reads) = (total("cache_hits"), total("cache_hits") + total("cache_misses"));
         let percent = |check: usize| run.checks[check].observed.trim_end_matches('%').parse::<f64>().unwrap_or(0.0);
-        assert_eq!(run.details().finding(&run.checks[0]).finding.judged, Some(reads));
+        assert_eq!(run.finding(&run.checks[0]).finding.judged, Some(reads));
         assert!((percent(0) - hits as f64 * 100.0 / reads.max(1) as f64).abs() <= 0.01, "{hits} of {reads}");
-        let busiest = run.replica_loads().iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
+        let busiest = run.replica_loads.iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
         assert!((percent(1) - busiest as f64 / 1e7).abs() <= 0.01, "{busiest}");
         reads > 0 || busiest > 0
     });
@@ -141,7 +141,7 @@ fn busy_time_equals_the_work_that_was_done() {
             service.get_mut("handler").into_iter().for_each(|handler| handler["deadlines"] = json!("ignore"));
         }
         let run = traced(&file);
-        for load in run.replica_loads() {
+        for load in &run.replica_loads {
             let facts = run.trace.records().iter().map(|record| record.fact);
             let ends =
                 facts.filter(|fact| fact.tag == Tag::WorkDone as u8 && fact.a == load.node.0).map(|fact| fact.time);
@@ -159,7 +159,7 @@ fn busy_time_equals_the_work_that_was_done() {
                 load.busy
             );
         }
-        run.replica_loads().iter().any(|load| !load.busy.is_zero())
+        run.replica_loads.iter().any(|load| !load.busy.is_zero())
     });
 }
 
@@ -199,7 +199,7 @@ fn attempts_are_those_of_the_list_of_calls() {
         let run = traced(&file);
 
         // The list lacks the attempts of the epilogue.
-        if run.details().epilogue_events > 0 {
+        if run.epilogue_events > 0 {
             return false;
         }
         for (name, check) in names.iter().zip(&run.checks) {

@@ -61,7 +61,7 @@ fn every_output_has_the_result_of_the_plain_run_under_any_limit() {
         // The tightest of these limits leaves room for no record, and the widest for the requests.
         let percent = [102, 130, 200, 600][(free.digest().value() % 4) as usize];
         let mut file = file.clone();
-        file["limits"]["memory"] = json!(format!("{}B", 1_000 + free.details().needed_memory * percent / 100));
+        file["limits"]["memory"] = json!(format!("{}B", 1_000 + free.needed_memory * percent / 100));
         let scenario = read(&file);
         let plain = measured(&scenario);
 

@@ -107,7 +107,7 @@ fn assert_alike(one: &Run, other: &Run, except: &[&str]) {
     assert_eq!(ours.len(), theirs.len());
 
     // The time for which the epilogue follows work that never ends depends on the pending timers.
-    let never_ends = one.details().has_unfinished_work || other.details().has_unfinished_work;
+    let never_ends = one.has_unfinished_work || other.has_unfinished_work;
     // The work for a stuck request counts as wasted only once a timeout has ended it.
     let depends_on_end = |name| ["backlog_gone_after", "wasted"].contains(&name);
     let is_open_ended =

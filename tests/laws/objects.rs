@@ -41,13 +41,13 @@ fn an_export_never_contradicts_its_run() {
         }
         // `partita history` judges one kind of object at a time.
         let (kind, own) = if has_logs { (ObjectKind::Log, "append") } else { (ObjectKind::Register, "write") };
-        let histories = run.details().judged_histories.iter().map(|(.., history)| history).chain([run.history()]);
+        let histories = run.judged_histories.iter().map(|(.., history)| history).chain([run.history()]);
         let mut operations = histories.flat_map(|history| &history.operations);
         if operations.any(|operation| !["read", own].contains(&operation.request.kind())) {
             return false;
         }
         let of_checks = |write: fn(&History) -> String| -> Vec<_> {
-            run.details().judged_histories.iter().map(|(.., history)| write(history)).collect()
+            run.judged_histories.iter().map(|(.., history)| write(history)).collect()
         };
         let exports = match is_application {
             true => [of_checks(history_lines), of_checks(history_edn)],

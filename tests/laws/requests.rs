@@ -16,7 +16,7 @@ use super::{each_with, for_all, healthy, read, remove, run, shared};
 fn every_call_is_in_the_tree_of_its_request_or_is_background_work() {
     for_all(|file| {
         let run = shared(file);
-        let (trees, history) = (run.details().spans.as_ref().expect("spans"), run.history());
+        let (trees, history) = (run.spans.as_ref().expect("spans"), run.history());
         let spans = trees.all();
         let calls: Vec<_> = (0..spans.len()).filter(|&index| spans[index].kind == SpanKind::Call).collect();
         let numbers: BTreeSet<_> = calls.iter().map(|&index| spans[index].call()).collect();
@@ -227,7 +227,7 @@ fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
         file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
         let (scenario, run) = (read(&file), run(&file));
         // Shrinking costs dozens of runs, so half of the cases do.
-        let signature = |run: &partita::scenario::Run| run.details().finding(&run.checks[0]).signature();
+        let signature = |run: &partita::scenario::Run| run.finding(&run.checks[0]).signature();
         let Some(cause) = signature(&run).filter(|_| run.seed % 2 == 0) else {
             return false;
         };

@@ -5,7 +5,6 @@ use std::panic::{RefUnwindSafe, UnwindSafe};
 use partita::check::finding::{Limit, Measure};
 use partita::check::{BILLION, Check, Class, Phase, Verdict};
 use partita::kernel::Span;
-use partita::load::Recording;
 use partita::report::{Audience, details, outcome};
 use partita::scenario::{Run, Scenario};
 use serde_json::{Value as Json, json};
@@ -44,7 +43,7 @@ fn assert_says(report: &str, expected: &str) {
 #[test]
 fn a_finding_has_its_measured_value_and_its_limit() {
     let (_, run) = late();
-    let explained = run.details().finding(&run.checks[0]);
+    let explained = run.finding(&run.checks[0]);
     let finding = &explained.finding;
     assert_eq!(finding.measured.map(|number| number.value), Some(Measure::Duration(Span::from_nanos(1_000_500_000))));
     let limit = Limit::at_most(Measure::Duration(Span::from_secs(1)));
@@ -114,27 +113,12 @@ fn an_added_check_leaves_the_findings_of_the_others_in_place() {
     run.checks.insert(0, own);
     let short = outcome(&scenario, &run, &AUDIENCE);
     assert_says(&short, "sorted: not sorted\n    c-0 came last (0s to 0s).\n");
-    assert!(run.details().finding(&run.checks[1]).account().is_some());
+    assert!(run.finding(&run.checks[1]).account().is_some());
 }
 
 #[test]
-fn a_run_with_a_recording_that_a_user_built_is_reported_from_its_checks() {
-    let (scenario, mut run) = late();
-    let mut recording = Recording::default();
-    recording.history = run.history().clone();
-    run.recording = recording;
-    assert!(run.replica_loads().is_empty() && run.details().finding(&run.checks[0]).finding.limit.is_none());
-    assert_says(&outcome(&scenario, &run, &AUDIENCE), "latency: 99% within 1.0005s; expected 99% within 1s");
-    assert_says(&details(&scenario, &run, &AUDIENCE), "late answers took 1.0005s on average");
-}
-
-#[test]
-fn the_attachment_changes_neither_equality_nor_auto_traits() {
+fn a_run_can_cross_threads_and_unwinding() {
     fn has_auto_traits(_: &(impl Send + Sync + Unpin + UnwindSafe + RefUnwindSafe)) {}
     let (_, run) = late();
     has_auto_traits(&run);
-    let mut other = run.recording.clone();
-    other.attach("something else");
-    assert_eq!(other.attachment::<&str>(), Some(&"something else"));
-    assert_eq!(other, run.recording);
 }

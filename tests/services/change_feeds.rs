@@ -24,7 +24,7 @@ fn parts(faults: Json) -> Json {
 
 /// Returns for each delivery of a change whether it is in the tree of a request.
 fn deliveries_with_a_request(run: &Run) -> Vec<bool> {
-    let spans = run.details().spans.as_ref().expect("spans").all().iter();
+    let spans = run.spans.as_ref().expect("spans").all().iter();
     spans.filter(|span| span.kind == SpanKind::Delivery).map(|span| span.parent().is_some()).collect()
 }
 

@@ -99,7 +99,7 @@ fn a_dead_letter_reaches_its_store_within_the_tree_of_its_request() {
         let run = traced(&poisoned(replicas, "notified"), &parts);
         assert_eq!(run.verdict, Verdict::Holds, "{:#?}", run.checks);
         assert_eq!(figure(&run, "dead_letters", &of_service("api")), Some(Quantity::Count(3)));
-        let spans = run.details().spans.as_ref().expect("spans").all();
+        let spans = run.spans.as_ref().expect("spans").all();
         let root =
             |index: usize| std::iter::successors(Some(index), |&it| spans[it].parent()).last().expect("a root");
         let done = (0..spans.len())

@@ -68,7 +68,7 @@ fn the_cost_of_events_is_busy_time_for_the_autoscaler() {
     assert_eq!(warnings(&services, &parts), [""; 0]);
     let run = traced(&services, &parts);
     assert_eq!(of_api(&run, "most_replicas"), Quantity::Count(3));
-    assert_near(run.replica_loads().iter().map(|load| load.busy.as_nanos() as f64 / 1e9).sum(), 32.0, 0.05);
+    assert_near(run.replica_loads.iter().map(|load| load.busy.as_nanos() as f64 / 1e9).sum(), 32.0, 0.05);
     assert_eq!([highest(&run, "desired_replicas"), highest(&run, "ready_replicas")], [Some(3); 2]);
 }
 

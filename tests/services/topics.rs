@@ -159,7 +159,7 @@ fn two_groups_have_keys_and_branches_of_their_own() {
     let last = run.history().operations.last().expect("an operation");
     assert_eq!(keys.len(), 2 * run.history().operations.iter().filter(|it| it.outcome.is_answered()).count());
     assert!(matches!(last.request, Request::Append { .. }));
-    let trees = run.details().spans.as_ref().expect("spans");
+    let trees = run.spans.as_ref().expect("spans");
     let (mut open, mut deliveries) = (Vec::from_iter(trees.roots_of("c")(last.number)), Vec::new());
     while let Some(index) = open.pop() {
         let span = trees.all()[index];

@@ -27,7 +27,7 @@ impl WitnessPath {
         let mut settings = Vec::new();
         let history = run.history();
         for check in run.checks.iter().filter(|check| check.verdict.class().is_some()) {
-            let explained = run.details().finding(check);
+            let explained = run.finding(check);
             settings.extend(explained.settings());
             let finding = &explained.finding;
             let operations = finding.witness.operations.iter().filter_map(|&place| history.operations.get(place));
@@ -41,7 +41,7 @@ impl WitnessPath {
 
         // A run that was too large to record its requests names no setting, but its measures show where they waited.
         if settings.is_empty()
-            && !run.details().missing_records.is_empty()
+            && !run.missing_records.is_empty()
             && let Some(service) = service_with_most_waiting(run)
         {
             settings.extend(NamedSetting::capacity_of(service));
@@ -135,7 +135,7 @@ impl WitnessPath {
 /// Returns the settings that the causes of all refuted checks name.
 pub(super) fn causes_of(run: &Run) -> Vec<NamedSetting> {
     let refuted = run.checks.iter().filter(|check| check.verdict.class().is_some());
-    refuted.flat_map(|check| run.details().finding(check).settings()).collect()
+    refuted.flat_map(|check| run.finding(check).settings()).collect()
 }
 
 fn service_of<'a>(run: &'a Run, node: &str) -> Option<&'a String> {
@@ -143,7 +143,7 @@ fn service_of<'a>(run: &'a Run, node: &str) -> Option<&'a String> {
 }
 
 fn service_with_most_waiting(run: &Run) -> Option<&String> {
-    let waiting = run.replica_loads().iter().filter(|load| !load.own_backlog.1.is_zero());
+    let waiting = run.replica_loads.iter().filter(|load| !load.own_backlog.1.is_zero());
     run.homes[waiting.max_by_key(|load| load.own_backlog.1)?.node.0 as usize].service.as_ref()
 }
 

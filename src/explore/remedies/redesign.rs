@@ -68,7 +68,7 @@ impl Redesign {
     /// Returns the pattern against the failure of a run of a design.
     pub(crate) fn against(design: &Scenario, run: &Run) -> Option<Self> {
         let check = run.checks.iter().find(|check| check.verdict == run.verdict)?;
-        let explained = run.details().finding(check);
+        let explained = run.finding(check);
         let given: BTreeSet<_> = design.guarantees().into_iter().flat_map(|(_, own)| own).collect();
 
         let lacks = |guarantee| !given.contains(&guarantee);

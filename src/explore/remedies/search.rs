@@ -140,7 +140,7 @@ impl RemedySearch {
             duration: scenario.duration,
             has_only_scripts: scenario.has_only_scripts(),
             budget,
-            spent: SearchBudget { runs: 1, events: run.events + run.details().epilogue_events },
+            spent: SearchBudget { runs: 1, events: run.events + run.epilogue_events },
             is_scarce: false,
             wanted_seeds: WANTED_SEEDS,
             fresh_seeds: FRESH_SEEDS,

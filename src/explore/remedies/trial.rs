@@ -181,7 +181,7 @@ impl Outcome {
         let (mut failed, mut missed) = (Vec::new(), BTreeMap::new());
         for (place, check) in run.checks.iter().enumerate().filter(|(_, check)| check.verdict != Verdict::Holds) {
             let earlier = run.checks[..place].iter().filter(|it| (&it.name, it.phase) == (&check.name, check.phase));
-            let finding = Finding { witness: Witness::default(), ..run.details().finding(check).finding.clone() };
+            let finding = Finding { witness: Witness::default(), ..run.finding(check).finding.clone() };
             let id = finding.subject.name.as_ref().filter(|_| finding.check == Finding::TOUCHED);
             match run.faults.iter().position(|fault| fault.nemesis.is_none() && id == Some(&fault.id)) {
                 Some(fault) => _ = missed.insert(fault, run.faults[fault].id.clone()),
@@ -194,13 +194,13 @@ impl Outcome {
             let group = faults.entry(fault.nemesis.as_ref().unwrap_or(&fault.id).clone()).or_default();
             group.is_generated = fault.nemesis.is_some();
             group.is_of_clocks = !group.is_generated && fault.tally.of(Touch::ClockReadings) == fault.touched;
-            group.untested_replicas += run.details().untested_replicas.get(&fault.id).unwrap_or(&0);
+            group.untested_replicas += run.untested_replicas.get(&fault.id).unwrap_or(&0);
             group.planned += 1;
             group.effective += u64::from(fault.touched > 0);
         }
 
         let Run { seed, verdict, .. } = *run;
-        let events = run.events + run.details().epilogue_events + run.details().exposure.walk_events;
+        let events = run.events + run.epilogue_events + run.exposure.walk_events;
         let lacks_memory = run.ended_early == Some(End::MemorySpent);
         Self {
             seed,

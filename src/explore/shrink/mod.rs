@@ -126,7 +126,7 @@ impl Shrinking<'_> {
     ) -> Result<(Shrunk, Vec<IrrelevantPart>), ShrinkError> {
         // A pin may name a fault or an operation, which another run does not have.
         let generators = scenario.drawn(run.seed).ok().filter(|_| pins.is_empty());
-        let settle_to_keep = run.details().for_keeping(&Value::Null)["settle"].take();
+        let settle_to_keep = run.for_keeping(&Value::Null)["settle"].take();
         let preserved =
             Preserved::new(&original, scenario.file_outline(), &failure, failure.traits(&run).finality, pins);
         let mut shrinker = Shrinker::new(*self, scenario, failure, preserved, (original.clone(), run));

@@ -89,7 +89,7 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
                 return Break(());
             }
             let Ok(run) = short.run(RunOptions { seed: seeds.below(SEEDS), keep_trace: false }) else { break };
-            spent += run.events + run.details().epilogue_events + OVERHEAD;
+            spent += run.events + run.epilogue_events + OVERHEAD;
 
             if shrinker.is_alike(&run) {
                 failures += 1;

@@ -70,13 +70,13 @@ pub(super) struct Shrinker<'a> {
 
 /// Returns the signature of the largest cause of the check that decides the verdict.
 fn largest_cause(run: &Run) -> Option<CauseSignature> {
-    run.details().finding(Failure::deciding(run.verdict, &run.checks)?).signature()
+    run.finding(Failure::deciding(run.verdict, &run.checks)?).signature()
 }
 
 /// Returns the phase and the limit of the expectation that refutes a run.
 fn refuted_clause(run: &Run) -> Option<(Phase, Option<Limit>)> {
     let check = Failure::deciding(run.verdict, &run.checks).filter(|_| run.verdict.class().is_some())?;
-    Some((check.phase, run.details().finding(check).finding.limit))
+    Some((check.phase, run.finding(check).finding.limit))
 }
 
 impl<'a> Shrinker<'a> {
@@ -373,7 +373,7 @@ impl<'a> Shrinker<'a> {
             .flatten()
             .map(|it| it.for_checks([self.target.check.as_str()]));
         let run = scenario.and_then(|scenario| scenario.measure(scenario.seed).ok());
-        Continue(run.map_or((0, false), |run| (run.events + run.details().epilogue_events, self.has_target(&run))))
+        Continue(run.map_or((0, false), |run| (run.events + run.epilogue_events, self.has_target(&run))))
     }
 
     /// Gives the best scenario this `settle`, unless it is null or the failure then changes.
@@ -409,7 +409,7 @@ impl<'a> Shrinker<'a> {
         self.count_run();
 
         let run = scenario.run(options).ok().filter(|run| self.is_alike(run))?;
-        if !run.details().has_skipped_epilogue {
+        if !run.has_skipped_epilogue {
             return Some(run);
         }
 
@@ -427,7 +427,7 @@ impl<'a> Shrinker<'a> {
     }
 
     fn set_run(&mut self, run: Run) {
-        if self.run.details().has_dropped_requests {
+        if self.run.has_dropped_requests {
             self.cause = largest_cause(&run);
         }
         self.run = run;
@@ -436,7 +436,7 @@ impl<'a> Shrinker<'a> {
     /// Whether a run fails as the original does: by the same expectation, and for the same largest cause.
     pub(super) fn is_alike(&self, run: &Run) -> bool {
         // The cause of a run that is too large to record its requests shows only in a smaller one.
-        let accepts_any_cause = self.accepts_any_anomaly || self.run.details().has_dropped_requests;
+        let accepts_any_cause = self.accepts_any_anomaly || self.run.has_dropped_requests;
         self.has_target(run)
             && (self.clause.is_none() || refuted_clause(run) == self.clause)
             && (accepts_any_cause || largest_cause(run) == self.cause)

@@ -112,7 +112,7 @@ impl Runner {
         };
 
         self.runs.fetch_add(1, Ordering::Relaxed);
-        self.events.fetch_add(run.events + run.details().epilogue_events, Ordering::Relaxed);
+        self.events.fetch_add(run.events + run.epilogue_events, Ordering::Relaxed);
         Ok(run)
     }
 
@@ -153,13 +153,12 @@ impl Runner {
         let mut run = self.counted(|| simulate(&scenario, setup.seed))?;
 
         let figures = std::mem::take(&mut run.figures);
-        let details = run.details();
-        let events = run.events + details.epilogue_events;
+        let events = run.events + run.epilogue_events;
 
         // The checks that Partita adds by itself follow those of the goals.
-        let of_goals = details.by_expectation(&run.checks);
+        let of_goals = run.by_expectation();
         let automatic = &run.checks[of_goals.iter().map(|it| it.checks.len()).sum()..];
-        let finding = |check: &Check| details.finding(check).into_owned();
+        let finding = |check: &Check| run.finding(check).into_owned();
         let breakdown = automatic.iter().find(|check| check.verdict.class().is_some()).map(finding);
         if let Some(check) = automatic.first().filter(|_| breakdown.is_none() && run.ended_early.is_some()) {
             return Err(Obstacle::Incomplete(Box::new(finding(check).finding)));
@@ -171,7 +170,7 @@ impl Runner {
             findings: of_goals.iter().map(|it| it.checks.iter().min_by_key(|it| gravity(it)).map(finding)).collect(),
             breakdown,
             had_effect: run.faults.iter().all(|fault| fault.touched > 0),
-            loads: run.replica_loads().to_vec(),
+            loads: run.replica_loads.clone(),
             figures,
             events,
         };

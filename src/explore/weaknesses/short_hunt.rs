@@ -133,7 +133,7 @@ fn seeds(control: &Control, goals: &[Goal]) -> Range<u64> {
 /// Returns the place in the hunted file of the first expectation whose safety a run violates.
 fn refuted_goal(scenario: &Scenario, run: &Run) -> Option<usize> {
     let is_unsafe = |verdict| verdict == Verdict::Refuted(Class::Safety);
-    let expectations = run.details().by_expectation(&run.checks);
+    let expectations = run.by_expectation();
     let in_run = expectations
         .iter()
         .position(|it| is_unsafe(run.verdict) && it.checks.iter().any(|check| is_unsafe(check.verdict)))?;
@@ -159,10 +159,10 @@ fn kept_failure(
         (shrunk.scenario, shrunk.run)
     } else {
         let run = runner.counted(|| scenario.run(RunOptions { seed: origin.seed, keep_trace: false }))?;
-        (run.details().for_keeping(&run.resolved), run)
+        (run.for_keeping(&run.resolved), run)
     };
     let check = Failure::deciding(run.verdict, &run.checks).filter(|check| check.verdict.class().is_some());
-    let explained = run.details().finding(check.ok_or(Obstacle::Undecided)?).into_owned();
+    let explained = run.finding(check.ok_or(Obstacle::Undecided)?).into_owned();
 
     let is_stated = goal.as_ref().is_some_and(Goal::is_stated);
     let (level, purpose) =

@@ -37,7 +37,7 @@ pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec
         let sentences = explanation(run, check);
 
         // The main cause is the weakness together with the first sentence on the requests.
-        let explained = run.details().finding(check);
+        let explained = run.finding(check);
         let length = Printer::short(&explained.finding).sentences(&explained.weakness()).len() + 1;
         let main_cause =
             |sentences: &[String]| sentences[..length.min(sentences.len())].concat().trim_end().to_owned();
@@ -55,7 +55,7 @@ pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec
 
 /// Returns the sentences that explain a check. If requests were unanswered or late, their cause replaces what the checker saw.
 fn explanation(run: &Run, check: &Check) -> Vec<String> {
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let text = match (&explained.account(), check.verdict.class()) {
         (Some(account), _) => account.clone(),
         (None, Some(Class::Availability | Class::Latency)) => fallback::first_paragraph(explained.explanation()),
@@ -71,7 +71,7 @@ fn headline(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> String 
         _ => paint.yellow("inconclusive"),
     };
     let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let (finding, printer) =
         (&explained.finding, Printer::short(&explained.finding).with_values_of(run).without_times(run.history()));
     let (label, observed) = (format!("  {mark}{when}  "), format!("{}: {}", check.name, printer.observed()));
@@ -104,7 +104,7 @@ impl Failure<'_> {
         // linearizability needs all its operations.
         let (all, least) = (sentences.len(), if check.prefix.is_some() { most } else { most.min(2) });
         let mut bodies: Vec<_> = (least..=most).rev().map(|shown| body(all, shown)).collect();
-        let has_cause = run.details().finding(check).has_cause();
+        let has_cause = run.finding(check).has_cause();
         bodies.extend((has_cause && least > 0).then(|| body(all, 0)));
         let fits = |body: &String| height(body, width) <= EXPLANATION_LINES;
         bodies.retain(fits);
@@ -142,14 +142,14 @@ fn other_failures(run: &Run, failures: &[Failure<'_>], (width, paint): (usize, P
     let mut named = String::new();
     wrap(&mut named, &format!("Also not met: {}", names.join(", ")), "  ", width);
     forms.extend([named, format!("  and {} not met\n", more(checks.len(), "expectation"))]);
-    let has_cause = failures.len() <= LISTED && checks.iter().any(|check| run.details().finding(check).has_cause());
+    let has_cause = failures.len() <= LISTED && checks.iter().any(|check| run.finding(check).has_cause());
     Part { spare: if has_cause { 1 } else { forms.len() }, forms, weight: 3 }
 }
 
 /// Says what checks left out, where that could have changed their verdicts. Returns the forms of that text, the longest first.
 pub(super) fn omission_lines(run: &Run, (width, paint): (usize, Paint)) -> Vec<String> {
     let describe = |check: &Check| {
-        let omissions = Printer::short(&run.details().finding(check).finding).omissions(true)?;
+        let omissions = Printer::short(&run.finding(check).finding).omissions(true)?;
         let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
         Some(line(
             &format!("  {}{when}  ", paint.yellow("not judged")),

@@ -30,7 +30,7 @@ fn witness(check: &Check) -> impl Iterator<Item = usize> {
 
 /// Converts a check to the type `Check` of `web/model.js`. Its operations are indices into `shown`.
 pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let finding = &explained.finding;
     let printer = Printer::short(finding).with_values_of(run);
     let place = |operation: usize| shown.binary_search(&operation).ok();

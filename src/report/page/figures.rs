@@ -30,7 +30,7 @@ pub(super) fn asked_figures(scenario: &Scenario, run: &Run) -> Vec<Value> {
                 value("availability", None, true, &quantity_amount(rounded_for_prose(Quantity::Share(share))))
             }
             NamedValue::Check(check) => {
-                let finding = &run.details().finding(check).finding;
+                let finding = &run.finding(check).finding;
                 value(&finding.check, None, false, &measured_amount(finding))
             }
         };

@@ -104,7 +104,7 @@ fn run(side: &Side<'_>, object: Option<Key>) -> Value {
         "levels": levels.json(),
         "described": { "services": run.resolved["services"], "clients": run.resolved["clients"] },
     });
-    if let Some(window) = run.details().window {
+    if let Some(window) = run.trace_window {
         let [from, to] = [window.from, window.until.unwrap_or(run.simulated)].map(|at| integer(at.as_nanos()));
         small["excerpt"] = json!({ "from": from, "to": to });
     }
@@ -232,8 +232,8 @@ fn faults(run: &Run) -> Vec<Value> {
             "id": fault.id,
             "kind": fault.kind,
             "started": fault.started,
-            "muted": run.details().is_muted(fault),
-            "isPermanent": run.details().is_permanent(fault),
+            "muted": run.is_muted(fault),
+            "isPermanent": run.is_permanent(fault),
             "start": instant(fault.start),
             "end": instant(fault.end),
             "targets": fault.targets.iter().map(|node| node.0).collect::<Vec<_>>(),
@@ -275,7 +275,7 @@ fn requests(name: &str, run: &Run, shown: &[usize], sampled: &[usize], texts: &m
         let legs: Vec<_> = legs.iter().map(|leg| self::leg(leg, texts)).collect();
         let operation = &operations[shown[place]];
         let endpoint = run.recording.endpoint(operation.client, operation.number);
-        let endpoint = endpoint.and_then(|id| run.details().endpoints.names.get(&id));
+        let endpoint = endpoint.and_then(|id| run.endpoints.names.get(&id));
         json!({ "operation": place, "why": why, "endpoint": endpoint, "legs": legs })
     };
     let mut count = 0;
@@ -311,9 +311,9 @@ fn slices(run: &Run, scenario: &Scenario, stale: &BTreeSet<usize>) -> Value {
     for &read in stale {
         stale_counts[(run.history().operations[read].intended.as_nanos() / width.as_nanos()) as usize] += 1;
     }
-    let traffic = match run.details().window {
+    let traffic = match run.trace_window {
         None => traffic(&run.trace, width),
-        Some(_) => run.details().traffic.clone().unwrap_or_default(),
+        Some(_) => run.traffic.clone().unwrap_or_default(),
     };
     let latencies = histogram(&run.metrics);
     let counts = |counts: &[u64]| counts.iter().map(|&count| integer(count)).collect::<Vec<_>>();

@@ -128,7 +128,7 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
 fn anomaly(run: &Run, names: ValueNames, check: &Check, shown: &[usize]) -> Vec<Scene> {
     let mut seen = BTreeSet::new();
     let stale = stale_reads(run.history());
-    let explained = run.details().finding(check);
+    let explained = run.finding(check);
     let links = explained.links();
     let most = if check.edges.iter().any(|edge| edge.kind == "lost") { LOST } else { OPERATIONS };
     // If several reads missed the same write, show only one.
@@ -159,7 +159,7 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
     let mut moments = Vec::new();
     // The end of a fault after the last operation makes no difference.
     let last = run.load_operations().last().map_or(run.simulated, |operation| operation.invoked);
-    let acted = run.faults.iter().enumerate().filter(|(_, fault)| fault.started && !run.details().is_muted(fault));
+    let acted = run.faults.iter().enumerate().filter(|(_, fault)| fault.started && !run.is_muted(fault));
     for (index, fault) in acted.take(FAULTS) {
         let Some(start) = fault.start else { continue };
         let begins = if start == Time::ZERO { "is active from the start" } else { "begins" };
@@ -197,10 +197,8 @@ fn place(index: usize, shown: &[usize]) -> Option<Value> {
 /// Returns the step for the first election after a fault has begun, unless another fault began closer to it. Surges are only load.
 fn first_leader(run: &Run, fault: &FaultReport, since: Time) -> Option<Scene> {
     let (at, node, _) = elections(run).find(|&(at, ..)| at > since)?;
-    let earlier = run
-        .faults
-        .iter()
-        .filter(|it| it.started && it.kind != "surge" && !run.details().is_muted(it) && it.start < Some(at));
+    let earlier =
+        run.faults.iter().filter(|it| it.started && it.kind != "surge" && !run.is_muted(it) && it.start < Some(at));
     if earlier.max_by_key(|it| it.start)?.id != fault.id {
         return None;
     }
@@ -222,7 +220,7 @@ fn elections(run: &Run) -> impl Iterator<Item = (Time, &str, u64)> {
 fn conclusion(run: &Run, refuted: Option<&Check>) -> String {
     match refuted {
         Some(check) => {
-            let explained = run.details().finding(check);
+            let explained = run.finding(check);
             let observed = Printer::short(&explained.finding).with_values_of(run).observed();
             format!("So \"{}\" is refuted: {observed}. {}", check.name, explanation(run, &explained))
         }

@@ -41,7 +41,7 @@ pub(super) fn lost(run: &Run, discarded: &[DiscardedWrite]) -> BTreeSet<usize> {
 /// Searches the histories that the data checks judge: one for each service, since the same key is another object in another service.
 /// Those of an application leave out the requests that reach no store.
 fn found(run: &Run, search: impl Fn(&History) -> Vec<usize>) -> BTreeSet<usize> {
-    let (whole, judged) = (run.history(), &run.details().judged_histories);
+    let (whole, judged) = (run.history(), &run.judged_histories);
     let mut by_service: BTreeMap<&str, History> = BTreeMap::new();
     for (operation, contacts) in whole.operations.iter().zip(&run.recording.contacts).filter(|_| judged.is_empty()) {
         let Some(service) = contacts.first().and_then(|node| run.homes.get(node.0 as usize)?.service.as_deref())

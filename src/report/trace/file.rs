@@ -107,7 +107,7 @@ impl TraceHeader {
             zones: run.homes.iter().map(|home| home.zone.clone()).collect(),
             faults: faults(run),
             operations: operations(run),
-            truncated: run.details().window.map(|window| Truncation {
+            truncated: run.trace_window.map(|window| Truncation {
                 from_ns: window.from.as_nanos(),
                 until_ns: window.until.map(Time::as_nanos),
                 run_digest: digest(run.digest().value()),
@@ -118,7 +118,7 @@ impl TraceHeader {
 }
 
 fn faults(run: &Run) -> Vec<TracedFault> {
-    let acted = |fault: &crate::fault::FaultReport| fault.started && !run.details().is_muted(fault);
+    let acted = |fault: &crate::fault::FaultReport| fault.started && !run.is_muted(fault);
     let fault = |fault: &crate::fault::FaultReport| TracedFault {
         id: fault.id.clone(),
         number: digest(stable_hash_str(&fault.id)),
@@ -132,14 +132,14 @@ fn faults(run: &Run) -> Vec<TracedFault> {
 
 /// Returns the indices in the history of the operations that a run's trace has, ascending.
 pub(in crate::report) fn traced_operations(run: &Run) -> Vec<usize> {
-    let window = run.details().window;
+    let window = run.trace_window;
     let operations = run.history().operations.iter().take(run.recording.calls.len()).enumerate();
     operations.filter(|(_, it)| window.is_none_or(|window| window.covers(it))).map(|(index, _)| index).collect()
 }
 
 fn operations(run: &Run) -> Vec<TraceOperation> {
     let history = run.history();
-    let trees = run.details().spans.as_ref();
+    let trees = run.spans.as_ref();
     let finders: Vec<_> = history.clients.iter().map(|client| trees.map(|trees| trees.roots_of(client))).collect();
     let root_of = |operation: &Operation| finders[operation.client as usize].as_ref()?(operation.number);
     let traced = traced_operations(run);
@@ -153,8 +153,8 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
             Outcome::Fail(reason) => ("fail", Some(reason.clone())),
             Outcome::Info(reason) => ("info", Some(reason.clone())),
         };
-        let name = |endpoint: Option<_>| run.details().endpoints.names.get(&endpoint?).cloned();
-        let of_call = |call: CallId| run.details().endpoints.of_calls.get(&call.number()).copied();
+        let name = |endpoint: Option<_>| run.endpoints.names.get(&endpoint?).cloned();
+        let of_call = |call: CallId| run.endpoints.of_calls.get(&call.number()).copied();
         let endpoint = run.recording.endpoint(operation.client, operation.number);
         let endpoint_of = |call| name(if calls.contains(&call) { endpoint } else { of_call(call) });
         let place_of = |root| places.get(&root).copied();

@@ -6,8 +6,8 @@ use partita_check::LEADER;
 use partita_host::{Cue, Passage, Sign, Tag};
 use partita_kernel::{Span, Time};
 
+use crate::explain::outcome::Run;
 use crate::model::deep::ObservedCue;
-use crate::observe::outcome::Run;
 
 /// The shortest delay of messages that a recipe assumes.
 const SHORTEST_HOP: Span = Span::from_micros(10);

@@ -5,5 +5,6 @@ pub(crate) mod facts;
 pub(crate) mod findings;
 pub(crate) mod mistakes;
 pub(crate) mod notes;
+pub(crate) mod outcome;
 pub(crate) mod turning_points;
 pub(crate) mod words;

@@ -9,9 +9,9 @@ use partita_load::Operation;
 use partita_service::CircuitState;
 use partita_store::Declaration;
 
+use crate::explain::outcome::Run;
 use crate::model::scenario::Scenario;
 use crate::observe::gauges::{Gauge, RESTARTS, UNREADY_REPLICAS};
-use crate::observe::outcome::Run;
 
 /// The number of slices into which the load is divided for comparison.
 const SLICES: u64 = 40;

@@ -132,7 +132,7 @@ impl CallerFilter {
 }
 
 /// The endpoints of a run's calls, for its trace.
-#[derive(Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct CallEndpoints {
     pub names: BTreeMap<EndpointId, String>,
     /// The endpoint of each kept call that has one, by the number of the call.
@@ -140,8 +140,6 @@ pub struct CallEndpoints {
 }
 
 impl CallEndpoints {
-    pub(crate) const NONE: Self = Self { names: BTreeMap::new(), of_calls: BTreeMap::new() };
-
     pub(crate) fn of(scenario: &Scenario, simulation: &Simulation) -> Self {
         let calls = simulation.numbered_exchanges();
         Self {

@@ -33,20 +33,10 @@ pub struct Exposure {
 }
 
 impl Exposure {
-    pub(crate) const NONE: Self = Self {
-        faults: 0,
-        answered_under_faults: 0,
-        leader_changes: 0,
-        restarts: 0,
-        starved_runs: 0,
-        walks: 0,
-        walk_events: 0,
-    };
-
     pub(crate) fn of(run: &FinishedRun<'_>) -> Self {
         let is_starved = is_starved(run);
         let Some(deep) = run.scenario.deep_run else {
-            return Self { starved_runs: is_starved.into(), ..Self::NONE };
+            return Self { starved_runs: is_starved.into(), ..Self::default() };
         };
 
         let answered = run.history().operations.iter().filter(|operation| operation.outcome.is_answered());

@@ -18,7 +18,6 @@ pub(crate) mod life_cycles;
 pub(crate) mod load;
 pub(crate) mod measures;
 pub(crate) mod outages;
-pub(crate) mod outcome;
 pub(crate) mod resolve;
 pub(crate) mod rollouts;
 pub(crate) mod route_state;

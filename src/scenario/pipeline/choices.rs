@@ -9,8 +9,8 @@ use partita_host::{Ambient, Delivery, End, NodeId};
 use partita_kernel::{Span, Time};
 
 use super::{Detail, conclude};
+use crate::explain::outcome::Run;
 use crate::model::scenario::Scenario;
-use crate::observe::outcome::Run;
 use crate::run::active::{ActiveRun, RunStage};
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;

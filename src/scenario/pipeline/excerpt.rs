@@ -4,12 +4,11 @@ use partita_check::{Class, Traffic, Verdict};
 use partita_host::{Excerpt, Footprint};
 use partita_kernel::{Span, Time};
 
+use crate::explain::outcome::{Run, TraceWindow};
 use crate::model::memory::size;
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallEndpoints;
 use crate::observe::gauges::{Gauge, GaugePeaks};
-use crate::observe::outcome::Run;
-use crate::pipeline::details::TraceWindow;
 use crate::pipeline::records::WantedRecords;
 use crate::run::active::ActiveRun;
 
@@ -49,7 +48,7 @@ pub(super) struct RecordedWindow {
 impl PlannedWindow {
     pub(super) fn new(scenario: &Scenario, run: &Run, wanted: WantedRecords) -> Self {
         // The other half is for the replay itself, and for the rest of the page.
-        let spare = scenario.most_memory().saturating_sub(run.details().needed_memory) / 2;
+        let spare = scenario.most_memory().saturating_sub(run.needed_memory) / 2;
         let most = if wanted.export { u64::MAX } else { RECORDS_OF_PAGE };
         let room = Footprint::records_in(spare).clamp(FEWEST_RECORDS, most);
 
@@ -119,11 +118,10 @@ impl RecordedWindow {
         let delivered = traffic.remove(&None).unwrap_or_else(|| vec![0; slices]);
         let dropped = traffic.into_iter().filter_map(|(cause, counts)| Some((cause?, counts))).collect();
 
-        let details = run.details_mut();
-        details.window = Some(window);
-        details.spans = spans;
-        details.endpoints = endpoints;
-        details.traffic = gauges.is_some().then_some(Traffic { delivered, dropped });
+        run.trace_window = Some(window);
+        run.spans = spans;
+        run.endpoints = endpoints;
+        run.traffic = gauges.is_some().then_some(Traffic { delivered, dropped });
 
         run.trace.replace_records(trace);
         run.gauges = gauges.unwrap_or_default();
@@ -148,19 +146,18 @@ fn note_on_window(window: TraceWindow, plan: PlannedWindow, scenario: &Scenario)
 
 /// Returns the earliest instant at which a refuted check shows its violation.
 fn first_violation(run: &Run) -> Option<Time> {
-    let details = run.details();
     let of_checks = run.checks.iter().filter(|check| check.verdict.class().is_some()).filter_map(|check| {
-        let explained = details.finding(check);
+        let explained = run.finding(check);
         let first_failure = explained.finding.witness.failures_due.map(|(first, _)| first).or(explained.shown_at);
         first_failure.or_else(|| Some(run.history().operations.get(*check.operations.first()?)?.invoked))
     });
 
     let panic = (run.verdict == Verdict::Refuted(Class::Crash)).then_some(run.simulated);
-    panic.or_else(|| of_checks.chain(details.first_violation).min())
+    panic.or_else(|| of_checks.chain(run.first_violation).min())
 }
 
 fn first_fault(run: &Run) -> Option<Time> {
-    run.faults.iter().filter(|fault| !run.details().is_muted(fault)).filter_map(|fault| fault.start).min()
+    run.faults.iter().filter(|fault| !run.is_muted(fault)).filter_map(|fault| fault.start).min()
 }
 
 impl Scenario {

@@ -5,20 +5,14 @@ use std::cmp::Reverse;
 use partita_check::{BILLION, Figure, Quantity, Subject};
 use partita_host::{ReplicaLoad, parse_shard_name};
 
+use crate::explain::outcome::Run;
 use crate::observe::measures::SHARE_OF_REQUESTS;
-use crate::observe::outcome::Run;
 
 /// A replica is saturated if its cores were busy for at least this share of the time, in billionths, and more than one request
 /// waited.
 const SATURATED: u64 = BILLION / 10 * 9;
 
 impl Run {
-    /// The load of each replica, from the end of the warm-up to the end of the load.
-    #[must_use]
-    pub fn replica_loads(&self) -> &[ReplicaLoad] {
-        &self.details().replica_loads
-    }
-
     /// Returns each shard's share of a service's requests. The result is empty if the service has no shards.
     #[doc(hidden)]
     #[must_use]
@@ -35,6 +29,6 @@ impl Run {
         let is_saturated = |load: &&ReplicaLoad| {
             load.busy_share() >= Some(SATURATED) && load.own_backlog.0.is_some_and(|(most, _)| most > 1)
         };
-        self.replica_loads().iter().filter(is_saturated).max_by_key(|load| (load.own_backlog.1, Reverse(load.node)))
+        self.replica_loads.iter().filter(is_saturated).max_by_key(|load| (load.own_backlog.1, Reverse(load.node)))
     }
 }

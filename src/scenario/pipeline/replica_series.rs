@@ -9,9 +9,9 @@ use partita_host::{
 use partita_kernel::{Span, Time};
 
 use super::{Detail, conclude};
+use crate::explain::outcome::Run;
 use crate::model::scenario::Scenario;
 use crate::observe::copies::HeldCopies;
-use crate::observe::outcome::Run;
 use crate::run::active::ActiveRun;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;

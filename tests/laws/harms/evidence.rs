@@ -73,7 +73,7 @@ pub fn arrival(run: &Run, store: &str, write: &Request) -> Option<Time> {
 }
 
 pub fn trees(run: &Run) -> &SpanTrees {
-    run.details().spans.as_ref().expect("spans")
+    run.spans.as_ref().expect("spans")
 }
 
 /// The spans of clients' operations, without those of probes and other background work.

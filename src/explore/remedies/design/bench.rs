@@ -171,7 +171,7 @@ impl<'a> Bench<'a> {
     /// Makes one run. The pool keeps the message of a panic.
     fn counted(&self, simulate: impl Fn() -> Result<Run, RunError>) -> Option<Run> {
         let run = self.job.pool.try_here(|| simulate().ok())?;
-        self.charge(SearchBudget { runs: 1, events: run.events + run.details().epilogue_events });
+        self.charge(SearchBudget { runs: 1, events: run.events + run.epilogue_events });
         Some(run)
     }
 
@@ -367,7 +367,7 @@ impl<'a> Bench<'a> {
             let run = scenario.measure(seed).ok()?;
             let mut refuted =
                 run.checks.iter().filter(|it| matches!(it.verdict.class(), Some(Class::Safety | Class::Crash)));
-            Some((run.events, refuted.any(|it| run.details().finding(it).finding.check == check)))
+            Some((run.events, refuted.any(|it| run.finding(it).finding.check == check)))
         };
         let seeds = witness.seed..witness.seed + HUNTED_SEEDS;
         let mut open = seeds.clone();

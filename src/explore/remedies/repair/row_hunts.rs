@@ -50,7 +50,7 @@ impl RowHunts {
         found: Remedies,
         budget: SearchBudget,
     ) -> Self {
-        let judged = run.details().by_expectation(&run.checks);
+        let judged = run.by_expectation();
         let is_violated =
             |place: usize| judged.get(place).and_then(|it| it.verdict()) == Some(Verdict::Refuted(Class::Safety));
         let violated: Vec<_> =

@@ -10,9 +10,9 @@ use crate::deep::draft::{self, Draft};
 use crate::deep::load::{self, KeyChoice, LoadRecipe};
 use crate::deep::probe::runs::{MOST_EVENTS, Probe, SEED, outage_of};
 use crate::deep::trace_facts::{TraceFacts, median};
+use crate::explain::outcome::Run;
 use crate::model::deep::{ObservedCue, SystemProfile};
 use crate::model::scenario::ServiceSpec;
-use crate::observe::outcome::Run;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 

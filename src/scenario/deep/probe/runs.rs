@@ -14,11 +14,11 @@ use crate::deep::draft::{self, Draft};
 use crate::deep::load::{self, KeyChoice, LoadRecipe};
 use crate::deep::trace_facts::{TraceFacts, median};
 use crate::deep::{hypothesis, scales};
+use crate::explain::outcome::Run;
 use crate::format::points;
 use crate::model::deep::{DeepSearch, SystemProfile};
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::exposure::Exposure;
-use crate::observe::outcome::Run;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 

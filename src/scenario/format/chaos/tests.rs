@@ -322,7 +322,7 @@ fn a_service_that_is_too_small_for_a_crash_gets_a_warning() {
             .iter()
             .any(|fault| ["crash", "restart", "pause"].contains(&fault.kind) && !fault.targets.is_empty());
         let has_warning = scenario.warnings.to_string().contains("it spares a majority");
-        let has_note = !run.details().spared_by_chaos.is_empty();
+        let has_note = !run.spared_by_chaos.is_empty();
         assert_eq!((!has_crash, has_warning, has_note), (is_spared, is_spared, is_spared), "{replicas} {level}");
     }
 }

@@ -1,29 +1,88 @@
-//! The results for which the frozen [`Run`] has no field. They are attached to its recording.
-//!
-//! The recording has private fields, but lies in a lower layer. So it holds findings as a type-erased value, which
-//! equality ignores. They are looked up by the whole `Check`, so an edited check is printed from its strings.
+//! The result of a run, which outlives its scenario and its simulation.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use partita_check::finding::Finding;
-use partita_check::{Check, Phase, Traffic, Verdict};
+use partita_check::{Check, Figure, Metrics, Phase, Traffic, Verdict, Windows};
 use partita_fault::{FaultReport, Stage};
-use partita_host::{NodeId, ReplicaLoad, SpanTrees};
-use partita_kernel::{Span, Time};
-use partita_load::{History, Operation};
+use partita_host::{
+    Census, End, Exchange, FutileSegment, NodeId, Point, Remark, ReplicaLoad, SentMessage, SpanTrees,
+};
+use partita_kernel::{Digest, Span, Time, Trace};
+use partita_load::{History, Operation, Recording};
 use partita_store::ExternalRecords;
 use serde_json::Value;
 
 use crate::explain::findings::ExplainedFinding;
+use crate::model::scenario::Home;
+use crate::observe::coverage::Covered;
 use crate::observe::endpoints::CallEndpoints;
 use crate::observe::exposure::Exposure;
-use crate::observe::outcome::Run;
+use crate::observe::gauges::Gauge;
+use crate::observe::guard_uses::GuardUse;
 
-/// The results of a run that only Partita's own reports and searches read.
-#[derive(Debug)]
-pub struct RunDetails {
+/// A finished run.
+#[derive(Clone, Debug)]
+pub struct Run {
+    /// The seed of the run.
+    pub seed: u64,
+    /// Whether the hypothesis held.
+    pub verdict: Verdict,
+    /// The result of each expectation, and of the other checks that decide the verdict.
+    pub checks: Vec<Check>,
+    /// Notes on the verdict, as sentences.
+    pub notes: Vec<String>,
+    /// A description of the families of faults that `chaos` or `swarm` used, their intensity, and the other values that the seed
+    /// drew.
+    pub chaos: Option<String>,
+    /// The clients' operations and their results.
+    pub recording: Recording,
+    /// The number of final reads, which are the last operations of the history.
+    pub final_reads: usize,
+    /// For each operation of the history: whether it was not answered, and the faults made an answer impossible at some instant.
+    pub unavailable_by_design: Vec<bool>,
+    /// The time windows of the phases "before", "during" and "after". "during" includes the time that its `within` exempts from checks.
+    pub windows: Windows,
+    /// The outcomes and exact latencies of all operations after the warm-up: the source of the `figures` of all clients.
+    pub metrics: Metrics,
+    /// Every named measurement, whatever the hypothesis asks.
+    pub figures: Vec<Figure>,
+    /// The report on each fault.
+    pub faults: Vec<FaultReport>,
+    /// The counts of messages by outcome.
+    pub census: Census,
+    /// Why the run ended early, if it did.
+    pub ended_early: Option<End>,
+    /// The simulated time at the end.
+    pub simulated: Time,
+    /// The number of events.
+    pub events: u64,
+    /// A hash of the final state of all nodes and disks.
+    pub final_state: u64,
+    /// The run's coverage: rare paths, roles, and the states of nodes hit by faults.
+    pub covered: Covered,
+    /// The points that were switched on, by name, and how often nodes passed and took each.
+    pub points: Vec<(String, Point)>,
+    /// How often each rare path was reached.
+    pub reached: Vec<(&'static str, u64)>,
+    /// The names of the nodes, by number.
+    pub names: Vec<String>,
+    /// The service and zone of each node, by number.
+    pub homes: Vec<Home>,
+    /// The digest, and the records if the trace was kept.
+    pub trace: Trace,
+    /// All sent messages in order, if the trace was kept.
+    pub messages: Vec<SentMessage>,
+    /// All calls by number, if the trace was kept and services call each other.
+    pub exchanges: Vec<Exchange>,
+    /// The gauges of services and clients over time, if records were requested.
+    pub gauges: Vec<Gauge>,
+    /// The statistics of each guard.
+    pub guards: Vec<GuardUse>,
+    /// The scenario with defaults, the seed and every choice of the faults filled in.
+    pub resolved: Value,
     /// The logs and the executables of real processes.
     pub processes: ExternalRecords,
     /// Each check, paired with the finding from which it was rendered.
@@ -58,11 +117,12 @@ pub struct RunDetails {
     pub judged_histories: Vec<(String, String, History)>,
     /// The client and the due time of each operation after the warm-up that counts as unanswered because it never got a session.
     pub overdue: Vec<(u32, Time)>,
-    pub(crate) replica_loads: Vec<ReplicaLoad>,
+    /// The load of each replica, from the end of the warm-up to the end of the load.
+    pub replica_loads: Vec<ReplicaLoad>,
     /// The endpoints, if the run kept its trace.
     pub endpoints: CallEndpoints,
     /// The part of the run that the trace and the spans cover, if they are an excerpt.
-    pub window: Option<TraceWindow>,
+    pub trace_window: Option<TraceWindow>,
     /// The messages of the whole run over time, if the trace is an excerpt for a page.
     pub traffic: Option<Traffic>,
     /// The notes on records that were too large to keep. They are also among the notes of the run.
@@ -78,9 +138,9 @@ pub struct RunDetails {
     /// The replicas that `heal` has stopped because they are outside the core.
     pub outside_the_core: Vec<NodeId>,
     /// The remarks of async nodes, if the run kept its trace.
-    pub remarks: Vec<partita_host::Remark>,
+    pub remarks: Vec<Remark>,
     /// The segments that have brought their processes nothing, by their records.
-    pub futile_segments: BTreeMap<usize, partita_host::FutileSegment>,
+    pub futile_segments: BTreeMap<usize, FutileSegment>,
     /// The likely causes, if another run of the same seed has differed.
     pub divergence: DivergenceClues,
     /// The unfinished tasks of each async node at the end, if the run kept its trace.
@@ -99,108 +159,49 @@ pub struct RunDetails {
     pub(crate) permanent: BTreeSet<String>,
 }
 
-/// The details of a run whose recording a user has built.
-static NO_DETAILS: RunDetails = RunDetails {
-    processes: ExternalRecords { logs: Vec::new(), lines: Vec::new(), environment: Vec::new() },
-    findings: Vec::new(),
-    expectations: Vec::new(),
-    audit: Vec::new(),
-    lacks_audit: false,
-    epilogue_events: 0,
-    has_unfinished_work: false,
-    backlogs: BTreeMap::new(),
-    has_skipped_epilogue: false,
-    exposure: Exposure::NONE,
-    ample_settle: None,
-    spans: None,
-    latency_note: None,
-    mistakes: Vec::new(),
-    spared_by_chaos: Vec::new(),
-    judged_histories: Vec::new(),
-    overdue: Vec::new(),
-    replica_loads: Vec::new(),
-    endpoints: CallEndpoints::NONE,
-    window: None,
-    traffic: None,
-    missing_records: Vec::new(),
-    has_dropped_requests: false,
-    needed_memory: 0,
-    has_spent_memory: false,
-    first_violation: None,
-    outside_the_core: Vec::new(),
-    remarks: Vec::new(),
-    futile_segments: BTreeMap::new(),
-    divergence: DivergenceClues { refusal: None, statics: Vec::new() },
-    waiting_tasks: Vec::new(),
-    only_reorders_tasks: false,
-    has_own_kinds: false,
-    turns: BTreeMap::new(),
-    untested_replicas: BTreeMap::new(),
-    muted: BTreeSet::new(),
-    permanent: BTreeSet::new(),
-};
-
-/// What may have made two runs of one seed differ.
-#[derive(Debug, Default)]
-pub struct DivergenceClues {
-    /// The sentence on code that could not be simulated, if only one of the runs has met it.
-    pub refusal: Option<String>,
-    /// The statics that a further run has changed.
-    pub statics: Vec<String>,
-}
-
-/// The time that the excerpt of a trace covers.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct TraceWindow {
-    /// The start of the excerpt.
-    pub from: Time,
-    /// The time of the first record that is left out; `None` if the excerpt reaches the end of the run.
-    pub until: Option<Time>,
-}
-
-impl TraceWindow {
-    /// Whether an operation began and ended in the window.
+impl Run {
+    /// The digest of everything that happened.
     #[must_use]
-    pub fn covers(self, operation: &Operation) -> bool {
-        self.from <= operation.invoked && self.until.is_none_or(|until| operation.completed < until)
+    pub const fn digest(&self) -> &Digest {
+        self.trace.digest()
     }
-}
 
-impl fmt::Display for TraceWindow {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.until {
-            Some(until) => write!(f, "from {} to {until}", self.from),
-            None => write!(f, "from {} on", self.from),
-        }
-    }
-}
-
-/// The checks of one expectation.
-#[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
-pub struct ExpectationChecks<'c> {
-    pub phase: Phase,
-    pub checks: &'c [Check],
-}
-
-impl ExpectationChecks<'_> {
-    /// Returns the combined verdict, or `None` if the expectation concerns no service.
+    /// The share of the operations due in a phase that were answered, in parts per billion; `None` if none was due.
     #[must_use]
-    pub fn verdict(&self) -> Option<Verdict> {
-        self.checks.iter().map(|check| check.verdict).reduce(Verdict::and)
+    pub fn availability(&self, phase: Phase) -> Option<u64> {
+        Metrics::of(self.history(), &self.windows, phase).availability()
     }
 
+    /// The number of clients, without those of the final reads. They come first in the history.
     #[must_use]
-    pub fn holds(&self) -> bool {
-        self.verdict() == Some(Verdict::Holds)
+    pub fn clients(&self) -> usize {
+        self.homes.iter().filter(|home| home.service.is_none()).count()
     }
-}
 
-impl RunDetails {
-    /// Divides the checks of a run by their expectations, which are ordered by phase (`before`, `during`, `after`, `always`) and then
+    /// Returns the history of the clients' operations.
+    #[must_use]
+    pub const fn history(&self) -> &History {
+        &self.recording.history
+    }
+
+    /// Returns the clients' operations without the final reads.
+    #[must_use]
+    pub fn load_operations(&self) -> &[Operation] {
+        let operations = &self.history().operations;
+        &operations[..operations.len() - self.final_reads]
+    }
+
+    /// The name of a node.
+    #[must_use]
+    pub fn name(&self, node: NodeId) -> &str {
+        self.names.get(node.0 as usize).map_or("?", String::as_str)
+    }
+
+    /// Divides the checks by their expectations, which are ordered by phase (`before`, `during`, `after`, `always`) and then
     /// as in the file. The list is empty if the run was not judged.
     #[must_use]
-    pub fn by_expectation<'c>(&self, mut checks: &'c [Check]) -> Vec<ExpectationChecks<'c>> {
+    pub fn by_expectation(&self) -> Vec<ExpectationChecks<'_>> {
+        let mut checks = self.checks.as_slice();
         let next =
             |&(phase, count): &(Phase, usize)| Some(ExpectationChecks { phase, checks: checks.split_off(..count)? });
         self.expectations.iter().map_while(next).collect()
@@ -241,28 +242,72 @@ impl RunDetails {
         let is_partial = |it: &ExplainedFinding| it.finding.not_judged.iter().any(|part| part.could_change_verdict);
         self.findings.iter().filter(move |(_, finding)| is_partial(finding)).map(|(check, _)| check)
     }
-}
-
-impl Run {
-    #[doc(hidden)]
-    #[must_use]
-    pub fn details(&self) -> &RunDetails {
-        self.recording.attachment().unwrap_or(&NO_DETAILS)
-    }
 
     /// Adds a note on a record that was too large to keep.
-    #[doc(hidden)]
     pub fn note_missing_record(&mut self, note: String) {
-        self.details_mut().missing_records.push(note.clone());
+        self.missing_records.push(note.clone());
         self.notes.push(note);
     }
 
+    /// Returns the run itself, for programs that write `run.details().epilogue_events`.
     #[doc(hidden)]
-    pub fn note_divergence(&mut self, clues: DivergenceClues) {
-        self.details_mut().divergence = clues;
+    #[must_use]
+    pub const fn details(&self) -> &Self {
+        self
+    }
+}
+
+/// What may have made two runs of one seed differ.
+#[derive(Clone, Debug, Default)]
+pub struct DivergenceClues {
+    /// The sentence on code that could not be simulated, if only one of the runs has met it.
+    pub refusal: Option<String>,
+    /// The statics that a further run has changed.
+    pub statics: Vec<String>,
+}
+
+/// The time that the excerpt of a trace covers.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TraceWindow {
+    /// The start of the excerpt.
+    pub from: Time,
+    /// The time of the first record that is left out; `None` if the excerpt reaches the end of the run.
+    pub until: Option<Time>,
+}
+
+impl TraceWindow {
+    /// Whether an operation began and ended in the window.
+    #[must_use]
+    pub fn covers(self, operation: &Operation) -> bool {
+        self.from <= operation.invoked && self.until.is_none_or(|until| operation.completed < until)
+    }
+}
+
+impl fmt::Display for TraceWindow {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.until {
+            Some(until) => write!(f, "from {} to {until}", self.from),
+            None => write!(f, "from {} on", self.from),
+        }
+    }
+}
+
+/// The checks of one expectation.
+#[derive(Clone, Copy, Debug)]
+pub struct ExpectationChecks<'c> {
+    pub phase: Phase,
+    pub checks: &'c [Check],
+}
+
+impl ExpectationChecks<'_> {
+    /// Returns the combined verdict, or `None` if the expectation concerns no service.
+    #[must_use]
+    pub fn verdict(&self) -> Option<Verdict> {
+        self.checks.iter().map(|check| check.verdict).reduce(Verdict::and)
     }
 
-    pub(super) fn details_mut(&mut self) -> &mut RunDetails {
-        self.recording.attachment_mut().expect("only a new run is completed")
+    #[must_use]
+    pub fn holds(&self) -> bool {
+        self.verdict() == Some(Verdict::Holds)
     }
 }
