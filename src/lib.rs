@@ -97,10 +97,16 @@ pub mod report;
 
 #[doc(inline)]
 pub use {
-    partita_call as call, partita_check as check, partita_explore as explore, partita_fault as fault,
-    partita_host as host, partita_import as import, partita_kernel as kernel, partita_load as load,
-    partita_scenario as scenario, partita_service as service, partita_store as store,
+    partita_call as call, partita_explore as explore, partita_fault as fault, partita_host as host,
+    partita_import as import, partita_kernel as kernel, partita_load as load, partita_scenario as scenario,
+    partita_service as service, partita_store as store,
 };
+
+/// Verdicts on each expectation, with explanations, from a run's history and final state.
+pub mod check {
+    pub use partita_check::*;
+    pub use partita_scenario::Check;
+}
 
 #[cfg(all(feature = "processes", target_os = "linux", target_arch = "x86_64"))]
 #[doc(inline)]

@@ -21,7 +21,7 @@ use super::metrics::Reached;
 use super::roles::{Declared, LEADER, RoleLimit};
 use super::transactions::{IsolationReport, Level, TransactionError};
 use super::vacuity::could_see_a_write;
-use super::verdict::{Check, Class, Verdict};
+use super::verdict::{Class, Verdict};
 use super::window::{Phase, Windows};
 use partita_host::{Request, Value};
 use partita_kernel::Span;
@@ -292,16 +292,6 @@ impl Expectation {
         matches!(self, Self::Convergence | Self::Liveness { .. })
     }
 
-    /// Judges the expectation in a phase of the run. Lost writes and bad reads count in the phase of their intended start;
-    /// [`Phase::Always`] covers the whole history, including warm-up. If availability or latency misses its target before the
-    /// first fault, the result is inconclusive rather than refuted: the steady state that the hypothesis assumes never held.
-    #[must_use]
-    pub fn judge(&self, phase: Phase, evidence: &Evidence<'_>) -> Check {
-        let mut finding = Finding::of(self, phase, evidence);
-        finding.weigh_doubts();
-        Check::from(&finding)
-    }
-
     fn run_checker(&self, phase: Phase, evidence: &Evidence<'_>, end: &LiveReplicas) -> Finding {
         match *self {
             Self::Availability { at_least } => evidence.availability(phase, at_least, UnservedDemand::default()),
@@ -355,7 +345,9 @@ impl Expectation {
 }
 
 impl Finding {
-    /// Judges an expectation, as [`Expectation::judge`] does.
+    /// Judges an expectation in a phase of the run. Lost writes and bad reads count in the phase of their intended start;
+    /// [`Phase::Always`] covers the whole history, including warm-up. If availability or latency misses its target before the
+    /// first fault, the result is inconclusive rather than refuted: the steady state that the hypothesis assumes never held.
     #[must_use]
     pub fn of(expectation: &Expectation, phase: Phase, evidence: &Evidence<'_>) -> Self {
         Self::of_final_state(expectation, phase, evidence, &LiveReplicas::from_reports(evidence.replicas))

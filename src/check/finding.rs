@@ -1,4 +1,4 @@
-//! Findings: the results of checkers as typed values. The frozen [`Check`] is one rendering of a finding, and reports make others.
+//! Findings: the results of checkers as typed values. Their sentences keep their numbers and names until a report prints them.
 mod harm;
 mod measure;
 mod omission;
@@ -11,7 +11,7 @@ mod violations;
 use partita_host::Key;
 use partita_kernel::Time;
 
-use crate::verdict::{Check, Class, Edge, Prefix, Verdict};
+use crate::verdict::{Class, Prefix, Verdict};
 use crate::window::Phase;
 
 pub use crate::text;
@@ -90,6 +90,7 @@ pub struct Witness {
     pub anomaly: Option<String>,
     /// The operations that show the violation, the clearest first.
     pub operations: Vec<usize>,
+    /// The relations between these operations, if a drawing can show them. The links of a cycle are in cycle order.
     pub links: Vec<Link>,
     /// All items that a refuted check has counted, if it counts requests or writes.
     pub harmed: Vec<HarmedItem>,
@@ -144,18 +145,31 @@ impl Witness {
     }
 }
 
-/// An [`Edge`] whose sentence is still typed.
+/// A relation between two operations that show a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Link {
+    /// The source operation, as an index into the history.
     pub from: usize,
+    /// The target operation; `None` stands for the final state of the replicas.
     pub to: Option<usize>,
+    /// `ww`, `wr` or `rw` for a dependency of transactions (Adya 1999, section 3.1), `session` or `realtime` for an
+    /// order that they must keep, `lost` from an acknowledged write to what shows that it is gone.
     pub kind: &'static str,
+    /// The object that the link concerns, if any.
     pub key: Option<Key>,
+    /// A sentence that describes the link.
     pub words: Text,
     /// The values that the replicas hold at the end, if those show that a write is lost; otherwise empty.
     pub final_state: Text,
     /// Whether `from` only stands for one of several writes that cannot be told apart, such as additions. It may itself have survived.
     pub is_representative: bool,
+}
+
+impl Link {
+    /// Creates a link between two operations.
+    pub(crate) fn between(from: usize, to: usize, kind: &'static str, key: Option<Key>, words: Text) -> Self {
+        Self { from, to: Some(to), kind, key, words, final_state: Text::default(), is_representative: false }
+    }
 }
 
 impl Finding {
@@ -318,64 +332,5 @@ impl Finding {
     #[must_use]
     pub fn name(&self) -> String {
         self.subject.name.as_ref().map_or_else(|| self.check.clone(), |subject| format!("{}:{subject}", self.check))
-    }
-}
-
-impl From<&Finding> for Check {
-    fn from(finding: &Finding) -> Self {
-        Self {
-            name: finding.name(),
-            service: finding.subject.service.clone(),
-            phase: finding.phase,
-            verdict: finding.verdict,
-            observed: finding.observed.to_string(),
-            expected: finding.expected.to_string(),
-            explanation: Text::paragraph(finding.explanations()).to_string(),
-            anomaly: finding.witness.anomaly.clone(),
-            prefix: finding.witness.prefix.clone(),
-            operations: finding.witness.operations.clone(),
-            edges: finding.witness.links.iter().map(Edge::from).collect(),
-        }
-    }
-}
-
-impl From<&Check> for Finding {
-    /// Wraps the strings of a check that a user has built or edited as [`Piece::Prose`].
-    fn from(check: &Check) -> Self {
-        let (kind, subject) = check.name.split_once(':').map_or((&*check.name, None), |(kind, of)| (kind, Some(of)));
-        Self {
-            check: kind.to_owned(),
-            subject: FindingSubject { name: subject.map(str::to_owned), service: check.service.clone() },
-            phase: check.phase,
-            expected: check.expected.as_str().into(),
-            witness: Witness {
-                anomaly: check.anomaly.clone(),
-                operations: check.operations.clone(),
-                links: check.edges.iter().map(Link::from).collect(),
-                prefix: check.prefix.clone(),
-                ..Witness::default()
-            },
-            ..Self::new(check.verdict, Text::prose(&check.observed), Text::prose(&check.explanation))
-        }
-    }
-}
-
-impl From<&Link> for Edge {
-    fn from(&Link { from, to, kind, key, ref words, .. }: &Link) -> Self {
-        Self { from, to, kind, key, words: words.to_string() }
-    }
-}
-
-impl From<&Edge> for Link {
-    fn from(&Edge { from, to, kind, key, ref words }: &Edge) -> Self {
-        Self {
-            from,
-            to,
-            kind,
-            key,
-            words: Text::prose(words),
-            final_state: Text::default(),
-            is_representative: false,
-        }
     }
 }

@@ -74,5 +74,5 @@ pub use roles::{Declared, LEADER, RoleLimit, Together};
 pub use sentence::{by_number, count as counted};
 pub use series::{Histogram, Slice, Traffic, greatest, histogram, series, traffic};
 pub use staleness::{Freshness, StaleRead, freshness, stale_reads};
-pub use verdict::{Check, Class, Edge, Prefix, Verdict};
+pub use verdict::{Class, Prefix, Verdict};
 pub use window::{Interval, Phase, Windows};

@@ -3,8 +3,6 @@
 use std::fmt;
 
 use super::sentence::clause;
-use super::window::Phase;
-use partita_host::Key;
 use partita_load::History;
 
 /// The kind of promise that was broken, gravest first. A run with several refutations gets the gravest class.
@@ -162,60 +160,6 @@ impl Prefix {
     }
 }
 
-/// One expectation, judged.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Check {
-    /// The expectation's name in scenario files; where several services are called, with the service that it is about:
-    /// `linearizable:store`.
-    pub name: String,
-    /// The service that the check is about, if services are judged separately, regardless of how many are called.
-    pub service: Option<String>,
-    /// The phase in which the expectation had to hold.
-    pub phase: Phase,
-    /// Whether the expectation held.
-    pub verdict: Verdict,
-    /// The observed result, in a few words.
-    pub observed: String,
-    /// The expectation, in a few words.
-    pub expected: String,
-    /// The explanation of the result, in sentences.
-    pub explanation: String,
-    /// The kind of violation, if the expectation has several. It contains no numbers or node names, so it is the same
-    /// in all runs that fail alike.
-    pub anomaly: Option<String>,
-    /// The longest valid prefix, if the object is not linearizable.
-    pub prefix: Option<Prefix>,
-    /// The operations that show the violation, as indices into the history. The clearest come first, and the list may be
-    /// incomplete.
-    pub operations: Vec<usize>,
-    /// The relations between these operations, if a drawing can show them. The edges of a cycle are in cycle order.
-    pub edges: Vec<Edge>,
-}
-
-/// A relation between two operations that show a violation.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Edge {
-    /// The source operation, as an index into the history.
-    pub from: usize,
-    /// The target operation; `None` stands for the final state of the replicas.
-    pub to: Option<usize>,
-    /// `ww`, `wr` or `rw` for a dependency of transactions (Adya 1999, section 3.1), `session` or `realtime` for an
-    /// order that they must keep, `lost` from an acknowledged write to what shows that it is gone.
-    pub kind: &'static str,
-    /// The object that the edge concerns, if any.
-    pub key: Option<Key>,
-    /// A sentence that describes the edge.
-    pub words: String,
-}
-
-impl Check {
-    /// Returns the combined verdict of the checks. Without any check nothing was tested, so the verdict is inconclusive.
-    #[must_use]
-    pub fn verdict_of(checks: &[Self]) -> Verdict {
-        checks.iter().map(|check| check.verdict).reduce(Verdict::and).unwrap_or(Verdict::Inconclusive)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use Class::{Availability, Crash, Latency, Liveness, Safety};
@@ -238,7 +182,6 @@ mod tests {
         check(&[Refuted(Availability), Holds, Refuted(Liveness), Refuted(Safety)], Refuted(Safety));
         check(&[Refuted(Safety), Refuted(Crash)], Refuted(Crash));
         check(&[Refuted(Crash), Nondeterministic], Nondeterministic);
-        assert_eq!(Check::verdict_of(&[]), Inconclusive);
     }
 
     #[test]

@@ -146,7 +146,7 @@ impl Measure {
 
     fn violations(&self, run: &Run) -> Option<u64> {
         let check = run.checks.iter().find(|check| check.name == self.name)?;
-        match run.finding(check).finding.measured.map(|measured| measured.value) {
+        match check.finding.measured.map(|measured| measured.value) {
             Some(finding::Measure::Count(count)) => Some(count),
             _ => (check.verdict == Verdict::Holds).then_some(0),
         }

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value as Json, json};
 
-use partita_check::{Check, Verdict};
+use partita_check::Verdict;
 use partita_host::{CallId, NodeId, Request, Tag};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation, Outcome};
-use partita_scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario, duration};
+use partita_scenario::{Check, Document, Problems, Registry, Run, RunError, RunOptions, Scenario, duration};
 
 use super::quiet::quietly;
 

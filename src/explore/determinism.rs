@@ -4,11 +4,11 @@
 
 use std::hash::{Hash, Hasher};
 
-use partita_check::{Check, Verdict};
+use partita_check::Verdict;
 use partita_host::{Ambient, Census, End};
 use partita_kernel::{StableHasher, Time, Trace, stable_hash};
 use partita_load::{History, Operation, Outcome};
-use partita_scenario::{DivergenceClues, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Check, DivergenceClues, Run, RunError, RunOptions, Scenario};
 
 use super::quiet::quietly;
 

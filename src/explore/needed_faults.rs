@@ -11,12 +11,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
+use partita_check::Verdict;
 use partita_check::finding::{Finding, Measure, Piece, Text};
-use partita_check::{Check, Verdict};
 use partita_host::End;
 use partita_kernel::{Arrange, Gather};
 use partita_scenario::settings::WholeNumber;
-use partita_scenario::{Document, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Check, Document, Registry, Run, RunError, RunOptions, Scenario};
 
 use subsets::{FaultSet, Knowledge};
 pub use subsets::{RepeatOutcome, SufficientSet};
@@ -105,7 +105,7 @@ impl FaultSearch {
                 check: check.clone(),
                 occurrence: run.checks[..index].iter().filter(|other| is_same(other, check)).count(),
                 is_early_end: ["no_panic", "time_passes"].contains(&check.name.as_str()),
-                finding: run.finding(check).finding.clone(),
+                finding: check.finding.clone(),
                 names_faults: !suspects.is_empty(),
                 knowledge: Knowledge::new(order, suspects),
                 refutations: BTreeMap::new(),
@@ -160,14 +160,14 @@ impl FaultSearch {
         for target in &mut self.targets {
             let outcome = repeat.map_or(RepeatOutcome::Inconclusive, |run| target.outcome_in(run));
             if let Some(run) = repeat.filter(|_| outcome == RepeatOutcome::Refuted) {
-                let refutation = |check| (active.clone(), run.finding(check).finding.clone());
+                let refutation = |check: &Check| (active.clone(), check.finding.clone());
                 target.refutations.extend(target.check_in(run).map(refutation));
             }
             if let Some(run) = repeat
                 && active.is_empty()
                 && (run.ended_early.is_none() || outcome == RepeatOutcome::Refuted)
             {
-                target.finding_without_faults = target.check_in(run).map(|check| run.finding(check).finding.clone());
+                target.finding_without_faults = target.check_in(run).map(|check| check.finding.clone());
             }
             target.knowledge.record(active.clone(), outcome);
         }
@@ -296,8 +296,7 @@ pub fn named_faults(run: &Run, check: &Check) -> BTreeSet<usize> {
             }
         }
     }
-    let explained = run.finding(check);
-    let (text, mut ids) = (Text::from(explained.account()).then(explained.explanation()), BTreeSet::new());
+    let (text, mut ids) = (Text::from(check.account()).then(check.explanation_text()), BTreeSet::new());
     collect(&text, &mut ids);
     (0..run.faults.len()).filter(|&place| ids.contains(run.faults[place].id.as_str())).gather()
 }

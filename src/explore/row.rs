@@ -6,9 +6,9 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use partita_check::finding::CheckTraits;
-use partita_check::{BILLION, Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
+use partita_check::{BILLION, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
-use partita_scenario::{Covered, Run};
+use partita_scenario::{Check, Covered, Run};
 
 use super::detail::{Asked, Bucket, Detail, WithinRun, requests, series, warm_up, within_run};
 use super::latencies::{Counts, counted};
@@ -209,7 +209,7 @@ impl Failure {
     pub(super) fn traits(&self, run: &Run) -> CheckTraits {
         let name = self.name();
         let check = run.checks.iter().find(|check| check.name == name);
-        check.map(|check| run.finding(check).finding.traits).unwrap_or_default()
+        check.map(|check| check.finding.traits).unwrap_or_default()
     }
 
     /// Returns the check's name as reports print it: `linearizable`, or `linearizable:store` if several services are

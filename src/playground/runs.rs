@@ -89,7 +89,7 @@ pub(super) fn sweep(
     for (index, seed) in (0..).zip(first..first.saturating_add(count)) {
         let run = simulate(&document, &scenario, RunOptions { seed, keep_trace: false })?;
         let digest = digest(run.digest().value());
-        let checks: Vec<_> = run.checks.iter().map(|it| check(&run, it)).collect();
+        let checks: Vec<_> = run.checks.iter().map(check).collect();
         let expectations = run.by_expectation().into_iter();
         let expectations: Vec<_> =
             expectations.map(|it| json!({ "phase": it.phase.name(), "holds": it.holds() })).collect();
@@ -152,9 +152,8 @@ pub(super) fn hunt(
     Ok(json!({ "runs": hunt.runs, "doubt": doubt, "lines": lines }))
 }
 
-fn check(run: &Run, check: &Check) -> Value {
-    let explained = run.finding(check);
-    json!({ "name": check.name, "kind": explained.finding.check, "phase": check.phase.name(), "verdict": { "name": check.verdict.name() } })
+fn check(check: &Check) -> Value {
+    json!({ "name": check.name, "kind": check.finding.check, "phase": check.phase.name(), "verdict": { "name": check.verdict.name() } })
 }
 
 fn failure(failure: &Failure) -> Value {

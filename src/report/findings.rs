@@ -9,7 +9,7 @@ use crate::check::Verdict;
 use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
 use crate::kernel::{Span, Time};
 use crate::load::History;
-use crate::scenario::{ExplainedFinding, Run};
+use crate::scenario::{Check, Run};
 
 use super::fallback;
 use super::value_names::{ValueNames, request_name};
@@ -290,13 +290,13 @@ fn is_detail(first: &Piece) -> bool {
 /// Prints the whole explanation of a check of this run in one line.
 #[cfg(feature = "cli")]
 pub(crate) fn explanation_of_check(run: &Run, check: &crate::check::Check) -> String {
-    full_explanation(&run.finding(check), run)
+    full_explanation(check, run)
 }
 
 /// Prints the whole explanation of a finding, with all its causes, in one line.
-pub(super) fn full_explanation(explained: &ExplainedFinding, run: &Run) -> String {
-    let printer = Printer::full(&explained.finding).with_values_of(run);
-    let text = Text::from(explained.account()).then(explained.explanation());
+pub(super) fn full_explanation(check: &Check, run: &Run) -> String {
+    let printer = Printer::full(&check.finding).with_values_of(run);
+    let text = Text::from(check.account()).then(check.explanation_text());
     let piece = |piece: &Piece| match piece {
         Piece::Prose(string) => printer.names.print(&fallback::in_one_line(string)),
         other => printer.piece(other),

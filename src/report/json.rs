@@ -99,7 +99,7 @@ fn check(run: &Run, check: &Check) -> Value {
     let history = run.history();
     let id = |&index: &usize| history.operations.get(index).map(|operation| history.id(operation));
     let ids = check.operations.iter().filter_map(id);
-    let prefix = check.prefix.as_ref().map(|prefix| {
+    let prefix = check.finding.witness.prefix.as_ref().map(|prefix| {
         let stuck = prefix.stuck.iter().map(|(operation, why)| json!({ "operation": id(operation), "why": why }));
         json!({
             "linearized": prefix.linearized.iter().filter_map(id).collect::<Vec<_>>(),
@@ -107,7 +107,6 @@ fn check(run: &Run, check: &Check) -> Value {
             "stuck": stuck.collect::<Vec<_>>(),
         })
     });
-    let explained = run.finding(check);
     let omission = |omission: &Omission| {
         json!({
             "reason": omission.reason.name(),
@@ -127,8 +126,8 @@ fn check(run: &Run, check: &Check) -> Value {
         "explanation": check.explanation,
         "operations": ids.collect::<Vec<_>>(),
         "longest_prefix": prefix,
-        "judged": explained.finding.judged.map(integer),
-        "not_judged": explained.finding.not_judged.iter().map(omission).collect::<Vec<_>>(),
+        "judged": check.finding.judged.map(integer),
+        "not_judged": check.finding.not_judged.iter().map(omission).collect::<Vec<_>>(),
     })
 }
 

@@ -20,7 +20,7 @@ pub(super) fn answered(scenario: &Scenario, run: &Run) -> String {
             continue;
         };
         match named(run, name) {
-            Some(value) => text.push_str(&value.in_prose(run)),
+            Some(value) => text.push_str(&value.in_prose()),
             None => text.push_str(&format!("{{{name}}}")),
         }
         rest = after;
@@ -51,14 +51,14 @@ pub(super) enum NamedValue<'a> {
 }
 
 impl NamedValue<'_> {
-    pub(super) fn in_prose(&self, run: &Run) -> String {
+    pub(super) fn in_prose(&self) -> String {
         match *self {
             Self::Figure(figure) if FigureSpec::unit_of(figure.name) == Some(FigureUnit::Number) => {
                 words_of(figure.name, figure.quantity)
             }
             Self::Figure(figure) => in_prose(figure.quantity),
             Self::AvailabilityDuringFaults(share) => in_prose(Quantity::Share(share)),
-            Self::Check(check) => Printer::short(&run.finding(check).finding).measured(),
+            Self::Check(check) => Printer::short(&check.finding).measured(),
         }
     }
 }
@@ -77,7 +77,7 @@ fn named<'a>(run: &'a Run, name: &str) -> Option<NamedValue<'a>> {
     }
     let wanted = name.strip_suffix(" of all").unwrap_or(name).replace('_', " ");
     let figure = run.figures.iter().find(|figure| label(figure).replace('_', " ") == wanted).map(NamedValue::Figure);
-    let is_named = |check: &&Check| run.finding(check).finding.check == name;
+    let is_named = |check: &&Check| check.finding.check == name;
     figure.or_else(|| run.checks.iter().find(is_named).map(NamedValue::Check))
 }
 

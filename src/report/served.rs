@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use crate::check::finding::Reason;
-use crate::check::{ServedByPhase, ServedCounts, by_number, counted, served_by_column};
+use crate::check::{Check, ServedByPhase, ServedCounts, by_number, counted, served_by_column};
 use crate::scenario::Run;
 
 use super::audience::wrap;
@@ -80,9 +80,8 @@ fn sentence(run: &Run, ServedCounts { due, answered, degraded }: ServedCounts) -
 
 /// Returns the sentence on operations that never started, unless a line `not judged` reports them.
 fn unstarted(run: &Run) -> String {
-    let is_listed = |check| {
-        let explained = run.finding(check);
-        let mut omissions = explained.finding.not_judged.iter();
+    let is_listed = |check: &Check| {
+        let mut omissions = check.finding.not_judged.iter();
         omissions.any(|it| it.could_change_verdict && [Reason::NoSession, Reason::ClientDown].contains(&it.reason))
     };
     match (run.recording.never_started(), run.overdue.len()) {
@@ -130,6 +129,6 @@ fn fails_only_at_start(run: &Run) -> bool {
     let of = |is_answered| run.load_operations().iter().filter(move |it| it.outcome.is_answered() == is_answered);
     let first = of(true).map(|operation| operation.completed).min();
     let is_early = |first| of(false).all(|it| it.invoked < first) && of(true).any(|it| it.invoked > first);
-    let is_explained = run.checks.iter().any(|check| run.finding(check).blames_first_election());
+    let is_explained = run.checks.iter().any(|check| check.blames_first_election());
     run.faults.is_empty() && run.overdue.is_empty() && !is_explained && first.is_some_and(is_early)
 }

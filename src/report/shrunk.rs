@@ -74,7 +74,7 @@ pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> Option<&'st
 /// Whether a run is refuted by a share or a limit, and not by a single violation.
 fn is_only_example(run: &Run) -> bool {
     let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) else { return false };
-    let finding = &run.finding(check).finding;
+    let finding = &check.finding;
     // The limit of `in_role` is an invariant, such as one leader.
     let allows_some = |limit: Limit| !matches!(limit.bound, Measure::Count(0) | Measure::Duration(Span::ZERO));
     match run.verdict.class() {
@@ -201,7 +201,7 @@ fn list(text: &mut String, run: &Run, steps: &[StoryLine], shown: Vec<usize>) {
 /// Adds the explanation of the check that decided the verdict.
 fn decided(text: &mut String, run: &Run) {
     if let Some(check) = run.checks.iter().find(|check| check.verdict == run.verdict) {
-        let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(&run.finding(check), run));
+        let _ = writeln!(text, "\n{}: {}", check.name, full_explanation(check, run));
     }
     for note in run.mistakes.iter().chain(&run.spared_by_chaos) {
         let _ = writeln!(text, "\nnote: {note}");

@@ -139,8 +139,7 @@ fn why_inconclusive(run: &Run) -> Option<String> {
     }
 
     let check = run.checks.iter().find(|check| check.verdict == Verdict::Inconclusive)?;
-    let explained = run.finding(check);
-    let explanation = Printer::short(&explained.finding).with_values_of(run).print(&explained.explanation());
+    let explanation = Printer::short(&check.finding).with_values_of(run).print(&check.explanation_text());
     Some(format!("{} is undecided. {explanation}", check.name))
 }
 
@@ -195,7 +194,7 @@ fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
     let is_new = |check: &&Check| !one.checks.iter().any(|found| is_same(found, check));
     let verdict = |run: &Run, check: &Check| {
         let found = run.checks.iter().find(|found| is_same(found, check));
-        found.map_or("-".to_owned(), |found| verdict_in_table(run, found))
+        found.map_or("-".to_owned(), verdict_in_table)
     };
     let row = |check: &Check| {
         let name = format!("{} {}: {}", check.phase, check.name, check.expected);
@@ -205,8 +204,8 @@ fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
 }
 
 /// Returns the verdict of a check. A refuted one comes with its value if the rounded figure in the table reads like the limit.
-fn verdict_in_table(run: &Run, check: &Check) -> String {
-    let finding = &run.finding(check).finding;
+fn verdict_in_table(check: &Check) -> String {
+    let finding = &check.finding;
     let as_figure = |measure| match measure {
         Measure::Share(share) => Some(words(Quantity::Share(share))),
         Measure::Duration(span) => Some(words(Quantity::Time(span))),

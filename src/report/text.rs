@@ -204,8 +204,9 @@ fn measured(text: &mut String, scenario: &Scenario, run: &Run) {
             _ => None,
         };
         let (stale, lost) = (counted(stale, "stale read"), counted(lost, "lost write"));
-        let findings = run.checks.iter().map(|check| run.finding(check));
-        let of_losses = findings
+        let of_losses = run
+            .checks
+            .iter()
             .filter(|it| it.finding.check == "lost_writes" && it.finding.subject.service.as_deref() == Some(name));
         let undecided = of_losses.filter_map(|it| Printer::full(&it.finding).undecided()).max();
         let lost = undecided.map_or_else(|| lost.clone(), |count| format!("{lost} ({count} undecided)"));
@@ -276,12 +277,11 @@ fn judged(text: &mut String, run: &Run, needed: &[NeededFaults], audience: &Audi
             Verdict::Refuted(_) => paint.red("refuted     "),
             _ => paint.yellow("inconclusive"),
         };
-        let explained = run.finding(check);
-        let printer = Printer::full(&explained.finding).with_values_of(run);
+        let printer = Printer::full(&check.finding).with_values_of(run);
         let (observed, expected) = (printer.after_undecided(printer.observed()), printer.expected());
         let _ = writeln!(text, "{mark}  {:<6}  {}: {observed}; expected {expected}", check.phase, check.name);
         if check.verdict != Verdict::Holds {
-            wrap(text, &full_explanation(&explained, run), "              ", audience.width);
+            wrap(text, &full_explanation(check, run), "              ", audience.width);
             evidence(text, run, check);
             prefix(text, run, check, audience.width);
         }
@@ -322,7 +322,7 @@ fn evidence(text: &mut String, run: &Run, check: &Check) {
 
 /// Writes the longest valid prefix of a non-linearizable object, and the operations that cannot follow it.
 fn prefix(text: &mut String, run: &Run, check: &Check, width: usize) {
-    let Some(prefix) = &check.prefix else { return };
+    let Some(prefix) = &check.finding.witness.prefix else { return };
     let names = ValueNames::of(run);
     let story = story_of_prefix(prefix, run.history(), |state| names.print(state));
     for (place, line) in story.iter().enumerate() {

@@ -55,7 +55,7 @@ pub use run::error::RunError;
 pub use {
     explain::{
         facts::{setting_names::SettingName, settings::NamedSetting, signature::CauseSignature},
-        findings::ExplainedFinding,
+        findings::Check,
         turning_points::{Turn, TurnEvent},
     },
     format::{

@@ -14,13 +14,13 @@ pub(crate) mod upgrades;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{Check, Class, Phase};
+use partita_check::{Class, Phase};
 use partita_host::{Ambient, End, Exchange, NodeId, OptionalRecords};
 use partita_kernel::{Gather, Time};
 
 use crate::deep::{self, ProbeResult};
 use crate::explain::cause::Explainer;
-use crate::explain::findings::explain;
+use crate::explain::findings::{Check, explain};
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
 use crate::explain::notes::notes;
 use crate::explain::outcome::Run;
@@ -356,8 +356,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         let own = run.scenario.context.cleared_faults.get(&check).and_then(|cleared| Explainer::new(run, cleared));
         explain(run, &services, own.as_ref().or(explainer.as_ref()), judged)
     });
-    let findings: Vec<_> = explained.map(|finding| (finding.check(), finding)).collect();
-    let checks: Vec<_> = findings.iter().map(|(check, _)| check.clone()).collect();
+    let checks: Vec<_> = explained.collect();
 
     let mistakes = mistakes(run);
     let mut all_notes = Vec::new();
@@ -368,7 +367,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
             .and_then(Explainer::slowest_answers)
             .map(|(least, shares)| note_on_slowest(least, &shares));
         all_notes = mistakes.iter().cloned().chain(notes(run, &checks)).chain(latency_note.clone()).collect();
-        judged_histories = ServiceEvidence::exported(&services, &checks);
+        judged_histories = ServiceEvidence::exported(&services, checks.iter().map(|check| &check.finding));
     }
     let spared_by_chaos = spared_by_chaos(run.scenario).collect();
     let load = run.load_in(Phase::Always);
@@ -463,7 +462,6 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         only_reorders_tasks: scenario.deep_run.is_some_and(|deep| deep.only_reorders_tasks),
         exposure,
         ample_settle,
-        findings,
         expectations,
         audit,
         lacks_audit: false,

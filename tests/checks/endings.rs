@@ -27,7 +27,7 @@ fn report(name: &str) -> String {
 
 /// Returns the omissions of all checks that could change a verdict.
 pub fn doubts(run: &Run) -> Vec<(&'static str, u64)> {
-    let omissions = run.checks.iter().flat_map(|check| run.finding(check).finding.not_judged.clone());
+    let omissions = run.checks.iter().flat_map(|check| check.finding.not_judged.clone());
     omissions.filter(|it| it.could_change_verdict).map(|it| (it.reason.name(), it.count)).collect()
 }
 

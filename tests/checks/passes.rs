@@ -20,7 +20,7 @@ fn run(file: &Json) -> Run {
 }
 
 fn doubts(run: &Run) -> Vec<&'static str> {
-    let omissions = run.checks.iter().flat_map(|check| run.finding(check).finding.not_judged.clone());
+    let omissions = run.checks.iter().flat_map(|check| check.finding.not_judged.clone());
     omissions.filter(|it| it.is_doubt()).map(|it| it.reason.name()).collect()
 }
 
@@ -133,7 +133,7 @@ fn a_crash_reports_the_writes_that_it_destroys() {
             "hypothesis": { "always": ["lost_writes"] },
         }));
 
-        let measured = run.finding(&run.checks[0]).finding.measured.map(|it| it.value);
+        let measured = run.checks[0].finding.measured.map(|it| it.value);
         assert_eq!(measured, Some(Measure::Count(lost)), "{front} {keeps}");
         assert_eq!(run.verdict, if lost == 0 { Verdict::Holds } else { UNSAFE }, "{front} {keeps}");
         assert_eq!(figure(&run, "lost_writes", &Subject::Service("front".into())), Some(Quantity::Count(lost)));
@@ -506,7 +506,7 @@ fn writes_that_were_already_late_are_no_price_of_losing_none() {
         let mut file = consumer_with(on_failure, faults.clone(), json!("lost_writes"));
         file["settle"] = json!("1s");
         let run = run(&file);
-        run.finding(&run.checks[0]).finding.witness.late_writes
+        run.checks[0].finding.witness.late_writes
     });
 
     assert!(late_writes[0] > 0);

@@ -283,8 +283,7 @@ fn secretive(kind: Secretive, restart_at: &str) -> Scenario {
 fn a_write_that_nobody_read_after_a_crash_of_a_hidden_store_is_listed_as_not_judged() {
     let is_listed = |restart_at| {
         let run = run_quietly(&secretive(Secretive::default(), restart_at));
-        let is_listed =
-            run.finding(&run.checks[0]).finding.not_judged.iter().any(|it| it.reason.name() == "unread_after_crash");
+        let is_listed = run.checks[0].finding.not_judged.iter().any(|it| it.reason.name() == "unread_after_crash");
         assert_eq!(run.verdict, if is_listed { Verdict::Inconclusive } else { Verdict::Holds });
         is_listed
     };

@@ -274,7 +274,7 @@ fn checks_equal_their_figures(file: &Json) -> bool {
         assert_eq!(figure(&judged, measured.name, &measured.subject), Some(measured.quantity), "{context}");
         assert_eq!(check.verdict == UNSAFE, count > limit, "{context}");
 
-        let value = judged.finding(check).finding.measured.map(|number| number.value);
+        let value = check.finding.measured.map(|number| number.value);
         assert!(value.is_none_or(|value| value == Measure::Count(count)), "{context}");
     }
     expected.iter().any(|&(_, count, _)| count > 0)

@@ -83,7 +83,7 @@ fn hits_equal_the_figures_and_each_judges_the_busiest_replica() {
         };
         let (hits, reads) = (total("cache_hits"), total("cache_hits") + total("cache_misses"));
         let percent = |check: usize| run.checks[check].observed.trim_end_matches('%').parse::<f64>().unwrap_or(0.0);
-        assert_eq!(run.finding(&run.checks[0]).finding.judged, Some(reads));
+        assert_eq!(run.checks[0].finding.judged, Some(reads));
         assert!((percent(0) - hits as f64 * 100.0 / reads.max(1) as f64).abs() <= 0.01, "{hits} of {reads}");
         let busiest = run.replica_loads.iter().filter_map(|load| load.busy_share()).max().unwrap_or(0);
         assert!((percent(1) - busiest as f64 / 1e7).abs() <= 0.01, "{busiest}");

@@ -64,7 +64,7 @@ fn trial(case: u64, harm: &'static Harm) -> Trial {
     let judge = |file: Json| {
         let judged = catch_unwind(|| {
             let run = harms::run(&file);
-            (run.finding(&run.checks[0]).finding.clone(), (harm.tally)(&run))
+            (run.checks[0].finding.clone(), (harm.tally)(&run))
         });
         let (finding, tally) = judged.unwrap_or_else(|_| panic!("case {case}: {file}"));
         Judgement { file, finding, tally }

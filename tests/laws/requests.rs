@@ -227,7 +227,7 @@ fn a_shrunk_scenario_fails_for_the_same_largest_cause() {
         file["hypothesis"] = json!({ "always": [{ "availability": { "at_least": "100%" } }] });
         let (scenario, run) = (read(&file), run(&file));
         // Shrinking costs dozens of runs, so half of the cases do.
-        let signature = |run: &partita::scenario::Run| run.finding(&run.checks[0]).signature();
+        let signature = |run: &partita::scenario::Run| run.checks[0].signature();
         let Some(cause) = signature(&run).filter(|_| run.seed % 2 == 0) else {
             return false;
         };

@@ -1,9 +1,9 @@
-//! Reports print the typed findings of a run, and fall back on the strings of checks that a user has built or edited.
+//! Reports print the typed findings of a run, and fall back on the strings of a user's own expectation.
 
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use partita::check::finding::{Limit, Measure};
-use partita::check::{BILLION, Check, Class, Phase, Verdict};
+use partita::check::finding::{Finding, Limit, Measure, Text};
+use partita::check::{BILLION, Class, Phase, Verdict};
 use partita::kernel::Span;
 use partita::report::{Audience, details, outcome};
 use partita::scenario::{Run, Scenario};
@@ -43,7 +43,7 @@ fn assert_says(report: &str, expected: &str) {
 #[test]
 fn a_finding_has_its_measured_value_and_its_limit() {
     let (_, run) = late();
-    let explained = run.finding(&run.checks[0]);
+    let explained = &run.checks[0];
     let finding = &explained.finding;
     assert_eq!(finding.measured.map(|number| number.value), Some(Measure::Duration(Span::from_nanos(1_000_500_000))));
     let limit = Limit::at_most(Measure::Duration(Span::from_secs(1)));
@@ -82,10 +82,11 @@ fn a_share_gets_more_digits_than_its_check_has() {
 }
 
 #[test]
-fn reports_print_the_strings_of_an_edited_check() {
+fn reports_print_a_finding_that_has_only_prose() {
     let (scenario, mut run) = late();
-    run.checks[0].observed = "2.71828s at worst".to_owned();
-    run.checks[0].explanation = "The disk took 3.14159ms.\nA second paragraph.".to_owned();
+    let explanation = Text::prose("The disk took 3.14159ms.\nA second paragraph.");
+    let finding = Finding::refuted(Class::Latency, Text::prose("2.71828s at worst"), explanation);
+    run.checks[0] = finding.of_check("latency", Phase::Always, "99% within 1s").into();
     let short = outcome(&scenario, &run, &AUDIENCE);
     assert_says(&short, "latency: 2.718s at worst; expected 99% within 1s\n    The disk took 3.141ms.\n");
     assert!(!short.contains("second paragraph") && !short.contains("late answers"), "{short}");
@@ -97,23 +98,11 @@ fn reports_print_the_strings_of_an_edited_check() {
 #[test]
 fn an_added_check_leaves_the_findings_of_the_others_in_place() {
     let (scenario, mut run) = late();
-    let own = Check {
-        name: "sorted".to_owned(),
-        service: None,
-        phase: Phase::Always,
-        verdict: Verdict::Refuted(Class::Safety),
-        observed: "not sorted".to_owned(),
-        expected: "sorted".to_owned(),
-        explanation: "c-0 came last (0s to 0s).".to_owned(),
-        anomaly: None,
-        prefix: None,
-        operations: vec![usize::MAX],
-        edges: Vec::new(),
-    };
-    run.checks.insert(0, own);
+    let own = Finding::refuted(Class::Safety, Text::prose("not sorted"), Text::prose("c-0 came last (0s to 0s)."));
+    run.checks.insert(0, own.of_check("sorted", Phase::Always, "sorted").with_operations([usize::MAX]).into());
     let short = outcome(&scenario, &run, &AUDIENCE);
     assert_says(&short, "sorted: not sorted\n    c-0 came last (0s to 0s).\n");
-    assert!(run.finding(&run.checks[1]).account().is_some());
+    assert!(run.checks[1].account().is_some());
 }
 
 #[test]

@@ -40,12 +40,12 @@ fn skipping(group: &str, steps: Json) -> Json {
 /// The verdict, the count and the number of judged writes of the first check.
 fn result(run: &Run) -> (Verdict, &str, Option<u64>) {
     let check = &run.checks[0];
-    (check.verdict, &check.observed, run.finding(check).finding.judged)
+    (check.verdict, &check.observed, check.finding.judged)
 }
 
 /// What the first check left out: each reason, its count, and whether it could change the verdict.
 fn left_out(run: &Run) -> Vec<(&'static str, u64, bool)> {
-    let finding = &run.finding(&run.checks[0]).finding;
+    let finding = &run.checks[0].finding;
     finding.not_judged.iter().map(|it| (it.reason.name(), it.count, it.could_change_verdict)).collect()
 }
 

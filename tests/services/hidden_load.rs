@@ -133,7 +133,7 @@ fn busy_names_a_replica_above_the_limit_and_each_judges_it() {
             "hypothesis": { "always": [{ "of": "api", "busy": busy }] },
         });
         let run = run(&services, &parts);
-        run.finding(check(&run, "busy:api")).finding.clone()
+        check(&run, "busy:api").finding.clone()
     };
     let mean = judge(json!({ "at_most": "50%" }));
     let [omission] = &mean.not_judged[..] else { panic!("{mean:?}") };

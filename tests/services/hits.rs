@@ -60,7 +60,7 @@ fn reads_that_find_the_cache_down_or_cut_off_are_misses() {
             let check = check(&run, "hits:redis");
             assert_eq!(check.observed, format!("{}%", hits as f64 / 2.0));
             assert!(matches!(check.verdict, Verdict::Refuted(_)));
-            assert_eq!(run.finding(check).finding.judged, Some(200));
+            assert_eq!(check.finding.judged, Some(200));
         }
     }
 }
@@ -109,7 +109,7 @@ fn reads_that_the_caller_holds_back_are_listed() {
     let mut parts = parts(json!({ "guards": [] }), "crash", json!({}));
     parts["faults"] = json!([]);
     let run = run(&through(&step, &json!({ "of": "db", "ttl": "1h", "replicas": 1 })), &parts);
-    let finding = &run.finding(check(&run, "hits:redis")).finding;
+    let finding = &check(&run, "hits:redis").finding;
     let [omission] = &finding.not_judged[..] else { panic!("{finding:?}") };
     assert_eq!((finding.verdict, finding.judged), (Verdict::Holds, Some(40)));
     assert_eq!((omission.reason.name(), omission.count, omission.could_change_verdict), ("own_limit", 160, true));

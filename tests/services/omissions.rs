@@ -41,7 +41,7 @@ fn wipe(at: &str) -> Json {
 }
 
 pub fn findings(run: &Run) -> Vec<Finding> {
-    run.checks.iter().map(|check| run.finding(check).finding.clone()).collect()
+    run.checks.iter().map(|check| check.finding.clone()).collect()
 }
 
 /// Asserts the verdict of every check, and its omissions: the reason, the count, and whether it could change the verdict.

@@ -331,7 +331,7 @@ fn a_read_before_its_replicas_went_down_does_not_hide_that_a_write_is_lost() {
         let script = json!([{ "number": 0, "at": "1s", "write": { "key": 0, "value": 1 } }, { "number": 1, "at": "2s", "read": { "key": 0 } }]);
         let parts = json!({ "clients": { "operations": { "script": script } }, "heal": "nothing", "faults": faults, "hypothesis": { "always": ["lost_writes"] } });
         let run = run(&sharded("single", 2), &parts);
-        let omissions = run.finding(&run.checks[0]).finding.not_judged.clone();
+        let omissions = run.checks[0].finding.not_judged.clone();
         (
             run.verdict,
             omissions.iter().map(|it| (it.reason.name(), it.count, it.could_change_verdict)).collect::<Vec<_>>(),

@@ -37,7 +37,7 @@ fn the_readings_that_decided_are_named() {
         let scenario = bundled("clocks/skewed-writers", changes);
         let run = run(&scenario, scenario.seed);
         let lost = run.checks.into_iter().find(|check| check.name == "lost_writes").expect("judged");
-        let words = lost.edges.into_iter().next().map(|edge| edge.words).unwrap_or_default();
+        let words = lost.links().first().map(|link| link.words.to_string()).unwrap_or_default();
         let decided = |text: &str| text.find("The clock of").map(|start| text[start..].to_owned());
         assert_eq!(decided(&lost.explanation), decided(&words));
         decided(&words)

@@ -80,8 +80,8 @@ pub fn bundled(name: &str, changes: &[(&str, &str)]) -> Scenario {
 }
 
 /// Returns the explanation of a check without the sentences on the weakness, with which it begins.
-pub fn after_weakness<'c>(run: &Run, check: &'c partita::check::Check) -> &'c str {
-    let weakness = run.finding(check).weakness().to_string();
+pub fn after_weakness<'c>(_: &Run, check: &'c partita::check::Check) -> &'c str {
+    let weakness = check.weakness().to_string();
     check.explanation.strip_prefix(&weakness).expect("the weakness comes first").trim_start()
 }
 

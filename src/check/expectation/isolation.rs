@@ -26,7 +26,8 @@ impl Evidence<'_> {
     pub(super) fn isolated(&self, criterion: Criterion, isolation: &IsolationReport) -> Finding {
         // Choose the anomaly with the shortest explanation, and among those the most serious.
         let plainest = isolation.reasons_against(criterion).min_by_key(|anomaly| anomaly.story.len());
-        let (links, story) = plainest.map(|anomaly| anomaly.typed(self.history)).unwrap_or_default();
+        let links = plainest.map(|anomaly| anomaly.edges.clone()).unwrap_or_default();
+        let story = plainest.map(|anomaly| anomaly.explanation()).unwrap_or_default();
         let (level, strongest) = (criterion.to_string(), isolation.strongest_in_words());
         let finding = match (isolation.answer_to(criterion), plainest) {
             // A serialization satisfies every level.

@@ -300,7 +300,7 @@ mod tests {
         let evidence = evidence(&history, &windows, &[]);
         let check = |at_most: u64, expected: Verdict| {
             let check = Degraded { at_most }.judge(Phase::Always, &evidence);
-            assert_eq!((check.verdict, &*check.observed), (expected, "50% (1 of 2)"));
+            assert_eq!((check.verdict, &*check.observed.to_string()), (expected, "50% (1 of 2)"));
         };
         check(BILLION / 2, Verdict::Holds);
         check(BILLION / 2 - 1, Verdict::Refuted(Class::Availability));
@@ -309,8 +309,8 @@ mod tests {
     #[test]
     fn strain_is_compared_with_a_limit() {
         let check = |expectation: Expectation, strain: Strain, expected: (Verdict, &str)| {
-            let check = crate::Check::from(&Finding::of_strain(&expectation, Phase::Always, Some(&strain)));
-            assert_eq!((check.verdict, &*check.observed), expected, "{}", check.explanation);
+            let check = Finding::of_strain(&expectation, Phase::Always, Some(&strain));
+            assert_eq!((check.verdict, &*check.observed.to_string()), expected, "{}", check.explanation);
         };
         let refuted = Verdict::Refuted(Class::Availability);
         let attempts = |sent| Strain::Attempts { sent, operations: 100 };

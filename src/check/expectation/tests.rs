@@ -35,7 +35,16 @@ pub(super) fn evidence<'a>(history: &'a History, windows: &'a Windows, replicas:
     }
 }
 
-fn judge(expectation: &Expectation, phase: Phase, history: &History, replicas: &[Replica]) -> Check {
+impl Expectation {
+    /// Judges the expectation, and weighs the doubts as the judge of a run does.
+    pub(super) fn judge(&self, phase: Phase, evidence: &Evidence<'_>) -> Finding {
+        let mut finding = Finding::of(self, phase, evidence);
+        finding.weigh_doubts();
+        finding
+    }
+}
+
+fn judge(expectation: &Expectation, phase: Phase, history: &History, replicas: &[Replica]) -> Finding {
     expectation.judge(phase, &evidence(history, &windows(), replicas))
 }
 
@@ -56,7 +65,12 @@ fn many(each: u64, unanswered: u64) -> History {
 fn availability_and_latency_are_judged_by_window() {
     let check = |expectation: &Expectation, phase: Phase, history: &History, expected: Verdict, observed: &str| {
         let check = judge(expectation, phase, history, &[]);
-        assert_eq!((check.verdict, check.observed.as_str()), (expected, observed), "{}", check.explanation);
+        assert_eq!(
+            (check.verdict, check.observed.to_string().as_str()),
+            (expected, observed),
+            "{}",
+            check.explanation
+        );
     };
     let availability = Expectation::Availability { at_least: 990_000_000 };
     check(&availability, Phase::During, &many(100, 1), Verdict::Holds, "99% (99 of 100)");
@@ -78,7 +92,10 @@ fn an_empty_window_is_named() {
     let windows = Windows::new(second(1), second(30), &[], Span::ZERO);
     let history = many(1, 0);
     let check = Expectation::Availability { at_least: 1 }.judge(Phase::During, &evidence(&history, &windows, &[]));
-    assert_eq!(check.explanation, "The window \"during\" is empty: the run has no time during the faults.");
+    assert_eq!(
+        check.explanation.to_string(),
+        "The window \"during\" is empty: the run has no time during the faults."
+    );
 }
 
 #[test]
@@ -86,7 +103,7 @@ fn consistency_is_judged_and_never_vacuously() {
     let check = |expectation: &Expectation, text: &str, held: &[i64], expected: Verdict, explanation: &str| {
         let replicas: Vec<Replica> = (0..).zip(held).map(|(n, &held)| replica(&format!("store-{n}"), held)).collect();
         let check = judge(expectation, Phase::Always, &history(text), &replicas);
-        assert_eq!((check.verdict, check.explanation.as_str()), (expected, explanation), "{text}");
+        assert_eq!((check.verdict, check.explanation.to_string().as_str()), (expected, explanation), "{text}");
     };
     let refuted = Verdict::Refuted(Class::Safety);
     let (alone, seen, stale) = ("1 w1 ok 2 3\n1 r ok1 4 5", "1 w1 ok 2 3\n2 r ok1 4 5", "1 w1 ok 2 3\n2 r ok0 4 5");
@@ -163,15 +180,23 @@ fn consistency_is_judged_and_never_vacuously() {
 fn a_check_says_what_was_asked_and_names_its_operations() {
     let text = "1 w1 ok 2 3\n2 r ok0 4 5\n2 r ok0 12 13";
     let check = judge(&Expectation::StaleReads { at_most: 0 }, Phase::During, &history(text), &[]);
-    assert_eq!((check.name.as_str(), check.expected.as_str()), ("stale_reads", "no stale read"));
-    assert_eq!((check.observed.as_str(), check.operations.as_slice()), ("1 stale read", &[2, 0][..]));
+    assert_eq!((check.check.as_str(), check.expected.to_string().as_str()), ("stale_reads", "no stale read"));
+    assert_eq!(
+        (check.observed.to_string().as_str(), check.witness.operations.as_slice()),
+        ("1 stale read", &[2, 0][..])
+    );
 }
 
 #[test]
 fn weaker_models_are_judged_and_never_vacuously() {
     let check = |model: Consistency, text: &str, expected: Verdict, observed: &str| {
         let check = judge(&Expectation::Consistent(model), Phase::Always, &history(text), &[]);
-        assert_eq!((check.verdict, check.observed.as_str()), (expected, observed), "{}", check.explanation);
+        assert_eq!(
+            (check.verdict, check.observed.to_string().as_str()),
+            (expected, observed),
+            "{}",
+            check.explanation
+        );
     };
     let refuted = Verdict::Refuted(Class::Safety);
     let buffered = "1 w1@1 ok 0 1\n1 r@2 ok0 2 3\n2 w1@2 ok 0 1\n2 r@1 ok0 2 3";
@@ -216,14 +241,17 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
         let own = AnyModel::new(QueueModel);
         let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
-            let finding = Check::from(&Evidence { model, ..with(applied) }.linearizable((broken(), Text::default())));
+            let finding = Evidence { model, ..with(applied) }.linearizable((broken(), Text::default()));
             // An invalid or missing order does not disprove the refutation.
             let (verdict, observed) = match applied == valid {
                 true => (Verdict::Inconclusive, "the checker is wrong"),
                 false => (Verdict::Refuted(Class::Safety), "k0 is not linearizable"),
             };
-            assert!(model.is_some() || (finding.verdict, finding.observed.as_str()) == (verdict, observed), "{text}");
-            let is_ours = finding.explanation.starts_with("This is a bug in Partita");
+            assert!(
+                model.is_some() || (finding.verdict, finding.observed.to_string().as_str()) == (verdict, observed),
+                "{text}"
+            );
+            let is_ours = finding.explanation.to_string().starts_with("This is a bug in Partita");
             assert_eq!(is_ours, verdict == Verdict::Inconclusive, "{text}: {}", finding.explanation);
         }
         // The converse is not a checker bug: another order may still explain the history.
@@ -254,10 +282,10 @@ fn refutations_of_other_models_are_held_against_the_order_too() {
     for (applied, is_ours) in [([write(2), write(1)], true), ([write(1), write(2)], false)] {
         let evidence = Evidence { applied: &applied, ..evidence(&history, &windows, &[]) };
         let findings = [evidence.consistent(Consistency::Causal, wrong()), evidence.isolated(level.into(), &skew)];
-        for finding in findings.iter().map(Check::from) {
+        for finding in findings {
             let expected = if is_ours { Verdict::Inconclusive } else { Verdict::Refuted(Class::Safety) };
             assert_eq!(finding.verdict, expected, "{}", finding.explanation);
-            assert_eq!(finding.explanation.starts_with("This is a bug in Partita"), is_ours);
+            assert_eq!(finding.explanation.to_string().starts_with("This is a bug in Partita"), is_ours);
         }
     }
 }
@@ -282,7 +310,7 @@ fn transactions_of(each: &[(&[i64], (u64, i64))]) -> History {
 fn a_violation_has_the_name_of_its_kind() {
     let check = |expectation: &Expectation, text: &str, expected: Option<&str>| {
         let check = judge(expectation, Phase::Always, &history(text), &[replica("a", 0)]);
-        assert_eq!(check.anomaly.as_deref(), expected, "{text}: {}", check.explanation);
+        assert_eq!(check.witness.anomaly.as_deref(), expected, "{text}: {}", check.explanation);
     };
     check(&Expectation::Linearizable, "1 w1 ok 0 1\n2 r ok0 2 3", Some("no order"));
     check(&Expectation::Linearizable, "1 w1 ok 0 1\n2 r ok1 2 3", None);
@@ -295,7 +323,7 @@ fn a_violation_has_the_name_of_its_kind() {
     let (history, windows) = (history(""), windows());
     let evidence = Evidence { violations: Some(&invariants), ..evidence(&history, &windows, &[]) };
     let broken = Expectation::Invariants.judge(Phase::Always, &evidence);
-    assert_eq!(broken.anomaly.as_deref(), Some("log_matching"));
+    assert_eq!(broken.witness.anomaly.as_deref(), Some("log_matching"));
 }
 
 #[test]
@@ -311,7 +339,7 @@ fn an_epoch_has_one_leader() {
         let (history, windows) = (History::default(), windows());
         let evidence = Evidence { roles, ..evidence(&history, &windows, &[]) };
         let check = Expectation::OneLeaderPerEpoch.judge(Phase::Always, &evidence);
-        assert_eq!((check.verdict, check.explanation.as_str()), (expected, explanation));
+        assert_eq!((check.verdict, check.explanation.to_string().as_str()), (expected, explanation));
     };
     let (first, again) = (declared(1, "a", "leader", 1), declared(2, "a", "leader", 1));
     check(&[declared(1, "a", "follower", 1)], Verdict::Inconclusive, "No replica declared itself leader.");
@@ -340,7 +368,10 @@ fn a_role_has_so_many() {
         let evidence = Evidence { roles, ..evidence(&history, &windows, &[]) };
         let limit = RoleLimit { role: "primary".to_owned(), at_most, per };
         let check = Expectation::InRole(limit).judge(phase, &evidence);
-        assert_eq!((check.verdict, check.observed.as_str(), check.explanation.as_str()), expected);
+        assert_eq!(
+            (check.verdict, check.observed.to_string().as_str(), check.explanation.to_string().as_str()),
+            expected
+        );
     };
     use Together::{Epoch, Instant};
     const NOBODY: &str = "No replica took on the role primary. Nodes declare their roles with `Context::role`.";
@@ -374,7 +405,12 @@ fn contracts_are_judged_and_never_vacuously() {
     let refuted = Verdict::Refuted(Class::Safety);
     let check = |expectation: &Expectation, text: &str, expected: Verdict, observed: &str| {
         let check = judge(expectation, Phase::Always, &history(text), &[]);
-        assert_eq!((check.verdict, check.observed.as_str()), (expected, observed), "{text}: {}", check.explanation);
+        assert_eq!(
+            (check.verdict, check.observed.to_string().as_str()),
+            (expected, observed),
+            "{text}: {}",
+            check.explanation
+        );
     };
     let queue = Expectation::Queue(QueueLimits::default());
     check(&queue, "1 e1 ok 0 1", Verdict::Inconclusive, "no anomaly");
@@ -451,7 +487,7 @@ fn nothing_holds_of_an_empty_history() {
     ];
     for expectation in expectations {
         let check = judge(&expectation, Phase::Always, &History::default(), &[]);
-        assert_eq!(check.verdict, Verdict::Inconclusive, "{}: {}", check.name, check.explanation);
+        assert_eq!(check.verdict, Verdict::Inconclusive, "{}: {}", check.check, check.explanation);
     }
 }
 

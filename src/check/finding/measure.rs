@@ -75,7 +75,7 @@ impl fmt::Display for Measure {
     }
 }
 
-/// A measure in a sentence, with the rounding that it has in a [`Check`](crate::Check).
+/// A measure in a sentence, with the rounding that it has in JSON.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Number {
     pub value: Measure,

@@ -23,7 +23,7 @@ macro_rules! text {
     }};
 }
 
-/// A phrase or one or more sentences. `Display` prints it as it appears in a [`Check`](crate::Check).
+/// A phrase or one or more sentences. `Display` prints it as it appears in JSON.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Text(Vec<Piece>);
 

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use super::super::verdict::Edge;
 use super::level::{IsolationLevel, Level, Order};
+use crate::finding::Link;
 
 /// A kind of anomaly, the most serious first. Cycles consist of dependencies: a write follows another (ww), a read
 /// sees a write (wr), or a write replaces the version that a read saw (rw).
@@ -54,7 +54,7 @@ pub struct Anomaly {
     /// The explanation in sentences; for a cycle, one per edge.
     pub story: Vec<String>,
     /// The edges of a cycle, in order. For a lost update, the rw edges between the conflicting transactions.
-    pub edges: Vec<Edge>,
+    pub edges: Vec<Link>,
 }
 
 impl AnomalyKind {

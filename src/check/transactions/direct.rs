@@ -6,8 +6,8 @@ use super::anomaly::{Anomaly, AnomalyKind};
 use super::history::{Fate, MicroOperation, TransactionHistory};
 use super::level::Order;
 use super::objects::{CommittedRead, ObjectVersions, ReadResult, Version, Writer};
+use crate::finding::{Link, Text};
 use crate::sentence::list;
-use crate::verdict::Edge;
 use partita_host::{Key, Value};
 use partita_kernel::Gather;
 
@@ -279,7 +279,7 @@ impl Direct<'_> {
         let edge = |(&from, &to): (&usize, &usize)| {
             let (one, other) = (self.history.name(from), self.history.name(to));
             let words = format!("{one} reads {} {state}, which {other} replaces.", object.key);
-            Edge { from, to: Some(to), kind: "rw", key: Some(object.key), words }
+            Link::between(from, to, "rw", Some(object.key), Text::data(words))
         };
         let edges = transactions.iter().zip(next).filter(|(from, to)| from != to).take(NAMED).map(edge).collect();
         self.add(AnomalyKind::LostUpdate, transactions, || story);

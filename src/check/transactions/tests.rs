@@ -224,7 +224,7 @@ fn sessions_and_real_time_forbid_more() {
 }
 
 /// Whether each edge begins where the one before ends.
-fn goes_round(edges: &[crate::Edge]) {
+fn goes_round(edges: &[crate::finding::Link]) {
     assert!(edges.len() > 1, "{edges:?}");
     for (edge, next) in edges.iter().zip(edges.iter().cycle().skip(1)) {
         assert_eq!(edge.to, Some(next.from), "{edges:?}");
@@ -256,7 +256,7 @@ fn a_cycle_is_told_edge_by_edge() {
         assert_eq!(anomaly.story, expected, "{text}");
         // A direct anomaly has one sentence and no edge.
         if expected.len() > 1 {
-            assert!(anomaly.edges.iter().map(|edge| edge.words.as_str()).eq(expected.iter().copied()), "{text}");
+            assert!(anomaly.edges.iter().map(|edge| edge.words.to_string()).eq(expected.iter().copied()), "{text}");
             goes_round(&anomaly.edges);
         }
     };

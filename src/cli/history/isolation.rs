@@ -5,7 +5,7 @@ use std::fmt::Write;
 use serde_json::{Value as Json, json};
 
 use crate::check::Budget;
-use crate::check::finding::{Link, Witness};
+use crate::check::finding::{Link, Text, Witness};
 use crate::check::transactions::{
     self, Anomaly, AnomalyKind, Answer, Criterion, IsolationReport, TransactionError, TransactionHistory,
 };
@@ -73,7 +73,10 @@ impl Judgement {
     pub(super) fn witnesses(&self) -> Vec<(Witness, String)> {
         let mut witnesses = Vec::new();
         for anomaly @ Anomaly { transactions, story, edges, .. } in self.isolation.reasons_against(self.criterion) {
-            let links = edges.iter().map(Link::from).collect();
+            let links = edges
+                .iter()
+                .map(|edge| Link { words: Text::prose(edge.words.to_string()), ..edge.clone() })
+                .collect();
             let witness = Witness {
                 anomaly: Some(anomaly.to_string()),
                 operations: transactions.clone(),

@@ -27,14 +27,13 @@ impl WitnessPath {
         let mut settings = Vec::new();
         let history = run.history();
         for check in run.checks.iter().filter(|check| check.verdict.class().is_some()) {
-            let explained = run.finding(check);
-            settings.extend(explained.settings());
-            let finding = &explained.finding;
+            settings.extend(check.settings());
+            let finding = &check.finding;
             let operations = finding.witness.operations.iter().filter_map(|&place| history.operations.get(place));
             reached.extend(operations.filter_map(|it| history.clients.get(it.client as usize).cloned()));
             // The subject may be an endpoint of a client, or a shard of a service.
             reached.extend(finding.subject.name.iter().filter_map(|name| name.split('/').next()).map(str::to_owned));
-            for text in explained.account().iter().chain([&explained.explanation()]) {
+            for text in check.account().iter().chain([&check.explanation_text()]) {
                 mentioned(text, run, &mut named);
             }
         }
@@ -135,7 +134,7 @@ impl WitnessPath {
 /// Returns the settings that the causes of all refuted checks name.
 pub(super) fn causes_of(run: &Run) -> Vec<NamedSetting> {
     let refuted = run.checks.iter().filter(|check| check.verdict.class().is_some());
-    refuted.flat_map(|check| run.finding(check).settings()).collect()
+    refuted.flat_map(|check| check.settings()).collect()
 }
 
 fn service_of<'a>(run: &'a Run, node: &str) -> Option<&'a String> {

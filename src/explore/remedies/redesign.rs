@@ -68,13 +68,12 @@ impl Redesign {
     /// Returns the pattern against the failure of a run of a design.
     pub(crate) fn against(design: &Scenario, run: &Run) -> Option<Self> {
         let check = run.checks.iter().find(|check| check.verdict == run.verdict)?;
-        let explained = run.finding(check);
         let given: BTreeSet<_> = design.guarantees().into_iter().flat_map(|(_, own)| own).collect();
 
         let lacks = |guarantee| !given.contains(&guarantee);
-        let blames = |setting| explained.settings().iter().any(|it| it.is_cause && it.setting == Some(setting));
+        let blames = |setting| check.settings().iter().any(|it| it.is_cause && it.setting == Some(setting));
 
-        match explained.finding.check.as_str() {
+        match check.finding.check.as_str() {
             "agree" if design.has_dual_write() => Some(Self::Outbox),
             "linearizable" if design.has_only_weak_quorums() => Some(Self::Consensus),
             _ if lacks(Guarantee::Fencing) && blames(SettingName::Fencing) => Some(Self::FencedLock),

@@ -181,7 +181,7 @@ impl Outcome {
         let (mut failed, mut missed) = (Vec::new(), BTreeMap::new());
         for (place, check) in run.checks.iter().enumerate().filter(|(_, check)| check.verdict != Verdict::Holds) {
             let earlier = run.checks[..place].iter().filter(|it| (&it.name, it.phase) == (&check.name, check.phase));
-            let finding = Finding { witness: Witness::default(), ..run.finding(check).finding.clone() };
+            let finding = Finding { witness: Witness::default(), ..check.finding.clone() };
             let id = finding.subject.name.as_ref().filter(|_| finding.check == Finding::TOUCHED);
             match run.faults.iter().position(|fault| fault.nemesis.is_none() && id == Some(&fault.id)) {
                 Some(fault) => _ = missed.insert(fault, run.faults[fault].id.clone()),

@@ -70,13 +70,13 @@ pub(super) struct Shrinker<'a> {
 
 /// Returns the signature of the largest cause of the check that decides the verdict.
 fn largest_cause(run: &Run) -> Option<CauseSignature> {
-    run.finding(Failure::deciding(run.verdict, &run.checks)?).signature()
+    Failure::deciding(run.verdict, &run.checks)?.signature()
 }
 
 /// Returns the phase and the limit of the expectation that refutes a run.
 fn refuted_clause(run: &Run) -> Option<(Phase, Option<Limit>)> {
     let check = Failure::deciding(run.verdict, &run.checks).filter(|_| run.verdict.class().is_some())?;
-    Some((check.phase, run.finding(check).finding.limit))
+    Some((check.phase, check.finding.limit))
 }
 
 impl<'a> Shrinker<'a> {

@@ -48,7 +48,7 @@ pub(super) fn conduct(control: &Control, report: &mut ExperimentReport) -> Resul
 
     let run = runner.counted(|| scenario.run(RunOptions { seed: scenario.seed, keep_trace: false }))?;
     let check = Failure::deciding(verdict, &run.checks).ok_or(Obstacle::Undecided)?;
-    let explained = run.finding(check).into_owned();
+    let explained = check.clone();
 
     let id = WeaknessId {
         question: Question::Health,

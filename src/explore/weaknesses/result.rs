@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use partita_check::finding::Finding;
 use partita_kernel::Span;
-use partita_scenario::ExplainedFinding;
+use partita_scenario::Check;
 use partita_scenario::settings::design::DesignFacts;
 use serde_json::Value;
 
@@ -116,7 +116,7 @@ pub struct Weakness {
     /// For harm that ends although the fault goes on: its start and its end, counted from the start of the fault.
     pub episode: Option<Range<Span>>,
     /// The refuted check of the scenario, with its causes. Merged findings and notes have none.
-    pub explained: Option<ExplainedFinding>,
+    pub explained: Option<Check>,
     pub doubt: Option<Doubt>,
     pub curve: Curve,
     pub scenario: Value,

@@ -3,11 +3,11 @@
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use partita_check::finding::Finding;
-use partita_check::{Check, Class, Figure, Phase, Quantity, Subject, Verdict};
+use partita_check::{Class, Figure, Phase, Quantity, Subject, Verdict};
 use partita_host::ReplicaLoad;
 use partita_kernel::Span;
 use partita_scenario::settings::design::{Concern, DesignFacts};
-use partita_scenario::{Document, ExplainedFinding, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Check, Document, Registry, Run, RunError, RunOptions, Scenario};
 use serde_json::Value;
 
 use super::goal::{Goal, GoalKind};
@@ -36,9 +36,9 @@ pub(super) struct Observation {
     pub(super) setup: Setup,
     pub(super) timeline: Timeline,
     /// The worst finding of each goal of the setup.
-    findings: Vec<Option<ExplainedFinding>>,
+    findings: Vec<Option<Check>>,
     /// The finding if a node has panicked, or time has stood still.
-    pub(super) breakdown: Option<ExplainedFinding>,
+    pub(super) breakdown: Option<Check>,
     pub(super) had_effect: bool,
     pub(super) loads: Vec<ReplicaLoad>,
     figures: Vec<Figure>,
@@ -158,16 +158,15 @@ impl Runner {
         // The checks that Partita adds by itself follow those of the goals.
         let of_goals = run.by_expectation();
         let automatic = &run.checks[of_goals.iter().map(|it| it.checks.len()).sum()..];
-        let finding = |check: &Check| run.finding(check).into_owned();
-        let breakdown = automatic.iter().find(|check| check.verdict.class().is_some()).map(finding);
+        let breakdown = automatic.iter().find(|check| check.verdict.class().is_some()).cloned();
         if let Some(check) = automatic.first().filter(|_| breakdown.is_none() && run.ended_early.is_some()) {
-            return Err(Obstacle::Incomplete(Box::new(finding(check).finding)));
+            return Err(Obstacle::Incomplete(Box::new(check.finding.clone())));
         }
 
         let observation = Observation {
             setup,
             timeline: Timeline::of(&self.facts, &run),
-            findings: of_goals.iter().map(|it| it.checks.iter().min_by_key(|it| gravity(it)).map(finding)).collect(),
+            findings: of_goals.iter().map(|it| it.checks.iter().min_by_key(|it| gravity(it)).cloned()).collect(),
             breakdown,
             had_effect: run.faults.iter().all(|fault| fault.touched > 0),
             loads: run.replica_loads.clone(),
@@ -190,7 +189,7 @@ const fn gravity(check: &Check) -> u8 {
 
 impl Observation {
     /// Returns the result of a goal's checker; `None` if the run has not checked that goal.
-    pub(super) fn explained(&self, phase: Phase, goal: &Goal) -> Option<&ExplainedFinding> {
+    pub(super) fn explained(&self, phase: Phase, goal: &Goal) -> Option<&Check> {
         let is_meant =
             |(of, other): &(Phase, Goal)| other.kind == goal.kind && (*of == phase || goal.is_of_whole_run());
         self.findings.get(self.setup.goals.iter().position(is_meant)?)?.as_ref()

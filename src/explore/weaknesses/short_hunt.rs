@@ -162,7 +162,7 @@ fn kept_failure(
         (run.for_keeping(&run.resolved), run)
     };
     let check = Failure::deciding(run.verdict, &run.checks).filter(|check| check.verdict.class().is_some());
-    let explained = run.finding(check.ok_or(Obstacle::Undecided)?).into_owned();
+    let explained = check.ok_or(Obstacle::Undecided)?.clone();
 
     let is_stated = goal.as_ref().is_some_and(Goal::is_stated);
     let (level, purpose) =

@@ -37,8 +37,7 @@ pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec
         let sentences = explanation(run, check);
 
         // The main cause is the weakness together with the first sentence on the requests.
-        let explained = run.finding(check);
-        let length = Printer::short(&explained.finding).sentences(&explained.weakness()).len() + 1;
+        let length = Printer::short(&check.finding).sentences(&check.weakness()).len() + 1;
         let main_cause =
             |sentences: &[String]| sentences[..length.min(sentences.len())].concat().trim_end().to_owned();
         let is_shared =
@@ -55,13 +54,12 @@ pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec
 
 /// Returns the sentences that explain a check. If requests were unanswered or late, their cause replaces what the checker saw.
 fn explanation(run: &Run, check: &Check) -> Vec<String> {
-    let explained = run.finding(check);
-    let text = match (&explained.account(), check.verdict.class()) {
+    let text = match (&check.account(), check.verdict.class()) {
         (Some(account), _) => account.clone(),
-        (None, Some(Class::Availability | Class::Latency)) => fallback::first_paragraph(explained.explanation()),
-        (None, _) => explained.explanation(),
+        (None, Some(Class::Availability | Class::Latency)) => fallback::first_paragraph(check.explanation_text()),
+        (None, _) => check.explanation_text(),
     };
-    Printer::short(&explained.finding).with_values_of(run).without_times(run.history()).sentences(&text)
+    Printer::short(&check.finding).with_values_of(run).without_times(run.history()).sentences(&text)
 }
 
 /// Returns the verdict of a check, with its measured value beside its limit.
@@ -71,9 +69,8 @@ fn headline(run: &Run, check: &Check, (width, paint): (usize, Paint)) -> String 
         _ => paint.yellow("inconclusive"),
     };
     let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
-    let explained = run.finding(check);
     let (finding, printer) =
-        (&explained.finding, Printer::short(&explained.finding).with_values_of(run).without_times(run.history()));
+        (&check.finding, Printer::short(&check.finding).with_values_of(run).without_times(run.history()));
     let (label, observed) = (format!("  {mark}{when}  "), format!("{}: {}", check.name, printer.observed()));
     let whole = line(&label, &format!("{observed}; expected {}", printer.expected()), width);
     // "Not linearizable; expected linearizable" would say it twice.
@@ -102,9 +99,9 @@ impl Failure<'_> {
         let most = if is_of_safety { check.operations.len().min(OPERATIONS) } else { 0 };
         // Drop the last operations first, and keep the cause in preference to operations. A violation of
         // linearizability needs all its operations.
-        let (all, least) = (sentences.len(), if check.prefix.is_some() { most } else { most.min(2) });
+        let (all, least) = (sentences.len(), if check.finding.witness.prefix.is_some() { most } else { most.min(2) });
         let mut bodies: Vec<_> = (least..=most).rev().map(|shown| body(all, shown)).collect();
-        let has_cause = run.finding(check).has_cause();
+        let has_cause = check.has_cause();
         bodies.extend((has_cause && least > 0).then(|| body(all, 0)));
         let fits = |body: &String| height(body, width) <= EXPLANATION_LINES;
         bodies.retain(fits);
@@ -142,14 +139,14 @@ fn other_failures(run: &Run, failures: &[Failure<'_>], (width, paint): (usize, P
     let mut named = String::new();
     wrap(&mut named, &format!("Also not met: {}", names.join(", ")), "  ", width);
     forms.extend([named, format!("  and {} not met\n", more(checks.len(), "expectation"))]);
-    let has_cause = failures.len() <= LISTED && checks.iter().any(|check| run.finding(check).has_cause());
+    let has_cause = failures.len() <= LISTED && checks.iter().any(|check| check.has_cause());
     Part { spare: if has_cause { 1 } else { forms.len() }, forms, weight: 3 }
 }
 
 /// Says what checks left out, where that could have changed their verdicts. Returns the forms of that text, the longest first.
 pub(super) fn omission_lines(run: &Run, (width, paint): (usize, Paint)) -> Vec<String> {
     let describe = |check: &Check| {
-        let omissions = Printer::short(&run.finding(check).finding).omissions(true)?;
+        let omissions = Printer::short(&check.finding).omissions(true)?;
         let when = if check.phase == Phase::Always { String::new() } else { format!(" {}", check.phase) };
         Some(line(
             &format!("  {}{when}  ", paint.yellow("not judged")),

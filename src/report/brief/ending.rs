@@ -22,14 +22,13 @@ pub(super) fn verdict_lines(
     let checks = run.checks.iter().skip(expectations.iter().map(|expectation| expectation.checks.len()).sum());
 
     // The checks of idle faults and of unfinished rollouts are not among the expectations that the user wrote.
-    let (idle, others): (Vec<_>, Vec<_>) =
-        checks.partition(|check| run.finding(check).finding.check == Finding::TOUCHED);
+    let (idle, others): (Vec<_>, Vec<_>) = checks.partition(|check| check.finding.check == Finding::TOUCHED);
     let (rollouts, others): (Vec<_>, Vec<_>) =
-        others.into_iter().partition(|check| run.finding(check).finding.check == Finding::ROLLOUT);
+        others.into_iter().partition(|check| check.finding.check == Finding::ROLLOUT);
     written.extend(others.iter().map(|check| check.verdict));
     let is_idle = |fault: &&FaultReport| {
         let name = fault.nemesis.as_ref().unwrap_or(&fault.id);
-        idle.iter().any(|check| run.finding(check).finding.subject.name.as_ref() == Some(name))
+        idle.iter().any(|check| check.finding.subject.name.as_ref() == Some(name))
     };
     let idle = match run.faults.iter().filter(is_idle).count() {
         0 => String::new(),

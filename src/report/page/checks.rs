@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use crate::check::finding::{Finding, Measure, Number, Piece, Text, Witness};
 use crate::check::{Check, Class, Verdict};
-use crate::scenario::{ExplainedFinding, Run};
+use crate::scenario::Run;
 
 use super::super::fallback;
 use super::super::findings::Printer;
@@ -21,7 +21,7 @@ pub(super) fn verdict(verdict: Verdict) -> Value {
 
 /// Returns the operations of a check's witness, and those at the ends of its edges.
 pub(super) fn evidence(check: &Check) -> impl Iterator<Item = usize> {
-    witness(check).chain(check.edges.iter().flat_map(|edge| [Some(edge.from), edge.to]).flatten())
+    witness(check).chain(check.links().into_iter().flat_map(|link| [Some(link.from), link.to]).flatten())
 }
 
 fn witness(check: &Check) -> impl Iterator<Item = usize> {
@@ -30,26 +30,25 @@ fn witness(check: &Check) -> impl Iterator<Item = usize> {
 
 /// Converts a check to the type `Check` of `web/model.js`. Its operations are indices into `shown`.
 pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
-    let explained = run.finding(check);
-    let finding = &explained.finding;
+    let finding = &check.finding;
     let printer = Printer::short(finding).with_values_of(run);
     let place = |operation: usize| shown.binary_search(&operation).ok();
 
     let is_anomaly = check.verdict == Verdict::Refuted(Class::Safety);
     let drawn =
-        if is_anomaly { Witness { links: explained.links(), ..finding.witness.clone() } } else { Witness::default() };
+        if is_anomaly { Witness { links: check.links(), ..finding.witness.clone() } } else { Witness::default() };
     let history = DrawnHistory {
         history: run.history(),
         print: &|text| printer.print(text),
         end: run.simulated,
-        promotion: explained.discarding_promotion(),
+        promotion: check.discarding_promotion(),
         is_timed: true,
         selectable: shown,
     };
     let outdated = drawn.outdated_read(run.history()).and_then(|it| place(it.read).zip(place(it.newer)));
 
     let (count, noun) = count_and_noun(finding).unzip();
-    let cause = cause(&explained);
+    let cause = cause(check);
     let (seen, reasons) = observations_and_reasons(finding, &cause);
     let plain = || Printer::short(finding).with_values_of(run).plain();
     let brief = plain().without_asides();
@@ -72,13 +71,13 @@ pub(super) fn check(run: &Run, check: &Check, shown: &[usize]) -> Value {
         "statesExpected": finding.states_expected || fallback::repeats_expected(finding),
         "observed": printer.observed(),
         "expected": printer.expected(),
-        "explanation": explanation(run, &explained),
+        "explanation": explanation(run, check),
         "cause": sentences(&plain(), &cause),
         "leadWithIds": sentences(&printer, &cause).first(),
         "result": brief.observed(),
         "harm": if finding.is_refuted() { harm(run, finding, shown) } else { Vec::new() },
         "tolerated": if check.verdict == Verdict::Holds { harm(run, finding, shown) } else { Vec::new() },
-        "sites": sites(run, &explained),
+        "sites": sites(run, check),
         "mainCause": sentences(&brief, &cause),
         "seen": sentences(&brief, &seen),
         "reasons": sentences(&brief, &reasons),
@@ -117,17 +116,17 @@ fn named_faults(text: &Text) -> Vec<&str> {
 }
 
 /// Prints the account of the requests, if there is one, and the explanation in the next line.
-pub(super) fn explanation(run: &Run, explained: &ExplainedFinding) -> String {
-    let printer = Printer::short(&explained.finding).with_values_of(run);
-    let rest = printer.print(&explained.explanation());
-    explained.account().map(|account| printer.print(&account) + "\n").unwrap_or_default() + &rest
+pub(super) fn explanation(run: &Run, check: &Check) -> String {
+    let printer = Printer::short(&check.finding).with_values_of(run);
+    let rest = printer.print(&check.explanation_text());
+    check.account().map(|account| printer.print(&account) + "\n").unwrap_or_default() + &rest
 }
 
 /// Returns the reason for the verdict. For a refuted check, the account of its requests is enough.
-fn cause(explained: &ExplainedFinding) -> Text {
-    match &explained.account() {
-        Some(account) if explained.finding.is_refuted() => account.clone(),
-        account => Text::from(account).then(explained.explanation()),
+fn cause(check: &Check) -> Text {
+    match &check.account() {
+        Some(account) if check.finding.is_refuted() => account.clone(),
+        account => Text::from(account).then(check.explanation_text()),
     }
 }
 

@@ -30,11 +30,11 @@ pub(super) fn asked_figures(scenario: &Scenario, run: &Run) -> Vec<Value> {
                 value("availability", None, true, &quantity_amount(rounded_for_prose(Quantity::Share(share))))
             }
             NamedValue::Check(check) => {
-                let finding = &run.finding(check).finding;
+                let finding = &check.finding;
                 value(&finding.check, None, false, &measured_amount(finding))
             }
         };
-        with(value, [("text", named.in_prose(run).into())])
+        with(value, [("text", named.in_prose().into())])
     };
     asked(scenario, run).into_iter().map(figure).collect()
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::check::Class;
 use crate::check::finding::{Finding, HarmKind, HarmedItem};
 use crate::kernel::Time;
-use crate::scenario::{ExplainedFinding, Run};
+use crate::scenario::{Check, Run};
 
 use super::super::json::integer;
 
@@ -79,15 +79,15 @@ fn nanoseconds<'a>(instants: impl IntoIterator<Item = &'a Time>) -> Value {
 }
 
 /// Returns the first site of the cause in each service or client. Without any, it returns the service that was judged.
-pub(super) fn sites(run: &Run, explained: &ExplainedFinding) -> Vec<Value> {
-    let finding = &explained.finding;
+pub(super) fn sites(run: &Run, check: &Check) -> Vec<Value> {
+    let finding = &check.finding;
     if !finding.is_refuted() {
         return Vec::new();
     }
 
     let mut marked = BTreeSet::new();
     let mut all = Vec::new();
-    for site in explained.sites() {
+    for site in check.sites() {
         let nodes: Vec<_> = site.names.iter().flat_map(|name| nodes_named(run, name)).collect();
         let Some(&first) = nodes.first() else { continue };
         if all.len() < MOST_SITES && marked.insert(run.homes[first].service.as_ref().unwrap_or(&run.names[first])) {

@@ -128,9 +128,8 @@ pub(super) fn moments(scenario: &Scenario, run: &Run, shown: &[usize], levels: &
 fn anomaly(run: &Run, names: ValueNames, check: &Check, shown: &[usize]) -> Vec<Scene> {
     let mut seen = BTreeSet::new();
     let stale = stale_reads(run.history());
-    let explained = run.finding(check);
-    let links = explained.links();
-    let most = if check.edges.iter().any(|edge| edge.kind == "lost") { LOST } else { OPERATIONS };
+    let links = check.links();
+    let most = if links.iter().any(|link| link.kind == "lost") { LOST } else { OPERATIONS };
     // If several reads missed the same write, show only one.
     let missed = |index: usize| stale.iter().find(|stale| stale.read == index);
     let subject = |index: usize| missed(index).map_or((index, false), |stale| (stale.overwritten_by, true));
@@ -141,7 +140,7 @@ fn anomaly(run: &Run, names: ValueNames, check: &Check, shown: &[usize]) -> Vec<
         let overwritten = missed.and_then(|it| Some((run.history().operations.get(it.overwritten_by)?, it.by)));
         // A link to the final state says more than the operation's outcome: which write has won, and where.
         let says = match (links.iter().find(|link| link.from == index && link.to.is_none()), overwritten) {
-            (Some(link), _) => Printer::short(&explained.finding).with_values_of(run).print(&link.words),
+            (Some(link), _) => Printer::short(&check.finding).with_values_of(run).print(&link.words),
             (None, Some((newer, by))) => {
                 let (read, writer) = (clause(run, names, operation), request_name(&run.history().id(newer)));
                 format!("{read}, which {writer} had overwritten {} earlier.", duration(by))
@@ -220,9 +219,8 @@ fn elections(run: &Run) -> impl Iterator<Item = (Time, &str, u64)> {
 fn conclusion(run: &Run, refuted: Option<&Check>) -> String {
     match refuted {
         Some(check) => {
-            let explained = run.finding(check);
-            let observed = Printer::short(&explained.finding).with_values_of(run).observed();
-            format!("So \"{}\" is refuted: {observed}. {}", check.name, explanation(run, &explained))
+            let observed = Printer::short(&check.finding).with_values_of(run).observed();
+            format!("So \"{}\" is refuted: {observed}. {}", check.name, explanation(run, check))
         }
         None if run.verdict == Verdict::Holds => format!("At {} all expectations have held.", brief(run.simulated)),
         None => "Nothing was refuted, but not everything was tested.".to_owned(),

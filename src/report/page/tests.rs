@@ -3,6 +3,8 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::check::finding::{Finding, Text};
+use crate::check::{Class, Phase};
 use crate::scenario::{Document, Registry, RunOptions, Scenario};
 
 /// The page of a small scenario of which some texts are changed.
@@ -195,16 +197,19 @@ fn a_check_has_its_measurement_and_its_limit_as_values() {
 }
 
 #[test]
-fn an_edited_check_is_shown_from_its_strings() {
-    let check = only_check(&slow_service(), |run| {
-        let check = &mut run.checks[0];
-        (check.name, check.observed, check.explanation) =
-            ("mine:api".into(), "3 bad orders".into(), "One. Two.".into());
-    });
+fn a_finding_that_has_only_prose_is_shown_from_its_strings() {
+    let in_prose = |kind: &str, subject: Option<&str>, observed: &str| {
+        let finding = Finding::refuted(Class::Latency, Text::prose(observed), Text::prose("One. Two."));
+        let mut finding = finding.of_check(kind, Phase::Always, "90% within 50ms");
+        finding.subject.name = subject.map(str::to_owned);
+        only_check(&slow_service(), |run| run.checks[0] = finding.into())
+    };
+
+    let check = in_prose("mine", Some("api"), "3 bad orders");
     assert_eq!((&check["kind"], &check["subject"]), (&json!("mine"), &json!("api")));
     assert_eq!((&check["count"], &check["noun"]), (&json!(3), &json!("bad orders")));
     assert_eq!((&check["observed"], &check["cause"]), (&json!("3 bad orders"), &json!(["One.", "Two."])));
-    let check = only_check(&slow_service(), |run| run.checks[0].observed = "90% within 1.5s".into());
+    let check = in_prose("latency", None, "90% within 1.5s");
     assert_eq!(check["measured"], json!({ "number": 1.5, "unit": "s" }));
 }
 

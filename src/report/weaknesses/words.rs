@@ -347,7 +347,7 @@ fn printed_cause(finding: &Weakness, style: fn(Printer<'_>) -> Printer<'_>) -> O
     let (text, count) = match explained.account() {
         Some(account) => (account, CAUSE_SENTENCES),
         // Here the causes come last, and refer to what the checker says before them.
-        None => (explained.explanation(), 4 * CAUSE_SENTENCES),
+        None => (explained.explanation_text(), 4 * CAUSE_SENTENCES),
     };
 
     let sentences = style(Printer::short(&explained.finding).without_asides()).sentences(&text);

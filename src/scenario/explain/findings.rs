@@ -1,7 +1,8 @@
-//! Attaches causes to findings, and renders both as the frozen [`Check`].
+//! The checks of a run: findings with their causes.
 
 use partita_check::finding::{Finding, Link, Text};
-use partita_check::{Check, Edge};
+use partita_check::{Phase, Verdict};
+use partita_kernel::Time;
 
 use crate::explain::cause::{Explainer, follow_lead};
 use crate::explain::facts::chain::{Account, Cause, Chain};
@@ -13,12 +14,32 @@ use crate::explain::words::sites::{CauseSite, sites};
 use crate::judge::lead::{Judged, Lead};
 use crate::observe::evidence::ServiceEvidence;
 use crate::observe::finished::FinishedRun;
-use partita_kernel::Time;
 
-/// A finding with its causes.
+/// One expectation, judged: the finding of its checker, with its causes. The strings are rendered from both.
 #[derive(Clone, Debug)]
-pub struct ExplainedFinding {
-    /// The result of the checker.
+pub struct Check {
+    /// The expectation's name in scenario files; where several services are called, with the service that it is about:
+    /// `linearizable:store`.
+    pub name: String,
+    /// The service that the check is about, if services are judged separately, regardless of how many are called.
+    pub service: Option<String>,
+    /// The phase in which the expectation had to hold.
+    pub phase: Phase,
+    /// Whether the expectation held.
+    pub verdict: Verdict,
+    /// The observed result, in a few words.
+    pub observed: String,
+    /// The expectation, in a few words.
+    pub expected: String,
+    /// The explanation of the result, in sentences.
+    pub explanation: String,
+    /// The kind of violation, if the expectation has several. It contains no numbers or node names, so it is the same
+    /// in all runs that fail alike.
+    pub anomaly: Option<String>,
+    /// The operations that show the violation, as indices into the history. The clearest come first, and the list may be
+    /// incomplete.
+    pub operations: Vec<usize>,
+    /// The result of the checker, as typed values.
     pub finding: Finding,
     causes: Chain,
     signature: CauseSignature,
@@ -26,7 +47,35 @@ pub struct ExplainedFinding {
     pub(crate) shown_at: Option<Time>,
 }
 
-impl ExplainedFinding {
+impl Check {
+    fn new(finding: Finding, Account { causes, signature }: Account, shown_at: Option<Time>) -> Self {
+        let explanation = causes::explanation(&finding, &causes);
+        Self {
+            name: finding.name(),
+            service: finding.subject.service.clone(),
+            phase: finding.phase,
+            verdict: finding.verdict,
+            observed: finding.observed.to_string(),
+            expected: finding.expected.to_string(),
+            explanation: match causes::account(&causes) {
+                Some(account) => format!("{account}\n{explanation}"),
+                None => explanation.to_string(),
+            },
+            anomaly: finding.witness.anomaly.clone(),
+            operations: finding.witness.operations.clone(),
+            finding,
+            causes,
+            signature,
+            shown_at,
+        }
+    }
+
+    /// Returns the combined verdict of the checks. Without any check nothing was tested, so the verdict is inconclusive.
+    #[must_use]
+    pub fn verdict_of(checks: &[Self]) -> Verdict {
+        checks.iter().map(|check| check.verdict).reduce(Verdict::and).unwrap_or(Verdict::Inconclusive)
+    }
+
     /// Returns the one or two sentences that name the weakness of the design, or an empty text. The account begins with them, or
     /// else the explanation.
     #[must_use]
@@ -34,7 +83,7 @@ impl ExplainedFinding {
         causes::weakness(&self.causes)
     }
 
-    /// Returns why requests were unanswered, late or degraded. A [`Check`] has this as the first paragraph of its explanation.
+    /// Returns why requests were unanswered, late or degraded. This is the first paragraph of the explanation.
     #[must_use]
     pub fn account(&self) -> Option<Text> {
         causes::account(&self.causes)
@@ -42,7 +91,7 @@ impl ExplainedFinding {
 
     /// Returns the checker's explanation, with all causes except the [account](Self::account).
     #[must_use]
-    pub fn explanation(&self) -> Text {
+    pub fn explanation_text(&self) -> Text {
         causes::explanation(&self.finding, &self.causes)
     }
 
@@ -94,21 +143,34 @@ impl ExplainedFinding {
     pub fn settings(&self) -> Vec<NamedSetting> {
         named_settings(&self.causes)
     }
+}
 
-    pub(crate) fn check(&self) -> Check {
-        let explanation = match self.account() {
-            Some(account) => format!("{account}\n{}", self.explanation()),
-            None => self.explanation().to_string(),
-        };
-        Check { explanation, edges: self.links().iter().map(Edge::from).collect(), ..Check::from(&self.finding) }
+impl From<Finding> for Check {
+    /// Creates a check without causes.
+    fn from(finding: Finding) -> Self {
+        Self::new(finding, Account::default(), None)
     }
 }
 
-impl From<&Check> for ExplainedFinding {
-    fn from(check: &Check) -> Self {
-        Self { finding: check.into(), causes: Chain::default(), signature: CauseSignature::default(), shown_at: None }
+impl PartialEq for Check {
+    /// Checks are equal if they say the same, and have the same witness. The rest of a finding may depend on the records of the run.
+    fn eq(&self, other: &Self) -> bool {
+        let printed = |link: Link| (link.from, link.to, link.kind, link.key, link.words.to_string());
+        self.name == other.name
+            && self.service == other.service
+            && self.phase == other.phase
+            && self.verdict == other.verdict
+            && self.observed == other.observed
+            && self.expected == other.expected
+            && self.explanation == other.explanation
+            && self.anomaly == other.anomaly
+            && self.operations == other.operations
+            && self.finding.witness.prefix == other.finding.witness.prefix
+            && self.links().into_iter().map(printed).eq(other.links().into_iter().map(printed))
     }
 }
+
+impl Eq for Check {}
 
 /// Follows the lead of a finding to its causes. `explainer` is `None` if the run kept no record of its requests.
 pub(crate) fn explain(
@@ -116,12 +178,11 @@ pub(crate) fn explain(
     services: &[ServiceEvidence<'_>],
     explainer: Option<&Explainer<'_>>,
     Judged { finding, lead }: Judged,
-) -> ExplainedFinding {
+) -> Check {
     let shown_at =
         lead.as_ref().and_then(|lead| start_of_witness(services, lead)).map(|at| at.min(run.ending.sealed.at));
-    let Account { causes, signature } =
-        lead.and_then(|lead| follow_lead(run, services, explainer, &finding, lead)).unwrap_or_default();
-    ExplainedFinding { finding, causes, signature, shown_at }
+    let account = lead.and_then(|lead| follow_lead(run, services, explainer, &finding, lead)).unwrap_or_default();
+    Check::new(finding, account, shown_at)
 }
 
 fn start_of_witness(services: &[ServiceEvidence<'_>], lead: &Lead) -> Option<Time> {
@@ -137,4 +198,14 @@ fn start_of_witness(services: &[ServiceEvidence<'_>], lead: &Lead) -> Option<Tim
         _ => return None,
     };
     Some(operation.invoked)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_run_without_checks_is_inconclusive() {
+        assert_eq!(Check::verdict_of(&[]), Verdict::Inconclusive);
+    }
 }

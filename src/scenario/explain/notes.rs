@@ -1,5 +1,6 @@
 //! The notes of a run: facts that help to interpret its verdict, and do not change it.
 
+use crate::explain::findings::Check;
 use crate::explain::words::names::{rounded, rounded_instant};
 use crate::format::chaos::CHAOS;
 use crate::judge::endings::reached_limit;
@@ -14,7 +15,7 @@ use crate::run::life_cycles::{LifeCycle, LifeCycles};
 use crate::run::prober::SkippedWait;
 use crate::run::replica_set::changes_in_words;
 use partita_check::finding::Text;
-use partita_check::{Check, Class, Figure, LEADER, Quantity, Subject, counted, text};
+use partita_check::{Class, Figure, LEADER, Quantity, Subject, counted, text};
 use partita_fault::{Demand, Effect, FaultReport, Targets};
 use partita_host::{NodeId, NodeSet, Simulation};
 use partita_kernel::Time;

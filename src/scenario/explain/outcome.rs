@@ -1,11 +1,10 @@
 //! The result of a run, which outlives its scenario and its simulation.
 
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use partita_check::finding::Finding;
-use partita_check::{Check, Figure, Metrics, Phase, Traffic, Verdict, Windows};
+use partita_check::{Figure, Metrics, Phase, Traffic, Verdict, Windows};
 use partita_fault::{FaultReport, Stage};
 use partita_host::{
     Census, End, Exchange, FutileSegment, NodeId, Point, Remark, ReplicaLoad, SentMessage, SpanTrees,
@@ -15,7 +14,7 @@ use partita_load::{History, Operation, Recording};
 use partita_store::ExternalRecords;
 use serde_json::Value;
 
-use crate::explain::findings::ExplainedFinding;
+use crate::explain::findings::Check;
 use crate::model::scenario::Home;
 use crate::observe::coverage::Covered;
 use crate::observe::endpoints::CallEndpoints;
@@ -85,8 +84,6 @@ pub struct Run {
     pub resolved: Value,
     /// The logs and the executables of real processes.
     pub processes: ExternalRecords,
-    /// Each check, paired with the finding from which it was rendered.
-    pub(crate) findings: Vec<(Check, ExplainedFinding)>,
     /// The phase of each expectation, and the number of its checks. One without `of` has a check for each service that it concerns.
     pub expectations: Vec<(Phase, usize)>,
     /// The findings of the checks that an [audit](crate::Scenario::audited) has added.
@@ -230,17 +227,9 @@ impl Run {
         self.permanent.contains(&fault.id)
     }
 
-    /// Returns the finding that a check was rendered from. For a check that a user has built or edited, the finding wraps its strings.
-    #[must_use]
-    pub fn finding(&self, check: &Check) -> Cow<'_, ExplainedFinding> {
-        let found = self.findings.iter().find(|(rendered, _)| rendered == check);
-        found.map_or_else(|| Cow::Owned(check.into()), |(_, finding)| Cow::Borrowed(finding))
-    }
-
     /// Returns the checks that left out something that could have changed their verdicts.
     pub fn checks_with_decisive_omissions(&self) -> impl Iterator<Item = &Check> {
-        let is_partial = |it: &ExplainedFinding| it.finding.not_judged.iter().any(|part| part.could_change_verdict);
-        self.findings.iter().filter(move |(_, finding)| is_partial(finding)).map(|(check, _)| check)
+        self.checks.iter().filter(|check| check.finding.not_judged.iter().any(|part| part.could_change_verdict))
     }
 
     /// Adds a note on a record that was too large to keep.

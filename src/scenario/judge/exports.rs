@@ -1,7 +1,7 @@
 //! The histories that an application exports. The clients' operations lack side writes and compensations, so external checkers
 //! receive the same histories that the run's own data checks judge.
 
-use partita_check::{Check, Verdict};
+use partita_check::finding::Finding;
 use partita_load::{History, Outcome};
 
 use crate::observe::evidence::ServiceEvidence;
@@ -12,11 +12,14 @@ impl ServiceEvidence<'_> {
     ///
     /// Scripts check the whole folder of these histories, so a follower of a change feed that the file does not name is added only if its
     /// check is refuted.
-    pub(crate) fn exported(services: &[Self], checks: &[Check]) -> Vec<(String, String, History)> {
+    pub(crate) fn exported<'f>(
+        services: &[Self],
+        findings: impl Iterator<Item = &'f Finding> + Clone,
+    ) -> Vec<(String, String, History)> {
         let is_named = |service: &Self| {
             let is_implied = service.scenario.is_judged_without_being_named(service.place());
-            let mut own = checks.iter().filter(|check| check.service.as_deref() == Some(service.name));
-            own.any(|check| !is_implied || matches!(check.verdict, Verdict::Refuted(_)))
+            let mut own = findings.clone().filter(|finding| finding.subject.service.as_deref() == Some(service.name));
+            own.any(|finding| !is_implied || finding.is_refuted())
         };
         let is_partial = services.first().is_some_and(|it| it.scenario.has_partial_history());
         let services = services.iter().filter(|it| is_partial && (it.is_called || is_named(it)));

@@ -147,8 +147,7 @@ fn note_on_window(window: TraceWindow, plan: PlannedWindow, scenario: &Scenario)
 /// Returns the earliest instant at which a refuted check shows its violation.
 fn first_violation(run: &Run) -> Option<Time> {
     let of_checks = run.checks.iter().filter(|check| check.verdict.class().is_some()).filter_map(|check| {
-        let explained = run.finding(check);
-        let first_failure = explained.finding.witness.failures_due.map(|(first, _)| first).or(explained.shown_at);
+        let first_failure = check.finding.witness.failures_due.map(|(first, _)| first).or(check.shown_at);
         first_failure.or_else(|| Some(run.history().operations.get(*check.operations.first()?)?.invoked))
     });
 

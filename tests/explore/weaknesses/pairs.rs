@@ -14,7 +14,7 @@ use crate::support::{bundled_file, bundled_names, by_tier, in_parallel, run_file
 fn harm(file: &Json) -> f64 {
     let run = run_file(file, 1);
     let Some(check) = run.checks.iter().find(|check| check.verdict != Verdict::Holds) else { return 0.0 };
-    match run.finding(check).finding.measured.map(|measured| measured.value) {
+    match check.finding.measured.map(|measured| measured.value) {
         Some(Measure::Share(answered)) => 1.0 - answered as f64 / 1e9,
         Some(Measure::Count(count)) => count as f64,
         _ => 1.0,

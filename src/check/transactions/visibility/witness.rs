@@ -9,13 +9,13 @@ use petgraph::visit::EdgeRef;
 use super::views::{ExternalRead, ExternalSource, Views};
 use super::{Followed, VisibilityEdge};
 use crate::Budget;
+use crate::finding::{Link, Text};
 use crate::sentence::list;
 use crate::transactions::anomaly::{Anomaly, AnomalyKind};
 use crate::transactions::cycles::{Cycle, CycleStep, cycles};
 use crate::transactions::graph::{DependencyGraph, DependencyKind, EdgeEvidence, EdgeKind};
 use crate::transactions::level::Order;
 use crate::transactions::story;
-use crate::verdict::Edge;
 
 /// The maximum number of intermediate transactions that a sentence lists.
 const NAMED: usize = 4;
@@ -119,7 +119,7 @@ impl<'w> Witness<'w> {
                 transactions.push(sight.reader);
             }
         }
-        let story = edges.iter().map(|edge| edge.words.clone()).collect();
+        let story = edges.iter().map(|edge| edge.words.to_string()).collect();
         Some(Anomaly { kind: AnomalyKind::GSingle, order, transactions, story, edges })
     }
 
@@ -159,7 +159,7 @@ impl<'w> Witness<'w> {
     }
 
     /// Why one write of a register comes before another: a reader sees the first, and reads the second.
-    fn edge(&self, step: &CycleStep, reader: usize, way: &[CycleStep]) -> Edge {
+    fn edge(&self, step: &CycleStep, reader: usize, way: &[CycleStep]) -> Link {
         let name = |transaction: usize| self.views.history.name(transaction);
         let (first, second, reader) = (name(step.from), name(step.to), name(reader));
         let fact = step.fact.expect("a dependency has a fact");
@@ -178,7 +178,7 @@ impl<'w> Witness<'w> {
         let key = fact.key;
         let words =
             format!("{reader} {why}, and {key} = {newer} of {second}: so {first} wrote {key} = {older} first.");
-        Edge { from: step.from, to: Some(step.to), kind: "ww", key: Some(key), words }
+        Link::between(step.from, step.to, "ww", Some(key), Text::data(words))
     }
 
     /// Returns the path by which a reader sees a writer: the direct edge, or else a shortest path, preferably without

@@ -367,7 +367,7 @@ impl<'a> Bench<'a> {
             let run = scenario.measure(seed).ok()?;
             let mut refuted =
                 run.checks.iter().filter(|it| matches!(it.verdict.class(), Some(Class::Safety | Class::Crash)));
-            Some((run.events, refuted.any(|it| run.finding(it).finding.check == check)))
+            Some((run.events, refuted.any(|it| it.finding.check == check)))
         };
         let seeds = witness.seed..witness.seed + HUNTED_SEEDS;
         let mut open = seeds.clone();
