@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value as Json, json};
 
-use partita_check::{Check, Verdict};
+use partita_check::Verdict;
 use partita_host::{CallId, NodeId, Request, Tag};
 use partita_kernel::{Span, Time};
 use partita_load::{History, Operation, Outcome};
-use partita_scenario::{Document, Problems, Registry, Run, RunError, RunOptions, Scenario, duration};
+use partita_scenario::{Check, Document, Problems, Registry, Run, RunError, RunOptions, Scenario, duration};
 
 use super::quiet::quietly;
 
@@ -101,7 +101,7 @@ pub fn crash_points(
     see: &mut dyn FnMut(&Run),
 ) -> Result<CrashPoints, CrashPointsError> {
     let run = quietly(|| scenario.run(RunOptions { seed, keep_trace: true })).map_err(CrashPointsError::Run)?;
-    if run.details().window.is_some() {
+    if run.trace_window.is_some() {
         return Err(CrashPointsError::TraceTooLarge);
     }
 
@@ -181,7 +181,7 @@ fn chosen(history: &History, request: Option<&str>, settled: Time) -> Result<usi
 /// make for it.
 fn calls_for(run: &Run, place: usize) -> BTreeSet<u64> {
     let (history, mut calls) = (run.history(), BTreeSet::new());
-    let Some(trees) = run.details().spans.as_ref() else { return calls };
+    let Some(trees) = run.spans.as_ref() else { return calls };
     let operation = &history.operations[place];
     let mut open = Vec::from_iter(trees.roots_of(&history.clients[operation.client as usize])(operation.number));
     while let Some(span) = open.pop() {

@@ -6,9 +6,9 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use partita_check::finding::CheckTraits;
-use partita_check::{BILLION, Check, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
+use partita_check::{BILLION, Figure, FigureSpec, FigureUnit, Quantity, Subject, Verdict, may_be_one};
 use partita_kernel::Span;
-use partita_scenario::{Covered, ReplicaColumn, Run};
+use partita_scenario::{Check, Covered, ReplicaColumn, Run};
 
 use super::detail::{Asked, Bucket, Detail, WithinRun, requests, series, warm_up, within_run};
 use super::latencies::{Counts, counted};
@@ -215,7 +215,7 @@ impl Failure {
     pub(super) fn traits(&self, run: &Run) -> CheckTraits {
         let name = self.name();
         let check = run.checks.iter().find(|check| check.name == name);
-        check.map(|check| run.details().finding(check).finding.traits).unwrap_or_default()
+        check.map(|check| check.finding.traits).unwrap_or_default()
     }
 
     /// Returns the check's name as reports print it: `linearizable`, or `linearizable:store` if several services are
@@ -255,7 +255,7 @@ impl Row {
     pub fn new(index: u64, point: usize, run: &Run, detail: Detail) -> Self {
         let metrics = &run.metrics;
         let [latency, served] = within_run(run);
-        let partial = run.details().checks_with_decisive_omissions().count() as u64;
+        let partial = run.checks_with_decisive_omissions().count() as u64;
         let not_judged = (run.verdict == Verdict::Holds && partial > 0)
             .then(|| (Self::NOT_JUDGED.to_owned(), Measure::Count(partial)));
         let mark = |name: &str, applies: bool| applies.then(|| (name.to_owned(), Measure::Count(1)));
@@ -280,7 +280,7 @@ impl Row {
                 .iter()
                 .map(|figure| (column(figure), figure.quantity.into()))
                 .chain(not_judged)
-                .chain(mark(Self::STARVED, run.details().exposure.starved_runs > 0))
+                .chain(mark(Self::STARVED, run.exposure.starved_runs > 0))
                 .collect(),
             latency,
             served,

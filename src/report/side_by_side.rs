@@ -99,7 +99,7 @@ pub(crate) fn changed_beside(
     let differing: Vec<_> = figures.iter().filter(|row| row.differs()).collect();
     let mut table = vec![["".to_owned(), "A".to_owned(), "B".to_owned()]];
     // The harm of a permanent crash counts as after the faults, so the figures during them would hide it.
-    let has_permanent_crash = runs.iter().any(|run| run.faults.iter().any(|fault| run.details().is_permanent(fault)));
+    let has_permanent_crash = runs.iter().any(|run| run.faults.iter().any(|fault| run.is_permanent(fault)));
     let is_main = |figure: &Figure| {
         let misleads = has_permanent_crash && matches!(figure.subject, Subject::ClientDuringFaults(_));
         !misleads && FigureSpec::named(figure.name).is_some_and(|spec| spec.is_main)
@@ -140,8 +140,7 @@ fn why_inconclusive(run: &Run) -> Option<String> {
     }
 
     let check = run.checks.iter().find(|check| check.verdict == Verdict::Inconclusive)?;
-    let explained = run.details().finding(check);
-    let explanation = Printer::short(&explained.finding).with_values_of(run).print(&explained.explanation());
+    let explanation = Printer::short(&check.finding).with_values_of(run).print(&check.explanation_text());
     Some(format!("{} is undecided. {explanation}", check.name))
 }
 
@@ -196,7 +195,7 @@ fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
     let is_new = |check: &&Check| !one.checks.iter().any(|found| is_same(found, check));
     let verdict = |run: &Run, check: &Check| {
         let found = run.checks.iter().find(|found| is_same(found, check));
-        found.map_or("-".to_owned(), |found| verdict_in_table(run, found))
+        found.map_or("-".to_owned(), verdict_in_table)
     };
     let row = |check: &Check| {
         let name = format!("{} {}: {}", check.phase, check.name, check.expected);
@@ -206,8 +205,8 @@ fn checks(runs: [&Run; 2]) -> Vec<[String; 3]> {
 }
 
 /// Returns the verdict of a check. A refuted one comes with its value if the rounded figure in the table reads like the limit.
-fn verdict_in_table(run: &Run, check: &Check) -> String {
-    let finding = &run.details().finding(check).finding;
+fn verdict_in_table(check: &Check) -> String {
+    let finding = &check.finding;
     let as_figure = |measure| match measure {
         Measure::Share(share) => Some(words(Quantity::Share(share))),
         Measure::Duration(span) => Some(words(Quantity::Time(span))),
