@@ -11,9 +11,9 @@ mod histories;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
-use partita::check::{Budget, Linearizability, Register, linearizable};
 use partita::host::{Request, Value};
 use partita::load::{History, Operation, Outcome};
+use partita_check::{Budget, Linearizability, Register, linearizable};
 use stateright::semantics::register::{Register as Peer, RegisterOp, RegisterRet};
 use stateright::semantics::{ConsistencyTester, LinearizabilityTester};
 

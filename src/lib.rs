@@ -1,117 +1,212 @@
 //! Partita, a deterministic simulator of distributed systems.
 //!
-//! A scenario says which services run, who calls them, what breaks and what is expected to hold; one seed
-//! decides everything else. The same scenario and seed give the same run, event for event, on every machine.
+//! A scenario says which services run, who calls them, what breaks and what should hold. One seed decides everything else, so the
+//! same scenario and seed give the same run on every machine.
 //!
-//! # Writing a protocol
+//! The program `partita` runs scenario files without any Rust. This library is for those who want to
+//! [measure from a program](#researchers-measure-many-seeds), [test their own code](#engineers-find-a-failing-seed) or
+//! [build a lesson](#teachers-compare-two-designs).
 //!
-//! A protocol needs these ten items. Each has an example, and [`prelude`] imports them and has a complete small store.
+//! # Researchers: measure many seeds
 //!
-//! | item | purpose |
-//! |---|---|
-//! | [`Node`](host::Node) | the trait of a replica: handlers for requests, messages and timers |
-//! | [`Context`](host::Context) | a handler's access to network, time, randomness and disk; begin with its essential methods |
-//! | [`Message`](host::Message) | the trait of the messages between replicas |
-//! | [`Request`](host::Request) | an operation of a client, such as a read or a write |
-//! | [`Reply`](host::Reply) | its outcome: done, not done or unknown |
-//! | [`WriteAheadLog`](store::WriteAheadLog) | the state that survives a crash |
-//! | [`View`](host::View) | the state that a replica shows to checks and reports |
-//! | [`Protocol`](store::Protocol) | the trait of a kind of service: it builds the replicas and declares their promises |
-//! | [`Tolerance`](store::Tolerance) | the faults under which the promises hold |
-//! | [`Registry`](scenario::Registry) | gives the kind a name and settings in scenario files |
+//! A [`Scenario`](scenario::Scenario) is a checked file. Each [`Run`](scenario::Run) of it has a verdict, figures and the
+//! [`History`](load::History) of all operations.
+//!
+//! ```
+//! use partita::scenario::{Registry, RunOptions, Scenario};
+//!
+//! let file = br#"{
+//!     "version": 1, "title": "One server at half of its capacity", "duration": "60s",
+//!     "network": { "latency": "1us" },
+//!     "services": { "api": { "handler": { "steps": [{ "work": "10ms" }] } } },
+//!     "clients": { "users": { "calls": "api", "arrivals": { "poisson": "50/s" }, "operations": { "read": 1 } } },
+//!     "hypothesis": { "always": [{ "availability": { "at_least": "100%" } }] }
+//! }"#;
+//! let scenario = Scenario::parse("queue.json", file, &Registry::standard())?;
+//!
+//! let mut latencies = Vec::new();
+//! for seed in 0..5 {
+//!     let run = scenario.run(RunOptions { seed, keep_trace: false })?;
+//!     let operations = &run.recording.history.operations;
+//!     latencies.extend(operations.iter().map(|operation| operation.completed.since(operation.intended).as_nanos()));
+//! }
+//!
+//! // Queueing theory predicts 15 ms for an M/D/1 queue at this load.
+//! let mean = latencies.iter().sum::<u64>() / latencies.len() as u64;
+//! assert!((14_000_000..16_000_000).contains(&mean));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
+//!
+//! # Engineers: find a failing seed
+//!
+//! Your code joins a scenario as a kind of service. A replica is a [`Node`](host::Node) that acts through its
+//! [`Context`](host::Context). A [`Protocol`](store::Protocol) builds the replicas, and the [`Registry`](scenario::Registry) gives it
+//! a name. The [`prelude`] imports all of these, and has a complete small store.
+//!
+//! Under `cargo test`, a [`Property`](property::Property) searches the seeds, shrinks a failure and keeps it as a regression. The same
+//! steps are also functions:
+//!
+//! ```
+//! use partita::check::Verdict;
+//! use partita::explore::shrink;
+//! use partita::report::shrunk_story;
+//! use partita::scenario::{Registry, RunOptions, Scenario};
+//!
+//! let file = br#"{
+//!     "version": 1, "title": "A store that answers before it syncs", "duration": "2s",
+//!     "services": { "db": { "single": { "sync": "never" } } },
+//!     "clients": { "app": { "calls": "db", "arrivals": { "poisson": "20/s" }, "operations": { "append": 1 } } },
+//!     "faults": [{ "crash": { "where": ["db-0"], "at": "1s", "for": "100ms" } }],
+//!     "hypothesis": { "always": ["lost_writes"] }
+//! }"#;
+//! let registry = Registry::standard();
+//! let scenario = Scenario::parse("db.json", file, &registry)?;
+//!
+//! let verdict_of = |seed| scenario.run(RunOptions { seed, keep_trace: false }).map(|run| run.verdict);
+//! let seed = (0..100).find(|&seed| matches!(verdict_of(seed), Ok(Verdict::Refuted(_)))).expect("a seed loses a write");
+//!
+//! let shrunk = shrink(&scenario, seed, &registry, 500)?;
+//! assert_eq!((shrunk.after.faults, shrunk.after.operations), (1, 1));
+//! println!("{}", shrunk_story(&shrunk));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 //!
 //! A binary that hands its registry to
 #![cfg_attr(feature = "cli", doc = "[`cli::main`]")]
 #![cfg_attr(not(feature = "cli"), doc = "`cli::main` (feature `cli`)")]
-//! has the whole command line; `examples/register.rs` is one.
+//! has the whole command line for its own kinds. The packages `partita-tokio` and `partita-std` run async code and whole programs.
 //!
-//! # Running a scenario
+//! # Teachers: compare two designs
 //!
-//! Use the program `partita`, or [`scenario::Scenario`]:
+//! A lesson is one load and one fault under two designs. A [`Document`](scenario::Document) is the text of a file with its changes,
+//! and each [`Check`](check::Check) of a run has a [`Verdict`](check::Verdict) and its explanation.
 //!
 //! ```
 //! use partita::check::Verdict;
-//! use partita::scenario::{Registry, RunOptions, Scenario};
+//! use partita::scenario::{Document, Registry, RunOptions, Scenario};
 //!
 //! let file = br#"{
-//!     "version": 1,
-//!     "title": "A replica is cut off from the others",
-//!     "duration": "2s",
-//!     "services": { "store": { "majority_register": { "replicas": 3 } } },
+//!     "version": 1, "title": "A partition forces a choice", "duration": "5s",
+//!     "services": { "store": { "quorum": { "replicas": 3 } } },
 //!     "clients": {
-//!         "shoppers": {
-//!             "calls": "store",
-//!             "arrivals": { "poisson": "100/s" },
-//!             "operations": { "read": 1, "write": 1 }
-//!         }
+//!         "left": { "calls": "store", "arrivals": { "poisson": "20/s" }, "operations": { "write": 1 } },
+//!         "right": { "calls": "store", "arrivals": { "poisson": "20/s" }, "operations": { "read": 1 } }
 //!     },
-//!     "faults": [{ "partition": { "groups": [["store-2"], "rest"], "at": "500ms", "for": "1s" } }],
-//!     "hypothesis": { "always": ["linearizable", "lost_writes"] }
+//!     "faults": [{ "partition": { "groups": [["right", "store-2"], "rest"], "at": "1s", "for": "3s" } }],
+//!     "hypothesis": { "during": [{ "of": "right", "availability": { "at_least": "10%" } }, "stale_reads"] }
 //! }"#;
-//! let scenario = Scenario::parse("cut.json", file, &Registry::standard())?;
-//! let play = || scenario.run(RunOptions { seed: 7, keep_trace: false });
-//! let run = play()?;
-//! assert_eq!(run.verdict, Verdict::Holds);
-//! assert!(run.faults[0].touched > 0);
-//! assert_eq!(run.digest().value(), play()?.digest().value());
+//! let lesson = Document::parse("cap.json", file)?;
+//!
+//! let mut failed = Vec::new();
+//! for replicas_per_read in ["1", "2"] {
+//!     let design = lesson.set("/services/store/quorum/r", replicas_per_read)?;
+//!     let run = Scenario::read(&design, &Registry::standard())?.run(RunOptions { seed: 1, keep_trace: false })?;
+//!     let refuted = run.checks.into_iter().filter(|check| matches!(check.verdict, Verdict::Refuted(_)));
+//!     failed.extend(refuted.map(|check| check.name));
+//! }
+//!
+//! // Reads from one replica stay available, and reads from a majority stay fresh.
+//! assert_eq!(failed, ["stale_reads", "availability:right"]);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! # Other tasks
+//! # Stability
 //!
-//! - To test a protocol under `cargo test`: [`check_file`] with a scenario file, or `check` with random scenarios (feature `proptest`);
-//!   see [`property`].
-//! - To drive a simulation by hand: [`host::Builder`], [`host::Simulation`].
-//! - To judge a history: [`mod@check`].
-//!
-//! # Layers
-//!
-//! A module uses lower layers only.
-//!
-//! | layer | module | |
-//! |---|---|---|
-//! | 9 | `cli` | the command line (feature `cli`, on by default) |
-//! | 9 | `playground` | requests and replies of the page that runs scenarios itself (feature `playground`) |
-//! | 8 | [`report`], [`property`] | a finished run as text, JSON, CSV and traces; property tests |
-//! | 7 | [`explore`] | many runs: sweeps, comparisons, shrinking, exploration |
-//! | 7 | `process` | unmodified Linux programs as services (feature `processes`, which `cli` enables) |
-//! | 6 | [`scenario`] | the file, the registry of kinds, one run |
-//! | 6 | [`import`] | histories recorded by other tools |
-//! | 5 | [`mod@check`] | verdicts |
-//! | 4 | [`load`] | clients and the history that they record |
-//! | 4 | [`service`] | services in front of the data |
-//! | 3 | [`store`], [`call`] | replicated data systems; the client side of a call |
-//! | 2 | [`fault`] | the fault plan |
-//! | 1 | [`host`] | the environment of a node: processor, network, clocks, disk |
-//! | 0 | [`kernel`] | time, pending events, randomness, trace |
+//! This crate exports the names that the manual teaches, and programs that use them keep working. The packages behind it, such as
+//! `partita-host`, export much more, and change with any release.
+
+#![warn(missing_docs)]
 
 #[cfg(feature = "cli")]
 pub mod cli;
 
 mod course;
 #[cfg(feature = "playground")]
+#[doc(hidden)]
 pub mod playground;
 pub mod prelude;
 pub mod property;
-pub mod report;
-
-#[doc(inline)]
-pub use {
-    partita_call as call, partita_explore as explore, partita_fault as fault, partita_host as host,
-    partita_import as import, partita_kernel as kernel, partita_load as load, partita_scenario as scenario,
-    partita_service as service, partita_store as store,
-};
-
-/// Verdicts on each expectation, with explanations, from a run's history and final state.
-pub mod check {
-    pub use partita_check::*;
-    pub use partita_scenario::Check;
-}
-
-#[cfg(all(feature = "processes", target_os = "linux", target_arch = "x86_64"))]
-#[doc(inline)]
-pub use partita_process as process;
 
 #[cfg(feature = "proptest")]
 pub use property::{any_scenario, check};
 pub use property::{check_file, hunt_file};
+
+/// Simulated time, seeded randomness and stable hashes.
+pub mod kernel {
+    pub use partita_kernel::{Digest, Draw, Purpose, Span, Stream, Time, stable_hash};
+}
+
+/// The environment of a replica: messages, requests, timers, clocks and its disk. Begin with [`Node`](host::Node) and
+/// [`Context`](host::Context).
+pub mod host {
+    pub use partita_host::{
+        Activity, Birth, Breach, CallError, CallId, CausalContext, ComputationId, Context, DebugMessage, Directory,
+        DiscardedWrite, DiskError, DiskId, DiskOperation, DiskOutput, DiskResult, GuardAccount, Headers,
+        IdempotencyKey, Invariants, Key, MergedInsert, Message, NoClone, Node, NodeId, NodeSet, NotDone,
+        QueuedRequest, ReadPreference, Reply, Request, RequestId, ShardMap, SpanId, StateTime, Terms, Value, View,
+        WallTime, Watch, World,
+    };
+}
+
+/// A kind of service with its promises and its durable log, and the safeguards that the built-in stores can do without.
+pub mod store {
+    pub use partita_store::{
+        Crashes, Declaration, Dependency, MajorityRegisterSafeguard, PrimaryReplicaSafeguard, Promise, Protocol,
+        QueueReplies, QuorumSafeguard, RaftSafeguard, RarePoint, SingleSafeguard, Tolerance, TopicSafeguard,
+        TransactionalSafeguard, WriteAheadLog,
+    };
+}
+
+/// The caller's side of a call. A [`CallSite`](call::CallSite) gives your service guards and load balancing.
+/// [`Gate`](call::Gate), [`Repeater`](call::Repeater) and [`BalanceRule`](call::BalanceRule) are the traits of your own policies.
+pub mod call {
+    pub use partita_call::{
+        Admission, Attempts, Balance, BalanceRule, CallSite, Candidate, Directive, Done, EligibleReplica,
+        FailureKind, Feedback, FinishedAttempt, Gate, Guard, Permit, Repeater, ReplicaChoice, Retry, Ticket,
+    };
+}
+
+/// The operations of the clients, as a run has recorded them.
+pub mod load {
+    pub use partita_load::{History, Operation, Outcome, Recording};
+}
+
+/// Verdicts, figures, and the check of a history against a [`Model`](check::Model).
+pub mod check {
+    pub use partita_check::{
+        Budget, Class, Decision, Expectation, Figure, Linearizability, Model, Phase, Quantity, StateEffect, Verdict,
+        linearizable,
+    };
+    pub use partita_scenario::Check;
+}
+
+/// Scenario files, the [`Registry`](scenario::Registry) of their kinds and expectations, and one run.
+pub mod scenario {
+    pub use partita_scenario::{
+        Assessment, Document, Judge, Observations, Problems, Registry, Run, RunError, RunOptions, Scenario,
+    };
+
+    /// The readers of the settings of your own kind. Each validates a field, fills in its default, and describes it in the schema.
+    pub mod input {
+        pub use partita_scenario::input::{
+            Fields, Kind, Shape, bandwidth, bare, boolean, count, duration, either, integer, kind, list, map, name,
+            non_empty_list, number, object, one_of, positive_duration, rate, ratio, service_name, size, tagged, text,
+        };
+    }
+}
+
+/// Searches that make many runs: shrinking a failure, and checking that a node is deterministic.
+pub mod explore {
+    pub use partita_explore::{Failure, ShrinkError, Shrunk, check_determinism, quietly, shrink};
+}
+
+/// Results as text.
+pub mod report {
+    pub use partita_report::shrunk_story;
+}
+
+/// Unmodified Linux programs as services.
+#[cfg(all(feature = "processes", target_os = "linux", target_arch = "x86_64"))]
+pub mod process {
+    pub use partita_process::Processes;
+}

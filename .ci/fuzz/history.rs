@@ -4,8 +4,8 @@
 
 use std::hint::black_box;
 
-use partita::import::{Format, Nil, ObjectKind, read};
-use partita::report::{history_lines, imported_edn};
+use partita_import::{Format, Nil, ObjectKind, read};
+use partita_report::{history_lines, imported_edn};
 
 const KINDS: [ObjectKind; 10] = [
     ObjectKind::Register,

@@ -5,7 +5,7 @@
 use std::hint::black_box;
 use std::sync::LazyLock;
 
-use partita::explore::origin::Origin;
+use partita_explore::origin::Origin;
 use partita::scenario::{Document, Problems, Registry, Scenario};
 
 static REGISTRY: LazyLock<Registry> = LazyLock::new(Registry::standard);

@@ -5,8 +5,8 @@
 use std::hash::Hasher;
 use std::hint::black_box;
 
-use partita::kernel::{Digest, StableHasher};
-use partita::report::{TraceFile, TraceForm, why};
+use partita_kernel::{Digest, StableHasher};
+use partita_report::{TraceFile, TraceForm, why};
 
 libfuzzer_sys::fuzz_target!(|bytes: &[u8]| {
     match TraceFile::decode(sealed(bytes).as_deref().unwrap_or(bytes)) {

@@ -3,10 +3,10 @@
 
 use std::collections::VecDeque;
 
-use partita::check::transactions::{Fate, MicroOperation, Transaction, TransactionHistory};
 use partita::host::{Key, Request, Value};
-use partita::kernel::{Draw, SplitMix64, Time};
 use partita::load::{History, Operation, Outcome};
+use partita_check::transactions::{Fate, MicroOperation, Transaction, TransactionHistory};
+use partita_kernel::{Draw, SplitMix64, Time};
 
 /// The longest time between two operations of a session, and the longest operation.
 const PAUSE: u64 = 20;

@@ -21,9 +21,9 @@ use std::time::{Duration, Instant};
 
 use criterion::measurement::{Measurement, ValueFormatter, WallTime};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
-use partita::check::transactions::{Answer, IsolationLevel, Level, Order, check};
-use partita::check::{AppendLog, Budget, Linearizability, Model, QueueModel, Register, linearizable};
 use partita::load::History;
+use partita_check::transactions::{Answer, IsolationLevel, Level, Order, check};
+use partita_check::{AppendLog, Budget, Linearizability, Model, QueueModel, Register, linearizable};
 use snapshots::Workload;
 
 /// The processor time of this thread; where the system does not tell it, the wall clock.

@@ -17,8 +17,8 @@ use std::hint::black_box;
 use std::ops::ControlFlow;
 use std::sync::atomic::AtomicBool;
 
-use partita::explore::{Detail, GridPoint, Shard, Sweep};
 use partita::scenario::{Document, Registry, Scenario};
+use partita_explore::{Detail, GridPoint, Shard, Sweep};
 use simulacra::{Simulation, Time};
 
 use loops::{Bare, RAFT_200, Throws, echoes, per_unit, players, run};

@@ -5,8 +5,8 @@ use std::collections::BinaryHeap;
 use std::hint::black_box;
 use std::time::Instant;
 
-use partita::host::{Builder, Context, HostSettings, Link, Message, Node, NodeId, Simulation, ZoneId};
-use partita::kernel::{Draw, FateKey, Purpose, Sampler, Span, SplitMix64};
+use partita_host::{Builder, Context, HostSettings, Link, Message, Node, NodeId, Simulation, ZoneId};
+use partita_kernel::{Draw, FateKey, Purpose, Sampler, Span, SplitMix64};
 
 /// The time of one unit of work, if `work` does `units` of them.
 pub fn per_unit(units: u64, work: impl FnOnce()) -> f64 {

@@ -25,17 +25,17 @@ use std::time::Duration;
 
 use criterion::measurement::{Measurement, ValueFormatter};
 use criterion::{BenchmarkId, Criterion, Throughput, criterion_group, criterion_main};
-use partita::explore::{Detail, GridPoint, Shard, Sweep};
-use partita::fault::{
+use partita::kernel::{Span, Time};
+use partita::scenario::{Registry, RunOptions, Scenario};
+use partita_explore::{Detail, GridPoint, Shard, Sweep};
+use partita_fault::{
     Effect, Fault, Group, Injector, LinkEffect, LinkSelector, NodeEffect, PartitionShape, Plan, Selector, Start,
     Trigger, Which,
 };
-use partita::host::{
+use partita_host::{
     CrashKeeps, CrashSettings, CutAt, DiskFault, Drift, LinkFault, MessageDeed, MessageFault, NodeId, PanicOn,
     PlantedPanic, Sign,
 };
-use partita::kernel::{Span, Time};
-use partita::scenario::{Registry, RunOptions, Scenario};
 
 use loops::{Bare, RAFT_200, echoes, per_unit, players, run};
 

@@ -4,8 +4,8 @@ use std::error::Error;
 use std::sync::LazyLock;
 use std::time::Instant;
 
-use partita::explore::Hunt;
 use partita::scenario::{Document, Registry, Scenario};
+use partita_explore::Hunt;
 use serde_json::{Value, json};
 
 /// The time of each search for one bug. A search stops earlier if it has enough failures, once it has run the first seeds.

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::explore::remedies::Avoided;
-use crate::scenario::{Registry, Scenario, closest};
+use partita_advice::remedies::Avoided;
+use partita_scenario::{Registry, Scenario, closest};
 
 use super::output::CommandError;
 

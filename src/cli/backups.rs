@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::explore::origin::Origin;
-use crate::scenario::Document;
+use partita_explore::origin::Origin;
+use partita_scenario::Document;
 
 use super::inputs::LARGEST_FILE;
 use super::output::{CommandError, Output};

@@ -6,7 +6,7 @@ use serde_json::Value;
 
 use crate::course::bundled::{Bundled, SCENARIOS};
 use crate::course::topics::TOPICS;
-use crate::scenario::{Registry, Scenario};
+use partita_scenario::{Registry, Scenario};
 
 /// A bundled scenario in the catalogue.
 pub(super) struct CatalogueEntry {

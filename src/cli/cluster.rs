@@ -4,9 +4,9 @@ use std::path::Path;
 
 use clap::Args;
 
-use crate::check::{by_number, counted};
-use crate::explore::Sweep;
-use crate::report::shell_word;
+use partita_check::{by_number, counted};
+use partita_explore::Sweep;
+use partita_report::shell_word;
 
 use super::journal::JournalHeader;
 use super::many::BatchEnd;

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::check::Verdict;
-use crate::report::SummarySubject;
-use crate::scenario::Registry;
+use partita_check::Verdict;
+use partita_report::SummarySubject;
+use partita_scenario::Registry;
 
 use super::journal;
 use super::layout::scenario_of_point;

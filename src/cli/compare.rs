@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 
-use crate::report::{Caveats, Onlooker, Side, add_price, changed_beside, page, side_by_side_document};
-use crate::scenario::{Registry, WantedRecords};
+use partita_report::{Caveats, Onlooker, Side, add_price, changed_beside, page, side_by_side_document};
+use partita_scenario::{Registry, WantedRecords};
 
 use super::destinations::Destination;
 use super::ending::{INTERRUPTED, interrupted};

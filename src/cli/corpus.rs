@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 
-use crate::check::{Verdict, counted};
-use crate::explore::{CorpusEntry, Summary, Sweep, merge};
-use crate::kernel::{Gather, NotText, decode};
-use crate::report::{Replayed, corpus_document, corpus_story};
-use crate::scenario::{Registry, RunError, RunOptions};
+use partita_check::{Verdict, counted};
+use partita_explore::{CorpusEntry, Summary, Sweep, merge};
+use partita_kernel::{Gather, NotText, decode};
+use partita_report::{Replayed, corpus_document, corpus_story};
+use partita_scenario::{Registry, RunError, RunOptions};
 
 use super::destinations::Destination;
 use super::ending::INTERRUPTED;

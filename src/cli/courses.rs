@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::rc::Rc;
 
-use crate::scenario::{Document, Problems};
+use partita_scenario::{Document, Problems};
 
 use super::inputs;
 use super::output::CommandError;

@@ -6,12 +6,12 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::{Verdict, by_number, counted};
-use crate::explore::{CrashPoint, CrashPoints, crash_points};
-use crate::kernel::Span;
-use crate::load::Outcome;
-use crate::report::{Caveats, columns, explanation_of_check, left_aligned, named_request, request_id};
-use crate::scenario::{Registry, Run, duration};
+use partita_check::{Verdict, by_number, counted};
+use partita_explore::{CrashPoint, CrashPoints, crash_points};
+use partita_kernel::Span;
+use partita_load::Outcome;
+use partita_report::{Caveats, columns, explanation_of_check, left_aligned, named_request, request_id};
+use partita_scenario::{Registry, Run, duration};
 
 use super::ending::{INTERRUPTED, interrupted};
 use super::files::Chosen;

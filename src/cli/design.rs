@@ -1,9 +1,9 @@
 //! The scenario of a search: the file as it is written, or with `--design` the design in which a kept failure was found.
 
-use crate::explore::origin::{Origin, StatedOrigin};
-use crate::explore::remedies::FollowedDesign;
-use crate::explore::remedies::repair::KeptFile;
-use crate::scenario::{Document, Registry, Scenario};
+use partita_advice::remedies::FollowedDesign;
+use partita_advice::remedies::repair::KeptFile;
+use partita_explore::origin::{Origin, StatedOrigin};
+use partita_scenario::{Document, Registry, Scenario};
 
 use super::files::{self, ChangedFile};
 use super::output::{CommandError, Output};

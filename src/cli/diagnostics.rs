@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use annotate_snippets::{AnnotationKind, Level, Renderer, Snippet};
 
-use crate::report::visible;
-use crate::scenario::{Problem, Problems};
+use partita_report::visible;
+use partita_scenario::{Problem, Problems};
 
 /// Draws the problems, one after the other, with an empty line between them. Lines of the file longer than
 /// `width` columns are cut on both sides of what is underlined.
@@ -60,7 +60,7 @@ fn first_line(text: &str, span: &Range<usize>) -> (Range<usize>, Range<usize>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{Document, Place};
+    use partita_scenario::{Document, Place};
 
     /// Renders an unknown-name problem at the first `"stoer-1"` in `text`, and compares the output.
     fn check(text: &str, change: impl FnOnce(Problem) -> Problem, expected: &str) {

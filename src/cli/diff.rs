@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::check::Verdict;
-use crate::report::difference;
+use partita_check::Verdict;
+use partita_report::difference;
 
 use super::output::{CommandError, Output};
 use super::trace;

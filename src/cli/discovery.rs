@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::kernel::Arrange;
+use partita_kernel::Arrange;
 
 use super::inputs::is_printed_to;
 use super::layout::{self, RESOLVED};

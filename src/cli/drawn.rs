@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::check::counted;
-use crate::explore::{Measure, Row, figure_columns, over_time, pooled};
-use crate::kernel::Span;
-use crate::report::{Plot, Plotted, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
-use crate::scenario::{closest, duration};
+use partita_check::counted;
+use partita_explore::{Measure, Row, figure_columns, over_time, pooled};
+use partita_kernel::Span;
+use partita_report::{Plot, Plotted, PointSummary, Study, SummarySubject, SweepPage, sweep_page};
+use partita_scenario::{closest, duration};
 
 use super::journal::JournalHeader;
 use super::many::by_point;

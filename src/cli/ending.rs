@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 /// The exit code of an interrupted command.
 pub(super) const INTERRUPTED: u8 = 130;

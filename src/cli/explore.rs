@@ -5,11 +5,11 @@ use std::sync::atomic::Ordering;
 
 use clap::Args;
 
-use crate::check::Verdict;
-use crate::explore::{Exhaustive, Exploration, Extent, FoundFailure};
-use crate::kernel::Span;
-use crate::report::{Caveats, exploration_document, exploration_story};
-use crate::scenario::{Registry, duration};
+use partita_check::Verdict;
+use partita_explore::{Exhaustive, Exploration, Extent, FoundFailure};
+use partita_kernel::Span;
+use partita_report::{Caveats, exploration_document, exploration_story};
+use partita_scenario::{Registry, duration};
 
 use super::ending::INTERRUPTED;
 use super::ending::interrupted;

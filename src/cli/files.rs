@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use clap::{Arg, Args};
 
-use crate::explore::origin::Origin;
-use crate::scenario::{Document, Problem, Registry, Scenario, pointer_of};
+use partita_explore::origin::Origin;
+use partita_scenario::{Document, Problem, Registry, Scenario, pointer_of};
 
 use super::courses;
 use super::ending::cancelled;
@@ -236,7 +236,7 @@ pub(super) fn source(name: &str) -> Result<Rc<[u8]>, CommandError> {
                 "error: there is no file or folder {name}; `partita list --topic {topic}` lists the bundled scenarios of that topic"
             )));
         }
-        let near = crate::scenario::closest(name, names);
+        let near = partita_scenario::closest(name, names);
         let hint = near.map_or("`partita list WORD` searches the bundled ones".to_owned(), |near| {
             format!("did you mean {near}?")
         });

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::explore::GridPoint;
-use crate::scenario::{Dimension, Grid, Problems, Registry, Scenario, check_pointer, pointer_of, range_values};
+use partita_explore::GridPoint;
+use partita_scenario::{Dimension, Grid, Problems, Registry, Scenario, check_pointer, pointer_of, range_values};
 
 use super::files::{self, ChangedFile};
 use super::output::CommandError;

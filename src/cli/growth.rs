@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::explore::{GridPoint, Row, Sweep};
-use crate::kernel::stable_hash_str;
-use crate::scenario::REVISION;
+use partita_explore::{GridPoint, Row, Sweep};
+use partita_kernel::stable_hash_str;
+use partita_scenario::REVISION;
 
 use super::journal::JournalHeader;
 use super::rows::Rows;

@@ -20,15 +20,15 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 use serde_json::{Value as Json, json};
 
-use crate::check::transactions::{Criterion, Level};
-use crate::check::{
-    self, AppendLog, Budget, Consistency, Consistent, Counter, FencedLock, GrowOnlySet, Guarantees, KeyValue,
+use partita_check::transactions::{Criterion, Level};
+use partita_check::{
+    AppendLog, Budget, Consistency, Consistent, Counter, FencedLock, GrowOnlySet, Guarantees, KeyValue,
     Linearizability, Model, MultiRegister, Prefix, QueueAnomaly, QueueModel, Refutation, Register,
 };
-use crate::host::Value;
-use crate::import::{self, Format, Imported, Nil, ObjectKind, Words};
-use crate::kernel::Gather;
-use crate::load::History;
+use partita_host::Value;
+use partita_import::{Format, Imported, Nil, ObjectKind, Words};
+use partita_kernel::Gather;
+use partita_load::History;
 
 use super::destinations::{self, Destination};
 use super::output::{CommandError, Output};
@@ -215,7 +215,7 @@ fn consistency(text: &str) -> Result<Consistency, String> {
     };
     Ok(match text.split_once('=') {
         Some(("k-atomic", versions)) => Consistency::KAtomic(number(versions)?),
-        Some(("delta-atomic", delay)) => Consistency::DeltaAtomic(crate::scenario::duration(delay)?),
+        Some(("delta-atomic", delay)) => Consistency::DeltaAtomic(partita_scenario::duration(delay)?),
         Some(_) => return Err("only k-atomic=K and delta-atomic=DURATION take a value".to_owned()),
         None => match text {
             "linearizable" => Consistency::Linearizable,
@@ -244,7 +244,7 @@ fn initial(text: &str) -> Result<String, String> {
 }
 
 fn duration(text: &str) -> Result<Duration, String> {
-    crate::scenario::duration(text).map(|span| Duration::from_nanos(span.as_nanos()))
+    partita_scenario::duration(text).map(|span| Duration::from_nanos(span.as_nanos()))
 }
 
 impl ModelName {
@@ -487,7 +487,7 @@ impl HistoryArguments {
             NilName::Value => Nil::Value,
             NilName::Unknown => Nil::Unknown,
         };
-        let read = import::read(&bytes, format, self.model.objects(), nil);
+        let read = partita_import::read(&bytes, format, self.model.objects(), nil);
         let mut imported = read.map_err(|error| {
             let right = if error.is_other { found::beside(path) } else { None };
             let hint =
@@ -563,7 +563,7 @@ impl HistoryArguments {
             (ObjectKind::Log, _) => of(&AppendLog, consistency, history, budget),
             (ObjectKind::Queue, _) => of(&QueueModel, consistency, history, budget),
             (ObjectKind::Lock, _) => of(&FencedLock, consistency, history, budget),
-            (ObjectKind::Mutex, _) => of(&check::Mutex, consistency, history, budget),
+            (ObjectKind::Mutex, _) => of(&partita_check::Mutex, consistency, history, budget),
             (ObjectKind::KeyValue, _) => {
                 let model = KeyValue::new(history, |number| imported.words.text(number));
                 of(&model, consistency, history, budget)
@@ -584,9 +584,9 @@ fn of<M: Model>(
     budget: Budget,
 ) -> (Consistent, Option<Prefix>) {
     if consistency == Consistency::Sequential {
-        return (check::sequential(model, history, budget).into(), None);
+        return (partita_check::sequential(model, history, budget).into(), None);
     }
-    let answer = check::linearizable(model, history, budget);
+    let answer = partita_check::linearizable(model, history, budget);
     let prefix = match &answer {
         Linearizability::Refuted { refutation, .. } => {
             let Refutation { linearized, state_after, stuck, .. } = refutation.as_ref().clone();

@@ -10,15 +10,15 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
-use crate::check::{Verdict, counted};
-use crate::explore::endless_code::note_refutation;
-use crate::explore::origin::{FoundBy, Origin};
-use crate::explore::{CorpusEntry, Hunt, Shrunk, recheck};
-use crate::kernel::Span;
-use crate::report::{
+use partita_check::{Verdict, counted};
+use partita_explore::endless_code::note_refutation;
+use partita_explore::origin::{FoundBy, Origin};
+use partita_explore::{CorpusEntry, Hunt, Shrunk, recheck};
+use partita_kernel::Span;
+use partita_report::{
     HuntReport, explanation_of_check, failed_story, integer, other_run_note, shell_word, shrunk_steps, wrap,
 };
-use crate::scenario::{Document, Registry, Run, RunError, RunOptions, SIMULATION_REVISION, Scenario};
+use partita_scenario::{Document, Registry, Run, RunError, RunOptions, SIMULATION_REVISION, Scenario};
 
 use super::backups;
 use super::destinations::{self, Destination};
@@ -209,7 +209,7 @@ fn hunt_design(
         )),
     };
 
-    match repeated.map(|(scenario, seed)| crate::explore::quietly(|| recheck(&scenario, seed, true))) {
+    match repeated.map(|(scenario, seed)| partita_explore::quietly(|| recheck(&scenario, seed, true))) {
         Some(Ok((mut run, Some((second, difference))))) => {
             run.verdict = Verdict::Nondeterministic;
             let runs = DivergentRuns {
@@ -337,7 +337,7 @@ fn keep(
     // The elections and messages of a story come from the trace.
     if catch.shrunk.is_none() {
         let options = RunOptions { seed: catch.original.seed, keep_trace: true };
-        let traced = crate::explore::quietly(|| scenario.run(options));
+        let traced = partita_explore::quietly(|| scenario.run(options));
         catch.original = traced.unwrap_or(catch.original);
     }
 

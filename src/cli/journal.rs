@@ -8,9 +8,9 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::explore::{Detail, Row};
-use crate::kernel::Span;
-use crate::scenario::{Covered, SIMULATION_REVISION};
+use partita_explore::{Detail, Row};
+use partita_kernel::Span;
+use partita_scenario::{Covered, SIMULATION_REVISION};
 
 use super::layout::{Layout, PARTIAL_ROWS, ROWS};
 use super::output::CommandError;

@@ -10,8 +10,8 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::explore::origin::checksum;
-use crate::explore::weaknesses::Question;
+use partita_advice::weaknesses::Question;
+use partita_explore::origin::checksum;
 
 pub(super) const MANIFEST: &str = "manifest.json";
 pub(super) const RESULTS: &str = "results.csv";

@@ -6,15 +6,15 @@ use std::fmt::Write as _;
 use clap::Args;
 use serde_json::{Map, Value};
 
-use crate::kernel::Gather;
-use crate::report::{columns, left_aligned, shell_word, wrap};
+use partita_kernel::Gather;
+use partita_report::{columns, left_aligned, shell_word, wrap};
 
 use super::output::{CommandError, Output};
 use super::{courses, files};
 use crate::course::CourseFile;
 use crate::course::lessons::{Course, Lesson, LessonExperiment, Route, Task};
 use crate::course::sandbox::Sandbox;
-use crate::scenario::Registry;
+use partita_scenario::Registry;
 
 /// Says where a teacher gets the course as screens.
 const PLAYGROUND: &str = "The playground shows the lessons in a browser, with nothing to install. In a checkout, src/playground/build writes it as one file, playground.html.";

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use clap::Args;
 
-use crate::fault::families_page;
-use crate::scenario::{Registry, chaos_page, closest, points_page};
+use partita_fault::families_page;
+use partita_scenario::{Registry, chaos_page, closest, points_page};
 
 use super::catalogue::{CatalogueTopic, catalogue_page, topics};
 use super::output::{CommandError, Output};

@@ -9,10 +9,10 @@ use std::time::Duration;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::explore::endless_code::note_refutation;
-use crate::explore::{Discord, Measure, Row, Sweep, SweepError};
-use crate::report::{omissions_sentence, shell_word, starvation_sentence};
-use crate::scenario::Scenario;
+use partita_explore::endless_code::note_refutation;
+use partita_explore::{Discord, Measure, Row, Sweep, SweepError};
+use partita_report::{omissions_sentence, shell_word, starvation_sentence};
+use partita_scenario::Scenario;
 
 use super::ending::interrupted;
 use super::nondeterminism::{self, DivergentRuns};

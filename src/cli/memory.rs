@@ -3,10 +3,10 @@
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::check::Verdict;
-use crate::explore::quietly;
-use crate::host::End;
-use crate::scenario::{Run, Scenario, WantedRecords};
+use partita_check::Verdict;
+use partita_explore::quietly;
+use partita_host::End;
+use partita_scenario::{Run, Scenario, WantedRecords};
 
 use super::ending::interrupted;
 use super::output::{CommandError, Output};

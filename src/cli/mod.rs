@@ -80,7 +80,7 @@ use clap::builder::{StringValueParser, TypedValueParser};
 use clap::error::{ContextKind, ContextValue};
 use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand};
 
-use crate::scenario::Registry;
+use partita_scenario::Registry;
 
 pub use diagnostics::render;
 use output::{CommandError, Output, StandardOutput, Terminal, wants_colours};
@@ -110,7 +110,7 @@ struct Arguments {
 
 /// Returns the text of `--version`. Builds with the same revision give every scenario and seed the same results.
 fn long_version() -> String {
-    format!("{} (simulation revision {})", env!("CARGO_PKG_VERSION"), crate::scenario::SIMULATION_REVISION)
+    format!("{} (simulation revision {})", env!("CARGO_PKG_VERSION"), partita_scenario::SIMULATION_REVISION)
 }
 
 #[derive(Subcommand)]

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::report::shell_word;
-use crate::scenario::closest;
+use partita_report::shell_word;
+use partita_scenario::closest;
 
 use super::files;
 use super::output::{CommandError, Output};

@@ -2,11 +2,11 @@
 
 use serde_json::json;
 
-use crate::check::Verdict;
-use crate::explore::{Difference, recheck, repeat_once};
-use crate::host::End;
-use crate::report::{TraceFile, causes_of_nondeterminism, difference, document, shell_word};
-use crate::scenario::{Run, Scenario};
+use partita_check::Verdict;
+use partita_explore::{Difference, recheck, repeat_once};
+use partita_host::End;
+use partita_report::{TraceFile, causes_of_nondeterminism, difference, document, shell_word};
+use partita_scenario::{Run, Scenario};
 
 use super::output::{CommandError, Output, OutputFormat};
 use super::timed::quietly;

@@ -6,9 +6,9 @@ use std::path::Path;
 
 use clap::ValueEnum;
 
-use crate::host::Ambient;
-use crate::report::visible;
-use crate::scenario::Problems;
+use partita_host::Ambient;
+use partita_report::visible;
+use partita_scenario::Problems;
 
 use super::diagnostics::{render, render_warnings};
 

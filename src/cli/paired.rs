@@ -8,13 +8,13 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::{Map, Value, json};
 
-use crate::check::{by_number, counted};
-use crate::explore::remedies::{Price, price_of};
-use crate::explore::{Detail, Failure, Paired, Row, Shard, Sweep};
-use crate::report::{
+use partita_advice::remedies::{Price, price_of};
+use partita_check::{by_number, counted};
+use partita_explore::{Detail, Failure, Paired, Row, Shard, Sweep};
+use partita_report::{
     Pair, Runs, add_price, paired_changed, paired_document, paired_table, point_name, price_words, results, wrap,
 };
-use crate::scenario::{Registry, Scenario};
+use partita_scenario::{Registry, Scenario};
 
 use super::ending::{INTERRUPTED, interrupted};
 use super::files;

@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
-use crate::explore::{GridPoint, Shard, Sweep};
-use crate::scenario::Registry;
+use partita_explore::{GridPoint, Shard, Sweep};
+use partita_scenario::Registry;
 
 use super::backups;
 use super::files;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::{Map, Value};
 
-use crate::scenario::{Registry, Run, Scenario};
+use partita_scenario::{Registry, Run, Scenario};
 
 use super::output::CommandError;
 
@@ -16,7 +16,7 @@ pub(super) fn allow(folder: &str, registry: &Registry) -> Result<Registry, Comma
             "error: --programs {folder}: there is no such folder; it needs a subfolder of scripts for each program"
         )));
     }
-    Ok(crate::process::Processes::in_folder(folder).register(registry.clone()))
+    Ok(partita_process::Processes::in_folder(folder).register(registry.clone()))
 }
 
 #[cfg(not(all(target_os = "linux", target_arch = "x86_64")))]

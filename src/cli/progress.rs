@@ -6,9 +6,9 @@ use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit};
-use crate::kernel::{Span, Time};
-use crate::scenario::{Registry, Run, Scenario, WantedRecords};
+use partita_explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit};
+use partita_kernel::{Span, Time};
+use partita_scenario::{Registry, Run, Scenario, WantedRecords};
 
 use super::ending::{end_at_next_interrupt, wait_at_next_interrupt};
 use super::output::CommandError;
@@ -52,10 +52,10 @@ pub(super) fn watched_search(
     };
     let repeat = |scenario: Scenario| scenario.cancelled_by(interrupt).measure(run.seed);
     let explained = with_bar(limit.runs as u64, progress, || {
-        while crate::explore::quietly(|| search.advance(registry, repeat)) {
+        while partita_explore::quietly(|| search.advance(registry, repeat)) {
             repeats.store(search.repeats(), Ordering::Relaxed);
         }
-        crate::explore::quietly(|| search.explain_again(scenario.clone().cancelled_by(interrupt), run.seed))
+        partita_explore::quietly(|| search.explain_again(scenario.clone().cancelled_by(interrupt), run.seed))
     });
     end_at_next_interrupt();
     (search.results(), explained)

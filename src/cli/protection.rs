@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde::de::IgnoredAny;
 
-use crate::explore::CorpusEntry;
+use partita_explore::CorpusEntry;
 
 use super::inputs::{self, LARGEST_FILE, STDIN};
 use super::layout::{self, Layout};

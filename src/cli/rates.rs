@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::kernel::{NotText, Span, decode};
-use crate::scenario::{duration, per_second};
+use partita_kernel::{NotText, Span, decode};
+use partita_scenario::{duration, per_second};
 
 const MOST_ROWS: usize = 200_000;
 

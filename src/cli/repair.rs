@@ -7,8 +7,8 @@ use serde_json::Value;
 use crate::course::bases;
 use crate::course::edits::text::rewritten;
 use crate::course::edits::{is_reviewed_design, references, repaired_forms, standalone_form};
-use crate::explore::remedies::design::RepairedDesign;
-use crate::scenario::{Document, ExpectedVerdict, Registry, Scenario};
+use partita_advice::remedies::design::RepairedDesign;
+use partita_scenario::{Document, ExpectedVerdict, Registry, Scenario};
 
 use super::destinations::Destination;
 use super::files::{self, ChangedFile};

@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::Path;
 
-use crate::explore::GridPoint;
+use partita_explore::GridPoint;
 
 use super::layout::{first_value, scenario_of_point};
 use super::output::CommandError;

@@ -11,7 +11,7 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use crate::explore::origin::{Origin, checksum};
+use partita_explore::origin::{Origin, checksum};
 
 use super::backups;
 use super::inputs;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::explore::Row;
+use partita_explore::Row;
 
 /// Rows by their place in the sweep.
 pub(super) type Rows = BTreeMap<u64, Row>;

@@ -7,16 +7,16 @@ use std::time::Duration;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::{Verdict, counted};
-use crate::explore::endless_code::note_refutation;
-use crate::explore::origin::checksum;
-use crate::explore::{Detail, Row, check_determinism};
-use crate::kernel::Time;
-use crate::report::{
+use partita_check::{Verdict, counted};
+use partita_explore::endless_code::note_refutation;
+use partita_explore::origin::checksum;
+use partita_explore::{Detail, Row, check_determinism};
+use partita_kernel::Time;
+use partita_report::{
     Audience, Runs, Side, TraceFile, TraceForm, details_with_needed, document, history_edn, history_edn_of,
     history_lines, history_lines_of, opening, outcome_with_needed, page, results, trace_file,
 };
-use crate::scenario::{Registry, Run, SIMULATION_REVISION, Scenario, WantedRecords, scripted};
+use partita_scenario::{Registry, Run, SIMULATION_REVISION, Scenario, WantedRecords, scripted};
 
 use super::compare;
 use super::destinations::{self, Destination};

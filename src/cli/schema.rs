@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-use crate::scenario::{Registry, Scenario, reference_page};
+use partita_scenario::{Registry, Scenario, reference_page};
 
 use super::output::{CommandError, Output};
 

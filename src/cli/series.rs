@@ -1,7 +1,7 @@
 //! The width of the buckets in the time series of a sweep, and the limits on their number.
 
-use crate::kernel::Span;
-use crate::scenario::duration;
+use partita_kernel::Span;
+use partita_scenario::duration;
 
 use super::output::CommandError;
 

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::check::{Verdict, counted};
-use crate::explore::{Shard, SweepError};
-use crate::scenario::Registry;
+use partita_check::{Verdict, counted};
+use partita_explore::{Shard, SweepError};
+use partita_scenario::Registry;
 
 use super::ending::INTERRUPTED;
 use super::journal::{self, Journal, JournalHeader};

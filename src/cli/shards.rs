@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 
 use serde_json::json;
 
-use crate::check::{Verdict, by_number, counted};
-use crate::explore::Row;
-use crate::report::integer;
+use partita_check::{Verdict, by_number, counted};
+use partita_explore::Row;
+use partita_report::integer;
 
 use super::journal::{self, JournalHeader, StoredJournal};
 use super::nondeterminism;
@@ -130,7 +130,7 @@ fn merged_revision(journals: &[StoredJournal]) -> (Option<u32>, Vec<StoredJourna
     if revisions.all(|revision| revision == first) {
         (first, Vec::new())
     } else {
-        (Some(crate::scenario::SIMULATION_REVISION), journals.to_vec())
+        (Some(partita_scenario::SIMULATION_REVISION), journals.to_vec())
     }
 }
 

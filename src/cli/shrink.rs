@@ -11,12 +11,12 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::{Value, json};
 
-use crate::check::{Verdict, by_number, counted};
-use crate::explore::origin::Origin;
-use crate::explore::{self, FailureGroup, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
-use crate::kernel::Span;
-use crate::report::{integer, other_run_note, shell_word, shrunk_story};
-use crate::scenario::{Registry, Run, RunError, Scenario};
+use partita_check::{Verdict, by_number, counted};
+use partita_explore::origin::Origin;
+use partita_explore::{FailureGroup, ShrinkError, Shrinking, Shrunk, Size, Summary, Sweep};
+use partita_kernel::Span;
+use partita_report::{integer, other_run_note, shell_word, shrunk_story};
+use partita_scenario::{Registry, Run, RunError, Scenario};
 
 use super::backups;
 use super::destinations::Destination;
@@ -75,7 +75,7 @@ fn budget(text: &str) -> Result<ShrinkLimits, String> {
 }
 
 pub(super) fn duration(text: &str) -> Result<Span, String> {
-    crate::scenario::duration(text).map_err(|error| error.to_string())
+    partita_scenario::duration(text).map_err(|error| error.to_string())
 }
 
 /// The time between two lines of progress outside a terminal.
@@ -102,7 +102,7 @@ pub(super) fn run(
     let judge = |run: &Run| {
         let is_inconclusive = run.verdict == Verdict::Inconclusive && !arguments.inconclusive;
         is_untested.set(is_inconclusive);
-        explore::Failure::of_run(run).filter(|_| !is_inconclusive)
+        partita_explore::Failure::of_run(run).filter(|_| !is_inconclusive)
     };
     let progress = Progress::new(&scenario, limit.is_none().then_some(runs));
     let watch = |runs, size| progress.show(runs, size);
@@ -217,7 +217,7 @@ pub(super) fn lowest_of_groups(
                 continue;
             }
             let seed = group.lowest_seed;
-            let explore::Failure { class, anomaly, .. } = &group.failure;
+            let partita_explore::Failure { class, anomaly, .. } = &group.failure;
             let check = group.failure.name();
             let kind = anomaly.as_ref().map_or_else(String::new, |anomaly| format!("-{anomaly}"));
             let name = format!("point-{number}-{check}-{class}{kind}-seed-{seed}.json");

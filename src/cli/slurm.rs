@@ -14,8 +14,8 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::kernel::stable_hash_str;
-use crate::report::shell_word;
+use partita_kernel::stable_hash_str;
+use partita_report::shell_word;
 
 use super::ending::{interrupted, pause};
 use super::many;

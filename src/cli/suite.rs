@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::scenario::Registry;
+use partita_scenario::Registry;
 
 use super::destinations::Destination;
 use super::discovery;
@@ -67,7 +67,7 @@ pub(super) fn suite(
         width: output.width,
     };
     let is_human = arguments.format == OutputFormat::Human;
-    let widest = names.iter().map(|name| crate::report::columns(name)).max().unwrap_or_default();
+    let widest = names.iter().map(|name| partita_report::columns(name)).max().unwrap_or_default();
     let cases = runs::run_all(&names, &scenarios, &settings, |case| {
         if is_human {
             output.say(&summary::line(case, widest));

@@ -8,11 +8,11 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use serde_json::json;
 
-use crate::check::{Verdict, by_number, counted};
-use crate::explore::{Detail, GridPoint, Plateau, Shard, Sweep, rate};
-use crate::kernel::{Gather, Span};
-use crate::report::{SummarySubject, coverage_story, sweep_document, sweep_text};
-use crate::scenario::{Covered, Registry};
+use partita_check::{Verdict, by_number, counted};
+use partita_explore::{Detail, GridPoint, Plateau, Shard, Sweep, rate};
+use partita_kernel::{Gather, Span};
+use partita_report::{SummarySubject, coverage_story, sweep_document, sweep_text};
+use partita_scenario::{Covered, Registry};
 
 use super::cluster::ClusterOptions;
 use super::corpus;
@@ -359,7 +359,7 @@ fn header(arguments: &SweepArguments, sweep: &Sweep, changes: Vec<String>, plott
     JournalHeader {
         version: JournalHeader::VERSION,
         partita: env!("CARGO_PKG_VERSION").to_owned(),
-        revision: Some(crate::scenario::SIMULATION_REVISION),
+        revision: Some(partita_scenario::SIMULATION_REVISION),
         scenario: arguments.scenario.clone(),
         changes,
         scenario_hash: growth::scenario_hash(sweep.points.iter()),

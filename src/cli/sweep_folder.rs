@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use crate::check::{by_number, counted};
-use crate::report::SummarySubject;
+use partita_check::{by_number, counted};
+use partita_report::SummarySubject;
 
 use super::drawn;
 use super::journal::{self, JournalHeader};

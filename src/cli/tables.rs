@@ -2,10 +2,10 @@
 
 use serde_json::json;
 
-use crate::explore::origin::checksum;
-use crate::explore::{Coverage, Row, Summary, histogram_log, pooled};
-use crate::kernel::{Span, stable_hash_str};
-use crate::report::{
+use partita_explore::origin::checksum;
+use partita_explore::{Coverage, Row, Summary, histogram_log, pooled};
+use partita_kernel::{Span, stable_hash_str};
+use partita_report::{
     PointSummary, Runs, SummarySubject, figures_table, integer, requests, results, series, sweep_document,
 };
 

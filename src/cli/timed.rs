@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::scenario::RunError;
+use partita_scenario::RunError;
 
 use super::output::CommandError;
 
@@ -14,7 +14,7 @@ use super::output::CommandError;
 )]
 pub(super) fn quietly<T>(run: impl FnOnce() -> Result<T, RunError>) -> Result<(T, Duration), CommandError> {
     let start = std::time::Instant::now();
-    let result = crate::explore::quietly(run);
+    let result = partita_explore::quietly(run);
     let elapsed = start.elapsed();
     match result {
         Ok(value) => Ok((value, elapsed)),

@@ -6,14 +6,14 @@ use std::path::PathBuf;
 
 use clap::Args;
 
-use crate::check::{Verdict, counted};
-use crate::explore::{
+use partita_check::{Verdict, counted};
+use partita_explore::{
     Detail, Endurance, GridPoint, Row, Scale, Search, SequentialTest, Shard, Sweep, TestedPoint, ToleranceResult,
     Trial,
 };
-use crate::kernel::Arrange;
-use crate::report::{SummarySubject, tolerance_document, tolerance_story, tolerance_table};
-use crate::scenario::{Registry, Scenario, check_pointer};
+use partita_kernel::Arrange;
+use partita_report::{SummarySubject, tolerance_document, tolerance_story, tolerance_table};
+use partita_scenario::{Registry, Scenario, check_pointer};
 
 use super::ending::INTERRUPTED;
 use super::files::ChangedFile;
@@ -187,7 +187,7 @@ enum Tried {
     /// The runs that decided the point, and the decision.
     Decided(Rows, Endurance),
     Interrupted,
-    Stopped(crate::explore::SweepError),
+    Stopped(partita_explore::SweepError),
 }
 
 /// Runs successive seeds with a value until the sequential test decides. Later runs are dropped, so the outcome does not depend
@@ -248,7 +248,7 @@ fn scenario_at(
     pointer: &str,
     value: &str,
 ) -> Result<Scenario, CommandError> {
-    let set = [(crate::scenario::pointer_of(pointer), value.to_owned())];
+    let set = [(partita_scenario::pointer_of(pointer), value.to_owned())];
     file.read(registry, file.document.clone(), &set).map(|(_, scenario)| scenario)
 }
 

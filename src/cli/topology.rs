@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use clap::{Args, ValueEnum};
 use serde_json::{Value as Json, json};
 
-use crate::check::{Figure, Quantity, Subject};
-use crate::scenario::{Connection, Registry, RunOptions, Scenario, SinglePoint, Topology};
+use partita_check::{Figure, Quantity, Subject};
+use partita_scenario::{Connection, Registry, RunOptions, Scenario, SinglePoint, Topology};
 
 use super::files;
 use super::output::{CommandError, Output};
@@ -190,7 +190,7 @@ fn human(topology: &Topology, expected: &Shares, measured: &Shares) -> String {
 }
 
 fn document(topology: &Topology, expected: &Shares, measured: &Shares) -> Json {
-    let nanos = |span: Option<crate::kernel::Span>| span.map(crate::kernel::Span::as_nanos);
+    let nanos = |span: Option<partita_kernel::Span>| span.map(partita_kernel::Span::as_nanos);
     let members: Vec<Json> = topology
         .members
         .iter()

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 
-use crate::kernel::Time;
-use crate::report::request_id;
-use crate::report::{Selection, TraceFile, TraceForm, why};
-use crate::scenario::duration;
+use partita_kernel::Time;
+use partita_report::request_id;
+use partita_report::{Selection, TraceFile, TraceForm, why};
+use partita_scenario::duration;
 
 use super::inputs;
 use super::output::{CommandError, Output};

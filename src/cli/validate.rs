@@ -3,8 +3,8 @@
 use clap::Args;
 
 use crate::course::CourseFile;
-use crate::explore::quietly;
-use crate::scenario::{Document, Problems, Registry, Scenario};
+use partita_explore::quietly;
+use partita_scenario::{Document, Problems, Registry, Scenario};
 
 use super::courses;
 use super::discovery;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::explore::{Row, Sweep};
-use crate::scenario::RunOptions;
+use partita_explore::{Row, Sweep};
+use partita_scenario::RunOptions;
 
 use super::journal::JournalHeader;
 use super::many;

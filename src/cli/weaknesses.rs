@@ -7,12 +7,12 @@ use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 use serde_json::json;
 
-use crate::explore::Pool;
-use crate::explore::remedies::Avoided;
-use crate::explore::remedies::design::{DesignRepair, RepairProgress, RepairStage, RepairedDesign};
-use crate::explore::weaknesses::{DEFAULT_EVENTS, Progress, Review, WeaknessSearch};
-use crate::report::{Audience, RepairHistory, RepairReport, ReviewText, finding_file, review_document, review_page};
-use crate::scenario::{Document, Registry, Scenario, closest};
+use partita_advice::remedies::Avoided;
+use partita_advice::remedies::design::{DesignRepair, RepairProgress, RepairStage, RepairedDesign};
+use partita_advice::weaknesses::{DEFAULT_EVENTS, Progress, Review, WeaknessSearch};
+use partita_explore::Pool;
+use partita_report::{Audience, RepairHistory, RepairReport, ReviewText, finding_file, review_document, review_page};
+use partita_scenario::{Document, Registry, Scenario, closest};
 
 use super::destinations::{self, Destination};
 use super::ending::{INTERRUPTED, interrupted};

@@ -6,16 +6,16 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressStyle};
 
-use crate::check::counted;
-use crate::explore::Pool;
-use crate::explore::needed_faults::NeededFaults;
-use crate::explore::origin::{FoundBy, Origin};
-use crate::explore::remedies::repair::KeptFile;
-use crate::explore::remedies::{
+use partita_advice::remedies::repair::KeptFile;
+use partita_advice::remedies::{
     Advice, Avoided, FailingFile, FollowedDesign, Inquirer, Inquiry, Judge, SearchBudget,
 };
-use crate::report::{Audience, GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
-use crate::scenario::{Document, Registry, Run, Scenario, WantedRecords};
+use partita_check::counted;
+use partita_explore::Pool;
+use partita_explore::needed_faults::NeededFaults;
+use partita_explore::origin::{FoundBy, Origin};
+use partita_report::{Audience, GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
+use partita_scenario::{Document, Registry, Run, Scenario, WantedRecords};
 
 use super::design;
 use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};

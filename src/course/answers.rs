@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
 
-use crate::check::{Check, Class, Verdict};
-use crate::scenario::{Control, Document, Problem, Problems, Run, RunOptions, Scenario};
+use partita_check::{Class, Verdict};
+use partita_scenario::{Check, Control, Document, Problem, Problems, Run, RunOptions, Scenario};
 
 use super::CourseFile;
 use super::lessons::{Goal, LessonExperiment, Task};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::scenario::{Document, Problems, closest};
+use partita_scenario::{Document, Problems, closest};
 
 use super::bundled;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value};
 
-use crate::scenario::{Document, Place, Problem, Problems, Provenance, Registry, Scenario, escaped};
+use partita_scenario::{Document, Place, Problem, Problems, Provenance, Registry, Scenario, escaped};
 
 use super::bundled::SCENARIOS;
 use super::format;

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::scenario::input::{
+use partita_scenario::input::{
     Fields, Shape, anything, boolean, by_pointer, count, duration, list, map, name, non_empty_list, number, object,
     one_of, text, titled,
 };

@@ -6,7 +6,7 @@ use serde_json::{Map, Value, json};
 use super::bundled::find;
 use super::measure::Measure;
 use super::sandbox::Sandbox;
-use crate::scenario::{Document, Provenance};
+use partita_scenario::{Document, Provenance};
 
 /// The text of our own course.
 pub(super) const WORKSHOP: &str = include_str!("workshop.json");

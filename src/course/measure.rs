@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::{Quantity, Verdict, finding};
-use crate::host::{Key, Request, Value};
-use crate::kernel::{Span, Time};
-use crate::load::{Operation, Outcome};
-use crate::report::{figure_label, stale_reads_of};
-use crate::scenario::{Run, Scenario};
+use partita_check::{Quantity, Verdict, finding};
+use partita_host::{Key, Request, Value};
+use partita_kernel::{Span, Time};
+use partita_load::{Operation, Outcome};
+use partita_report::{figure_label, stale_reads_of};
+use partita_scenario::{Run, Scenario};
 
 /// The values of the field `of`. Only `seeds` is about more than one run.
 pub(super) const KINDS: [&str; 15] = [

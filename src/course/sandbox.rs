@@ -10,10 +10,10 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use crate::host::{self, Request};
-use crate::load::Outcome;
-use crate::report::stale_reads_of;
-use crate::scenario::{Document, Place, Problem, Problems, Registry, Run, Scenario};
+use partita_host::Request;
+use partita_load::Outcome;
+use partita_report::stale_reads_of;
+use partita_scenario::{Document, Place, Problem, Problems, Registry, Run, Scenario};
 
 /// A page has the messages of every operation only in a small run.
 pub(crate) const MOST_ACTIONS: usize = 20;
@@ -91,7 +91,7 @@ pub(crate) struct Turn {
     ends: Option<Ending>,
     /// The value that it wrote or read.
     #[serde(skip)]
-    value: Option<host::Value>,
+    value: Option<partita_host::Value>,
 }
 
 impl Action {

@@ -122,11 +122,11 @@ impl Hunt {
                 && (self.checks.is_empty() || self.exposure.faults == 0)
     }
 
-    pub(crate) const fn is_decided(&self) -> bool {
+    pub const fn is_decided(&self) -> bool {
         self.found.is_some() || self.is_hopeless()
     }
 
-    pub(crate) fn of(run: &Run) -> Self {
+    pub fn of(run: &Run) -> Self {
         let failure = Self::failure_of(run);
         let is_inconclusive = failure.is_none() && run.verdict != Verdict::Holds;
         let is_partial = run.verdict == Verdict::Holds && run.checks_with_decisive_omissions().next().is_some();
@@ -148,7 +148,7 @@ impl Hunt {
         }
     }
 
-    pub(crate) fn merge(&mut self, next: Self) {
+    pub fn merge(&mut self, next: Self) {
         self.runs += next.runs;
         self.events += next.events;
         self.inconclusive += next.inconclusive;

@@ -264,7 +264,7 @@ impl Target {
 }
 
 /// Returns the distance between the measured value of a finding and its limit, which is zero if it has none.
-pub(crate) fn excess(finding: &Finding) -> Option<f64> {
+pub fn excess(finding: &Finding) -> Option<f64> {
     let number = |measure| match measure {
         Measure::Count(count) => count as f64,
         Measure::Share(share) => share as f64 / 1e9,

@@ -76,7 +76,7 @@ impl<'a> Pool<'a> {
 
     /// As [`Self::run_in_order`], for the trials of a search, which may have no result. A trial that panics outside its nodes has none
     /// either, so that one bad candidate does not end the search. The caller has to report such [panics](Self::into_panics).
-    pub(crate) fn try_in_order<J: Send, R: Send>(
+    pub fn try_in_order<J: Send, R: Send>(
         &self,
         jobs: impl Iterator<Item = J> + Send,
         work: impl Fn(J) -> Option<R> + Sync,
@@ -86,7 +86,7 @@ impl<'a> Pool<'a> {
     }
 
     /// Makes one trial on the calling thread, unless the pool is cancelled.
-    pub(crate) fn try_here<R>(&self, work: impl FnOnce() -> Option<R>) -> Option<R> {
+    pub fn try_here<R>(&self, work: impl FnOnce() -> Option<R>) -> Option<R> {
         if self.is_cancelled() { None } else { self.noting_panic(caught(work)) }
     }
 

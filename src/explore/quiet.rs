@@ -43,7 +43,7 @@ pub fn quietly<T>(act: impl FnOnce() -> T) -> T {
 }
 
 /// Calls `act`, and returns the message of a panic that escapes from it.
-pub(crate) fn caught<T>(act: impl FnOnce() -> T) -> Result<T, String> {
+pub fn caught<T>(act: impl FnOnce() -> T) -> Result<T, String> {
     catch_unwind(AssertUnwindSafe(act)).map_err(|panic| panic_message(&*panic).to_owned())
 }
 

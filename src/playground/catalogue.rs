@@ -4,8 +4,8 @@ use serde_json::{Value, json};
 
 use crate::course::bundled::{Bundled, SCENARIOS};
 use crate::course::lessons::{Course, Lesson, LessonExperiment};
-use crate::host::{Key, Request, Value as ObjectValue};
-use crate::scenario::{Registry, Scenario};
+use partita_host::{Key, Request, Value as ObjectValue};
+use partita_scenario::{Registry, Scenario};
 
 pub(super) fn catalogue(registry: &Registry) -> Value {
     let course = Course::workshop();

@@ -17,7 +17,7 @@ use std::cell::Cell;
 
 use serde_json::{Value, json};
 
-use crate::scenario::Registry;
+use partita_scenario::Registry;
 
 use request::PageRequest;
 

@@ -4,12 +4,12 @@ use std::cell::{Cell, RefCell};
 
 use serde_json::{Value, json};
 
-use crate::explore::Pool;
-use crate::explore::needed_faults::NeededFaults;
-use crate::explore::origin::Origin;
-use crate::explore::remedies::{FailingFile, FollowedDesign, Inquirer, Inquiry, Redesign, Remedies, SearchBudget};
-use crate::report::remedies_document;
-use crate::scenario::{Document, Problems, Registry, Run, RunOptions, Scenario};
+use partita_advice::remedies::{FailingFile, FollowedDesign, Inquirer, Inquiry, Redesign, Remedies, SearchBudget};
+use partita_explore::Pool;
+use partita_explore::needed_faults::NeededFaults;
+use partita_explore::origin::Origin;
+use partita_report::remedies_document;
+use partita_scenario::{Document, Problems, Registry, Run, RunOptions, Scenario};
 
 use super::request::EditorText;
 use super::runs::simulate;

@@ -6,11 +6,11 @@ use serde_json::{Value, json};
 
 use crate::course::edits::text::rewritten;
 use crate::course::edits::{is_reviewed_design, repaired_forms, standalone_form};
-use crate::explore::Pool;
-use crate::explore::remedies::design::{DesignRepair, RepairProgress, RepairStage, with_changed_design};
-use crate::explore::weaknesses::{DEFAULT_EVENTS, Progress, WeaknessSearch};
-use crate::report::{labelled_repair_document, labelled_review_document};
-use crate::scenario::{Problems, Registry};
+use partita_advice::remedies::design::{DesignRepair, RepairProgress, RepairStage, with_changed_design};
+use partita_advice::weaknesses::{DEFAULT_EVENTS, Progress, WeaknessSearch};
+use partita_explore::Pool;
+use partita_report::{labelled_repair_document, labelled_review_document};
+use partita_scenario::{Problems, Registry};
 
 use super::request::EditorText;
 use super::runs;

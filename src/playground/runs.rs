@@ -2,14 +2,16 @@
 
 use serde_json::{Value, json};
 
-use crate::check::{Check, Verdict};
 use crate::course::measure::Measure;
-use crate::explore::origin::{FoundBy, Origin};
-use crate::explore::{
+use partita_check::Verdict;
+use partita_explore::origin::{FoundBy, Origin};
+use partita_explore::{
     Detail, Estimate, Failure, FailureGroup, Hunt, IrrelevantPart, Row, ShrinkError, Shrinking, Shrunk, Size, Summary,
 };
-use crate::report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
-use crate::scenario::{Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting};
+use partita_report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
+use partita_scenario::{
+    Check, Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting,
+};
 
 use super::IS_SIMULATING;
 use super::request::EditorText;
@@ -125,7 +127,7 @@ pub(super) fn hunt(
     let (document, scenario) = of.scenario(registry)?;
     let scenario = scenario.under_deep_search(registry);
     if scenario.has_nothing_to_hunt() {
-        return Ok(json!({ "runs": 0, "doubt": crate::scenario::Scenario::NOTHING_TO_HUNT, "lines": [] }));
+        return Ok(json!({ "runs": 0, "doubt": partita_scenario::Scenario::NOTHING_TO_HUNT, "lines": [] }));
     }
 
     let mut hunt = Hunt::default();

@@ -3,8 +3,8 @@
 use serde_json::{Value, json};
 
 use crate::course::sandbox::{Action, MOST_ACTIONS, Sandbox, turns};
-use crate::report::{Side, page_document};
-use crate::scenario::{Problems, Registry, RunOptions};
+use partita_report::{Side, page_document};
+use partita_scenario::{Problems, Registry, RunOptions};
 
 use super::runs::simulate;
 

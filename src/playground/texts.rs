@@ -7,7 +7,9 @@ use serde_json::{Value, json};
 use crate::course::CourseFile;
 use crate::course::bases::with_bundled_base;
 use crate::course::bundled::find;
-use crate::scenario::{Document, Place, Problem, Problems, Registry, RunError, Scenario, Source, TreeValue, escaped};
+use partita_scenario::{
+    Document, Place, Problem, Problems, Registry, RunError, Scenario, Source, TreeValue, escaped,
+};
 
 use super::request::{EditorText, TextChange};
 

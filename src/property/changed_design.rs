@@ -1,7 +1,7 @@
 //! The replay of a kept failure after its design has changed. The kept file has the old settings, and would fail for ever.
 
-use crate::explore::origin::{FoundBy, Origin};
-use crate::scenario::{Document, Registry, Scenario, WholeFailure};
+use partita_explore::origin::{FoundBy, Origin};
+use partita_scenario::{Document, Registry, Scenario, WholeFailure};
 
 use super::runs::traced;
 

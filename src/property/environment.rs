@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::kernel::stable_hash_str;
+use partita_kernel::stable_hash_str;
 
 /// The settings read from environment variables.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

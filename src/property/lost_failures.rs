@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use crate::explore::origin::Origin;
-use crate::scenario::{Document, ForeignFailure, stamp};
+use partita_explore::origin::Origin;
+use partita_scenario::{Document, ForeignFailure, stamp};
 
 use super::environment::Environment;
 use super::regressions::write_whole;

@@ -40,14 +40,14 @@ mod tests;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use crate::check::{Verdict, counted};
 use crate::course::bases::with_bases;
-use crate::explore::origin::{FoundBy, Origin};
-use crate::explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
-use crate::report::{
+use partita_check::{Verdict, counted};
+use partita_explore::origin::{FoundBy, Origin};
+use partita_explore::{Failure, Hunt, ShrinkError, Shrinking, quietly};
+use partita_report::{
     Caveats, HuntReport, TraceFile, TraceForm, failed_story, other_run_note, shell_word, shrunk_steps, shrunk_story,
 };
-use crate::scenario::{Document, Provenance, Registry, Run, Scenario};
+use partita_scenario::{Document, Provenance, Registry, Run, Scenario};
 
 use changed_design::TestedFile;
 use environment::Environment;
@@ -219,7 +219,7 @@ impl Property {
         property: impl Fn(&Run) -> Result<(), String>,
     ) {
         let outcome = Environment::of_process().and_then(|environment| {
-            let first = crate::kernel::stable_hash_str(&self.name()?);
+            let first = partita_kernel::stable_hash_str(&self.name()?);
             let mut probed = scenarios::ProbedScenarios::new();
             let cases = environment.seeds(first, self.cases).map(|seed| {
                 let scenario = scenarios::drawn(&scenarios, seed, &self.registry, &mut probed)?;

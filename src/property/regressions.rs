@@ -8,7 +8,7 @@ use std::{fs, io};
 use serde_json::Value;
 use tempfile::NamedTempFile;
 
-use crate::kernel::Arrange;
+use partita_kernel::Arrange;
 
 /// The kept failures of one test.
 pub(super) struct Regressions {

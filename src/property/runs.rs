@@ -1,9 +1,9 @@
 //! The single runs of a property test. Each error is the complete message of the failed test.
 
-use crate::explore::{quietly, recheck};
-use crate::host::End;
-use crate::report::{TraceFile, causes_of_nondeterminism, difference, failed_story};
-use crate::scenario::{Run, RunError, RunOptions, Scenario};
+use partita_explore::{quietly, recheck};
+use partita_host::End;
+use partita_report::{TraceFile, causes_of_nondeterminism, difference, failed_story};
+use partita_scenario::{Run, RunError, RunOptions, Scenario};
 
 /// Repeats a run with its trace, without printing its panics again.
 pub(super) fn traced(scenario: &Scenario, seed: u64) -> Result<Run, String> {

@@ -7,8 +7,8 @@ use proptest::strategy::{NewTree, NoShrink, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use serde_json::{Map, Value, json};
 
-use crate::kernel::{Draw, SplitMix64};
-use crate::scenario::{Document, Registry, Scenario, is_fault};
+use partita_kernel::{Draw, SplitMix64};
+use partita_scenario::{Document, Registry, Scenario, is_fault};
 
 /// Returns a strategy for scenarios with random load and faults on the given services. By default, one or two clients read and
 /// write a few keys, and up to three faults hit replicas and links. Most scenarios give their clients a driver, and half of them

@@ -179,7 +179,7 @@ fn a_kept_failure_that_no_longer_fails_has_passed_unless_its_run_stops_early() {
     let (property, environment) = (Property::new(Registry::standard()), Environment::default());
     let warnings = |text: &str| {
         let regressions = Regressions::new(kept.clone(), "tester");
-        let stamped = text.replacen('{', &format!(r#"{{ "revision": {},"#, crate::scenario::SIMULATION_REVISION), 1);
+        let stamped = text.replacen('{', &format!(r#"{{ "revision": {},"#, partita_scenario::SIMULATION_REVISION), 1);
         regressions.keep(7, &stamped).expect("it is kept");
         Tester { regressions: Some(regressions), ..tester(&property, &environment) }.replay().expect("no failure")
     };
@@ -357,8 +357,8 @@ mod random {
     use serde_json::json;
 
     use super::*;
-    use crate::explore::Row;
     use crate::property::scenarios::drawn;
+    use partita_explore::Row;
 
     fn single(sync: &str) -> AnyScenario {
         any_scenario()
@@ -421,7 +421,7 @@ mod random {
             let strategy = any_scenario().service("store", json!({ "majority_register": { "replicas": 3 } }));
             let strategy = strategy.milliseconds(milliseconds).faults(1..=3, AnyScenario::FAMILIES);
             for test in 0..10 {
-                let first = crate::kernel::stable_hash_str(&format!("tests::number_{test}"));
+                let first = partita_kernel::stable_hash_str(&format!("tests::number_{test}"));
                 for seed in (0..20).map(|place| first.wrapping_add(place)) {
                     let drawn = drawn(&strategy, seed, &Registry::standard(), &mut Vec::new());
                     assert!(drawn.is_ok(), "{milliseconds}ms, seed {seed}: {}", drawn.err().unwrap_or_default());
@@ -441,8 +441,8 @@ mod random {
                 let again = drawn(&strategy, seed, &Registry::standard(), &mut Vec::new()).expect("it is right");
                 assert_eq!(scenario.resolved, again.resolved);
                 assert!(scenario.resolved["faults"].to_string().contains(family));
-                let run = scenario.run(crate::scenario::RunOptions { seed, keep_trace: false }).expect("a run");
-                assert!(Row::new(0, 0, &run, crate::explore::Detail::default()).invoked > 0);
+                let run = scenario.run(partita_scenario::RunOptions { seed, keep_trace: false }).expect("a run");
+                assert!(Row::new(0, 0, &run, partita_explore::Detail::default()).invoked > 0);
             }
         }
     }

@@ -4,8 +4,8 @@ use std::path::Path;
 
 use textwrap::{Options, WordSeparator, WordSplitter, WrapAlgorithm};
 
-use crate::check::Verdict;
-use crate::scenario::{Run, Scenario};
+use partita_check::Verdict;
+use partita_scenario::{Run, Scenario};
 
 use super::visible::Paint;
 
@@ -87,7 +87,7 @@ pub(super) fn output_file(stem: &str, label: &str, extension: &str) -> String {
 }
 
 /// Quotes a word of a suggested command for the shells of this platform, unless it needs no quotes.
-pub(crate) fn shell_word(word: &str) -> String {
+pub fn shell_word(word: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-_./=:,@%+".contains(c);
     if !word.is_empty() && word.chars().all(is_plain) {
         return word.to_owned();
@@ -108,7 +108,7 @@ fn quoted_for_windows(word: &str) -> String {
 }
 
 /// Writes prose in lines of at most `width` columns, each after `indent`.
-pub(crate) fn wrap(text: &mut String, prose: &str, indent: &str, width: usize) {
+pub fn wrap(text: &mut String, prose: &str, indent: &str, width: usize) {
     let words: Vec<_> = prose.split_whitespace().collect();
     if words.is_empty() {
         return;

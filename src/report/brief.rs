@@ -4,11 +4,11 @@ mod checks;
 mod ending;
 pub(super) mod timeline;
 
-use crate::check::Subject;
-use crate::explore::needed_faults::NeededFaults;
-use crate::host::End;
-use crate::kernel::Time;
-use crate::scenario::{Run, Scenario};
+use partita_check::Subject;
+use partita_explore::needed_faults::NeededFaults;
+use partita_host::End;
+use partita_kernel::Time;
+use partita_scenario::{Run, Scenario};
 
 use super::audience::{Audience, wrap};
 use super::figures::{quantity, words_of};
@@ -18,7 +18,6 @@ use super::screen::{LINES, Part, columns, fitted, height};
 use super::served::served;
 use super::visible::Paint;
 
-#[cfg(feature = "cli")]
 pub(super) use checks::failure_lines;
 
 /// The largest number of notes, and of statements on the needed faults, that are shown.
@@ -81,7 +80,7 @@ pub fn outcome_with_needed(
 }
 
 /// Like [`outcome`], for one report among several: `label` ends the names of the files that its suggested commands write.
-pub(crate) fn labelled_outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>, label: &str) -> String {
+pub fn labelled_outcome(scenario: &Scenario, run: &Run, audience: &Audience<'_>, label: &str) -> String {
     fitted_outcome(scenario, run, &[], audience, label)
 }
 

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::{Verdict, by_number, counted};
-use crate::explore::Failure;
-use crate::scenario::Run;
+use partita_check::{Verdict, by_number, counted};
+use partita_explore::Failure;
+use partita_scenario::Run;
 
 /// Counts the runs of one scenario that prove less than their verdicts suggest. The order of the runs has no effect.
 #[derive(Clone, Default)]
-pub(crate) struct Caveats {
+pub struct Caveats {
     runs: u64,
     /// The runs that hold although a check left out something that could have changed its verdict.
     not_judged: Tally,
@@ -46,7 +46,7 @@ impl Tally {
 }
 
 impl Caveats {
-    pub(crate) fn of(run: &Run) -> Self {
+    pub fn of(run: &Run) -> Self {
         let partial = run.checks_with_decisive_omissions().filter(|_| run.verdict == Verdict::Holds);
         let deciding = Failure::deciding(run.verdict, &run.checks);
         let of_early_end = deciding.filter(|_| run.ended_early.is_some());
@@ -60,7 +60,7 @@ impl Caveats {
         }
     }
 
-    pub(crate) fn merge(&mut self, other: Self) {
+    pub fn merge(&mut self, other: Self) {
         self.runs += other.runs;
         self.not_judged.merge(other.not_judged);
         self.ended_early.merge(other.ended_early);
@@ -70,7 +70,7 @@ impl Caveats {
     }
 
     /// Returns a sentence for each caveat, including those of [`Self::omissions`].
-    pub(crate) fn warnings(&self, expects_early_end: bool) -> Vec<String> {
+    pub fn warnings(&self, expects_early_end: bool) -> Vec<String> {
         let ended_early = self.ended_early.details().filter(|_| !expects_early_end).map(|details| {
             format!("{} of {} ended early ({details})", self.ended_early.runs, counted(self.runs, "run"))
         });
@@ -81,7 +81,7 @@ impl Caveats {
     }
 
     /// Returns the sentence on the runs that hold although a check left something out.
-    pub(crate) fn omissions(&self) -> Option<String> {
+    pub fn omissions(&self) -> Option<String> {
         Some(format!("{} ({})", omissions_sentence(self.not_judged.runs, self.runs), self.not_judged.details()?))
     }
 }
@@ -91,14 +91,14 @@ fn some_of_runs(some: u64, all: u64) -> String {
 }
 
 /// Returns the sentence that `partial` of `all` runs hold although a check left something out.
-pub(crate) fn omissions_sentence(partial: u64, all: u64) -> String {
+pub fn omissions_sentence(partial: u64, all: u64) -> String {
     let runs = some_of_runs(partial, all);
     let hold = by_number(partial, "holds", "hold");
     format!("{runs} {hold}, but a check left out something that could have changed the verdict")
 }
 
 /// Returns a warning if most runs answered next to nothing during their generated faults.
-pub(crate) fn starvation_sentence(starved: u64, all: u64) -> Option<String> {
+pub fn starvation_sentence(starved: u64, all: u64) -> Option<String> {
     (starved * 2 > all).then(|| {
         format!(
             "{starved} of {} answered next to nothing in the midst of the random faults, and a system that does not answer cannot \

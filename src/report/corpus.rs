@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Class, Verdict, by_number, counted};
-use crate::explore::{CorpusEntry, Failure, Replay, ReplayOutcome};
-use crate::scenario::SIMULATION_REVISION;
+use partita_check::{Class, Verdict, by_number, counted};
+use partita_explore::{CorpusEntry, Failure, Replay, ReplayOutcome};
+use partita_scenario::SIMULATION_REVISION;
 
 use super::json::{digest, integer};
 

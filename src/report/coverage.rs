@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value, json};
 
-use crate::explore::{Coverage, Sight};
-use crate::scenario::Aspect;
+use partita_explore::{Coverage, Sight};
+use partita_scenario::Aspect;
 
 use super::values::integer;
 

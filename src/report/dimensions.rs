@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::scenario::{duration, per_second};
+use partita_scenario::{duration, per_second};
 
 use super::many::PointSummary;
 use super::values::plain;
@@ -14,7 +14,7 @@ pub(super) fn dimension_name(pointer: &str) -> &str {
 }
 
 /// Returns the values of a point in words: `rate = "10/s", /network/loss = 0.1`.
-pub(crate) fn point_name(values: &[(String, String)]) -> String {
+pub fn point_name(values: &[(String, String)]) -> String {
     let set = values.iter().map(|(pointer, value)| format!("{} = {value}", dimension_name(pointer)));
     set.collect::<Vec<_>>().join(", ")
 }

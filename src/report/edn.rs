@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use crate::check::GENERATE;
-use crate::host::{Key, Request, Value};
-use crate::import::Imported;
-use crate::kernel::Arrange;
-use crate::load::{History, Operation, Outcome};
-use crate::scenario::{Run, Scenario};
+use partita_check::GENERATE;
+use partita_host::{Key, Request, Value};
+use partita_import::Imported;
+use partita_kernel::Arrange;
+use partita_load::{History, Operation, Outcome};
+use partita_scenario::{Run, Scenario};
 
 /// Writes a history as Jepsen's events, one per line. If there are objects other than 0, values are `[key value]`
 /// pairs, as in Jepsen's `independent`. Within one instant invocations come first, unless they follow an answer to
@@ -234,8 +234,8 @@ fn plain(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::import::{Nil, ObjectKind, read};
-    use crate::kernel::Time;
+    use partita_import::{Nil, ObjectKind, read};
+    use partita_kernel::Time;
 
     fn operation(session: u64, request: Request, from: u64, to: u64, outcome: Outcome) -> Operation {
         let (invoked, completed) = (Time::from_nanos(from), Time::from_nanos(to));

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::counted;
-use crate::explore::{DeviationLevel, Exploration, Extent, FoundFailure};
+use partita_check::counted;
+use partita_explore::{DeviationLevel, Exploration, Extent, FoundFailure};
 
 use super::audience::{output_file, shell_word};
 use super::failed_story;

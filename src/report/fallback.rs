@@ -2,7 +2,7 @@
 //! messages, the breaches of invariants, the reasons of outcomes, and a scenario's own answer. No other code of a report searches or
 //! edits a sentence.
 
-use crate::check::finding::{Finding, OperationMention, Piece, Text};
+use partita_check::finding::{Finding, OperationMention, Piece, Text};
 
 /// Returns the string of a text that is a single [`Piece::Prose`].
 pub(super) fn string_of(text: &Text) -> Option<&str> {

@@ -2,10 +2,10 @@
 
 use serde_json::Value;
 
-use crate::fault::FaultReport;
-use crate::host::SentMessage;
-use crate::kernel::{Span, Time};
-use crate::scenario::Run;
+use partita_fault::FaultReport;
+use partita_host::SentMessage;
+use partita_kernel::{Span, Time};
+use partita_scenario::Run;
 
 use super::visible::visible;
 

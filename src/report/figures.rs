@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::check::{Figure, FigureSpec, FigureUnit, Phase, Quantity, Subject};
-use crate::kernel::Span;
-use crate::load::Operation;
-use crate::scenario::Run;
+use partita_check::{Figure, FigureSpec, FigureUnit, Phase, Quantity, Subject};
+use partita_kernel::Span;
+use partita_load::Operation;
+use partita_scenario::Run;
 
 use super::values::{integer, ratio};
 
@@ -23,7 +23,7 @@ pub(super) fn early(run: &Run) -> u64 {
 }
 
 /// A figure's name as prose: `latency p99 of shoppers during faults`.
-pub(crate) fn label(figure: &Figure) -> String {
+pub fn label(figure: &Figure) -> String {
     let name = figure.name.replace('_', " ");
     match &figure.subject {
         Subject::Run => name,

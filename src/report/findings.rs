@@ -5,11 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::Verdict;
-use crate::check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
-use crate::kernel::{Span, Time};
-use crate::load::History;
-use crate::scenario::{Check, Run};
+use partita_check::Verdict;
+use partita_check::finding::{ALL_DECIMALS, Finding, Measure, Number, OperationMention, Piece, Text};
+use partita_kernel::{Span, Time};
+use partita_load::History;
+use partita_scenario::{Check, Run};
 
 use super::fallback;
 use super::value_names::{ValueNames, request_name};
@@ -288,8 +288,7 @@ fn is_detail(first: &Piece) -> bool {
 }
 
 /// Prints the whole explanation of a check of this run in one line.
-#[cfg(feature = "cli")]
-pub(crate) fn explanation_of_check(run: &Run, check: &crate::check::Check) -> String {
+pub fn explanation_of_check(run: &Run, check: &partita_scenario::Check) -> String {
     full_explanation(check, run)
 }
 
@@ -314,8 +313,8 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::check::finding::{Limit, text};
-    use crate::check::{BILLION, Class};
+    use partita_check::finding::{Limit, text};
+    use partita_check::{BILLION, Class};
 
     fn finding(verdict: Verdict, limit: Limit) -> Finding {
         Finding { limit: Some(limit), ..Finding::new(verdict, "", "") }

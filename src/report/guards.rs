@@ -4,16 +4,16 @@ use std::fmt::Write as _;
 
 use serde_json::{Map, Value, json};
 
-use crate::check::{Phase, by_number, counted};
-use crate::kernel::{Span, Time};
-use crate::scenario::{GuardUse, Run};
+use partita_check::{Phase, by_number, counted};
+use partita_kernel::{Span, Time};
+use partita_scenario::{GuardUse, Run};
 
 use super::audience::wrap;
 use super::figures::rounded;
 use super::json::integer;
 
 /// The guards of each process of a run.
-pub(super) fn document(run: &Run) -> Vec<Value> {
+pub fn document(run: &Run) -> Vec<Value> {
     let guard = |guard: &GuardUse| {
         let did = &guard.did;
         let states = did.states.iter().map(|state| {

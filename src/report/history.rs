@@ -3,9 +3,9 @@
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
-use crate::host::{Request, Value};
-use crate::load::{History, Operation, Outcome};
-use crate::scenario::{Run, Scenario};
+use partita_host::{Request, Value};
+use partita_load::{History, Operation, Outcome};
+use partita_scenario::{Run, Scenario};
 
 use super::values::integer;
 

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::{by_number, counted};
-use crate::explore::Hunt;
-use crate::scenario::{Exposure, Scenario};
+use partita_check::{by_number, counted};
+use partita_explore::Hunt;
+use partita_scenario::{Exposure, Scenario};
 
 use super::audience::wrap;
 use super::caveats::{omissions_sentence, starvation_sentence};
@@ -12,17 +12,16 @@ use super::caveats::{omissions_sentence, starvation_sentence};
 /// The largest number of rare paths that a report names.
 const NAMED_PATHS: usize = 3;
 
-pub(crate) struct HuntReport<'a> {
-    pub(crate) scenario: &'a Scenario,
-    pub(crate) hunt: &'a Hunt,
+pub struct HuntReport<'a> {
+    pub scenario: &'a Scenario,
+    pub hunt: &'a Hunt,
 }
 
 impl HuntReport<'_> {
     /// Returns the verdict line of a hunt that holds. A bare "holds" would seem to include the objectives that were set aside, and the
     /// checks of data and the faults that go without saying.
-    #[cfg(feature = "cli")]
-    pub(crate) fn pass_line(&self, elapsed: &str) -> String {
-        let list = |names: &[String]| crate::check::finding::Text::list(names.iter().map(String::as_str), 3);
+    pub fn pass_line(&self, elapsed: &str) -> String {
+        let list = |names: &[String]| partita_check::finding::Text::list(names.iter().map(String::as_str), 3);
         let unjudged = self.scenario.unjudged_checks();
         let spared = self.scenario.spared_everyday_faults();
 
@@ -42,7 +41,7 @@ impl HuntReport<'_> {
     }
 
     /// Returns the lines of a hunt without a failure, each with its label.
-    pub(crate) fn lines(&self) -> Vec<(&'static str, String)> {
+    pub fn lines(&self) -> Vec<(&'static str, String)> {
         let Hunt { runs, inconclusive, partly_judged, exposure, ref checks, .. } = *self.hunt;
         let mut lines = Vec::new();
 
@@ -97,7 +96,7 @@ impl HuntReport<'_> {
     }
 
     /// Returns [`Self::lines`] as a table of two columns.
-    pub(crate) fn table(&self, width: usize) -> String {
+    pub fn table(&self, width: usize) -> String {
         const LABELS: usize = 15;
 
         let mut table = String::new();
@@ -111,7 +110,7 @@ impl HuntReport<'_> {
     }
 
     /// Returns the rare paths that the kinds declare, and that no run has reached.
-    pub(crate) fn unreached_paths(&self) -> BTreeSet<&'static str> {
+    pub fn unreached_paths(&self) -> BTreeSet<&'static str> {
         let declared = self.scenario.services().flat_map(|(_, kind)| kind.rare_paths());
         declared.copied().filter(|&path| !self.hunt.reached.contains(path)).collect()
     }

@@ -2,16 +2,16 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::check::finding::Omission;
-use crate::check::{Check, Quantiles};
-use crate::fault::FaultReport;
-use crate::host::{End, Point};
-use crate::kernel::Span;
-use crate::load::Outcome;
-use crate::scenario::{Aspect, Run};
+use partita_check::Quantiles;
+use partita_check::finding::Omission;
+use partita_fault::FaultReport;
+use partita_host::{End, Point};
+use partita_kernel::Span;
+use partita_load::Outcome;
+use partita_scenario::{Aspect, Check, Run};
 
 use super::figures::early;
-pub(super) use super::values::{digest, integer, ratio, signed, with};
+pub use super::values::{digest, integer, ratio, signed, with};
 
 /// The version of the document's form.
 const VERSION: u32 = 1;

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Quantity, Subject};
-use crate::host::{REFUSED_CONNECTIONS, ReplicaLoad};
-use crate::kernel::Span;
-use crate::scenario::Run;
+use partita_check::{Quantity, Subject};
+use partita_host::{REFUSED_CONNECTIONS, ReplicaLoad};
+use partita_kernel::Span;
+use partita_scenario::Run;
 
 use super::figures::{quantity, words};
 use super::values::{integer, ratio};
@@ -28,7 +28,7 @@ fn waited(load: &ReplicaLoad) -> Span {
 }
 
 /// The load of each replica of a run.
-pub(super) fn document(run: &Run) -> Vec<Value> {
+pub fn document(run: &Run) -> Vec<Value> {
     let replica = |load: &ReplicaLoad| {
         json!({
             "service": service(run, load),

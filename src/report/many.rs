@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::explore::{Estimate, FailureGroup, Summary};
+use partita_explore::{Estimate, FailureGroup, Summary};
 
 use super::figures::share;
 use super::values::integer;

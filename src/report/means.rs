@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Class, Verdict, by_number};
-use crate::explore::{Estimate, FigureMean, Summary, figure_name, pooled_quantile};
+use partita_check::{Class, Verdict, by_number};
+use partita_explore::{Estimate, FigureMean, Summary, figure_name, pooled_quantile};
 
 use super::dimensions::VariedColumns;
 use super::many::{PointSummary, SummarySubject, estimate};
@@ -121,7 +121,7 @@ pub(super) fn write_means(
     let _ = writeln!(text, "    confidence of each interval: {}%", subject.confidence * 1e2);
 }
 
-pub(super) fn document(subject: SummarySubject<'_>, summary: &Summary) -> Value {
+pub fn document(subject: SummarySubject<'_>, summary: &Summary) -> Value {
     let figure = |figure: &FigureMean| {
         let needed = figure.runs_for_width(subject.wanted_width, subject.confidence);
         json!({

@@ -1,10 +1,10 @@
 //! The results of repeats with muted faults, in words. Each clause states the outcome of a repeat, and none is inferred.
 
-use crate::check::finding::{Finding, Text};
-use crate::check::{Check, Phase, Verdict, by_number, counted};
-use crate::explore::needed_faults::{NeededFaults, RepeatOutcome, SufficientSet};
-use crate::kernel::Arrange;
-use crate::scenario::Run;
+use partita_check::finding::{Finding, Text};
+use partita_check::{Phase, Verdict, by_number, counted};
+use partita_explore::needed_faults::{NeededFaults, RepeatOutcome, SufficientSet};
+use partita_kernel::Arrange;
+use partita_scenario::{Check, Run};
 
 use super::findings::Printer;
 

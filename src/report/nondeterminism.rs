@@ -1,7 +1,7 @@
 //! The advice at the end of every report on two runs that should be equal.
 
-use crate::host::Ambient;
-use crate::scenario::{DivergenceClues, Run};
+use partita_host::Ambient;
+use partita_scenario::{DivergenceClues, Run};
 
 use super::audience::has_processes;
 
@@ -36,7 +36,7 @@ A process has seen something that the seed does not decide. The usual causes:
 With --out, the history and the logs of the first run are kept.";
 
 /// Returns the likely causes for which another run of the same seed has differed from this one.
-pub(crate) fn causes_of_nondeterminism(run: &Run) -> String {
+pub fn causes_of_nondeterminism(run: &Run) -> String {
     if has_processes(run) {
         return CAUSES_IN_PROCESSES.to_owned();
     }

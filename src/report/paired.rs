@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Verdict, counted};
-use crate::explore::{Estimate, Paired, PairedFigure, Unit, rate};
-use crate::kernel::Span;
+use partita_check::{Verdict, counted};
+use partita_explore::{Estimate, Paired, PairedFigure, Unit, rate};
+use partita_kernel::Span;
 
 use super::audience::shell_word;
 use super::figures::{rounded, share};
@@ -38,7 +38,7 @@ pub fn paired_story(pair: Pair<'_>, paired: &Paired) -> String {
 }
 
 /// The comparison as text; `changes_b` (`/pointer=JSON`) are those of the second scenario only.
-pub(crate) fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Paired, has_verdicts: bool) -> String {
+pub fn paired_changed(pair: Pair<'_>, changes_b: &[String], paired: &Paired, has_verdicts: bool) -> String {
     let mut text = String::new();
     let [one, other] = pair.names;
     let [with_a, with_b] = [&[], changes_b].map(|own| with(&changes_in_effect(pair.changes, own)));
@@ -155,13 +155,11 @@ pub(super) fn words(value: f64, unit: Unit) -> String {
     }
 }
 
-#[cfg(feature = "cli")]
 const COLUMNS: [&str; 8] =
     ["figure", "pairs", "mean_a", "mean_b", "difference", "difference_low", "difference_high", "significant"];
 
 /// Returns `compare.csv`: at each point, a row for the share of runs that hold, and one for each figure that differs.
-#[cfg(feature = "cli")]
-pub(crate) fn paired_table(points: &[(Vec<(String, String)>, Paired)], confidence: f64) -> String {
+pub fn paired_table(points: &[(Vec<(String, String)>, Paired)], confidence: f64) -> String {
     let varied = super::dimensions::VariedColumns::of_values(points.iter().map(|(values, _)| values.as_slice()));
     let mut table = super::table::CsvTable::new(varied.header(&[], &COLUMNS));
     for (place, (_, paired)) in points.iter().enumerate() {

@@ -1,9 +1,9 @@
 //! The longest valid prefix of a history in words.
 
-use crate::check::Prefix;
-use crate::load::History;
+use partita_check::Prefix;
+use partita_load::History;
 
 /// Describes a prefix. A long state is cut off, so `spell` first replaces the numbers in it that stand for other values.
-pub(crate) fn story_of_prefix(prefix: &Prefix, history: &History, spell: impl FnOnce(&str) -> String) -> Vec<String> {
+pub fn story_of_prefix(prefix: &Prefix, history: &History, spell: impl FnOnce(&str) -> String) -> Vec<String> {
     Prefix { state_after: spell(&prefix.state_after), ..prefix.clone() }.story(history)
 }

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::check::{Concern, Figure, FigureSpec, FigureUnit, Quantity, counted};
-use crate::explore::remedies::{BrokenCheck, Cost, Price};
-use crate::scenario::Guarantee;
-use crate::store::Promise;
+use partita_advice::remedies::{BrokenCheck, Cost, Price};
+use partita_check::{Concern, Figure, FigureSpec, FigureUnit, Quantity, counted};
+use partita_scenario::Guarantee;
+use partita_store::Promise;
 
 use super::figures::{self, label, words_of};
 use super::prose::in_prose;
@@ -88,7 +88,7 @@ pub(crate) fn cost_words(Cost { before, after, .. }: &Cost) -> String {
     format!("{} {from} -> {to}{seeds}", label(&Figure { name, ..before.clone() }))
 }
 
-pub(crate) fn price_words(price: &Price) -> String {
+pub fn price_words(price: &Price) -> String {
     let guarantees = price.guarantees.iter().map(|(owner, it)| loss_words(owner, *it));
     let checks = price.checks.iter().map(|it| {
         let of = if it.service.is_empty() { "" } else { " of " };
@@ -109,7 +109,7 @@ pub(crate) fn price_words(price: &Price) -> String {
 }
 
 /// Adds the fields of a price to an object.
-pub(crate) fn add_price(object: &mut Value, price: &Price) {
+pub fn add_price(object: &mut Value, price: &Price) {
     let costs = price.costs.iter().map(|Cost { before, after, .. }| {
         let mut cost = figures::heading(before);
         cost["before"] = figures::value(before.quantity);

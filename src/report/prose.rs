@@ -1,9 +1,9 @@
 //! A scenario's written answer, and the formatting of numbers in sentences.
 
-use crate::check::{Check, Figure, FigureSpec, FigureUnit, Phase, Quantity};
-use crate::host::End;
-use crate::kernel::Span;
-use crate::scenario::{Run, Scenario};
+use partita_check::{Figure, FigureSpec, FigureUnit, Phase, Quantity};
+use partita_host::End;
+use partita_kernel::Span;
+use partita_scenario::{Check, Run, Scenario};
 
 use super::figures::{label, words, words_of};
 use super::findings::Printer;
@@ -92,7 +92,7 @@ pub(super) fn rounded_for_prose(quantity: Quantity) -> Quantity {
         // Never rounded to all or nothing: 99.99% must not read as 100%.
         Quantity::Share(parts) => {
             let rounded = (parts + 500_000) / 1_000_000;
-            let tenths = if parts == 0 || parts == crate::check::BILLION { rounded } else { rounded.clamp(1, 999) };
+            let tenths = if parts == 0 || parts == partita_check::BILLION { rounded } else { rounded.clamp(1, 999) };
             Quantity::Share(tenths * 1_000_000)
         }
         Quantity::Time(span) => {

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{Exchange, NodeId, NotDone, RemarkKind, Reply, Tag, Value};
-use crate::kernel::{Arrange, Time};
-use crate::scenario::Run;
+use partita_host::{Exchange, NodeId, NotDone, RemarkKind, Reply, Tag, Value};
+use partita_kernel::{Arrange, Time};
+use partita_scenario::Run;
 
 use super::visible::visible;
 

@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::counted;
-use crate::explore::remedies::design::{AppliedRepair, Choice, RepairedDesign, WholePrice};
-use crate::explore::weaknesses::{Level, Review, WeaknessId};
+use partita_advice::remedies::design::{AppliedRepair, Choice, RepairedDesign, WholePrice};
+use partita_advice::weaknesses::{Level, Review, WeaknessId};
+use partita_check::counted;
 
 use super::audience::{Audience, typed, wrap};
 use super::price::add_price;
@@ -23,12 +23,12 @@ use super::weaknesses::page::markup::{paragraph, prose, section};
 use super::weaknesses::{ReviewText, review_document, words};
 use super::why::with_edits;
 
-pub(crate) struct RepairReport<'a> {
-    pub(crate) result: &'a RepairedDesign,
+pub struct RepairReport<'a> {
+    pub result: &'a RepairedDesign,
     /// The review of the repaired design. Its commands name the written file.
-    pub(crate) review: ReviewText<'a>,
-    pub(crate) is_written: bool,
-    pub(crate) is_interrupted: bool,
+    pub review: ReviewText<'a>,
+    pub is_written: bool,
+    pub is_interrupted: bool,
 }
 
 impl RepairReport<'_> {
@@ -36,7 +36,7 @@ impl RepairReport<'_> {
         RepairWords { result: self.result, is_interrupted: self.is_interrupted }
     }
 
-    pub(crate) fn text(&self) -> String {
+    pub fn text(&self) -> String {
         let result = self.result;
         let audience = self.review.audience;
         let paint = Paint(audience.colour);
@@ -168,7 +168,7 @@ impl RepairReport<'_> {
         }
     }
 
-    pub(crate) fn document(&self) -> Value {
+    pub fn document(&self) -> Value {
         let result = self.result;
         let decisions = result.decisions.iter().map(|decision| {
             json!({
@@ -232,7 +232,7 @@ impl RepairReport<'_> {
     }
 
     /// Returns the sections that the page of the review gets.
-    pub(crate) fn html(&self) -> String {
+    pub fn html(&self) -> String {
         let RepairedDesign { repairs, prices, decisions, .. } = self.result;
 
         let mut html = self

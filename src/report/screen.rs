@@ -2,8 +2,8 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::check::counted;
-use crate::kernel::Arrange;
+use partita_check::counted;
+use partita_kernel::Arrange;
 
 use super::audience::wrap;
 
@@ -87,12 +87,12 @@ pub(super) fn height(text: &str, width: usize) -> usize {
 }
 
 /// Returns the width of a line in a terminal, not counting colour marks.
-pub(crate) fn columns(line: &str) -> usize {
+pub fn columns(line: &str) -> usize {
     line.split(|c| matches!(c, '\u{fdd0}'..='\u{fdef}')).map(UnicodeWidthStr::width).sum()
 }
 
 /// Pads a cell on the right to `width` columns. The padding of `format!` would count characters.
-pub(crate) fn left_aligned(cell: &str, width: usize) -> String {
+pub fn left_aligned(cell: &str, width: usize) -> String {
     cell.to_owned() + &" ".repeat(width.saturating_sub(columns(cell)))
 }
 

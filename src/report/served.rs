@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-use crate::check::finding::Reason;
-use crate::check::{Check, ServedByPhase, ServedCounts, by_number, counted, served_by_column};
-use crate::scenario::Run;
+use partita_check::finding::Reason;
+use partita_check::{ServedByPhase, ServedCounts, by_number, counted, served_by_column};
+use partita_scenario::{Check, Run};
 
 use super::audience::wrap;
 use super::screen::{self, Part, left_aligned, right_aligned};

@@ -2,9 +2,9 @@
 //!
 //! Partita knows no product. It prefers the lines that use the field's words for a change of role, a loss of data or an error.
 
-use crate::kernel::{Arrange, Span, Time};
-use crate::scenario::Run;
-use crate::store::LoggedLine;
+use partita_kernel::{Arrange, Span, Time};
+use partita_scenario::Run;
+use partita_store::LoggedLine;
 
 use super::protocol_steps::one_line;
 

@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-use crate::check::{BILLION, Quantity, Subject};
-use crate::host::{NodeId, shard_name};
-use crate::scenario::Run;
+use partita_check::{BILLION, Quantity, Subject};
+use partita_host::{NodeId, shard_name};
+use partita_scenario::Run;
 
 use super::figures::{quantity, words};
 

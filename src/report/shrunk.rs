@@ -9,14 +9,14 @@ use super::audience::has_processes;
 use super::deciding_messages::{MessageLine, horizon, message_lines};
 use super::fault_words::{fate_of_message, settings, strength, targets, turns};
 use super::findings::full_explanation;
-use crate::check::finding::{Limit, Measure};
-use crate::check::{Class, counted};
-use crate::explore::Shrunk;
-use crate::fault::FaultReport;
-use crate::host::{NodeId, Tag, TaskPoint};
-use crate::kernel::{Arrange, Span, Time};
-use crate::load::{Operation, Outcome};
-use crate::scenario::{Run, duration};
+use partita_check::finding::{Limit, Measure};
+use partita_check::{Class, counted};
+use partita_explore::Shrunk;
+use partita_fault::FaultReport;
+use partita_host::{NodeId, Tag, TaskPoint};
+use partita_kernel::{Arrange, Span, Time};
+use partita_load::{Operation, Outcome};
+use partita_scenario::{Run, duration};
 
 use super::history::is_custom_result;
 use super::protocol_steps::{climax, first_stimulus, protocol_steps};
@@ -52,7 +52,7 @@ pub fn shrunk_story(shrunk: &Shrunk) -> String {
 }
 
 /// Returns the steps of a shrunk run, and the explanation of the check that decided its verdict.
-pub(crate) fn shrunk_steps(run: &Run) -> String {
+pub fn shrunk_steps(run: &Run) -> String {
     let mut text = String::new();
     happened(&mut text, run);
     decided(&mut text, run);
@@ -66,7 +66,7 @@ pub(crate) fn shrunk_steps(run: &Run) -> String {
 }
 
 /// Returns a note if shrinking has moved on to another seed than the one that failed first.
-pub(crate) fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> Option<&'static str> {
+pub fn other_run_note(shrunk: &Shrunk, original_seed: u64) -> Option<&'static str> {
     let note = "\nnote: The story is of another run that fails the same check. Test a repair on the original too.\n";
     (shrunk.run.seed != original_seed).then_some(note)
 }
@@ -360,7 +360,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::scenario::{Registry, RunOptions, Scenario};
+    use partita_scenario::{Registry, RunOptions, Scenario};
 
     /// Forty writes and a read, with a fault in their midst. The check names the read at the end.
     #[test]

@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::finding::{Limit, Measure, Number};
-use crate::check::{Check, Figure, FigureSpec, Quantity, Subject, Verdict, counted};
-use crate::scenario::{Run, Scenario};
+use partita_check::finding::{Limit, Measure, Number};
+use partita_check::{Figure, FigureSpec, Quantity, Subject, Verdict, counted};
+use partita_scenario::{Check, Run, Scenario};
 
 use super::audience::{shell_word, verdict, wrap};
 use super::figures::{heading, label, quantity, value, words, words_of};
@@ -51,7 +51,7 @@ pub fn side_by_side(sides: [Side<'_>; 2], onlooker: &Onlooker<'_>) -> String {
 }
 
 /// Returns ` with a, b` for a scenario's changes, or nothing if there are none.
-pub(super) fn with(changes: &[String]) -> String {
+pub fn with(changes: &[String]) -> String {
     if changes.is_empty() { String::new() } else { format!(" with {}", changes.join(", ")) }
 }
 
@@ -65,7 +65,7 @@ pub(super) fn changes_in_effect(common: &[String], own: &[String]) -> Vec<String
 
 /// Like [`side_by_side`], with the changes (`/pointer=JSON`) of both scenarios and those of the second only. Without `details` only the
 /// main figures are in the table.
-pub(crate) fn changed_beside(
+pub fn changed_beside(
     sides: [Side<'_>; 2],
     [changes, changes_b]: [&[String]; 2],
     details: bool,

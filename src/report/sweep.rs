@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::counted;
-use crate::check::finding::Finding;
-use crate::explore::{Coverage, FailureGroup, FigureMean, Summary, figure_name, trials_for_width};
+use partita_check::counted;
+use partita_check::finding::Finding;
+use partita_explore::{Coverage, FailureGroup, FigureMean, Summary, figure_name, trials_for_width};
 
 use super::audience::shell_word;
 use super::coverage::coverage_document;
@@ -24,7 +24,7 @@ pub fn sweep_story(subject: SummarySubject<'_>, points: &[PointSummary]) -> Stri
 
 /// As [`sweep_story`]. For a scenario that only measures, it omits the verdicts of points whose runs all completed. It
 /// always lists the `plotted` figures, because a study is about them.
-pub(crate) fn sweep_text(
+pub fn sweep_text(
     subject: SummarySubject<'_>,
     points: &[PointSummary],
     only_measures: bool,

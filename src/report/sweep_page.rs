@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::Value;
 
-use crate::check::counted;
-use crate::explore::{Estimate, FailureGroup, FigureMean};
+use partita_check::counted;
+use partita_explore::{Estimate, FailureGroup, FigureMean};
 
 use super::dimensions::point_name;
 use super::figures::share;
@@ -17,20 +17,20 @@ use super::sweep::{again, latency, throughput};
 
 /// A sweep to be shown.
 #[derive(Clone, Copy)]
-pub(crate) struct SweepPage<'a> {
-    pub(crate) subject: SummarySubject<'a>,
+pub struct SweepPage<'a> {
+    pub subject: SummarySubject<'a>,
     /// The resolved scenario of the first point.
-    pub(crate) scenario: &'a Value,
-    pub(crate) seeds: (u64, u64),
-    pub(crate) points: &'a [PointSummary],
-    pub(crate) plots: &'a [Plot],
+    pub scenario: &'a Value,
+    pub seeds: (u64, u64),
+    pub points: &'a [PointSummary],
+    pub plots: &'a [Plot],
 }
 
 /// The width of the drawing of an interval, in pixels.
 const WIDE: f64 = 180.0;
 
 /// Returns one HTML file.
-pub(crate) fn sweep_page(sweep: SweepPage<'_>) -> String {
+pub fn sweep_page(sweep: SweepPage<'_>) -> String {
     let SweepPage { subject, scenario, seeds, points, plots } = sweep;
     let text = |field: &str| in_html(scenario[field].as_str().unwrap_or_default());
     let title = text("title");

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{ColumnPlace, FigureSpec};
-use crate::explore::{
+use partita_check::{ColumnPlace, FigureSpec};
+use partita_explore::{
     Bucket, Estimate, Latencies, Measure, Row, WithinRun, batch_interval, figure_columns, figure_name, rate,
 };
-use crate::kernel::Span;
+use partita_kernel::Span;
 
 use super::dimensions::VariedColumns;
 use super::json::digest;
@@ -230,7 +230,7 @@ fn rest(row: &Row) -> [String; 9] {
     [
         row.verdict.clone(),
         row.class.clone().unwrap_or_default(),
-        failure.map(crate::explore::Failure::name).unwrap_or_default(),
+        failure.map(partita_explore::Failure::name).unwrap_or_default(),
         failure.and_then(|failure| failure.anomaly.clone()).unwrap_or_default(),
         digest(row.digest),
         row.simulated_ns.to_string(),

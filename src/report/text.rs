@@ -3,11 +3,11 @@
 
 use std::fmt::Write as _;
 
-use crate::check::{Check, Quantity, Subject, Verdict, counted};
-use crate::explore::needed_faults::NeededFaults;
-use crate::kernel::{Arrange, Span};
-use crate::load::{Operation, Outcome};
-use crate::scenario::{Run, Scenario};
+use partita_check::{Quantity, Subject, Verdict, counted};
+use partita_explore::needed_faults::NeededFaults;
+use partita_kernel::{Arrange, Span};
+use partita_load::{Operation, Outcome};
+use partita_scenario::{Check, Run, Scenario};
 
 use super::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line, wrap};
 use super::brief::{opening, outcome, was_not_started};
@@ -36,7 +36,7 @@ pub fn details(scenario: &Scenario, run: &Run, audience: &Audience<'_>) -> Strin
 }
 
 /// Like [`details`], and says which faults the failure needs, as found by repeating the run.
-pub(crate) fn details_with_needed(
+pub fn details_with_needed(
     scenario: &Scenario,
     run: &Run,
     needed: &[NeededFaults],

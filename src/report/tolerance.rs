@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::{Verdict, counted};
-use crate::explore::{Endurance, Estimate, TestedPoint, ToleranceResult};
+use partita_check::{Verdict, counted};
+use partita_explore::{Endurance, Estimate, TestedPoint, ToleranceResult};
 
 use super::audience::shell_word;
 use super::many::{SummarySubject, estimate, group, name, percent};

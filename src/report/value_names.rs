@@ -7,9 +7,9 @@ use std::ops::RangeInclusive;
 
 use serde_json::Value;
 
-use crate::host::{Request, Value as ObjectValue, WALL_EPOCH_NANOS};
-use crate::load::SURGE;
-use crate::scenario::Run;
+use partita_host::{Request, Value as ObjectValue, WALL_EPOCH_NANOS};
+use partita_load::SURGE;
+use partita_scenario::Run;
 
 use super::audience::has_processes;
 
@@ -140,14 +140,12 @@ pub(super) fn request_name(id: &str) -> String {
 }
 
 /// Returns a request's name, followed by what it asks.
-#[cfg(feature = "cli")]
-pub(crate) fn named_request(id: &str, asks: &str) -> String {
+pub fn named_request(id: &str, asks: &str) -> String {
     format!("{}: {}", request_name(id), ValueNames::default().for_request(id).print(asks))
 }
 
 /// Returns the id that a name from [`request_name`] stands for. Any other text is returned as it is.
-#[cfg(feature = "cli")]
-pub(crate) fn request_id(name: &str) -> String {
+pub fn request_id(name: &str) -> String {
     let id = name.rsplit_once('-').and_then(|(client, rest)| {
         let (letters, digits) = rest.split_at(rest.find(|character: char| character.is_ascii_digit())?);
         let surge = (1..REWRITE_STRIDE / SURGE).find(|&surge| surge_letters(surge) == letters)?;
@@ -244,7 +242,6 @@ mod tests {
     }
 
     #[test]
-    #[cfg(feature = "cli")]
     fn the_name_of_a_request_leads_back_to_its_id() {
         for (id, name) in [("web-2-1000000022", "web-2-a22"), ("app-27000000000", "app-aa0"), ("app-17", "app-17")] {
             assert_eq!(request_name(id), name);

@@ -6,17 +6,17 @@ use serde_json::{Value, json};
 const LARGEST_EXACT: u64 = 1 << 53;
 
 /// A digest, as everywhere in Partita.
-pub(crate) fn digest(value: u64) -> String {
+pub fn digest(value: u64) -> String {
     format!("{value:016x}")
 }
 
 /// Converts an integer to JSON, as a string if it is too large for every reader to parse exactly.
-pub(crate) fn integer(value: u64) -> Value {
+pub fn integer(value: u64) -> Value {
     if value > LARGEST_EXACT { json!(value.to_string()) } else { json!(value) }
 }
 
 /// As [`integer`], for signed integers.
-pub(super) fn signed(value: i64) -> Value {
+pub fn signed(value: i64) -> Value {
     if value.unsigned_abs() > LARGEST_EXACT { json!(value.to_string()) } else { json!(value) }
 }
 
@@ -26,7 +26,7 @@ pub(super) fn plain(value: &str) -> String {
 }
 
 /// A ratio in parts per billion as a number from 0 to 1.
-pub(super) fn ratio(parts_per_billion: u64) -> Value {
+pub fn ratio(parts_per_billion: u64) -> Value {
     json!(parts_per_billion as f64 / 1e9)
 }
 
@@ -35,7 +35,7 @@ pub(super) fn nanos_or_never(nanos: u64) -> Value {
 }
 
 /// Adds fields to a JSON object. `json!` would copy their values, which takes as long as building them.
-pub(super) fn with<const N: usize>(mut object: Value, fields: [(&str, Value); N]) -> Value {
+pub fn with<const N: usize>(mut object: Value, fields: [(&str, Value); N]) -> Value {
     fields.into_iter().for_each(|(name, value)| object[name] = value);
     object
 }

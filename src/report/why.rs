@@ -4,12 +4,12 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::Verdict;
-use crate::explore::needed_faults::{NeededFaults, RepeatOutcome};
-use crate::explore::origin::FoundBy;
-use crate::explore::remedies::repair::KeptFile;
-use crate::explore::remedies::{Edit, FailingFile, Judge, Label, Remedies, Row, RowHunt};
-use crate::scenario::Run;
+use partita_advice::remedies::repair::KeptFile;
+use partita_advice::remedies::{Edit, FailingFile, Judge, Label, Remedies, Row, RowHunt};
+use partita_check::Verdict;
+use partita_explore::needed_faults::{NeededFaults, RepeatOutcome};
+use partita_explore::origin::FoundBy;
+use partita_scenario::Run;
 
 use super::audience::{Audience, shell_word, typed, verdict, wrap};
 use super::brief::{failure_lines, note_lines};
@@ -23,21 +23,21 @@ use super::remedies::json::{edits_document, id_to_accept, remedies_document};
 use super::visible::Paint;
 
 /// The part of the report that follows a search, in both formats.
-pub(crate) struct SearchReport {
-    pub(crate) text: String,
-    pub(crate) document: Value,
+pub struct SearchReport {
+    pub text: String,
+    pub document: Value,
 }
 
 impl SearchReport {
     /// Adds the trials that have panicked outside their nodes, given by their messages.
-    pub(crate) fn with_panics(mut self, panics: &[String]) -> Self {
+    pub fn with_panics(mut self, panics: &[String]) -> Self {
         self.document["panicked_runs"] = panics.len().into();
         if let Some(first) = panics.first() {
             self.document["first_panic"] = first.as_str().into();
             self.text += &format!(
                 "\n  {} panicked outside the nodes and could not be judged, so a remedy may be missing.\n  \
                  This is a bug in Partita or in your own kind or check. The first panic: {}\n",
-                crate::check::counted(panics.len(), "run"),
+                partita_check::counted(panics.len(), "run"),
                 super::visible(first),
             );
         }
@@ -46,10 +46,10 @@ impl SearchReport {
 }
 
 /// The file that the user has named, if the search has worked on its design.
-pub(crate) struct GivenFile<'a> {
-    pub(crate) kept: KeptFile<'a>,
-    pub(crate) audience: &'a Audience<'a>,
-    pub(crate) seed: u64,
+pub struct GivenFile<'a> {
+    pub kept: KeptFile<'a>,
+    pub audience: &'a Audience<'a>,
+    pub seed: u64,
 }
 
 impl GivenFile<'_> {
@@ -87,7 +87,7 @@ fn hunt_command(audience: &Audience<'_>, RowHunt { edits, result: hunt }: &RowHu
 }
 
 /// Returns the part of the report that is known before the search for remedies. `remarks` say which file the search works on.
-pub(crate) fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String], audience: &Audience<'_>) -> String {
+pub fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String], audience: &Audience<'_>) -> String {
     let (paint, width) = (Paint(audience.colour), audience.width);
     let mut text: String =
         failure_lines(run, (width, paint)).into_iter().flat_map(|part| part.forms.into_iter().next()).collect();
@@ -114,24 +114,24 @@ pub(crate) fn why_head(run: &Run, found_by: Option<&FoundBy>, remarks: &[String]
 }
 
 /// Returns the rest of the text for a refuted run of real processes.
-pub(crate) fn why_without_search(run: &Run, needed: &[NeededFaults], width: usize) -> String {
+pub fn why_without_search(run: &Run, needed: &[NeededFaults], width: usize) -> String {
     let mut text = String::new();
     needed_sentences(run, needed).iter().for_each(|sentence| wrap(&mut text, sentence, "  ", width));
     text + "\nNo remedy was searched for, because the settings of real processes are in their scripts.\n"
 }
 
 /// The result of a search, with all that its commands need.
-pub(crate) struct SearchText<'a> {
-    pub(crate) found: &'a Remedies,
+pub struct SearchText<'a> {
+    pub found: &'a Remedies,
     /// The scenario whose seeds the search has run.
-    pub(crate) searched: &'a FailingFile<'a>,
+    pub searched: &'a FailingFile<'a>,
     /// The commands for the scenario or the design that the rows change.
-    pub(crate) audience: &'a Audience<'a>,
-    pub(crate) given: Option<GivenFile<'a>>,
+    pub audience: &'a Audience<'a>,
+    pub given: Option<GivenFile<'a>>,
 }
 
 impl SearchText<'_> {
-    pub(crate) fn report(&self) -> SearchReport {
+    pub fn report(&self) -> SearchReport {
         let Self { found, audience, .. } = *self;
         let mut text = String::new();
         let mut document = remedies_document(found);
@@ -250,7 +250,7 @@ const fn price_option(row: &Row) -> &'static str {
 }
 
 /// Returns the report as JSON. `search` is `None` if the run is not refuted.
-pub(crate) fn why_document(
+pub fn why_document(
     run: &Run,
     needed: &[NeededFaults],
     remarks: &[String],

@@ -12,7 +12,7 @@ use std::os::unix::fs::FileExt;
 use std::sync::atomic::{AtomicPtr, Ordering};
 
 use libc::{clockid_t, timespec};
-use partita::host::Ambient;
+use partita_host::Ambient;
 
 use crate::run_thread::{entropy, is_in_run};
 pub(crate) use futures_select::seed_futures_select;

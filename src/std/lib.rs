@@ -27,7 +27,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::OnceLock;
 use std::time::{Duration, Instant, SystemTime};
 
-use partita::host::{Ambient, WALL_EPOCH_NANOS};
+use partita_host::{Ambient, WALL_EPOCH_NANOS};
 
 /// Puts the standard library under the seed in all later runs of scenarios in this process. Further calls do nothing.
 ///

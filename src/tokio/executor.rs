@@ -13,7 +13,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::task::{Context, Poll, Waker};
 use std::time::Duration;
 
-use partita::host::SeenPanic;
+use partita_host::SeenPanic;
 use partita::kernel::Span;
 use tokio::runtime::{Builder, Handle, Runtime};
 

@@ -1,6 +1,6 @@
 //! What a process receives, and the handles with which it answers.
 
-use partita::host::{EndpointId, Message, NodeId, Reply, Request, RequestId, Terms};
+use partita_host::{EndpointId, Message, NodeId, Reply, Request, RequestId, Terms};
 use partita::kernel::Span;
 
 use crate::envelope::{Envelope, Purpose, RpcId};

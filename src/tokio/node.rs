@@ -8,7 +8,7 @@ use std::any::type_name;
 use std::panic::resume_unwind;
 use std::time::Duration;
 
-use partita::host::{
+use partita_host::{
     CallError, CallId, ComputationId, Context, DiskId, DiskResult, Message, NoClone, Node, NodeId, NotDone, Reply,
     Request, RequestId, TaskPoint, View,
 };

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Mutex};
 
-use partita::host::{ComputationId, Context, Message, RemarkKind, SpanId, TaskPoint};
+use partita_host::{ComputationId, Context, Message, RemarkKind, SpanId, TaskPoint};
 use partita::kernel::Span;
 use partita::store::WriteAheadLog;
 use tokio::runtime::Handle;

@@ -3,7 +3,7 @@
 mod snapshots;
 
 use partita::check::Budget;
-use partita::check::transactions::{Answer, IsolationLevel, Level, Order, check};
+use partita_check::transactions::{Answer, IsolationLevel, Level, Order, check};
 use snapshots::{Mistake, Workload, snapshots};
 
 use crate::support::by_tier;

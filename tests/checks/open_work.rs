@@ -76,7 +76,7 @@ fn waits_and_counts_are_those_of_a_run_that_goes_on_for_five_minutes() {
 fn the_last_of_a_backlog_waits_as_long_as_arithmetic_says() {
     // 600 jobs arrive within 20 s. Each takes 100 ms and a few calls of 1 ms, so the last begins after 60 to 66 s.
     let run = run(&file("backlog-waits"));
-    let waited = support::figure(&run, "waited", &partita::check::Subject::Service("jobs".into()));
+    let waited = support::figure(&run, "waited", &partita_check::Subject::Service("jobs".into()));
     let Some(partita::check::Quantity::Time(waited)) = waited else { panic!("{waited:?}") };
     assert!((Span::from_secs(40)..Span::from_secs(46)).contains(&waited), "{waited}");
 }

@@ -1,8 +1,8 @@
 //! Files that a lenient judge would pass, and sound ones that a strict judge would blame.
 
-use partita::check::finding::Measure;
-use partita::check::{Class, Quantity, Subject, Verdict};
 use partita::scenario::Run;
+use partita_check::finding::Measure;
+use partita_check::{Class, Quantity, Subject, Verdict};
 use serde_json::{Value as Json, json};
 
 use crate::support::program::Folder;

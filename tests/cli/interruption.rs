@@ -4,8 +4,8 @@
 
 use std::process::{Child, Command, Stdio};
 
-use partita::explore::CorpusEntry;
 use partita::scenario::{Registry, Scenario};
+use partita_explore::CorpusEntry;
 use serde_json::Value;
 
 use crate::support;

@@ -1,6 +1,6 @@
 //! Each generated file names the revision of the simulation, and a hand-written one gets it from nowhere.
 
-use partita::scenario::SIMULATION_REVISION;
+use partita_scenario::SIMULATION_REVISION;
 use serde_json::{Value, json};
 
 use crate::support::program::{Folder, REFUTED};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use partita::explore::{Coverage, Detail, Row};
-use partita::scenario::{Aspect, Covered, Registry, Scenario};
+use partita_explore::{Coverage, Detail, Row};
+use partita_scenario::{Aspect, Covered, Registry, Scenario};
 use serde_json::{Value, json};
 
 use crate::support::{files_with_extension, read, run};

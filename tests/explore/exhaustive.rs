@@ -2,9 +2,9 @@
 //! found is found with as few deviations as it takes.
 
 use partita::check::Verdict;
-use partita::explore::{DeviationLevel, Exhaustive, Exploration, Extent};
 use partita::kernel::Span;
 use partita::scenario::{Registry, Run};
+use partita_explore::{DeviationLevel, Exhaustive, Exploration, Extent};
 use serde_json::{Value, json};
 
 use crate::support::{self, bundled_file, read, run_file};

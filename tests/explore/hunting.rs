@@ -2,9 +2,9 @@
 
 use partita::check::Verdict;
 use partita::explore::shrink;
-use partita::fault::FaultReport;
-use partita::report::{failed_story, shrunk_story};
 use partita::scenario::{Registry, Run};
+use partita_fault::FaultReport;
+use partita_report::{failed_story, shrunk_story};
 use serde_json::{Value as Json, json};
 
 use crate::support::program::run_in_process;

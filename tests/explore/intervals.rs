@@ -1,8 +1,8 @@
 //! The coverage of printed intervals: over independent sweeps of queues with a closed form, at most 8% may miss the truth.
 
-use partita::explore::{Detail, Estimate, Latencies, Measure, Row, Summary};
-use partita::kernel::{Draw, Span, SplitMix64};
 use partita::scenario::{Registry, Scenario};
+use partita_explore::{Detail, Estimate, Latencies, Measure, Row, Summary};
+use partita_kernel::{Draw, Span, SplitMix64};
 
 use crate::support::{self, by_tier};
 

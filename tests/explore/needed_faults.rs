@@ -1,10 +1,10 @@
 //! Muted faults, and the report on the faults that a refuted run needs, in scenarios whose outcomes follow from arithmetic.
 
 use partita::check::Verdict;
-use partita::explore::needed_faults::{FaultSearch, RepeatLimit};
 use partita::prelude::*;
-use partita::report::{Audience, details, document, needed_sentences, outcome_with_needed};
 use partita::scenario::{Run, Scenario};
+use partita_explore::needed_faults::{FaultSearch, RepeatLimit};
+use partita_report::{Audience, details, document, needed_sentences, outcome_with_needed};
 use serde_json::{Value as Json, json};
 
 use crate::support;

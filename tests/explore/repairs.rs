@@ -2,10 +2,10 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use partita::explore::Pool;
-use partita::explore::remedies::design::{DesignRepair, RepairProgress, RepairedDesign};
-use partita::explore::weaknesses::{DEFAULT_EVENTS, WeaknessSearch};
 use partita::scenario::Registry;
+use partita_advice::remedies::design::{DesignRepair, RepairProgress, RepairedDesign};
+use partita_advice::weaknesses::{DEFAULT_EVENTS, WeaknessSearch};
+use partita_explore::Pool;
 use serde_json::json;
 
 use crate::support;

@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, VecDeque};
 
 use partita::prelude::*;
 use partita::scenario::input::{count, duration};
-use partita::scenario::settings::{Domain, Outline, Role};
+use partita_scenario::settings::{Domain, Outline, Role};
 use serde_json::{Value as Json, json};
 
 use crate::support::{self, program::run_in_process, scratch};

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita::check::Verdict;
-use partita::explore::{Failure, ShrinkError, Shrinking, Shrunk, shrink};
 use partita::scenario::{Registry, Run, RunError, RunOptions, Scenario};
+use partita_explore::{Failure, ShrinkError, Shrinking, Shrunk, shrink};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::TestRunner;

@@ -1,8 +1,8 @@
 //! The walks of a hunt find planted bugs, and otherwise leave a seed its recipe.
 
 use partita::check::{Class, Verdict};
-use partita::explore::Hunt;
 use partita::scenario::Scenario;
+use partita_explore::Hunt;
 use serde_json::{Value as Json, json};
 
 use crate::support;

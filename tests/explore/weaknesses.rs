@@ -9,7 +9,7 @@ mod recovery;
 mod redundancy;
 mod timers;
 
-use partita::explore::weaknesses::{Answer, Harm, Level, Mechanism, Question, Remark, Review};
+use partita_advice::weaknesses::{Answer, Harm, Level, Mechanism, Question, Remark, Review};
 use serde_json::{Value as Json, json};
 
 use crate::support::reviews::{finding, ids, review};

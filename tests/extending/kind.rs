@@ -271,7 +271,7 @@ fn a_review_finds_the_panic_of_a_restart() {
             "clients": { "a": { "calls": "store", "arrivals": { "constant": "40/s" }, "operations": { "read": 1 } } },
         });
         let review = crate::support::reviews::review_with(&file, &registry());
-        crate::support::reviews::ids(&review, partita::explore::weaknesses::Level::Weakness)
+        crate::support::reviews::ids(&review, partita_advice::weaknesses::Level::Weakness)
     };
 
     assert_eq!(weaknesses("none"), [""; 0]);

@@ -219,7 +219,7 @@ fn custom_operations_are_generated_by_weight_and_replay_as_a_script() {
     }
     assert_eq!(run_traced(&read_with(&generated.resolved, &registry()), 1).history(), generated.history());
     assert_eq!(
-        run_traced(&read_with(&partita::scenario::scripted(&generated), &registry()), 1).history(),
+        run_traced(&read_with(&partita_scenario::scripted(&generated), &registry()), 1).history(),
         generated.history()
     );
 }
@@ -248,7 +248,7 @@ fn a_custom_operation_that_the_service_lacks_gets_a_warning() {
 #[test]
 fn exports_have_the_body_of_a_custom_operation() {
     let run = run_traced(&read_with(&with_custom(json!({ "raise": { "body": "to {value}" } })), &registry()), 1);
-    let lines = partita::report::history_lines(run.history());
+    let lines = partita_report::history_lines(run.history());
     let mut lines = lines.lines().map(|line| serde_json::from_str::<Json>(line).unwrap());
     let number = lines.clone().position(|line| line["operation"] == "raise").unwrap();
     assert_eq!(lines.nth(number).unwrap()["body"], format!("to {}", number + 1));

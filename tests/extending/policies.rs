@@ -290,7 +290,7 @@ fn a_rule_that_panics_refutes_its_run_at_every_kind_of_caller() {
             callers(&json!({ "balance": "fragile" }), &json!([])).iter().zip(["c", "front-0", "front-0", "front-0"])
         {
             let run = support::run(&read_with(file, &registry), 1);
-            let Some(partita::host::End::Panic { node, message, .. }) = &run.ended_early else { panic!("{file}") };
+            let Some(partita_host::End::Panic { node, message, .. }) = &run.ended_early else { panic!("{file}") };
             assert_eq!((run.name(*node), message.as_str()), (caller, "a planted bug"));
             assert!(run.verdict.class().is_some(), "{file}");
         }

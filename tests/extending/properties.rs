@@ -4,12 +4,12 @@ use std::panic::catch_unwind;
 use std::sync::{Arc, Mutex};
 
 use partita::check::{Class, Verdict};
-use partita::explore::{Coverage, Detail, Row, quietly, shrink};
 use partita::kernel::Time;
 use partita::prelude::*;
 use partita::report::shrunk_story;
 use partita::scenario::input::{duration, one_of};
-use partita::scenario::{Aspect, Assessment, Judge, Observations, Run, RunOptions, Scenario};
+use partita_explore::{Coverage, Detail, Row, quietly, shrink};
+use partita_scenario::{Aspect, Assessment, Judge, Observations, Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};
 
 use crate::support;

@@ -4,9 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use partita::explore::recheck;
 use partita::prelude::*;
 use partita::scenario::Scenario;
+use partita_explore::recheck;
 use serde_json::json;
 
 use crate::support::read_with;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use partita::check::{Class, Verdict};
 use partita::prelude::*;
-use partita::report::failed_story;
 use partita::scenario::{Run, Scenario};
+use partita_report::failed_story;
 use serde_json::{Value as Json, json};
 
 use crate::support::{self, by_tier};

@@ -62,7 +62,7 @@ fn a_kind_that_tolerates_nothing_is_inconclusive() {
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
 fn a_majority_is_never_down_or_recovering_if_only_a_minority_may_crash() {
-    use partita::host::Tag;
+    use partita_host::Tag;
 
     let scenario = scenario(Tolerance::asynchronous(Crashes::Minority));
     let mut crashes = 0;

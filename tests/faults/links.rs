@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita::check::Verdict;
-use partita::fault::FAMILIES;
 use partita::scenario::{Document, Registry, Run, Scenario};
+use partita_fault::FAMILIES;
 use serde_json::{Value, json};
 
 use crate::support::{read, run};

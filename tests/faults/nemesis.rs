@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use partita::check::Verdict;
-use partita::fault::FAMILIES;
-use partita::kernel::Fact;
 use partita::scenario::{Registry, Run, Scenario};
+use partita_fault::FAMILIES;
+use partita_kernel::Fact;
 use serde_json::{Value, json};
 
 use crate::support::{self, run_file, run_file_traced};
@@ -93,7 +93,7 @@ fn check_removal(first: &Run, number: usize) {
     let before = |run: &Run| facts(run).into_iter().take_while(|fact| fact.time < start).collect::<Vec<_>>();
     let without = run_file_traced(&fewer, first.seed);
     assert_eq!(before(&without), before(first), "seed {}, without {}", first.seed, first.faults[number].id);
-    let ids = |faults: &[partita::fault::FaultReport]| {
+    let ids = |faults: &[partita_fault::FaultReport]| {
         faults.iter().map(|fault| (fault.id.clone(), fault.targets.clone())).collect::<Vec<_>>()
     };
     let mut expected = ids(&first.faults);

@@ -4,10 +4,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita::check::Verdict;
-use partita::fault::FAMILIES;
 use partita::kernel::Time;
 use partita::prelude::*;
-use partita::scenario::{Document, Run, Scenario, scripted};
+use partita_fault::FAMILIES;
+use partita_scenario::{Document, Run, Scenario, scripted};
 use serde_json::{Value as Json, json};
 
 use crate::support::{self, run};

@@ -2,8 +2,8 @@
 
 use partita::check::{Class, Verdict};
 use partita::kernel::Span;
-use partita::report::{TraceFile, TraceForm};
 use partita::scenario::Run;
+use partita_report::{TraceFile, TraceForm};
 use serde_json::{Value as Json, json};
 
 use crate::support::{run_file, run_file_traced};

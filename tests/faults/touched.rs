@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use partita::host::Tag;
-use partita::kernel::Fact;
 use partita::scenario::Run;
+use partita_host::Tag;
+use partita_kernel::Fact;
 use serde_json::{Value, json};
 
 use crate::support::{missing_families, run_file_traced};

@@ -184,7 +184,7 @@ fn every_value_may_be_absurd() {
             |_| None,
             |run| {
                 run.ended_early
-                    .filter(|end| matches!(end, partita::host::End::Panic { .. }))
+                    .filter(|end| matches!(end, partita_host::End::Panic { .. }))
                     .map(|end| format!("{end:?}"))
             },
         ),

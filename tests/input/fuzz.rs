@@ -11,17 +11,17 @@ mod fuzzer;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use fuzzer::Fuzzer;
-use partita::check::transactions::{TransactionHistory, check};
-use partita::check::{
+use partita::host::Value;
+use partita_check::transactions::{TransactionHistory, check};
+use partita_check::{
     Budget, Consistency, Consistent, Guarantees, Linearizability, Register, counter_bounds, linearizable,
     linearizable_as_asked, queue_contract, unique_ids,
 };
-use partita::explore::origin::{FoundBy, Origin};
-use partita::host::Value;
-use partita::import::{Format, Nil, ObjectKind, read};
-use partita::kernel::StableHasher;
-use partita::report::{TraceFile, TraceForm, difference, history_edn, history_lines, imported_edn, trace_file, why};
-use partita::scenario::{Document, Registry, Run, Scenario, duration};
+use partita_explore::origin::{FoundBy, Origin};
+use partita_import::{Format, Nil, ObjectKind, read};
+use partita_kernel::StableHasher;
+use partita_report::{TraceFile, TraceForm, difference, history_edn, history_lines, imported_edn, trace_file, why};
+use partita_scenario::{Document, Registry, Run, Scenario, duration};
 
 use crate::support::{self, by_tier, files_below};
 

@@ -6,8 +6,8 @@ mod validator;
 use std::sync::LazyLock;
 
 use partita::scenario::input::count;
-use partita::scenario::{Document, Registry, Scenario, reference_page};
-use partita::store::Single;
+use partita_scenario::{Document, Registry, Scenario, reference_page};
+use partita_store::Single;
 use serde_json::{Value, json};
 
 use crate::support::{self, files_with_extension, root, text_of};

@@ -2,8 +2,8 @@
 
 use partita::explore::check_determinism;
 use partita::load::History;
-use partita::report::document;
-use partita::scenario::{Registry, Run, Scenario, scripted};
+use partita_report::document;
+use partita_scenario::{Registry, Run, Scenario, scripted};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! The agenda on the ladder against the agenda on the standard library's heap: ten million mixed operations,
 //! every result compared, ids included.
 
-use partita::kernel::{Agenda, EventClass, EventId, Full, Ladder, StdHeap, Time};
+use partita_kernel::{Agenda, EventClass, EventId, Full, Ladder, StdHeap, Time};
 
 const OPERATIONS_PER_PATTERN: usize = 1_700_000;
 

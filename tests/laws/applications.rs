@@ -1,9 +1,9 @@
 //! Side calls, `chance`, `fail`, sagas and endpoints in generated scenarios, and their laws.
 
-use partita::host::{Reply, Request, SpanKind};
-use partita::kernel::{Draw, SplitMix64};
 use partita::load::Outcome;
-use partita::scenario::scripted;
+use partita_host::{Reply, Request, SpanKind};
+use partita_kernel::{Draw, SplitMix64};
+use partita_scenario::scripted;
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;

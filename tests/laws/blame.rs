@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use partita::check::{Phase, Verdict};
-use partita::explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit, named_faults};
-use partita::report::{Audience, needed_sentences, outcome_with_needed};
 use partita::scenario::{Registry, Run};
+use partita_explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit, named_faults};
+use partita_report::{Audience, needed_sentences, outcome_with_needed};
 use serde_json::{Value as Json, json};
 
 use super::harms::{self, Cause, HARMFUL_FAULT, Planted};

@@ -1,6 +1,6 @@
 //! The expectation `figure` sees the figures that the run reports.
 
-use partita::check::{Figure, Quantity, Subject};
+use partita_check::{Figure, Quantity, Subject};
 use serde_json::{Value as Json, json};
 
 use super::{for_all, run, waits_for_stuck_call};

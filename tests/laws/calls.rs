@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{assert_alike, each_with, for_all, generator, healthy, members, remove, run, shared};

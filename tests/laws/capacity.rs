@@ -1,8 +1,8 @@
 //! The capacity of machines and the pools of calls: their part of the generator, and their laws.
 
-use partita::check::{Quantity, Subject};
-use partita::host::{CallLoss, SpanKind};
-use partita::kernel::{Draw, SplitMix64};
+use partita_check::{Quantity, Subject};
+use partita_host::{CallLoss, SpanKind};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{assert_alike, each_with, for_all, members, read, remove, run, shared};

@@ -1,8 +1,8 @@
 //! What a client is told of a write agrees with what reached the stores. Generated writes have unique values, so the calls of a run
 //! show where each one went.
 
-use partita::host::{Exchange, Reply, Request, Value};
 use partita::load::Outcome;
+use partita_host::{Exchange, Reply, Request, Value};
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;

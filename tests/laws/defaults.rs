@@ -1,9 +1,9 @@
 //! The settings that a file may leave to their defaults: their part of the generator, the two spellings of a client without guards,
 //! and the migration of stored files.
 
-use partita::explore::weaknesses::Level;
-use partita::kernel::{Draw, SplitMix64};
 use partita::scenario::{Document, Registry, Scenario};
+use partita_advice::weaknesses::Level;
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;

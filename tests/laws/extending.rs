@@ -1,6 +1,6 @@
 //! A file that extends another is the same scenario as the file written out.
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{for_all, shared};
@@ -11,7 +11,7 @@ fn pointer_into(file: &Json, field: &str, draws: &mut SplitMix64) -> String {
     let mut pointer = format!("/{field}");
     while draws.below(5) > 0 {
         let tokens: Vec<_> = match file.pointer(&pointer) {
-            Some(Json::Object(fields)) => fields.keys().map(|key| partita::scenario::escaped(key)).collect(),
+            Some(Json::Object(fields)) => fields.keys().map(|key| partita_scenario::escaped(key)).collect(),
             Some(Json::Array(items)) => (0..items.len()).map(|index| index.to_string()).collect(),
             _ => Vec::new(),
         };

@@ -1,10 +1,10 @@
 //! Laws of the final state: the way in which a run ends neither invents a loss nor hides one, and a check equals its figure.
 
-use partita::check::finding::Measure;
-use partita::check::{Class, Quantity, Subject, Verdict};
-use partita::kernel::{Draw, Span, SplitMix64, Time};
 use partita::load::Outcome;
 use partita::scenario::Run;
+use partita_check::finding::Measure;
+use partita_check::{Class, Quantity, Subject, Verdict};
+use partita_kernel::{Draw, Span, SplitMix64, Time};
 use serde_json::{Value as Json, json};
 
 use super::generator::surroundings::{Layer, Surroundings};

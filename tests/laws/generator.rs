@@ -9,7 +9,7 @@ pub mod scaling;
 pub mod surroundings;
 mod topics;
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Map, Value as Json, json};
 
 /// The kinds that hold objects.

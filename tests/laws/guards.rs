@@ -94,7 +94,7 @@ fn guards_whose_limits_a_healthy_run_does_not_reach_refuse_nothing() {
             super::remove(client, &["patience"]);
         });
         let unguarded = traced(&with_guards(&file, |_, _| None));
-        let mut script = partita::scenario::scripted(&unguarded);
+        let mut script = partita_scenario::scripted(&unguarded);
         for (name, client) in members(&mut file["clients"]) {
             let mut operations = script["clients"][name]["operations"]["script"].take();
             let late =

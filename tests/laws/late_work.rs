@@ -1,7 +1,7 @@
 //! Work that is still in progress when a run ends, and the law that a longer `settle` reveals no violation of safety.
 
 use partita::check::{Class, Verdict};
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::generator::surroundings::{Layer, Surroundings};

@@ -1,6 +1,6 @@
 //! Adds changing rates, patience and further distributions to generated scenarios. It draws from a stream of its own.
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 pub fn add_to(file: &mut Json, case: u64) {

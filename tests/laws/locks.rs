@@ -1,7 +1,7 @@
 //! Locks and critical sections in generated scenarios, and their law.
 
 use partita::check::Verdict;
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{for_all, members, run};

@@ -2,8 +2,8 @@
 
 use partita::check::Verdict;
 use partita::host::{Request, Value};
-use partita::kernel::{Draw, SplitMix64};
 use partita::load::{Operation, Outcome};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;

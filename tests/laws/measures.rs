@@ -1,9 +1,9 @@
 //! Figures, expectations and charts read the same measures, and these agree with what happened.
 
-use partita::check::{FigureSpec, FigureUnit, Phase, Quantity, Subject};
-use partita::host::{Exchange, Key, NodeId, Reply, Tag};
 use partita::kernel::{Span, Time};
 use partita::scenario::Run;
+use partita_check::{FigureSpec, FigureUnit, Phase, Quantity, Subject};
+use partita_host::{Exchange, Key, NodeId, Reply, Tag};
 use serde_json::json;
 
 use super::{each_with, for_all, healthy, members, read, run, shared, traced, waits_for_stuck_call};

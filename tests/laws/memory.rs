@@ -1,11 +1,11 @@
 //! No optional record decides a result, and no result needs a call that the run has not kept.
 
 use partita::check::{Check, Verdict};
-use partita::explore::recheck;
-use partita::host::End;
 use partita::kernel::Time;
-use partita::report::{TraceFile, TraceForm};
-use partita::scenario::{Run, Scenario, WantedRecords};
+use partita_explore::recheck;
+use partita_host::End;
+use partita_report::{TraceFile, TraceForm};
+use partita_scenario::{Run, Scenario, WantedRecords};
 use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;

@@ -44,8 +44,9 @@ mod slowdowns;
 mod spellings;
 mod weaknesses;
 
-use partita::check::{Check, Figure, FigureExtent, FigureSpec, Quantity};
 use partita::scenario::Run;
+use partita_check::{Figure, FigureExtent, FigureSpec, Quantity};
+use partita_scenario::Check;
 use serde_json::{Value as Json, json};
 
 use self::cases::{cases_of_harms, cases_of_rows, for_all, for_all_from};

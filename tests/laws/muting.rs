@@ -1,8 +1,8 @@
 //! A muted fault keeps its window, and does nothing else.
 
 use partita::check::Phase;
-use partita::kernel::{Draw, SplitMix64};
 use partita::scenario::Run;
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{for_all, run, shared};

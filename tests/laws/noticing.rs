@@ -4,7 +4,7 @@ use std::panic::catch_unwind;
 use std::sync::LazyLock;
 
 use partita::check::Verdict;
-use partita::check::finding::{Finding, Measure, Omission};
+use partita_check::finding::{Finding, Measure, Omission};
 use serde_json::Value as Json;
 
 use super::cases_of_rows;

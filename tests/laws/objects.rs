@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita::check::{Budget, Class, Consistency, Consistent, Verdict, linearizable_as_asked};
 use partita::host::Value;
-use partita::import::{self, Nil, ObjectKind};
 use partita::load::History;
-use partita::report::{history_edn, history_edn_of, history_lines, history_lines_of};
+use partita_check::{Budget, Class, Consistency, Consistent, Verdict, linearizable_as_asked};
+use partita_import::{Nil, ObjectKind};
+use partita_report::{history_edn, history_edn_of, history_lines, history_lines_of};
 use serde_json::{Value as Json, json};
 
 use super::{for_all, read, run};
@@ -55,7 +55,8 @@ fn an_export_never_contradicts_its_run() {
         };
         for texts in exports {
             let judge = |text: &String| {
-                let history = import::read(text.as_bytes(), None, kind, Nil::Value).expect("a history").history;
+                let history =
+                    partita_import::read(text.as_bytes(), None, kind, Nil::Value).expect("a history").history;
                 match has_logs {
                     true => linearizable_as_asked(&history, Budget::default()).into(),
                     false => model.judge(&Value::Nil, &history, Budget::default()),

@@ -2,9 +2,9 @@
 //!
 //! The expected values come from a run with a very long `settle`, in which the work ends within the recorded run.
 
-use partita::check::{Figure, Quantity, Subject, Verdict};
-use partita::kernel::{Draw, SplitMix64};
 use partita::scenario::Run;
+use partita_check::{Figure, Quantity, Subject, Verdict};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;

@@ -66,7 +66,7 @@ fn missed_deadlines(file: &Json, run: &Run, phase: Phase) -> Vec<usize> {
     let (Some(within), Some(window)) = (within, run.windows.of(phase).first()) else { return Vec::new() };
 
     // The reported window of `during` includes the time to react.
-    let reaction = if phase == Phase::During { partita::scenario::duration(within).unwrap() } else { Span::ZERO };
+    let reaction = if phase == Phase::During { partita_scenario::duration(within).unwrap() } else { Span::ZERO };
     let due =
         run.history().operations.iter().filter(|it| (window.start + reaction..window.end).contains(&it.intended));
     let is_clear = due.take(100).filter(|it| !it.outcome.is_answered()).count() > 50;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use partita::scenario::{Scenario, duration};
+use partita_scenario::{Scenario, duration};
 use serde_json::{Value as Json, json};
 
 use super::harms::{self, Harm};

@@ -4,11 +4,11 @@
 use std::collections::BTreeSet;
 
 use partita::check::Phase;
-use partita::explore::remedies::Search;
-use partita::explore::remedies::repair::RepairSearch;
-use partita::explore::{Hunt, Pool};
-use partita::kernel::{Draw, SplitMix64};
-use partita::scenario::{Registry, WholeFailure};
+use partita_advice::remedies::Search;
+use partita_advice::remedies::repair::RepairSearch;
+use partita_explore::{Hunt, Pool};
+use partita_kernel::{Draw, SplitMix64};
+use partita_scenario::{Registry, WholeFailure};
 use serde_json::{Value as Json, json};
 
 use super::cases::{for_a_sample, for_pairs};

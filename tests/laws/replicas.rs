@@ -70,7 +70,7 @@ fn without_faults_scaling_breaks_no_call() {
 fn a_script_of_the_run_replays_it() {
     for_all(|file| {
         let original = shared(file);
-        assert_alike(&run(&partita::scenario::scripted(&original)), &original, &[]);
+        assert_alike(&run(&partita_scenario::scripted(&original)), &original, &[]);
         true
     });
 }

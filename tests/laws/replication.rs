@@ -1,6 +1,6 @@
 //! The kind `primary_replica` and read preferences: their part of the generator.
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{each_with, members, remove};

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use partita::explore::shrink;
-use partita::host::{Key, Request, SpanKind};
 use partita::kernel::Span;
 use partita::load::Operation;
 use partita::scenario::{Registry, Run};
+use partita_host::{Key, Request, SpanKind};
 use serde_json::{Value as Json, json};
 
 use super::defaults::DRIVER_FIELDS;

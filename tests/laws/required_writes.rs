@@ -1,8 +1,8 @@
 //! Endpoints with several calls in any order, and the law that each of their required writes is judged exactly once.
 
-use partita::check::{Quantity, Subject, Verdict};
-use partita::kernel::{Draw, SplitMix64};
 use partita::load::Outcome;
+use partita_check::{Quantity, Subject, Verdict};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::generator::surroundings::Surroundings;

@@ -1,8 +1,8 @@
 //! A fault means the same whatever the autoscaler does.
 
 use partita::host::NodeId;
-use partita::kernel::{Draw, Span, SplitMix64, Time};
 use partita::scenario::Run;
+use partita_kernel::{Draw, Span, SplitMix64, Time};
 use serde_json::{Value as Json, json};
 
 use super::generator::scaling::swinging_service;

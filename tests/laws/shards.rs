@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::generator::STORES;
@@ -44,7 +44,7 @@ fn a_single_shard_changes_nothing() {
         let (mut single, whole) = (run(&single), run(&whole));
         single
             .figures
-            .retain(|figure| !matches!(&figure.subject, partita::check::Subject::Service(it) if it.contains('/')));
+            .retain(|figure| !matches!(&figure.subject, partita_check::Subject::Service(it) if it.contains('/')));
         assert_alike(&single, &whole, &[]);
         assert_eq!(single.digest().value(), whole.digest().value());
         true

@@ -4,9 +4,9 @@ mod rumour;
 
 use partita::check::{Class, Verdict};
 use partita::explore::{Shrunk, shrink};
-use partita::kernel::{Draw, SplitMix64};
 use partita::property::Property;
 use partita::scenario::Registry;
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{for_all_from, members, remove};

@@ -3,7 +3,7 @@
 //! Each operation has to be the same piece of work in both runs. So the store is a single server, and a disk gets at
 //! most two writes: a third could share its sync with the second in one run only.
 
-use partita::kernel::{Draw, SplitMix64};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value as Json, json};
 
 use super::{for_all_from, run};

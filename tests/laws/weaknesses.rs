@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use partita::check::{Class, Verdict};
-use partita::explore::Pool;
-use partita::explore::weaknesses::{
+use partita_advice::weaknesses::{
     Answer, Doubt, ExperimentReport, Level, Mechanism, Mode, Obstacle, Question, Remark, Review, Scope, Stage,
     WeaknessSearch,
 };
-use partita::kernel::{Draw, Span, SplitMix64};
-use partita::scenario::settings::design::{Concern, FlowSelector};
-use partita::scenario::{Registry, duration, per_second};
+use partita_explore::Pool;
+use partita_kernel::{Draw, Span, SplitMix64};
+use partita_scenario::settings::design::{Concern, FlowSelector};
+use partita_scenario::{Registry, duration, per_second};
 use serde_json::{Value as Json, json};
 
 use super::cases::{for_a_sample, for_pairs};

@@ -3,8 +3,8 @@
 //! No stored failure is lost today. So these tests let a file of 2135aeab name a later revision: it then gets no migration, and
 //! runs under the new defaults, as if a correction of the simulation had changed its run.
 
-use partita::explore::CorpusEntry;
-use partita::scenario::SIMULATION_REVISION;
+use partita_explore::CorpusEntry;
+use partita_scenario::SIMULATION_REVISION;
 use serde_json::Value;
 
 use super::copy;

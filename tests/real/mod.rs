@@ -5,8 +5,8 @@ mod calls;
 mod channels;
 mod shop;
 
-use partita::check::{Figure, Quantity, Subject};
 use partita::scenario::{Run, Scenario};
+use partita_check::{Figure, Quantity, Subject};
 use serde_json::{Map, Value};
 
 use crate::support::{self, bundled_document, text_of};

@@ -5,8 +5,8 @@
 use std::ops::Range;
 
 use partita::check::Verdict;
-use partita::host::EndpointId;
 use partita::scenario::Run;
+use partita_host::EndpointId;
 use serde_json::{Value, json};
 
 use super::{entries, typical};

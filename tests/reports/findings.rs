@@ -2,11 +2,11 @@
 
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
-use partita::check::finding::{Finding, Limit, Measure, Text};
-use partita::check::{BILLION, Class, Phase, Verdict};
 use partita::kernel::Span;
-use partita::report::{Audience, details, outcome};
 use partita::scenario::{Run, Scenario};
+use partita_check::finding::{Finding, Limit, Measure, Text};
+use partita_check::{BILLION, Class, Phase, Verdict};
+use partita_report::{Audience, details, outcome};
 use serde_json::{Value as Json, json};
 
 use crate::support;

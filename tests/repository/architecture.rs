@@ -15,7 +15,7 @@ use circles::Files;
 use crate::support;
 
 /// The layers from the lowest to the highest, each with its modules.
-const LAYERS: [&[&str]; 10] = [
+const LAYERS: [&[&str]; 11] = [
     &["kernel"],
     &["host"],
     &["fault", "tcp"],
@@ -24,6 +24,7 @@ const LAYERS: [&[&str]; 10] = [
     &["check"],
     &["scenario", "import"],
     &["explore", "process", "tracer"],
+    &["advice"],
     &["report", "property", "course"],
     &["cli", "playground", "prelude", "std", "tokio"],
 ];
@@ -43,7 +44,7 @@ const CRATES: [(&str, &[&str]); 24] = [
     ("serde", &["scenario", "import", "explore", "process", "tracer", "report", "course", "cli", "playground"]),
     (
         "serde_json",
-        &["scenario", "import", "explore", "process", "report", "property", "course", "cli", "playground"],
+        &["scenario", "import", "explore", "advice", "process", "report", "property", "course", "cli", "playground"],
     ),
     ("proptest", &["property"]),
     ("hdrhistogram", &["explore"]),
@@ -161,16 +162,14 @@ fn read_sources() -> Vec<Source> {
         let (code, test_modules) = source::without_tests(&source::code(&text));
         tests.extend(test_modules.into_iter().map(|name| [place.clone(), vec![name]].concat()));
         let is_package = root.join(&place[0]).join("Cargo.toml").exists();
-        let code = if is_package { in_one_crate(&place[0], &code) } else { code };
+        let code = if is_package { code.replace("crate::", &format!("crate::{}::", place[0])) } else { code };
+
+        // Each package is read as if it were a module of one crate.
+        let code = code.replace("partita_", "crate::");
         sources.push(Source { file, place, code });
     }
     sources.retain(|source| !(1..=source.place.len()).any(|depth| tests.contains(&source.place[..depth])));
     sources
-}
-
-/// The code of a package with the paths that it would have as a module of `partita`.
-fn in_one_crate(module: &str, code: &str) -> String {
-    code.replace("crate::", &format!("crate::{module}::")).replace("partita_", "crate::")
 }
 
 #[test]
@@ -187,7 +186,7 @@ fn modules_use_lower_layers_only() {
 }
 
 /// The modules whose files use each other in one direction only.
-const IN_ONE_DIRECTION: [&str; 7] = ["cli", "explore", "fault", "import", "property", "report", "scenario"];
+const IN_ONE_DIRECTION: [&str; 8] = ["advice", "cli", "explore", "fault", "import", "property", "report", "scenario"];
 
 #[test]
 #[cfg_attr(debug_assertions, ignore = "slow: use --profile ci")]
@@ -288,7 +287,7 @@ const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("scenario/format/migrate/old_defaults", "single"),
     ("scenario/format/migrate/old_defaults", "handler"),
     ("scenario/format/migrate/old_defaults", "cache"),
-    ("explore/weaknesses/result", "single"),
+    ("advice/weaknesses/result", "single"),
     ("scenario/format/network", "queue"),
     ("scenario/format/faults/links", "queue"),
     ("scenario/format/expectations/standard", "queue"),
@@ -301,11 +300,11 @@ const NOT_ABOUT_KINDS: &[(&str, &str)] = &[
     ("import/meaning", "lock"),
     ("scenario/format/machine", "queue"),
     ("scenario/pipeline/replica_series", "queue"),
-    ("explore/remedies/measures/call_sites", "cache"),
-    ("explore/remedies/measures/draft", "cache"),
-    ("explore/remedies/measures/draft", "queue"),
-    ("explore/remedies/measures/stores", "queue"),
-    ("explore/remedies/change", "queue"),
+    ("advice/remedies/measures/call_sites", "cache"),
+    ("advice/remedies/measures/draft", "cache"),
+    ("advice/remedies/measures/draft", "queue"),
+    ("advice/remedies/measures/stores", "queue"),
+    ("advice/remedies/change", "queue"),
 ];
 
 #[test]

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use partita::check::{Class, Quantity, Subject, Verdict};
 use partita::kernel::Span;
-use partita::scenario::{Control, Document, Registry, Run, Scenario, scripted};
 use partita::store::{MajorityRegisterSafeguard, RaftSafeguard, SingleSafeguard, TransactionalSafeguard};
+use partita_check::{Class, Quantity, Subject, Verdict};
+use partita_scenario::{Control, Document, Registry, Run, Scenario, scripted};
 
 use super::deciding;
 use crate::support::{self, bundled, bundled_document, bundled_names, by_tier, in_parallel, run};

@@ -2,9 +2,9 @@
 //!
 //! A changed digest means that runs have changed. A release that changes one says so in its changelog.
 
-use partita::check::FigureSpec;
-use partita::report::{Audience, opening, outcome};
-use partita::scenario::{Aspect, Covered, Run, Scenario};
+use partita_check::FigureSpec;
+use partita_report::{Audience, opening, outcome};
+use partita_scenario::{Aspect, Covered, Run, Scenario};
 
 use super::deciding;
 use crate::support::{assert_current, bundled, bundled_names, in_parallel, run, text_of};

@@ -1,6 +1,6 @@
 //! The distance between the files in `scenarios/papers/` and the published values, at some points of their sweeps.
 
-use partita::explore::{Detail, Row, figure_means};
+use partita_explore::{Detail, Row, figure_means};
 
 use crate::support::{self, bundled_document};
 

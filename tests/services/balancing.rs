@@ -159,7 +159,7 @@ fn hedges_that_leave_a_preferred_replica_are_spread() {
 
 /// Returns the mean latency in milliseconds of a model that has one request and one step for each millisecond.
 fn peak_ewma_model(latencies: [usize; 5], decay: f64) -> f64 {
-    use partita::kernel::{Draw, SplitMix64};
+    use partita_kernel::{Draw, SplitMix64};
     const STEPS: usize = 100_000;
 
     let mut draws = SplitMix64::new(5);

@@ -3,7 +3,7 @@
 use partita::check::{Check, Class, Quantity, Verdict};
 use partita::explore::shrink;
 use partita::kernel::Span;
-use partita::scenario::{Registry, Run, scripted};
+use partita_scenario::{Registry, Run, scripted};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, figure, of_client, run, scenario};

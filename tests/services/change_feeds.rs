@@ -1,9 +1,9 @@
 //! Handlers that follow the changes of a store.
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::host::SpanKind;
 use partita::kernel::Span;
 use partita::scenario::Run;
+use partita_host::SpanKind;
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, figure, of_service, run, traced, warnings};

@@ -1,9 +1,9 @@
 //! Heartbeats of workers, and queues that move their dead letters to another queue.
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::host::{Reply, Request, SpanKind, SpanOutcome};
 use partita::load::Outcome;
 use partita::scenario::{Registry, Run};
+use partita_host::{Reply, Request, SpanKind, SpanOutcome};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, figure, of_service, run, scenario, script, traced, warnings};

@@ -1,9 +1,9 @@
 //! Availability and latency count what callers wanted, also if it was never sent. Arrivals are constant, so all counts are arithmetic.
 
-use partita::check::{Class, Quantity, Subject, Verdict};
-use partita::explore::{Detail, Row};
-use partita::report::{Audience, document, outcome};
 use partita::scenario::{Registry, Run};
+use partita_check::{Class, Quantity, Subject, Verdict};
+use partita_explore::{Detail, Row};
+use partita_report::{Audience, document, outcome};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_client, of_service, run, scenario, share};

@@ -1,8 +1,8 @@
 //! Rollouts with `drain`, and probes with `through_entry`.
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::host::Touch;
 use partita::scenario::Run;
+use partita_host::Touch;
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_service};
@@ -244,7 +244,7 @@ fn a_story_tells_the_turns_that_happened() {
         let mut file = upgrade_to(&json!({ "replicas": 2, "steps": [] }), duration);
         file["clients"]["app"] = json!({ "calls": "api", "operations": { "script": [{ "number": 0, "at": "1s", "read": { "key": 0 } }] } });
 
-        let story = partita::report::failed_story(&run_file(&file, 1));
+        let story = partita_report::failed_story(&run_file(&file, 1));
         let turns = story.lines().filter(|line| line.contains(" hits api-") && line.contains(" for "));
         let starts: Vec<_> = turns.filter_map(|line| line.split_whitespace().nth(1)).collect();
         assert_eq!(starts, expected, "{story}");

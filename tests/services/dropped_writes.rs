@@ -1,8 +1,8 @@
 //! Messages that a queue gave up or a group skipped, and what `lost_writes` and `doubled` leave out.
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::host::{Exchange, Reply, Request};
 use partita::scenario::Run;
+use partita_host::{Exchange, Reply, Request};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_service, run};

@@ -1,7 +1,7 @@
 //! Endpoints: their way through services and queues, their figures, and the checks of their objects.
 
-use partita::check::{Quantity, Subject, Verdict};
-use partita::scenario::{Registry, scripted};
+use partita_check::{Quantity, Subject, Verdict};
+use partita_scenario::{Registry, scripted};
 use serde_json::{Value as Json, json};
 
 use super::{asked, check, figure, located_errors, run, scenario, traced};
@@ -66,7 +66,7 @@ fn an_endpoint_passes_through_caches_and_queues_and_survives_their_crash() {
         assert!(asked(&run, "x", 2..20)[0] > 0 && asked(&run, "y", 2..20)[0] > 0);
         for call in run.exchanges.iter().filter(|call| ["x-0", "y-0"].contains(&run.name(call.callee))) {
             let write = run.history().operations.iter().find(|it| it.request == call.asked.0).expect("a write");
-            let is_a = run.recording.endpoint(0, write.number) == Some(partita::host::EndpointId::new("a"));
+            let is_a = run.recording.endpoint(0, write.number) == Some(partita_host::EndpointId::new("a"));
             assert_eq!(is_a, run.name(call.callee) == "x-0");
         }
     }

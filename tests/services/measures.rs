@@ -2,8 +2,8 @@
 
 use partita::check::Quantity;
 use partita::kernel::Span;
-use partita::report::{Audience, details, document, story};
 use partita::scenario::{Registry, Run};
+use partita_report::{Audience, details, document, story};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, of_client, of_service, run, scenario, script, share, traced, warnings};

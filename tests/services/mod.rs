@@ -57,9 +57,9 @@ mod zones;
 
 use std::ops::Range;
 
-use partita::check::{Quantity, Subject};
 use partita::load::Operation;
 use partita::scenario::{Document, Registry, Run, Scenario};
+use partita_check::{Quantity, Subject};
 use serde_json::{Value as Json, json};
 
 use crate::support::{self, check, figure};

@@ -1,8 +1,8 @@
 //! Harm beside the subject of a check, or in requests that never came, is listed under HOLDS. Without the harm nothing is listed.
 
 use partita::check::Verdict;
-use partita::check::finding::Finding;
 use partita::scenario::Run;
+use partita_check::finding::Finding;
 use serde_json::{Value as Json, json};
 
 use super::omissions::{client, findings, run};

@@ -1,8 +1,8 @@
 //! Harm that a check cannot count makes it inconclusive, or is listed under its verdict. Without the harm nothing is listed.
 
 use partita::check::Verdict;
-use partita::check::finding::Finding;
 use partita::scenario::Run;
+use partita_check::finding::Finding;
 use serde_json::{Value as Json, json};
 
 use crate::support;

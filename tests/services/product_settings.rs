@@ -1,8 +1,8 @@
 //! The settings that model real products, each against arithmetic and against the same scenario without it.
 
-use partita::check::{Quantity, Subject, Verdict};
 use partita::load::Operation;
 use partita::scenario::Run;
+use partita_check::{Quantity, Subject, Verdict};
 use serde_json::{Value as Json, json};
 
 use super::omissions::run as run_with;

@@ -1,6 +1,6 @@
 //! The tree of a request, as OTLP, Chrome traces and `trace --operation` show it. Messages take 1 ms.
 
-use partita::report::{Selection, TraceFile, TraceForm};
+use partita_report::{Selection, TraceFile, TraceForm};
 use serde_json::{Value as Json, json};
 
 use super::{script, traced};

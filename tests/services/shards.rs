@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::report::{Audience, outcome};
 use partita::scenario::{Document, Registry, Run, Scenario};
+use partita_report::{Audience, outcome};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, of_service, run, scenario, share, traced, unanswered};

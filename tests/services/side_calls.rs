@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use partita::check::{Quantity, Verdict};
-use partita::host::{Exchange, Request};
 use partita::load::Outcome;
 use partita::scenario::Run;
+use partita_host::{Exchange, Request};
 use serde_json::{Value as Json, json};
 
 use super::{check, figure, located_errors, milliseconds, of_service, run, script, traced, unanswered, warnings};

@@ -4,9 +4,9 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use partita::call::{Attempts, Balance, CallSite, Directive, Done, Guard, Repeater, Retry, RetryBudget, Ticket};
 use partita::host::{CallError, Key, NodeId, Reply, Request, Value};
-use partita::kernel::{Draw, Span, SplitMix64, Time};
+use partita_call::{Attempts, Balance, CallSite, Directive, Done, Guard, Repeater, Retry, RetryBudget, Ticket};
+use partita_kernel::{Draw, Span, SplitMix64, Time};
 
 /// Three retries, but none while a tenth of the last attempts or more have failed: the circuit breaker of the article, which lets first
 /// attempts through.

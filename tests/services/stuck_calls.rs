@@ -58,7 +58,7 @@ fn assert_stuck(file: &Json, name: &str) {
     assert!(check(&run, name).explanation.contains(CAUSE), "{text}");
     assert_eq!(text.matches("has no timeout").count(), 1, "{text}");
 
-    let settings = run.details().finding(check(&run, name)).settings();
+    let settings = check(&run, name).settings();
     assert!(settings.iter().any(|setting| setting.name == "timeout" && setting.is_cause), "{text}");
 }
 

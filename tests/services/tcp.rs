@@ -1,10 +1,10 @@
 //! Calls over TCP. A round trip takes 2 ms, so a lost packet is resent after 202, 606, 1,414, 3,030, 6,262, 12,726, 25,654 and 51,510 ms.
 
-use partita::check::{Quantity, Subject, Verdict};
-use partita::host::{Passage, Value};
 use partita::kernel::Span;
 use partita::load::Outcome;
 use partita::scenario::Run;
+use partita_check::{Quantity, Subject, Verdict};
+use partita_host::{Passage, Value};
 use serde_json::{Value as Json, json};
 
 use crate::support::{check, figure, read, run_file, run_file_traced, try_read};

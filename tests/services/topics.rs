@@ -1,8 +1,8 @@
 //! Topics and their consumer groups.
 
 use partita::check::{Class, Quantity, Verdict};
-use partita::host::{Reply, Request, SpanKind};
 use partita::scenario::Run;
+use partita_host::{Reply, Request, SpanKind};
 use serde_json::{Value as Json, json};
 
 use super::{check, errors, figure, of_service, run, traced, warnings};
@@ -100,7 +100,7 @@ fn a_batch_that_exceeds_max_poll_is_never_committed() {
     for (batch, is_stuck) in [(500, true), (5, false)] {
         let from = json!({ "batch": batch, "commit_every": "0s", "max_poll": "1s" });
         let run = traced(&system(json!({}), consumer("x", 1, from, wait(97))), &load(100, 1, json!({})));
-        let is_commit = |call: &&partita::host::Exchange| call.asked.0.kind() == "commit_offsets";
+        let is_commit = |call: &&partita_host::Exchange| call.asked.0.kind() == "commit_offsets";
         let commits = run.exchanges.iter().filter(is_commit);
         let accepted = commits.filter(|call| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))))).count();
         assert_eq!((accepted == 0, count(&run, "refused_commits", "a") > 0), (is_stuck, is_stuck));
@@ -153,7 +153,7 @@ fn two_groups_have_keys_and_branches_of_their_own() {
     (services["x"], services["b"]) = (json!({ "raft": {} }), consumer("x", 1, json!({}), wait(30)));
     services["b"]["handler"]["from"]["group"] = json!("other");
     let run = traced(&services, &load(5, 2, json!({})));
-    let is_done = |call: &&partita::host::Exchange| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))));
+    let is_done = |call: &&partita_host::Exchange| matches!(call.ended, Some((_, Ok(Reply::Ok(_)))));
     let writes = run.exchanges.iter().filter(|call| run.name(call.callee).starts_with('x')).filter(is_done);
     let keys: std::collections::BTreeSet<_> = writes.map(|call| call.asked.1.idempotency).collect();
     let last = run.history().operations.last().expect("an operation");

@@ -5,19 +5,19 @@ use std::any::type_name;
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 
-use partita::call::Policy;
-use partita::check::transactions::serializes;
-use partita::check::{Budget, Linearizability, linearizable_as_asked, linearizes};
-use partita::host::{
+use partita_call::Policy;
+use partita_check::transactions::serializes;
+use partita_check::{Budget, Linearizability, linearizable_as_asked, linearizes};
+use partita_host::{
     Builder, CrashKeeps, CrashSettings, FaultId, HostSettings, Link, NodeId, Request, Simulation, Step, Value,
     ZoneId, class,
 };
-use partita::kernel::{Sampler, Span, Time};
-use partita::load::{
+use partita_kernel::{Sampler, Span, Time};
+use partita_load::{
     Answers, Arrivals, ClientSettings, Generated, History, Inserts, Keys, Load, Mix, OperationKind, Outcome, Rate,
     Spacing, Transactions, Workload,
 };
-use partita::store::{
+use partita_store::{
     MajorityRegister, MajorityRegisterSafeguard, Protocol, Raft, RaftReads, Single, SingleSafeguard, SyncPolicy,
     Transactional, TransactionalSafeguard,
 };

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita::check::Verdict;
-use partita::host::{Birth, Node, Tag};
-use partita::kernel::{Draw, SplitMix64};
 use partita::load::Outcome;
 use partita::scenario::{Registry, Run};
 use partita::store::{Protocol, RarePoint};
+use partita_host::{Birth, Node, Tag};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value, json};
 
 use crate::support::{run_file, run_file_traced, try_read, try_read_with};

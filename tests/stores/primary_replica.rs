@@ -1,11 +1,11 @@
 //! The kind `primary_replica`: latencies and losses against closed forms, failover, and the promises of its settings.
 
-use partita::check::{Quantity, Subject, Verdict};
 use partita::host::Value;
 use partita::kernel::Span;
 use partita::load::Outcome;
 use partita::scenario::Run;
 use partita::store::Promise;
+use partita_check::{Quantity, Subject, Verdict};
 use serde_json::{Value as Json, json};
 
 use crate::support::{check, run_file, try_read};

@@ -2,8 +2,8 @@
 
 use partita::check::{Quantity, Verdict};
 use partita::host::{Request, Value};
-use partita::kernel::{Draw, SplitMix64};
 use partita::load::Outcome;
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::json;
 
 use crate::support::{bundled, read, run};

@@ -2,8 +2,8 @@
 //! and no acknowledged write is lost.
 
 use partita::check::Verdict;
-use partita::kernel::{Draw, SplitMix64};
 use partita::scenario::{Registry, Scenario};
+use partita_kernel::{Draw, SplitMix64};
 use serde_json::{Value, json};
 
 use crate::support::{self, by_tier};

@@ -1,7 +1,8 @@
 //! Looks up the results of a run by name.
 
-use partita::check::{Check, Quantity, Subject};
 use partita::scenario::Run;
+use partita_check::{Quantity, Subject};
+use partita_scenario::Check;
 
 #[track_caller]
 pub fn check<'r>(run: &'r Run, name: &str) -> &'r Check {

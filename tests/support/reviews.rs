@@ -1,9 +1,9 @@
 //! The search for weaknesses, without the command line.
 
 use partita::check::Verdict;
-use partita::explore::Pool;
-use partita::explore::weaknesses::{DEFAULT_EVENTS, Level, Place, Review, Weakness, WeaknessSearch};
 use partita::scenario::Registry;
+use partita_advice::weaknesses::{DEFAULT_EVENTS, Level, Place, Review, Weakness, WeaknessSearch};
+use partita_explore::Pool;
 use serde_json::{Value as Json, json};
 
 use super::{document, read_with, run};

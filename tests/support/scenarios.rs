@@ -87,6 +87,6 @@ pub fn after_weakness<'c>(_: &Run, check: &'c partita::check::Check) -> &'c str 
 
 /// Returns the families of faults that none of these faults or nemeses has.
 pub fn missing_families<'a>(faults: impl Iterator<Item = &'a Json> + Clone) -> Vec<&'static str> {
-    let names = partita::fault::FAMILIES.iter().map(|family| family.name);
+    let names = partita_fault::FAMILIES.iter().map(|family| family.name);
     names.filter(|name| faults.clone().all(|fault| fault.get(name).is_none())).collect()
 }

@@ -4,14 +4,14 @@ use std::fmt;
 
 use serde_json::{Value as Json, json};
 
-use crate::check::{
+use partita_check::{
     BankAnomaly, Consistent, ElementFate, FinalState, QueueAnomaly, QueueLimits, SetElement, bank, by_number,
     counted, counter_bounds, eventual_counters, long_forks, lost_writes, mutual_exclusion, queue_contract, set_full,
     unique_ids,
 };
-use crate::host::Request;
-use crate::kernel::Time;
-use crate::load::{History, Outcome};
+use partita_host::Request;
+use partita_kernel::Time;
+use partita_load::{History, Outcome};
 
 /// The contract to check for objects that need not be linearizable.
 #[derive(Clone, Copy)]
@@ -168,7 +168,7 @@ fn durability(history: &History) -> Consistent {
         };
     }
     let is_write = |request: &Request| !request.is_read();
-    let acknowledged = |o: &&crate::load::Operation| is_write(&o.request) && matches!(o.outcome, Outcome::Ok(_));
+    let acknowledged = |o: &&partita_load::Operation| is_write(&o.request) && matches!(o.outcome, Outcome::Ok(_));
     let acknowledged = history.operations.iter().filter(acknowledged).count();
     if acknowledged > 0 && found.examined == 0 {
         let why = "no acknowledged write was read later, so it is unknown whether writes were lost";

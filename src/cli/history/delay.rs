@@ -1,9 +1,9 @@
 //! Delta-atomicity of a recorded history, whose times may be inexact or missing.
 
-use crate::check::{Budget, Consistency, Consistent};
-use crate::host::Value;
-use crate::kernel::Span;
-use crate::load::History;
+use partita_check::{Budget, Consistency, Consistent};
+use partita_host::Value;
+use partita_kernel::Span;
+use partita_load::History;
 
 /// Judges whether no read is staler than `limit`. The answer is unknown unless it is the same for every error in the times up to
 /// `uncertainty`, which is `None` if the file has no usable times.

@@ -4,8 +4,8 @@ use std::fs::{self, File};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use crate::import::begins_as_events;
-use crate::kernel::Arrange;
+use partita_import::begins_as_events;
+use partita_kernel::Arrange;
 
 use super::CommandError;
 

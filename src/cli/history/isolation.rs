@@ -4,12 +4,12 @@ use std::fmt::Write;
 
 use serde_json::{Value as Json, json};
 
-use crate::check::Budget;
-use crate::check::finding::{Link, Text, Witness};
-use crate::check::transactions::{
+use partita_check::Budget;
+use partita_check::finding::{Link, Text, Witness};
+use partita_check::transactions::{
     self, Anomaly, AnomalyKind, Answer, Criterion, IsolationReport, TransactionError, TransactionHistory,
 };
-use crate::load::History;
+use partita_load::History;
 
 /// The isolation found in a history, and the criterion that was requested.
 pub(super) struct Judgement {

@@ -2,10 +2,10 @@
 
 use serde_json::Value as Json;
 
-use crate::check::{Consistent, Prefix};
-use crate::host::Value;
-use crate::import::Imported;
-use crate::load::{History, Outcome};
+use partita_check::{Consistent, Prefix};
+use partita_host::Value;
+use partita_import::Imported;
+use partita_load::{History, Outcome};
 
 use super::isolation::Judgement;
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::check::Consistent;
-use crate::check::finding::Witness;
-use crate::host::Request;
-use crate::import::Imported;
-use crate::report::RecordedPage;
+use partita_check::Consistent;
+use partita_check::finding::Witness;
+use partita_host::Request;
+use partita_import::Imported;
+use partita_report::RecordedPage;
 
 use super::judged::{Judged, Said};
 use super::told::hints;

@@ -4,10 +4,10 @@ use std::path::Path;
 
 use serde_json::{Value as Json, json};
 
-use crate::check::{Consistent, Prefix};
-use crate::import::{Format, Imported, Words};
-use crate::load::History;
-use crate::report::prefix::story_of_prefix;
+use partita_check::{Consistent, Prefix};
+use partita_import::{Format, Imported, Words};
+use partita_load::History;
+use partita_report::prefix::story_of_prefix;
 
 use super::judged::{Judged, Said};
 

@@ -1,8 +1,8 @@
 //! Histories that no store could have failed, such as those of a failed export or of a service that never answered.
 
-use crate::host::{Request, Value};
-use crate::import::ObjectKind;
-use crate::load::{History, Operation, Outcome};
+use partita_host::{Request, Value};
+use partita_import::ObjectKind;
+use partita_load::{History, Operation, Outcome};
 
 use super::judged::Said;
 

@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::time::Duration;
 
-use crate::check::Budget;
+use partita_check::Budget;
 
 /// How long to wait for results after the time limit. A search stops within this time and reports what it knows. Work
 /// that ignores its budget, such as reading a file, is abandoned.

@@ -8,7 +8,7 @@ use indicatif::ProgressBar;
 use crate::cli::many::{self, BatchEnd};
 use crate::cli::output::CommandError;
 use crate::cli::plan::MOST_SHARDS;
-use crate::explore::{Shard, Sweep};
+use partita_explore::{Shard, Sweep};
 
 /// The intended length of a shard, in seconds.
 const SHARD_SECONDS: f64 = 600.0;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::check::Verdict;
-use crate::scenario::ExpectedVerdict;
+use partita_check::Verdict;
+use partita_scenario::ExpectedVerdict;
 
 /// Whether a scenario has passed.
 #[derive(Clone, Copy, PartialEq, Eq)]

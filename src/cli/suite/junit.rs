@@ -7,7 +7,7 @@ use std::time::Duration;
 use quick_xml::Writer;
 use quick_xml::events::{BytesDecl, BytesText, Event};
 
-use crate::report::visible;
+use partita_report::visible;
 
 use super::case::{CaseStatus, SuiteCase, count};
 

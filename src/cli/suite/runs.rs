@@ -5,14 +5,14 @@ use std::path::Path;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use crate::check::{Class, Verdict, counted};
 use crate::cli::ending::interrupted;
 use crate::cli::many::MOST_RUNS;
 use crate::cli::output::CommandError;
 use crate::cli::timed::quietly;
-use crate::explore::Pool;
-use crate::report::{Audience, Caveats, labelled_outcome, wrap};
-use crate::scenario::{ExpectedVerdict, RunOptions, Scenario};
+use partita_check::{Class, Verdict, counted};
+use partita_explore::Pool;
+use partita_report::{Audience, Caveats, labelled_outcome, wrap};
+use partita_scenario::{ExpectedVerdict, RunOptions, Scenario};
 
 use super::case::{CaseStatus, CaseVerdict, SuiteCase};
 
@@ -205,7 +205,7 @@ fn label(names: &[String], index: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::check::Verdict;
+    use partita_check::Verdict;
 
     use super::*;
 

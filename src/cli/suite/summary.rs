@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::check::counted;
-use crate::report::{integer, left_aligned};
+use partita_check::counted;
+use partita_report::{integer, left_aligned};
 
 use super::case::{CaseStatus, SuiteCase, count};
 

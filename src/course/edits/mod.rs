@@ -5,9 +5,9 @@ pub(crate) mod text;
 
 use serde_json::Value;
 
-use crate::explore::remedies::design::RepairedDesign;
-use crate::explore::remedies::{differences, set};
-use crate::scenario::{Document, Scenario};
+use partita_advice::remedies::design::RepairedDesign;
+use partita_advice::remedies::{differences, set};
+use partita_scenario::{Document, Scenario};
 
 /// The fields that affect no run, and that may point to a setting which a repair has removed.
 const POINTING_FIELDS: [&str; 2] = ["/controls", "/sweep"];

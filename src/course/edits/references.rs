@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::explore::remedies::{Edit, differences, is_within, kind_of, set};
-use crate::scenario::pointer_of;
+use partita_advice::remedies::{Edit, differences, is_within, kind_of, set};
+use partita_scenario::pointer_of;
 
 /// Returns the places that have lost their reference to a parameter, each with that reference.
 pub(crate) fn replaced(old: &Value, new: &Value) -> Vec<(String, String)> {

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use serde_json::{Value, json};
 
-use crate::scenario::{Document, Tree, TreeValue};
+use partita_scenario::{Document, Tree, TreeValue};
 
 use super::references::counterparts;
 

@@ -1,15 +1,15 @@
 //! The checks in the short report: those that do not hold, with their causes, and those that left something out.
 
 use super::super::value_names::{ValueNames, request_name};
-use crate::check::{Check, Class, Phase, Verdict};
-use crate::kernel::{Arrange, Time};
-use crate::load::{Operation, Outcome};
-use crate::report::audience::wrap;
-use crate::report::fallback;
-use crate::report::findings::Printer;
-use crate::report::screen::{Part, columns, height, line, more};
-use crate::report::visible::Paint;
-use crate::scenario::Run;
+use crate::audience::wrap;
+use crate::fallback;
+use crate::findings::Printer;
+use crate::screen::{Part, columns, height, line, more};
+use crate::visible::Paint;
+use partita_check::{Class, Phase, Verdict};
+use partita_kernel::{Arrange, Time};
+use partita_load::{Operation, Outcome};
+use partita_scenario::{Check, Run};
 
 /// The largest number of operations of a witness that are shown.
 const OPERATIONS: usize = 4;
@@ -26,7 +26,7 @@ struct Failure<'r> {
 }
 
 /// Describes the checks that do not hold: one part for the cause that decides the verdict, and one for all others.
-pub(in crate::report) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec<Part> {
+pub(crate) fn failure_lines(run: &Run, layout: (usize, Paint)) -> Vec<Part> {
     let mut failed: Vec<&Check> = run.checks.iter().filter(|check| check.verdict != Verdict::Holds).collect();
     // A refutation matters more than a check that was not tested.
     if let Some(deciding) = failed.iter().position(|check| check.verdict == run.verdict) {

@@ -2,13 +2,13 @@
 
 use serde_json::Value;
 
-use crate::check::finding::Finding;
-use crate::check::{Quantity, Verdict, counted};
-use crate::fault::FaultReport;
-use crate::report::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line};
-use crate::report::screen::{Part, line};
-use crate::report::visible::Paint;
-use crate::scenario::{Run, Scenario, escaped};
+use crate::audience::{Audience, look_line, shell_word, shrink_line, typed, verdict_of_run, why_line};
+use crate::screen::{Part, line};
+use crate::visible::Paint;
+use partita_check::finding::Finding;
+use partita_check::{Quantity, Verdict, counted};
+use partita_fault::FaultReport;
+use partita_scenario::{Run, Scenario, escaped};
 
 /// The verdict, and the next commands.
 pub(super) fn verdict_lines(

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use crate::check::Verdict;
-use crate::explore::needed_faults::{NeededFaults, named_faults};
-use crate::fault::FaultReport;
-use crate::kernel::{Arrange, Gather};
-use crate::report::audience::wrap;
-use crate::report::fault_words::targets;
-use crate::report::findings::brief;
-use crate::report::screen::{Part, more};
-use crate::scenario::Run;
+use crate::audience::wrap;
+use crate::fault_words::targets;
+use crate::findings::brief;
+use crate::screen::{Part, more};
+use partita_check::Verdict;
+use partita_explore::needed_faults::{NeededFaults, named_faults};
+use partita_fault::FaultReport;
+use partita_kernel::{Arrange, Gather};
+use partita_scenario::Run;
 
 /// The largest number of faults that are shown, unless more are needed for a refutation.
 const FAULTS: usize = 4;

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::host::{CallId, FutileSegment, NodeId, Segment, Tag};
-use crate::kernel::{Span, Time};
-use crate::report::fault_words::named_messages;
-use crate::report::protocol_steps::climax;
-use crate::scenario::Run;
+use crate::fault_words::named_messages;
+use crate::protocol_steps::climax;
+use partita_host::{CallId, FutileSegment, NodeId, Segment, Tag};
+use partita_kernel::{Span, Time};
+use partita_scenario::Run;
 
 /// A message that was delivered or lost.
 pub(super) struct PeerMessage<'a> {

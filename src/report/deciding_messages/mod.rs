@@ -5,12 +5,12 @@ mod selection;
 
 use std::collections::BTreeMap;
 
-use crate::check::finding::Text;
-use crate::check::{Check, Class};
-use crate::host::NodeId;
-use crate::kernel::{Arrange, Span, Time};
-use crate::report::value_names::{ValueNames, request_name};
-use crate::scenario::Run;
+use crate::value_names::{ValueNames, request_name};
+use partita_check::Class;
+use partita_check::finding::Text;
+use partita_host::NodeId;
+use partita_kernel::{Arrange, Span, Time};
+use partita_scenario::{Check, Run};
 
 use super::protocol_steps::one_line;
 use messages::{Messages, PeerMessage};

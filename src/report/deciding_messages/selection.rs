@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{Check, Class, LEADER};
-use crate::host::Tag;
-use crate::kernel::{Arrange, Time};
-use crate::load::Outcome;
-use crate::report::audience::has_processes;
-use crate::report::protocol_steps::{climax, first_stimulus};
-use crate::scenario::Run;
+use crate::audience::has_processes;
+use crate::protocol_steps::{climax, first_stimulus};
+use partita_check::{Class, LEADER};
+use partita_host::Tag;
+use partita_kernel::{Arrange, Time};
+use partita_load::Outcome;
+use partita_scenario::{Check, Run};
 
 use super::messages::{Messages, PeerMessage};
 

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::check::finding::{Finding, Measure, Number, Piece, Text, Witness};
-use crate::check::{Check, Class, Verdict};
-use crate::scenario::Run;
+use partita_check::finding::{Finding, Measure, Number, Piece, Text, Witness};
+use partita_check::{Class, Verdict};
+use partita_scenario::{Check, Run};
 
 use super::super::fallback;
 use super::super::findings::Printer;

@@ -4,10 +4,10 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::check::finding::{Link, OutdatedRead, Text, Witness};
-use crate::host::Key;
-use crate::kernel::{Arrange, Time};
-use crate::load::{History, Operation, Outcome};
+use partita_check::finding::{Link, OutdatedRead, Text, Witness};
+use partita_host::Key;
+use partita_kernel::{Arrange, Time};
+use partita_load::{History, Operation, Outcome};
 
 use super::super::findings::brief;
 use super::operation_words::{caption, excerpt, found, has_found, written};

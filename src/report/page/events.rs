@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::host::{CallId, Tag};
-use crate::kernel::{Fact, Gather, Record, Trace};
-use crate::load::Recording;
+use partita_host::{CallId, Tag};
+use partita_kernel::{Fact, Gather, Record, Trace};
+use partita_load::Recording;
 
 use super::super::json::{integer, with};
 use super::super::trace::clock_change;
@@ -149,7 +149,7 @@ fn is_structure(record: &Record) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::kernel::Time;
+    use partita_kernel::Time;
 
     fn fact(at: u64, tag: Tag, a: u32, b: u32, c: u64) -> Fact {
         Fact { time: Time::from_nanos(at), tag: tag as u8, a, b, c, payload: 0 }

@@ -2,9 +2,9 @@
 
 use serde_json::{Value, json};
 
-use crate::check::finding::{Finding, Measure};
-use crate::check::{BILLION, Figure, FigureSpec, FigureUnit, Quantity, Subject};
-use crate::scenario::{Run, Scenario};
+use partita_check::finding::{Finding, Measure};
+use partita_check::{BILLION, Figure, FigureSpec, FigureUnit, Quantity, Subject};
+use partita_scenario::{Run, Scenario};
 
 use super::super::fallback;
 use super::super::figures::{label, words_of};

@@ -5,10 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::check::Class;
-use crate::check::finding::{Finding, HarmKind, HarmedItem};
-use crate::kernel::Time;
-use crate::scenario::{Check, Run};
+use partita_check::Class;
+use partita_check::finding::{Finding, HarmKind, HarmedItem};
+use partita_kernel::Time;
+use partita_scenario::{Check, Run};
 
 use super::super::json::integer;
 

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value, json};
 
-use crate::host::{
+use partita_host::{
     CONNECTIONS, DiscardedWrite, FOR_CORE, GROUP_LAG, GuardAccount, MESSAGES, NodeId, REQUESTS, RUN_QUEUE,
     Simulation, WAITING,
 };
-use crate::kernel::{Span, Time};
-use crate::scenario::{HeldCopies, Run, Scenario, Versions};
+use partita_kernel::{Span, Time};
+use partita_scenario::{HeldCopies, Run, Scenario, Versions};
 
 use super::super::json::integer;
 

@@ -18,7 +18,6 @@ mod levels;
 mod model;
 mod moments;
 mod operation_words;
-#[cfg(feature = "cli")]
 mod recorded;
 mod replicas;
 mod sampled;
@@ -28,10 +27,8 @@ mod turns;
 mod values;
 pub(super) mod wrong;
 
-#[cfg(feature = "playground")]
-pub(crate) use model::document as page_document;
-#[cfg(feature = "cli")]
-pub(crate) use recorded::RecordedPage;
+pub use model::document as page_document;
+pub use recorded::RecordedPage;
 
 use serde_json::Value;
 
@@ -138,13 +135,11 @@ pub fn page(sides: &[Side<'_>]) -> String {
 }
 
 /// Returns a page of finished HTML in the look of a run's page. Its script draws the `anomalies`, which may be null.
-#[cfg(feature = "cli")]
 pub(super) fn static_page(title: &str, content: &str, anomalies: &Value) -> String {
     framed(title, &format!("<main>\n{content}</main>"), anomalies, &[include_str!("web/static.js")], STYLE)
 }
 
 /// Returns the page of a review around its finished HTML. Its script draws the `exhibits`.
-#[cfg(any(feature = "cli", feature = "playground"))]
 pub(super) fn review_frame(title: &str, content: &str, exhibits: &Value) -> String {
     const MODULES: &[&str] = &[
         include_str!("web/static.js"),

@@ -7,11 +7,11 @@ use std::collections::BTreeSet;
 
 use serde_json::{Map, Value, json};
 
-use crate::check::{Slice, greatest, histogram, series, traffic};
-use crate::host::{Key, Tag};
-use crate::kernel::{Arrange, Gather, Span, Time, stable_hash_str};
-use crate::load::{Operation, Outcome};
-use crate::scenario::{Home, Run, Scenario};
+use partita_check::{Slice, greatest, histogram, series, traffic};
+use partita_host::{Key, Tag};
+use partita_kernel::{Arrange, Gather, Span, Time, stable_hash_str};
+use partita_load::{Operation, Outcome};
+use partita_scenario::{Home, Run, Scenario};
 
 use super::super::fallback::lead_and_rest;
 use super::super::json::{digest, integer, ratio, with};
@@ -39,7 +39,7 @@ const VERSION: u32 = 2;
 const MOST_OPERATIONS: usize = 60_000;
 
 /// The document of a page: `{ "version", "tags": [name by number - 1], "differences": [...], "runs": [...] }`.
-pub(crate) fn document(sides: &[Side<'_>]) -> Value {
+pub fn document(sides: &[Side<'_>]) -> Value {
     let object = shown_object(sides);
     let runs = sides.iter().map(|side| run(side, object)).collect();
     let differences = match sides {
@@ -204,7 +204,7 @@ fn keys(object: &Value) -> Vec<&str> {
 }
 
 fn services(scenario: &Scenario) -> Vec<Value> {
-    let service = |(name, what): (&str, &dyn crate::scenario::Deployable)| json!({ "name": name, "kind": scenario.kind_of(name), "replicas": what.replicas() });
+    let service = |(name, what): (&str, &dyn partita_scenario::Deployable)| json!({ "name": name, "kind": scenario.kind_of(name), "replicas": what.replicas() });
     scenario.services().map(service).collect()
 }
 
@@ -227,7 +227,7 @@ fn nodes(scenario: &Scenario, run: &Run) -> Vec<Value> {
 fn faults(run: &Run) -> Vec<Value> {
     let entries = run.resolved["faults"].as_array().map_or(&[][..], Vec::as_slice);
     let instant = |time: Option<Time>| time.map(|time| integer(time.as_nanos()));
-    let fault = |(place, fault): (usize, &crate::fault::FaultReport)| {
+    let fault = |(place, fault): (usize, &partita_fault::FaultReport)| {
         json!({
             "id": fault.id,
             "kind": fault.kind,

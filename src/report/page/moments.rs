@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::check::{Check, Class, Verdict, stale_reads};
-use crate::fault::FaultReport;
-use crate::host::{Key, NodeId, Tag};
-use crate::kernel::{Arrange, Span, Time};
-use crate::scenario::{Run, Scenario, Turn, TurnEvent};
+use partita_check::{Class, Verdict, stale_reads};
+use partita_fault::FaultReport;
+use partita_host::{Key, NodeId, Tag};
+use partita_kernel::{Arrange, Span, Time};
+use partita_scenario::{Check, Run, Scenario, Turn, TurnEvent};
 
 use super::super::fallback::first_sentences;
 use super::super::fault_words::targets;
@@ -208,11 +208,11 @@ fn first_leader(run: &Run, fault: &FaultReport, since: Time) -> Option<Scene> {
 
 /// Returns the time, the winner and the term of each election.
 fn elections(run: &Run) -> impl Iterator<Item = (Time, &str, u64)> {
-    let leads = |record: &&crate::kernel::Record| {
-        Tag::from_number(record.fact.tag) == Some(Tag::Role) && run.trace.label(record.label) == crate::check::LEADER
+    let leads = |record: &&partita_kernel::Record| {
+        Tag::from_number(record.fact.tag) == Some(Tag::Role) && run.trace.label(record.label) == partita_check::LEADER
     };
     let election =
-        |record: &crate::kernel::Record| (record.fact.time, run.name(NodeId(record.fact.a)), record.fact.c);
+        |record: &partita_kernel::Record| (record.fact.time, run.name(NodeId(record.fact.a)), record.fact.c);
     run.trace.records().iter().filter(leads).map(election)
 }
 

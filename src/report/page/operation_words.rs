@@ -1,8 +1,8 @@
 //! The values that operations wrote and found, and their captions in a drawing.
 
-use crate::check::finding::{Text, text};
-use crate::host::{Key, Request, Value};
-use crate::load::{Operation, Outcome};
+use partita_check::finding::{Text, text};
+use partita_host::{Key, Request, Value};
+use partita_load::{Operation, Outcome};
 
 /// Returns the value or the element that a request writes.
 pub(super) fn written(request: &Request) -> Option<Value> {

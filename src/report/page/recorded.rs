@@ -2,10 +2,10 @@
 
 use serde_json::{Value as Json, json};
 
-use crate::check::Prefix;
-use crate::check::finding::{Text, Witness};
-use crate::import::Imported;
-use crate::kernel::Time;
+use partita_check::Prefix;
+use partita_check::finding::{Text, Witness};
+use partita_import::Imported;
+use partita_kernel::Time;
 
 use super::super::prefix::story_of_prefix;
 use super::super::visible;
@@ -20,21 +20,21 @@ const AROUND_PREFIX: usize = 6;
 const LONGEST_TEXT: usize = 2_000;
 
 /// A judged history.
-pub(crate) struct RecordedPage<'a> {
-    pub(crate) file: &'a str,
-    pub(crate) imported: &'a Imported,
+pub struct RecordedPage<'a> {
+    pub file: &'a str,
+    pub imported: &'a Imported,
     /// The model and the consistency that were checked.
-    pub(crate) property: &'a str,
+    pub property: &'a str,
     /// `holds`, `refuted` or `unknown`.
-    pub(crate) verdict: &'a str,
-    pub(crate) notes: Vec<String>,
+    pub verdict: &'a str,
+    pub notes: Vec<String>,
     /// Each witness with its explanation, unless its links have that.
-    pub(crate) anomalies: Vec<(Witness, String)>,
-    pub(crate) is_about_real_time: bool,
+    pub anomalies: Vec<(Witness, String)>,
+    pub is_about_real_time: bool,
 }
 
 impl RecordedPage<'_> {
-    pub(crate) fn html(&self) -> String {
+    pub fn html(&self) -> String {
         let Imported { history, is_timed, .. } = self.imported;
         let print = |text: &Text| self.print(&text.to_string());
         let drawn = DrawnHistory {
@@ -68,7 +68,7 @@ impl RecordedPage<'_> {
             "<div class=\"static-head\"><div>\n<p class=\"byline\">{} · {}</p>\n<h1>{}</h1>\n<p><span class=\"badge {}\">{}</span></p>\n{notes}</div></div>\n\
              <section id=\"anomaly\"></section>\n",
             in_html(self.property),
-            crate::check::counted(history.operations.len(), "operation"),
+            partita_check::counted(history.operations.len(), "operation"),
             in_html(self.file),
             if self.verdict == "unknown" { "inconclusive" } else { self.verdict },
             self.verdict,

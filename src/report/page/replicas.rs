@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
 
-use crate::host::{Key, NodeId, Simulation, View};
-use crate::kernel::{Arrange, Time};
-use crate::scenario::{Run, Scenario};
+use partita_host::{Key, NodeId, Simulation, View};
+use partita_kernel::{Arrange, Time};
+use partita_scenario::{Run, Scenario};
 
 use super::super::fallback::shortened;
 use super::super::value_names::ValueNames;
@@ -114,7 +114,7 @@ fn row(state: &ReplicaState, key: Option<Key>, names: ValueNames) -> Value {
 }
 
 /// Returns the entry for `key`, or without a key all entries if there are few.
-fn objects(view: &View, key: Option<Key>) -> impl Iterator<Item = &(Key, u64, crate::host::Value)> {
+fn objects(view: &View, key: Option<Key>) -> impl Iterator<Item = &(Key, u64, partita_host::Value)> {
     let few = view.entries.len() <= OBJECTS;
     view.entries.iter().filter(move |(held, ..)| key.map_or(few, |key| key == *held))
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-use crate::kernel::Gather;
-use crate::scenario::Run;
+use partita_kernel::Gather;
+use partita_scenario::Run;
 
 /// A run with at most this many operations shows them all.
 pub(super) const COUNTABLE: usize = 24;

@@ -2,11 +2,11 @@
 
 use serde_json::{Value, json};
 
-use crate::report::audience::has_processes;
-use crate::report::json::integer;
-use crate::report::shrunk::story_lines;
-use crate::report::value_names::ValueNames;
-use crate::scenario::Run;
+use crate::audience::has_processes;
+use crate::json::integer;
+use crate::shrunk::story_lines;
+use crate::value_names::ValueNames;
+use partita_scenario::Run;
 
 use super::events::MOST_EVENTS;
 

@@ -3,9 +3,9 @@ use std::collections::BTreeSet;
 use serde_json::{Value, json};
 
 use super::*;
-use crate::check::finding::{Finding, Text};
-use crate::check::{Class, Phase};
-use crate::scenario::{Document, Registry, RunOptions, Scenario};
+use partita_check::finding::{Finding, Text};
+use partita_check::{Class, Phase};
+use partita_scenario::{Document, Registry, RunOptions, Scenario};
 
 /// The page of a small scenario of which some texts are changed.
 fn page_of(title: &str, note: &str) -> String {
@@ -102,7 +102,7 @@ fn modules_share_no_name() {
 }
 
 /// Runs a scenario, and returns its part of the page's document and the run.
-fn document_of(text: &[u8]) -> (Value, crate::scenario::Run) {
+fn document_of(text: &[u8]) -> (Value, partita_scenario::Run) {
     let scenario = Scenario::parse("test", text, &Registry::standard()).expect("a scenario");
     let run = scenario.run(RunOptions { seed: scenario.seed, keep_trace: true }).expect("a run");
     (model::document(&[Side { name: "test", scenario: &scenario, run: &run }])["runs"][0].take(), run)
@@ -170,7 +170,7 @@ fn the_steps_show_whole_shards_before_the_services_in_front() {
 }
 
 /// Returns the page's form of the only check of a scenario, after `edit` has changed the run.
-fn only_check(scenario: &Value, edit: impl FnOnce(&mut crate::scenario::Run)) -> Value {
+fn only_check(scenario: &Value, edit: impl FnOnce(&mut partita_scenario::Run)) -> Value {
     let scenario = Scenario::parse("test", scenario.to_string().as_bytes(), &Registry::standard())
         .unwrap_or_else(|problems| panic!("{problems}"));
     let mut run = scenario.run(RunOptions { seed: 1, keep_trace: true }).expect("a run");

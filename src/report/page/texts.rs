@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use super::super::value_names::ValueNames;
-use crate::kernel::Arrange;
+use partita_kernel::Arrange;
 
 /// A text longer than this many characters is cut, and says so.
 const LONGEST: usize = 4_000;

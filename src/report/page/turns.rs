@@ -1,11 +1,11 @@
 //! Turning points of a run as sentences.
 
-use crate::check::{Quantity, by_number};
-use crate::host::{FOR_CORE, MESSAGES, Request};
-use crate::kernel::Span;
-use crate::load::{Operation, Outcome};
-use crate::scenario::{Run, Turn, TurnEvent};
-use crate::service::CircuitState;
+use partita_check::{Quantity, by_number};
+use partita_host::{FOR_CORE, MESSAGES, Request};
+use partita_kernel::Span;
+use partita_load::{Operation, Outcome};
+use partita_scenario::{Run, Turn, TurnEvent};
+use partita_service::CircuitState;
 
 use super::super::fallback::shortened;
 use super::super::prose::in_prose;

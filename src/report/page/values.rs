@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 
 use serde_json::{Value as Json, json};
 
-use crate::check::{Class, Verdict};
-use crate::host::{Key, NodeId, Request, Simulation, Tag, Value, View};
-use crate::kernel::{Record, Time};
-use crate::scenario::{Run, Scenario};
+use partita_check::{Class, Verdict};
+use partita_host::{Key, NodeId, Request, Simulation, Tag, Value, View};
+use partita_kernel::{Record, Time};
+use partita_scenario::{Run, Scenario};
 
 use super::super::json::integer;
 use super::super::side_by_side::Side;

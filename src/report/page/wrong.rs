@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::check::{FinalState, Quantity, lost_writes, stale_reads};
-use crate::host::DiscardedWrite;
-use crate::kernel::{Gather, stable_hash};
-use crate::load::{History, Operation, Outcome};
-use crate::scenario::Run;
+use partita_check::{FinalState, Quantity, lost_writes, stale_reads};
+use partita_host::DiscardedWrite;
+use partita_kernel::{Gather, stable_hash};
+use partita_load::{History, Operation, Outcome};
+use partita_scenario::Run;
 
 /// Returns the sum of a figure over the services.
 pub(super) fn total(run: &Run, figure: &str) -> u64 {
@@ -15,7 +15,7 @@ pub(super) fn total(run: &Run, figure: &str) -> u64 {
 }
 
 /// Returns the stale reads, as indices into the history.
-pub(crate) fn stale(run: &Run) -> BTreeSet<usize> {
+pub fn stale(run: &Run) -> BTreeSet<usize> {
     if total(run, "stale_reads") == 0 {
         return BTreeSet::new();
     }

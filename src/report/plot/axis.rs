@@ -1,6 +1,6 @@
 //! Axes: their units, scales and round ticks.
 
-use crate::explore::Unit;
+use partita_explore::Unit;
 
 use super::svg::{LINE, text_width};
 
@@ -173,7 +173,6 @@ impl Axis {
     }
 
     /// Converts a value of the data to the title's unit.
-    #[cfg(feature = "cli")]
     pub(super) fn in_unit(&self, value: f64) -> f64 {
         tidy(value / self.unit)
     }

@@ -2,8 +2,8 @@
 
 use std::cmp::Reverse;
 
-use crate::explore::{Estimate, Unit};
-use crate::kernel::Arrange;
+use partita_explore::{Estimate, Unit};
+use partita_kernel::Arrange;
 
 use super::axis::{Axis, Domain, calls_for_logarithm, range};
 use super::grid::numbered;

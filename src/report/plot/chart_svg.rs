@@ -253,7 +253,7 @@ impl Panel<'_> {
 mod tests {
     use super::super::axis::{Axis, Domain};
     use super::*;
-    use crate::explore::Unit;
+    use partita_explore::Unit;
 
     /// Draws curves over 1, 2 and 3.
     fn drawn(curves: impl Iterator<Item = (String, [f64; 3])>) -> String {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::explore::Unit;
+use partita_explore::Unit;
 
 use super::super::dimensions::amounts;
 use super::super::many::PointSummary;

@@ -13,15 +13,14 @@ mod over_time;
 mod svg;
 mod sweep;
 mod value_labels;
-#[cfg(feature = "cli")]
 mod vega_lite;
 
-use crate::explore::{Latencies, Moment};
+use partita_explore::{Latencies, Moment};
 
 use super::many::PointSummary;
 use chart::Chart;
 use heat::HeatMap;
-pub(crate) use sweep::Study;
+pub use sweep::Study;
 
 /// The results of a sweep, as the plots need them.
 #[derive(Clone, Copy)]
@@ -43,9 +42,9 @@ pub fn plots(plotted: Plotted<'_>) -> Vec<(String, String)> {
     plots.iter().map(|plot| (format!("{}.svg", plot.name), plot.svg())).collect()
 }
 
-pub(crate) struct Plot {
+pub struct Plot {
     /// The name of its files, without their endings.
-    pub(crate) name: String,
+    pub name: String,
     content: Content,
 }
 
@@ -59,7 +58,7 @@ impl Plot {
         Self { name: name.to_owned(), content: Content::Chart(chart) }
     }
 
-    pub(crate) fn svg(&self) -> String {
+    pub fn svg(&self) -> String {
         match &self.content {
             Content::Chart(chart) => chart_svg::draw(chart),
             Content::HeatMap(map) => map.draw(),
@@ -67,10 +66,9 @@ impl Plot {
     }
 }
 
-#[cfg(feature = "cli")]
 impl Plot {
     /// The names of the standard plots, which do not depend on a chosen figure, the most telling first.
-    pub(crate) const STANDARD: [&str; 10] = [
+    pub const STANDARD: [&str; 10] = [
         "holding",
         "availability",
         "latency",
@@ -84,12 +82,12 @@ impl Plot {
     ];
 
     /// Returns the names of a figure's two plots. The columns of endpoints have a slash.
-    pub(crate) fn names_of_figure(column: &str) -> [String; 2] {
+    pub fn names_of_figure(column: &str) -> [String; 2] {
         ["", "-cdf"].map(|ending| format!("figure-{}{ending}", column.replace('/', "-")))
     }
 
     /// Adds a sentence below the plot.
-    pub(crate) fn add_note(&mut self, note: &str) {
+    pub fn add_note(&mut self, note: &str) {
         match &mut self.content {
             Content::Chart(chart) => chart.notes.push(note.to_owned()),
             Content::HeatMap(map) => map.notes.push(note.to_owned()),
@@ -97,12 +95,12 @@ impl Plot {
     }
 
     /// Whether a text is a plot or a specification as any release has written it.
-    pub(crate) fn is_unedited(text: &str) -> bool {
+    pub fn is_unedited(text: &str) -> bool {
         let Some((first, rest)) = text.split_once('\n') else { return false };
         first.starts_with("<svg ") && rest.starts_with(svg::STYLE_START) || first == vega_lite::first_line(rest)
     }
 
-    pub(crate) fn vega_lite(&self) -> String {
+    pub fn vega_lite(&self) -> String {
         match &self.content {
             Content::Chart(chart) => vega_lite::of_chart(chart),
             Content::HeatMap(map) => vega_lite::of_heat_map(map),

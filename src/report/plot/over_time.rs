@@ -1,7 +1,7 @@
 //! The plots of a sweep over the time of its runs.
 
-use crate::explore::{Moment, Unit};
-use crate::kernel::Span;
+use partita_explore::{Moment, Unit};
+use partita_kernel::Span;
 
 use super::axis::{Axis, Domain};
 use super::chart::{Chart, LabelledPoints, Point};

@@ -1,8 +1,8 @@
 //! The plots of a sweep over its varied values, and its distributions.
 
-use crate::check::counted;
-use crate::explore::{Estimate, FigureMean, Summary, Unit};
-use crate::kernel::{Arrange, Span};
+use partita_check::counted;
+use partita_explore::{Estimate, FigureMean, Summary, Unit};
+use partita_kernel::{Arrange, Span};
 
 use super::super::many::PointSummary;
 use super::super::means::{crashed_runs, inconclusive_runs, runs_left_out};
@@ -20,13 +20,13 @@ enum InconclusiveRuns {
 }
 
 /// The results of a sweep, with the facts for which [`Plotted`] has no field.
-pub(crate) struct Study<'a> {
-    pub(crate) plotted: Plotted<'a>,
-    pub(crate) confidence: Option<f64>,
+pub struct Study<'a> {
+    pub plotted: Plotted<'a>,
+    pub confidence: Option<f64>,
     /// The length of the load, if all points have the same.
-    pub(crate) duration: Option<Span>,
+    pub duration: Option<Span>,
     /// The name, the start and the end of each fault with a fixed time.
-    pub(crate) faults: &'a [(String, Span, Span)],
+    pub faults: &'a [(String, Span, Span)],
 }
 
 /// The name of a quantity in a legend, and its estimate at a point.
@@ -60,7 +60,7 @@ fn visible_steps(distribution: &[(u64, f64)]) -> Vec<Point> {
 }
 
 impl Study<'_> {
-    pub(crate) fn standard_plots(&self) -> Vec<Plot> {
+    pub fn standard_plots(&self) -> Vec<Plot> {
         let shares: [(&str, Series<'_>, InconclusiveRuns); 2] = [
             ("holding", ("runs that hold", &|summary| summary.holding), InconclusiveRuns::NotHolding),
             ("availability", ("availability", &|summary| summary.availability), InconclusiveRuns::Included),
@@ -86,8 +86,7 @@ impl Study<'_> {
 
     /// Returns the plots of a figure: its estimate over the varied value, if there is a grid, and its distribution over the runs.
     /// `values` has the figure of each run at each point, infinite where something never ended.
-    #[cfg(feature = "cli")]
-    pub(crate) fn plots_of_figure(&self, column: &str, values: Vec<Vec<f64>>) -> Vec<Plot> {
+    pub fn plots_of_figure(&self, column: &str, values: Vec<Vec<f64>>) -> Vec<Plot> {
         let Some(unit) = self.unit_of(column) else { return Vec::new() };
         let [name, name_of_distribution] = Plot::names_of_figure(column);
         let stem = column.strip_suffix("_ns").unwrap_or(column);

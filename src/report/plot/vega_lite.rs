@@ -4,7 +4,7 @@
 
 use serde_json::{Value, json};
 
-use crate::kernel::stable_hash_str;
+use partita_kernel::stable_hash_str;
 
 use super::super::values::digest;
 use super::super::visible;

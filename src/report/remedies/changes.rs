@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::check::finding::Text;
-use crate::explore::remedies::{Action, Change};
-use crate::scenario::unescaped;
+use partita_advice::remedies::{Action, Change};
+use partita_check::finding::Text;
+use partita_scenario::unescaped;
 
 /// Describes some changes, such as `db: failover.fence false -> true`.
 pub(crate) fn changes_words(changes: &[Change]) -> String {

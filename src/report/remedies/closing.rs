@@ -1,8 +1,8 @@
 //! The sentences before and after the rows of a search.
 
-use crate::check::counted;
-use crate::check::finding::Text;
-use crate::explore::remedies::{ENOUGH_SEEDS, Judge, Redesign, Remedies, SearchEnd};
+use partita_advice::remedies::{ENOUGH_SEEDS, Judge, Redesign, Remedies, SearchEnd};
+use partita_check::counted;
+use partita_check::finding::Text;
 
 use super::evidence::hunt_words;
 

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::finding::{Finding, Text};
-use crate::check::{Class, Phase, counted};
-use crate::explore::remedies::{
+use crate::findings::Printer;
+use crate::price::price_words;
+use crate::weaknesses::words;
+use partita_advice::remedies::{
     HuntResult, Judge, LongerRun, LongerTest, Miss, NearMiss, Price, Remedies, ReplayEvidence, ReviewEvidence, Row,
     SeedEvidence, Validation,
 };
-use crate::explore::weaknesses::{Level, WeaknessId};
-use crate::report::findings::Printer;
-use crate::report::price::price_words;
-use crate::report::weaknesses::words;
+use partita_advice::weaknesses::{Level, WeaknessId};
+use partita_check::finding::{Finding, Text};
+use partita_check::{Class, Phase, counted};
 
 use super::changes::note_lines;
 use super::harms::regression_words;

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::Quantity;
-use crate::check::finding::Text;
-use crate::check::{Concern, counted};
-use crate::explore::remedies::{Harm, Regression, Row, Strain};
-use crate::report::price::{cost_words, guarantee_words, loss_words};
-use crate::report::prose::in_prose;
-use crate::report::weaknesses::words;
-use crate::scenario::Guarantee;
+use crate::price::{cost_words, guarantee_words, loss_words};
+use crate::prose::in_prose;
+use crate::weaknesses::words;
+use partita_advice::remedies::{Harm, Regression, Row, Strain};
+use partita_check::Quantity;
+use partita_check::finding::Text;
+use partita_check::{Concern, counted};
+use partita_scenario::Guarantee;
 
 /// Returns the name of a harm in JSON, and its description.
 pub(crate) const fn harm_names(harm: Harm) -> (&'static str, &'static str) {

@@ -2,19 +2,19 @@
 
 use serde_json::{Value, json};
 
-use crate::explore::remedies::{
+use crate::findings::Printer;
+use crate::price::add_price;
+use crate::values::integer;
+use partita_advice::remedies::{
     Edit, Harm, HuntResult, Judge, LongerRun, Miss, Redesign, Regression, Remedies, Row, SearchEnd, Validation,
 };
-use crate::report::findings::Printer;
-use crate::report::price::add_price;
-use crate::report::values::integer;
 
 use super::changes::changes_words;
 use super::closing::{closing_words, pattern, seeds_words};
 use super::evidence::{evidence_lines, row_price_words, short_hunt_words};
 use super::harms::{harm_names, harm_words};
 
-pub(crate) fn remedies_document(found: &Remedies) -> Value {
+pub fn remedies_document(found: &Remedies) -> Value {
     let control = found.control.as_ref().map(|control| {
         json!({
             "faults": control.faults, "edits": edits_document(&control.edits), "design_edits": edits_document(&control.edits),

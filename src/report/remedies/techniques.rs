@@ -1,7 +1,7 @@
 //! The words for the usual repairs.
 
-use crate::explore::remedies::Measure;
-use crate::explore::remedies::Technique;
+use partita_advice::remedies::Measure;
+use partita_advice::remedies::Technique;
 
 pub(crate) fn headline(Measure { technique, service, caller }: &Measure) -> String {
     let action: &str = match technique {

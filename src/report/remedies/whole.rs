@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::counted;
-use crate::check::finding::Text;
-use crate::explore::remedies::design::{
+use crate::price::{cost_words, price_words};
+use crate::weaknesses::words;
+use partita_advice::remedies::design::{
     AppliedRepair, Choice, Decision, OpenFinding, Precaution, RepairedDesign, WholePrice,
 };
-use crate::explore::remedies::{Action, Edit, Price, Technique};
-use crate::explore::weaknesses::Mechanism;
-use crate::report::price::{cost_words, price_words};
-use crate::report::weaknesses::words;
+use partita_advice::remedies::{Action, Edit, Price, Technique};
+use partita_advice::weaknesses::Mechanism;
+use partita_check::counted;
+use partita_check::finding::Text;
 
 use super::changes::{changes_words, note_lines};
 use super::closing::redesign_words;

@@ -18,8 +18,8 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::host::Tag;
-use crate::kernel::{Arrange, Gather, Time};
+use partita_host::Tag;
+use partita_kernel::{Arrange, Gather, Time};
 
 use super::file::{TraceFile, TraceOperation, TracedFault};
 use super::legs::Leg;

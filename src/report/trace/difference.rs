@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::check::counted;
+use partita_check::counted;
 
 use super::file::TraceFile;
 

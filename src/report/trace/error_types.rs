@@ -1,7 +1,7 @@
 //! The classes of errors in traces. One table has their words in stored spans and in the OTLP export, so that the export knows each
 //! error that a span can store. `docs/reference/trace-format.md` lists them.
 
-use crate::call::Reason;
+use partita_call::Reason;
 
 macro_rules! error_types {
     ($($variant:ident: $name:literal, $outcome:literal;)*) => {
@@ -86,7 +86,7 @@ impl ErrorType {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::host::CallError;
+    use partita_host::CallError;
 
     #[test]
     fn each_type_is_read_as_it_was_stored_and_is_in_the_manual() {

@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::host::{CallId, Tag};
-use crate::kernel::{DecodedTrace, Gather, Record, Time, TraceError, stable_hash_str};
-use crate::load::{Operation, Outcome};
-use crate::scenario::{Run, SIMULATION_REVISION, TraceWindow};
+use partita_host::{CallId, Tag};
+use partita_kernel::{DecodedTrace, Gather, Record, Time, TraceError, stable_hash_str};
+use partita_load::{Operation, Outcome};
+use partita_scenario::{Run, SIMULATION_REVISION, TraceWindow};
 
 use super::super::json::{digest, integer};
 use super::stored_spans::StoredSpan;
@@ -118,8 +118,8 @@ impl TraceHeader {
 }
 
 fn faults(run: &Run) -> Vec<TracedFault> {
-    let acted = |fault: &crate::fault::FaultReport| fault.started && !run.is_muted(fault);
-    let fault = |fault: &crate::fault::FaultReport| TracedFault {
+    let acted = |fault: &partita_fault::FaultReport| fault.started && !run.is_muted(fault);
+    let fault = |fault: &partita_fault::FaultReport| TracedFault {
         id: fault.id.clone(),
         number: digest(stable_hash_str(&fault.id)),
         kind: fault.kind.to_owned(),
@@ -131,7 +131,7 @@ fn faults(run: &Run) -> Vec<TracedFault> {
 }
 
 /// Returns the indices in the history of the operations that a run's trace has, ascending.
-pub(in crate::report) fn traced_operations(run: &Run) -> Vec<usize> {
+pub(crate) fn traced_operations(run: &Run) -> Vec<usize> {
     let window = run.trace_window;
     let operations = run.history().operations.iter().take(run.recording.calls.len()).enumerate();
     operations.filter(|(_, it)| window.is_none_or(|window| window.covers(it))).map(|(index, _)| index).collect()
@@ -145,7 +145,7 @@ fn operations(run: &Run) -> Vec<TraceOperation> {
     let traced = traced_operations(run);
     let places = traced.iter().map(|&index| &history.operations[index]).enumerate();
     let places: BTreeMap<_, _> = places.filter_map(|(place, operation)| Some((root_of(operation)?, place))).gather();
-    let operation = |(operation, calls): (&Operation, &Vec<crate::host::CallId>)| {
+    let operation = |(operation, calls): (&Operation, &Vec<partita_host::CallId>)| {
         let tree = trees.zip(root_of(operation));
         let (outcome, reason) = match &operation.outcome {
             Outcome::Ok(_) => ("ok", None),
@@ -224,14 +224,14 @@ impl TraceFile {
     }
 
     /// If the trace is truncated, returns the words that say so.
-    pub(crate) fn truncation(&self) -> Option<String> {
+    pub fn truncation(&self) -> Option<String> {
         let Truncation { from_ns, until_ns, run_events, .. } = self.header.truncated.as_ref()?;
         let window = TraceWindow { from: Time::from_nanos(*from_ns), until: until_ns.map(Time::from_nanos) };
         Some(format!("truncated: it has {} of {run_events} events, {window}", self.len()))
     }
 
     /// Returns the digest of the whole run.
-    pub(crate) fn run_digest(&self) -> String {
+    pub fn run_digest(&self) -> String {
         self.header.truncated.as_ref().map_or_else(|| digest(self.trace.digest), |it| it.run_digest.clone())
     }
 

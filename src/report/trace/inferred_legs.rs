@@ -1,8 +1,8 @@
 //! The legs of an operation in a trace file from before 0.3.0, which has no spans. They follow from the causes of the events, so calls
 //! after a timer are missing.
 
-use crate::host::Tag;
-use crate::kernel::Time;
+use partita_host::Tag;
+use partita_kernel::Time;
 
 use super::legs::{Leg, RequestTree};
 use super::stored_spans::LegKind;

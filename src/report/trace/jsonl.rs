@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use serde_json::{Value, json};
 
-use crate::host::Tag;
+use partita_host::Tag;
 
 use super::super::json::{integer, signed};
 use super::file::{TraceFile, TracedFault};

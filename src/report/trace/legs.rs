@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::Tag;
-use crate::kernel::Time;
+use partita_host::Tag;
+use partita_kernel::Time;
 
 use super::error_types::ErrorType;
 use super::file::{TraceFile, TraceOperation};
@@ -13,22 +13,22 @@ use super::stored_spans::{LegKind, StoredSpan};
 
 /// A part of an operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(in crate::report) struct Leg<'a> {
-    pub(in crate::report) kind: LegKind,
+pub(crate) struct Leg<'a> {
+    pub(crate) kind: LegKind,
     /// For a message, the sender.
-    pub(in crate::report) node: u32,
+    pub(crate) node: u32,
     /// For a message, the receiver.
-    pub(in crate::report) peer: u32,
-    pub(in crate::report) start: Time,
-    pub(in crate::report) end: Time,
+    pub(crate) peer: u32,
+    pub(crate) start: Time,
+    pub(crate) end: Time,
     /// The index of the parent leg; `None` if the parent is the operation itself.
-    pub(in crate::report) parent: Option<usize>,
+    pub(crate) parent: Option<usize>,
     /// The kind of a message or request, or what a wait was for.
-    pub(in crate::report) said: &'a str,
+    pub(crate) said: &'a str,
     /// The name of the error with which it ended, such as `timeout`.
-    pub(in crate::report) error: Option<&'a str>,
+    pub(crate) error: Option<&'a str>,
     /// Why the message, or the request or reply of the call, was dropped.
-    pub(in crate::report) death: Option<&'a str>,
+    pub(crate) death: Option<&'a str>,
     /// The endpoint of a call, and of the serving or delivery that follows from it.
     pub(super) endpoint: Option<&'a str>,
     /// The span that the run recorded.
@@ -52,7 +52,7 @@ impl<'a> Leg<'a> {
     }
 
     /// Describes the failure of the leg: `timeout`, `partition` or `timeout: partition`.
-    pub(in crate::report) fn failure(&self) -> Option<String> {
+    pub(crate) fn failure(&self) -> Option<String> {
         match (self.error, self.death) {
             (Some(error), Some(death)) => Some(format!("{error}: {death}")),
             (error, death) => error.or(death).map(str::to_owned),
@@ -62,7 +62,7 @@ impl<'a> Leg<'a> {
 
 impl TraceFile {
     /// The legs of some operations, given by their places in the history.
-    pub(in crate::report) fn legs_of(&self, operations: &[usize]) -> Vec<Vec<Leg<'_>>> {
+    pub(crate) fn legs_of(&self, operations: &[usize]) -> Vec<Vec<Leg<'_>>> {
         let reading = TraceReading::new(self);
         let operations = operations.iter().filter_map(|&place| self.header.operations.get(place));
         operations.map(|operation| reading.legs(operation)).collect()

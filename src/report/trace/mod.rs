@@ -16,7 +16,6 @@ mod inferred_legs;
 mod jsonl;
 mod legs;
 mod otlp;
-#[cfg(feature = "cli")]
 mod outline;
 mod reading;
 mod select;
@@ -35,7 +34,7 @@ pub use why::why;
 use window::Window;
 pub(super) use words::clock_change;
 
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 /// An export format of a trace.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

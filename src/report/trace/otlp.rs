@@ -10,9 +10,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-use crate::call::Reason;
-use crate::host::Request;
-use crate::kernel::{Gather, Time, stable_hash_str};
+use partita_call::Reason;
+use partita_host::Request;
+use partita_kernel::{Gather, Time, stable_hash_str};
 
 use super::error_types::ErrorType;
 use super::file::{TraceFile, TraceOperation};

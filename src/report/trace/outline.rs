@@ -14,7 +14,7 @@ const DEEPEST: usize = 24;
 impl TraceFile {
     /// The spans of the operations with these ids, one on each line with its start and its duration. Messages between replicas and the
     /// work of disks are left to the list of events.
-    pub(crate) fn outlines(&self, ids: &[String]) -> String {
+    pub fn outlines(&self, ids: &[String]) -> String {
         let reading = TraceReading::new(self);
         let outline = |id: &String| {
             let identified = reading.identify(id)?;

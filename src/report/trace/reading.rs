@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::host::{CallId, Tag, class};
-use crate::kernel::{Arrange, Gather, Record, Time};
+use partita_host::{CallId, Tag, class};
+use partita_kernel::{Arrange, Gather, Record, Time};
 
 use super::file::TraceFile;
 use super::words::death;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::host::Tag;
-use crate::kernel::{Gather, Time};
+use partita_host::Tag;
+use partita_kernel::{Gather, Time};
 
 use super::file::TraceFile;
 use super::ids::Identified;
@@ -96,7 +96,7 @@ fn operations(file: &TraceFile) -> BTreeSet<&str> {
 }
 
 fn unknown(what: &str, name: &str, known: &BTreeSet<&str>) -> Option<String> {
-    let near = crate::scenario::closest(name, known.iter().copied());
+    let near = partita_scenario::closest(name, known.iter().copied());
     let hint = near.map_or(String::new(), |near| format!("; did you mean {near}?"));
     (!known.contains(name)).then(|| format!("no {what} in this trace is called {name}{hint}"))
 }

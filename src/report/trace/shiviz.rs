@@ -10,7 +10,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use crate::report::visible;
+use crate::visible;
 
 use super::file::TraceFile;
 use super::reading::{Lane, TraceReading};

@@ -2,14 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::host::{CallId, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
+use partita_host::{CallId, RequestSpan, SpanKind, SpanOutcome, SpanTrees};
 
 use super::error_types::ErrorType;
 
 /// The kinds of leg. Trace files store their names.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
-pub(in crate::report) enum LegKind {
+pub(crate) enum LegKind {
     /// A call, from its request to its end, as the caller sees it.
     Call,
     /// The handling of a request by a node, from its arrival until the reply leaves.

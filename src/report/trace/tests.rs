@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use proptest::test_runner::Config;
 
 use super::*;
-use crate::scenario::{Document, Registry, Run, RunOptions, Scenario};
+use partita_scenario::{Document, Registry, Run, RunOptions, Scenario};
 
 mod causality;
 mod formats;

@@ -5,7 +5,7 @@
 
 use std::fmt::Write as _;
 
-use crate::host::Tag;
+use partita_host::Tag;
 
 use super::file::TraceFile;
 use super::reading::TraceReading;

@@ -1,6 +1,6 @@
 //! A time window of a run, in every trace format.
 
-use crate::kernel::Time;
+use partita_kernel::Time;
 
 use super::reading::{Flight, Happening};
 

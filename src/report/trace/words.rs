@@ -1,7 +1,7 @@
 //! Events in words.
 
-use crate::host::{DropCause, Tag, class};
-use crate::kernel::Fact;
+use partita_host::{DropCause, Tag, class};
+use partita_kernel::Fact;
 
 use super::file::{TraceFile, TracedFault};
 
@@ -84,7 +84,7 @@ pub(super) fn death(c: u64) -> Option<&'static str> {
 }
 
 /// Returns the amount and the unit of a [`Tag::Clock`] record, which is a change of rate (kind 0) or a step (kind 1).
-pub(in crate::report) const fn clock_change(fact: &Fact) -> (i64, &'static str) {
+pub(crate) const fn clock_change(fact: &Fact) -> (i64, &'static str) {
     (fact.c.cast_signed(), if fact.payload == 0 { "ppb" } else { "ns" })
 }
 

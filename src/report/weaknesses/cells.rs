@@ -1,7 +1,7 @@
 //! The words of a cell in the matrix of experiments, which the page of a review and the playground share.
 
-use crate::check::counted;
-use crate::explore::weaknesses::{Experiment, ExperimentReport, Grade, Level, Place, Review};
+use partita_advice::weaknesses::{Experiment, ExperimentReport, Grade, Level, Place, Review};
+use partita_check::counted;
 
 use super::words;
 

@@ -4,15 +4,15 @@ use std::ops::Range;
 
 use serde_json::{Value, json};
 
-use crate::explore::weaknesses::{Curve, ExperimentReport, Harm, Question, Review, Weakness};
-use crate::kernel::Span;
-use crate::report::values::integer;
+use crate::values::integer;
+use partita_advice::weaknesses::{Curve, ExperimentReport, Harm, Question, Review, Weakness};
+use partita_kernel::Span;
 
 use super::text::finding_file;
 use super::words;
 
 /// `name` is the scenario as the command line names it.
-pub(crate) fn review_document(review: &Review, name: &str) -> Value {
+pub fn review_document(review: &Review, name: &str) -> Value {
     let verdict = match review.findings.iter().any(Weakness::is_open) {
         true => "refuted",
         false if review.is_conclusive() => "holds",

@@ -3,14 +3,9 @@
 mod cells;
 mod json;
 pub(super) mod page;
-#[cfg(feature = "playground")]
 mod playground;
 mod text;
 pub(super) mod words;
 
-#[cfg(feature = "playground")]
-pub(crate) use playground::{labelled_repair_document, labelled_review_document};
-#[cfg(feature = "cli")]
-pub(crate) use {
-    json::review_document, page::RepairHistory, page::review_page, text::ReviewText, text::finding_file,
-};
+pub use playground::{labelled_repair_document, labelled_review_document};
+pub use {json::review_document, page::RepairHistory, page::review_page, text::ReviewText, text::finding_file};

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::explore::remedies::design::RepairedDesign;
-use crate::explore::weaknesses::Review;
-use crate::report::remedies::json::edits_document;
-use crate::report::remedies::techniques::headline;
-use crate::report::remedies::whole::{RepairWords, edits_of, whole_price_words};
+use crate::remedies::json::edits_document;
+use crate::remedies::techniques::headline;
+use crate::remedies::whole::{RepairWords, edits_of, whole_price_words};
+use partita_advice::remedies::design::RepairedDesign;
+use partita_advice::weaknesses::Review;
 
 use super::json::review_document;
 use super::{cells, page, words};
 
-pub(crate) fn labelled_review_document(review: &Review, name: &str) -> Value {
+pub fn labelled_review_document(review: &Review, name: &str) -> Value {
     let mut document = review_document(review, name);
     document["answers_html"] = page::answers(review).into();
     document["matrix_html"] = page::matrix::tables(review).into();
@@ -35,7 +35,7 @@ pub(crate) fn labelled_review_document(review: &Review, name: &str) -> Value {
 }
 
 /// `playground/web/review/changes.js` has the type.
-pub(crate) fn labelled_repair_document(result: &RepairedDesign, name: &str) -> Value {
+pub fn labelled_repair_document(result: &RepairedDesign, name: &str) -> Value {
     let words = RepairWords { result, is_interrupted: false };
     let repairs = result.repairs.iter().map(|repair| {
         json!({

@@ -4,10 +4,10 @@ use std::fmt::Write as _;
 use std::path::Path;
 use std::time::Duration;
 
-use crate::check::counted;
-use crate::explore::weaknesses::{Answer, Curve, Harm, Level, Obstacle, Review, Weakness, WeaknessId};
-use crate::report::audience::{Audience, programs_folder, shell_word, typed, wrap};
-use crate::report::visible::Paint;
+use crate::audience::{Audience, programs_folder, shell_word, typed, wrap};
+use crate::visible::Paint;
+use partita_advice::weaknesses::{Answer, Curve, Harm, Level, Obstacle, Review, Weakness, WeaknessId};
+use partita_check::counted;
 
 use super::words;
 
@@ -17,21 +17,21 @@ const LABELS: usize = 14;
 const OTHER_TRIGGERS: usize = 2;
 
 /// Returns the name of a finding's scenario in the folder of `--out`. The name of a part has only letters, digits, `-` and `_`.
-pub(crate) fn finding_file(id: &WeaknessId) -> String {
+pub fn finding_file(id: &WeaknessId) -> String {
     format!("{}-{}-{}.json", id.question.name(), id.part, id.mechanism.name())
 }
 
 #[derive(Clone, Copy)]
-pub(crate) struct ReviewText<'a> {
-    pub(crate) review: &'a Review,
-    pub(crate) audience: &'a Audience<'a>,
+pub struct ReviewText<'a> {
+    pub review: &'a Review,
+    pub audience: &'a Audience<'a>,
     /// The folder into which the scenarios were written.
-    pub(crate) folder: Option<&'a Path>,
-    pub(crate) elapsed: Duration,
+    pub folder: Option<&'a Path>,
+    pub elapsed: Duration,
 }
 
 impl ReviewText<'_> {
-    pub(crate) fn render(&self) -> String {
+    pub fn render(&self) -> String {
         let review = self.review;
         let mut text = self.answers();
 

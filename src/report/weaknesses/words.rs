@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::check::finding::{Finding, Measure, Text};
-use crate::check::{Phase, by_number, counted};
-use crate::explore::weaknesses::{
+use crate::findings::Printer;
+use partita_advice::weaknesses::{
     Answer, Basis, Doubt, Experiment, Harm, Level, Mechanism, Mode, Obstacle, Place, Purpose, Question, Remark,
     Review, Scope, ShareGoal, SlowTimer, Strength, Tally, Target, Weakness,
 };
-use crate::kernel::Span;
-use crate::report::findings::Printer;
-use crate::scenario::settings::design::FlowSelector;
+use partita_check::finding::{Finding, Measure, Text};
+use partita_check::{Phase, by_number, counted};
+use partita_kernel::Span;
+use partita_scenario::settings::design::FlowSelector;
 
 /// A finding shows this many sentences of its cause, and `partita why` the rest.
 const CAUSE_SENTENCES: usize = 2;

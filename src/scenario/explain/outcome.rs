@@ -237,13 +237,6 @@ impl Run {
         self.missing_records.push(note.clone());
         self.notes.push(note);
     }
-
-    /// Returns the run itself, for programs that write `run.details().epilogue_events`.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn details(&self) -> &Self {
-        self
-    }
 }
 
 /// What may have made two runs of one seed differ.

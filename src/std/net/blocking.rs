@@ -6,7 +6,7 @@ use std::cell::Cell;
 use std::mem::ManuallyDrop;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 
-use partita::host::Ambient;
+use partita_host::Ambient;
 
 use super::Machine;
 use super::refusal::Refusal;

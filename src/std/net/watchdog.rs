@@ -8,7 +8,7 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use partita::explore::endless_code;
+use partita_explore::endless_code;
 
 use super::glibc::Thread;
 use super::symbols;

@@ -7,8 +7,8 @@
 
 use std::time::{Duration, Instant};
 
-use partita::host::{Builder, HostSettings, Link, Simulation, ZoneId};
-use partita::kernel::Sampler;
+use partita_host::{Builder, HostSettings, Link, Simulation, ZoneId};
+use partita_kernel::Sampler;
 use partita::prelude::*;
 use partita_tokio::{AsyncNode, Host, Inbox, Input};
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use partita::host::{Birth, Request, Terms};
-use partita::scenario::input::{Fields, text, titled};
-use partita::store::{
+use partita_scenario::input::{Fields, text, titled};
+use partita_store::{
     CallSelection, Crashes, Declaration, Dependency, OnwardCalls, Protocol, RarePoint, RoutedRequest, Tolerance,
 };
 use tokio::net::TcpListener;

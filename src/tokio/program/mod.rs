@@ -9,7 +9,7 @@ use std::fmt::Debug;
 use std::pin::Pin;
 use std::sync::Arc;
 
-use partita::host::{EndpointId, Reply, Request, Terms};
+use partita_host::{EndpointId, Reply, Request, Terms};
 use partita::scenario::Registry;
 use partita::store::Tolerance;
 use tokio::net::TcpListener;

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use partita::explore::quietly;
-use partita::host::Tag;
+use partita_host::Tag;
 use partita::prelude::*;
 use partita::scenario::{Run, RunOptions, Scenario};
 use serde_json::{Value as Json, json};

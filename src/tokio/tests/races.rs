@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use partita::explore::{Hunt, check_determinism, shrink};
+use partita_explore::{Hunt, check_determinism, shrink};
 use tokio::sync::{Mutex, Notify, mpsc};
 
 use super::*;

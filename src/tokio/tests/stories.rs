@@ -1,6 +1,6 @@
 //! What a story tells of the inside of a program.
 
-use partita::report::failed_story;
+use partita_report::failed_story;
 use tokio::time::timeout;
 
 use super::*;

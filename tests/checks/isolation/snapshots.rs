@@ -3,9 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use partita::check::transactions::{Fate, MicroOperation, Transaction, TransactionHistory};
 use partita::host::Key;
-use partita::kernel::{Draw, SplitMix64, Time};
+use partita_check::transactions::{Fate, MicroOperation, Transaction, TransactionHistory};
+use partita_kernel::{Draw, SplitMix64, Time};
 
 /// What is asked of the store.
 #[derive(Clone, Copy, Debug)]

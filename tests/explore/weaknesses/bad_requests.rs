@@ -1,7 +1,7 @@
 //! The file's own faults, harm from bad requests, and harm until a breaker opens.
 
-use partita::explore::weaknesses::{Answer, Level, Mode, Question, Review};
 use partita::kernel::Span;
+use partita_advice::weaknesses::{Answer, Level, Mode, Question, Review};
 use serde_json::{Value as Json, json};
 
 use super::{assert_bad_share, design, handler, kept_design};

@@ -1,8 +1,8 @@
 //! Damage to data, which needs no stated check.
 
-use partita::explore::Pool;
-use partita::explore::weaknesses::{Answer, Grade, Level, Mode, Question, WeaknessSearch};
 use partita::scenario::Registry;
+use partita_advice::weaknesses::{Answer, Grade, Level, Mode, Question, WeaknessSearch};
+use partita_explore::Pool;
 use serde_json::{Value as Json, json};
 
 use super::{assert_passes, design, handler, kept_design};

@@ -1,6 +1,6 @@
 //! Harm that spreads beyond the requests that meet a fault.
 
-use partita::explore::weaknesses::{Level, Question};
+use partita_advice::weaknesses::{Level, Question};
 use serde_json::{Value as Json, json};
 
 use super::{assert_bad_share, assert_passes, design, handler};

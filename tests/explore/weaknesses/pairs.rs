@@ -2,8 +2,8 @@
 //! clearly less harm with the twin's settings.
 
 use partita::check::Verdict;
-use partita::check::finding::Measure;
-use partita::explore::weaknesses::{Level, Question};
+use partita_advice::weaknesses::{Level, Question};
+use partita_check::finding::Measure;
 use serde_json::Value as Json;
 
 use crate::support::pairs::{PAIRS, without_faults};

@@ -1,7 +1,7 @@
 //! A review says how far its "yes" reaches, and the start of a run leaves no state in its experiments.
 
-use partita::explore::weaknesses::{Harm, Level, Question, Remark, SlowTimer};
 use partita::kernel::Span;
+use partita_advice::weaknesses::{Harm, Level, Question, Remark, SlowTimer};
 use serde_json::json;
 
 use super::{assert_passes, design, handler, kept_design};

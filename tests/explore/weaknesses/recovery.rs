@@ -1,7 +1,7 @@
 //! Harm that outlasts its fault.
 
-use partita::explore::weaknesses::{Level, Question};
 use partita::kernel::Span;
+use partita_advice::weaknesses::{Level, Question};
 use serde_json::{Value as Json, json};
 
 use super::{assert_bad_share, assert_passes, design, handler};

@@ -1,7 +1,7 @@
 //! The loss of one machine or zone.
 
-use partita::explore::weaknesses::{Answer, Harm, Level, Question};
 use partita::kernel::Span;
+use partita_advice::weaknesses::{Answer, Harm, Level, Question};
 use serde_json::{Value as Json, json};
 
 use super::{assert_bad_share, assert_passes, design, handler};

@@ -1,9 +1,9 @@
 //! A fault lasts as long as the design waits.
 
-use partita::explore::Pool;
-use partita::explore::weaknesses::{Answer, Harm, Level, Mode, Question, Stage, WeaknessSearch};
 use partita::kernel::Span;
 use partita::scenario::Registry;
+use partita_advice::weaknesses::{Answer, Harm, Level, Mode, Question, Stage, WeaknessSearch};
+use partita_explore::Pool;
 use serde_json::json;
 
 use super::{assert_bad_share, assert_passes, design, handler, kept_design};

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use partita::host::{Exchange, NotDone, Reply, SpanKind, SpanOutcome};
 use partita::load::Operation;
 use partita::scenario::Run;
+use partita_host::{Exchange, NotDone, Reply, SpanKind, SpanOutcome};
 use serde_json::{Value as Json, json};
 
 use super::super::generator::surroundings::{Layer, Surroundings};

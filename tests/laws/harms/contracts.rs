@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita::host::{Reply, Request, Tag, Value};
-use partita::kernel::{Fact, Time};
 use partita::load::{Operation, Outcome};
 use partita::scenario::Run;
+use partita_host::{Reply, Request, Tag, Value};
+use partita_kernel::{Fact, Time};
 use serde_json::{Value as Json, json};
 
 use super::super::generator::surroundings::{Layer, Surroundings};

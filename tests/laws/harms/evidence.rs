@@ -1,9 +1,9 @@
 //! Plain queries of a run's history, calls and trees of requests, from which tallies are computed.
 
-use partita::host::{CallError, Exchange, Key, NodeId, Reply, Request, RequestSpan, SpanKind, SpanTrees, Value};
 use partita::kernel::Time;
 use partita::load::{Operation, Outcome};
 use partita::scenario::Run;
+use partita_host::{CallError, Exchange, Key, NodeId, Reply, Request, RequestSpan, SpanKind, SpanTrees, Value};
 
 /// The end of the warm-up and the end of the load, in seconds.
 pub const START: f64 = 1.0;

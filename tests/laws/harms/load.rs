@@ -1,8 +1,8 @@
 //! Harms to the load of services: busy cores, wasted work, cache misses, waits and backlogs.
 
-use partita::host::{CallError, Reply, RequestSpan, SpanKind, SpanOutcome};
 use partita::kernel::Time;
 use partita::scenario::Run;
+use partita_host::{CallError, Reply, RequestSpan, SpanKind, SpanOutcome};
 use serde_json::json;
 
 use super::super::generator::surroundings::{Layer, Surroundings};

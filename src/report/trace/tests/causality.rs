@@ -1,9 +1,9 @@
 //! Vector clocks, against the happens-before of the records themselves.
 
 use super::*;
-use crate::host::Tag;
-use crate::kernel::Time;
-use crate::report::trace::reading::{Lane, TraceReading};
+use crate::trace::reading::{Lane, TraceReading};
+use partita_host::Tag;
+use partita_kernel::Time;
 
 /// Returns the records that happened before each record with a lane: its causes, the earlier records of its lane, and
 /// for a client's scheduled request that client's earlier records.

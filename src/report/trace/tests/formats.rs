@@ -1,9 +1,9 @@
 //! Tests of the structure that other tools require of their formats.
 
 use super::*;
-use crate::kernel::{Span, Time};
-use crate::report::trace::reading::TraceReading;
-use crate::report::trace::window::Window;
+use crate::trace::reading::TraceReading;
+use crate::trace::window::Window;
+use partita_kernel::{Span, Time};
 use serde_json::Value;
 
 /// A time window of a run: its start and its optional end.
@@ -280,11 +280,11 @@ fn a_trace_without_names_has_numbers_and_is_sound() {
 fn the_page_on_traces_explains_every_event_and_every_death() {
     let page = include_str!("../../../../docs/reference/trace-format.md");
     let rows: Vec<_> = page.lines().filter_map(|line| line.strip_prefix("| ")?.split(" | ").next()).collect();
-    for tag in crate::host::Tag::ALL {
+    for tag in partita_host::Tag::ALL {
         let name = format!("`{}`", tag.name());
         assert!(rows.iter().any(|row| row.split(", ").any(|part| part == name)), "{name} is not in the table");
     }
-    for cause in (0..).map_while(crate::host::DropCause::name_of) {
+    for cause in (0..).map_while(partita_host::DropCause::name_of) {
         assert!(page.contains(&format!("`{cause}`")), "{cause}");
     }
 }

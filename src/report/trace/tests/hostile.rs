@@ -1,7 +1,7 @@
 //! Tests of names that contain the special characters of the formats.
 
 use super::*;
-use crate::report::trace::reading::{Lane, TraceReading};
+use crate::trace::reading::{Lane, TraceReading};
 
 /// Markup, quotes, escapes, white space, ShiViz's own syntax, and two names that would collide if truncated.
 const NAMES: [&str; 5] = ["</script><b>\"", "a b {\"x\": 1}\nhost {}", "\\N\\\"\u{0}\u{7f}", "é%20\t", "é%20\u{20}"];

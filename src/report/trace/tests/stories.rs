@@ -1,9 +1,9 @@
 //! Causal chains, selections and the legs of an operation.
 
 use super::*;
-use crate::host::Tag;
-use crate::report::trace::reading::TraceReading;
-use crate::report::trace::stored_spans::LegKind;
+use crate::trace::reading::TraceReading;
+use crate::trace::stored_spans::LegKind;
+use partita_host::Tag;
 
 #[test]
 fn a_chain_goes_from_the_first_cause_to_the_event() {
@@ -61,7 +61,8 @@ fn selections_narrow_down() {
     let drops = selected(&file, &Selection { kinds: named(&["drop", "crash"]), ..Selection::default() });
     assert!(drops.iter().all(|line| line.contains(" is dropped (") || line.contains(" crashes")), "{drops:?}");
     assert!(drops.iter().any(|line| line.contains("store-1 crashes")));
-    let (from, until) = (crate::kernel::Time::from_nanos(500_000_000), crate::kernel::Time::from_nanos(600_000_000));
+    let (from, until) =
+        (partita_kernel::Time::from_nanos(500_000_000), partita_kernel::Time::from_nanos(600_000_000));
     let early = Selection { until: Some(from), ..Selection::default() };
     let middle = Selection { from, until: Some(until), ..Selection::default() };
     let late = Selection { from: until, ..Selection::default() };

@@ -7,16 +7,16 @@ use std::ops::Range;
 
 use serde_json::{Value, json};
 
-use crate::check::Class;
-use crate::explore::weaknesses::{Curve, Experiment, ExperimentReport, Harm, Place, Review, Target, Weakness};
-use crate::kernel::Span;
-use crate::report::page::harm::harm_words;
-use crate::report::weaknesses::text::finding_file;
-use crate::report::weaknesses::words;
-use crate::scenario::Scenario;
-use crate::scenario::settings::design::{DesignFacts, ServiceFacts};
+use crate::page::harm::harm_words;
+use crate::weaknesses::text::finding_file;
+use crate::weaknesses::words;
+use partita_advice::weaknesses::{Curve, Experiment, ExperimentReport, Harm, Place, Review, Target, Weakness};
+use partita_check::Class;
+use partita_kernel::Span;
+use partita_scenario::Scenario;
+use partita_scenario::settings::design::{DesignFacts, ServiceFacts};
 
-pub(super) fn document(scenario: &Scenario, review: &Review) -> Value {
+pub fn document(scenario: &Scenario, review: &Review) -> Value {
     let facts = &review.facts;
     let services = facts.services.iter().map(|service| {
         let kind = scenario.kind_of(&service.name).unwrap_or_default();

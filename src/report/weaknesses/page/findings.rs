@@ -2,11 +2,11 @@
 
 use std::fmt::Write as _;
 
-use crate::explore::remedies::design::{AppliedRepair, RepairedDesign};
-use crate::explore::weaknesses::{Level, Review, Weakness};
-use crate::report::page::in_html;
-use crate::report::remedies::techniques::headline;
-use crate::report::weaknesses::words;
+use crate::page::in_html;
+use crate::remedies::techniques::headline;
+use crate::weaknesses::words;
+use partita_advice::remedies::design::{AppliedRepair, RepairedDesign};
+use partita_advice::weaknesses::{Level, Review, Weakness};
 
 use super::markup::{exhibit, level_badge, paragraph, prose, section, tone};
 

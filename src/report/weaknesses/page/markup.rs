@@ -1,7 +1,7 @@
 //! The pieces of HTML that the parts of the page share.
 
-use crate::explore::weaknesses::{Level, Weakness};
-use crate::report::page::in_html;
+use crate::page::in_html;
+use partita_advice::weaknesses::{Level, Weakness};
 
 pub(crate) fn section(id: &str, title: &str, html: &str) -> String {
     format!("<section class=\"section\" id=\"{id}\">\n<h2>{title}</h2>\n{html}</section>\n")

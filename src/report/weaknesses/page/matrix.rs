@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use crate::check::counted;
-use crate::explore::weaknesses::{Experiment, ExperimentReport, Grade, Level, Mode, Place, Review};
-use crate::report::page::in_html;
-use crate::report::weaknesses::cells::{outcome, row_of, sign_and_name};
-use crate::report::weaknesses::words;
+use crate::page::in_html;
+use crate::weaknesses::cells::{outcome, row_of, sign_and_name};
+use crate::weaknesses::words;
+use partita_advice::weaknesses::{Experiment, ExperimentReport, Grade, Level, Mode, Place, Review};
+use partita_check::counted;
 
 use super::markup::{exhibit, level_badge, paragraph, prose, section};
 

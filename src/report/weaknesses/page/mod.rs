@@ -9,26 +9,26 @@ pub(super) mod matrix;
 
 use std::fmt::Write as _;
 
-use crate::check::counted;
-use crate::explore::remedies::design::RepairedDesign;
-use crate::explore::weaknesses::{Answer, Obstacle, Question, Review, Weakness};
-use crate::report::audience::{Audience, typed};
-use crate::report::page::{in_html, review_frame};
-use crate::scenario::Scenario;
+use crate::audience::{Audience, typed};
+use crate::page::{in_html, review_frame};
+use partita_advice::remedies::design::RepairedDesign;
+use partita_advice::weaknesses::{Answer, Obstacle, Question, Review, Weakness};
+use partita_check::counted;
+use partita_scenario::Scenario;
 
 use super::words;
 use markup::{badge, prose, section};
 
 /// What the page of a repaired design says about the way to it.
-pub(crate) struct RepairHistory<'a> {
-    pub(crate) original: &'a Scenario,
-    pub(crate) result: &'a RepairedDesign,
+pub struct RepairHistory<'a> {
+    pub original: &'a Scenario,
+    pub result: &'a RepairedDesign,
     /// The sections on the repairs, their price, and what is left to decide.
-    pub(crate) html: String,
+    pub html: String,
 }
 
 /// Returns one HTML file. If repairs have led to this design, the page opens with the weaknesses of the original.
-pub(crate) fn review_page(
+pub fn review_page(
     scenario: &Scenario,
     review: &Review,
     audience: &Audience<'_>,

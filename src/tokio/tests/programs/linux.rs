@@ -3,7 +3,7 @@
 use std::io::{IoSlice, IoSliceMut, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
 
-use partita::kernel::SplitMix64;
+use partita_kernel::SplitMix64;
 use socket2::{Domain, SockRef, Socket, Type};
 
 use super::*;

@@ -94,7 +94,7 @@ fn alone(app: Program) -> Registry {
 
 /// Returns the milliseconds since the start of the run.
 fn now() -> u64 {
-    (std::time::UNIX_EPOCH.elapsed().unwrap().as_nanos() as u64 - partita::host::WALL_EPOCH_NANOS) / 1_000_000
+    (std::time::UNIX_EPOCH.elapsed().unwrap().as_nanos() as u64 - partita_host::WALL_EPOCH_NANOS) / 1_000_000
 }
 
 async fn until(millis: u64) {

@@ -144,7 +144,7 @@ fn a_panic_refutes_the_run_although_destructors_wake_other_tasks() {
 
     let run = run(&alone(app), json!({}), 1);
     assert!(
-        matches!(&run.ended_early, Some(partita::host::End::Panic { message, .. }) if message == "the planted one")
+        matches!(&run.ended_early, Some(partita_host::End::Panic { message, .. }) if message == "the planted one")
     );
 }
 

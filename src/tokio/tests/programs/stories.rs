@@ -1,6 +1,6 @@
 //! What a story tells of the connections of programs.
 
-use partita::report::failed_story;
+use partita_report::failed_story;
 
 use super::planted::{client_and_server, read, standbys};
 use super::*;

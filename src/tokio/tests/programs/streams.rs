@@ -3,7 +3,7 @@
 use std::io::ErrorKind::{self, ConnectionRefused, ConnectionReset, TimedOut, UnexpectedEof};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use partita::kernel::{SplitMix64, stable_hash};
+use partita_kernel::{SplitMix64, stable_hash};
 use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};

@@ -11,13 +11,13 @@ use partita_check::{Class, Verdict};
 use partita_kernel::Arrange;
 use partita_scenario::{Document, Registry, Run, Scenario};
 
-use crate::hunt::Hunt;
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::{Edit, edits};
 use crate::remedies::driver::Search;
 use crate::remedies::result::Remedies;
 use crate::remedies::row::{HuntResult, RowHunt};
 use crate::remedies::trial::Original;
+use partita_explore::Hunt;
 
 use super::runs::{PlannedRun, RunResult, Wanted};
 use super::variant::hunted;

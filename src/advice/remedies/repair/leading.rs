@@ -10,7 +10,6 @@ use partita_kernel::{Arrange, Span};
 use partita_scenario::settings::Part;
 use partita_scenario::{Document, Guarantee, Registry, Run, Scenario};
 
-use crate::pool::Pool;
 use crate::remedies::change::{Change, Relevance, edits};
 use crate::remedies::measures::{Draft, Profile, at_place_of, usual_repairs};
 use crate::remedies::path::causes_of;
@@ -18,6 +17,7 @@ use crate::remedies::patience::{has_default_timeout, keep_timeouts};
 use crate::remedies::strain::with_length;
 use crate::remedies::trial::{FailingFile, HEALTHY_REQUESTS, Original, healthy_file};
 use crate::weaknesses::seconds;
+use partita_explore::Pool;
 
 use super::agenda::Agenda;
 use super::proposals::{Candidate, REASONED};

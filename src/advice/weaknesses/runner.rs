@@ -104,7 +104,7 @@ impl Runner {
 
     /// Makes a run, and adds it to the effort of the search.
     pub(super) fn counted(&self, simulate: impl FnOnce() -> Result<Run, RunError>) -> Result<Run, Obstacle> {
-        let run = match crate::quiet::caught(simulate) {
+        let run = match partita_explore::caught(simulate) {
             Ok(Ok(run)) => run,
             Ok(Err(RunError::Cancelled)) => return Err(Obstacle::Interrupted),
             Ok(Err(error)) => return Err(Obstacle::Invalid(error.to_string())),

@@ -5,10 +5,10 @@
 
 use partita_scenario::{Document, Registry, Run, Scenario};
 
-use crate::needed_faults::NeededFaults;
-use crate::origin::{FoundBy, Origin};
-use crate::pool::Pool;
 use crate::weaknesses::{Mechanism, WeaknessId};
+use partita_explore::Pool;
+use partita_explore::needed_faults::NeededFaults;
+use partita_explore::origin::{FoundBy, Origin};
 
 use super::avoided::Avoided;
 use super::budget::SearchBudget;
@@ -111,7 +111,7 @@ impl Inquiry<'_> {
                     watch: &watch,
                     avoided: self.avoided,
                 };
-                crate::quietly(|| repair.of_finding(&id, file, budget))?
+                partita_explore::quietly(|| repair.of_finding(&id, file, budget))?
             }
         };
         Some(Advice { found, is_of_design: true, rerun })

@@ -16,8 +16,8 @@ use partita_scenario::settings::design::Pacing;
 use partita_scenario::{Document, Registry, Run, Scenario};
 use serde_json::{Value, json};
 
-use crate::needed_faults::{NeededFaults, excess};
 use crate::weaknesses::{Scope, Timeline, seconds};
+use partita_explore::needed_faults::{NeededFaults, excess};
 
 use super::avoided::Avoided;
 use super::change::Edit;

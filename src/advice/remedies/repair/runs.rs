@@ -6,9 +6,9 @@ use std::sync::Arc;
 use partita_check::Class;
 use partita_scenario::{Run, RunOptions, Scenario, WholeFailure};
 
-use crate::hunt::Hunt;
 use crate::remedies::path::WitnessPath;
 use crate::remedies::trial::Outcome;
+use partita_explore::Hunt;
 
 /// The part of a run that the search needs.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 
 use std::ops::ControlFlow;
 
-use crate::pool::Pool;
+use partita_explore::Pool;
 
 use super::budget::SearchBudget;
 use super::result::Remedies;

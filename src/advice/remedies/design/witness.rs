@@ -7,9 +7,9 @@ use serde_json::Value;
 use partita_scenario::settings::WholeNumber;
 use partita_scenario::{Document, Registry, Scenario};
 
-use crate::origin::{FoundBy, Origin};
 use crate::remedies::change::{differences, set};
 use crate::weaknesses::{Experiment, Harm, Weakness, WeaknessId};
+use partita_explore::origin::{FoundBy, Origin};
 
 use super::variant::Variant;
 

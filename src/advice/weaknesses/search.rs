@@ -13,8 +13,8 @@ use partita_scenario::settings::design::DesignFacts;
 use partita_scenario::{Document, Registry, Scenario};
 use serde_json::Value;
 
-use crate::origin::{FoundBy, Origin};
-use crate::pool::Pool;
+use partita_explore::Pool;
+use partita_explore::origin::{FoundBy, Origin};
 
 use super::candidate::Candidate;
 use super::conduct::{Conducted, Conductor, first_setup};

@@ -17,8 +17,8 @@ use partita_scenario::settings::WholeNumber;
 use partita_scenario::{Guarantee, Run, Scenario};
 
 use super::pairing::paired_guarantees;
-use crate::pool::Pool;
-use crate::row::Measure;
+use partita_explore::Measure;
+use partita_explore::Pool;
 
 /// The smallest difference of two shares that counts for clients and for data, and the smallest for other concerns.
 const FINE_SHARE: f64 = 0.001;

@@ -10,8 +10,6 @@ use std::sync::Arc;
 use partita_kernel::Arrange;
 use partita_scenario::{Document, Registry, Run, Scenario, WholeFailure};
 
-use crate::hunt::Hunt;
-use crate::origin::Origin;
 use crate::remedies::avoided::Avoided;
 use crate::remedies::budget::{SearchBudget, SearchEnd};
 use crate::remedies::change::edits;
@@ -20,6 +18,8 @@ use crate::remedies::price::Price;
 use crate::remedies::redesign::Redesign;
 use crate::remedies::result::{Judge, Remedies};
 use crate::remedies::row::{HuntResult, ReplayEvidence, Row, RowHunt};
+use partita_explore::Hunt;
+use partita_explore::origin::Origin;
 
 use super::agenda::Agenda;
 use super::pricing::{price_runs, priced_row};

@@ -6,8 +6,8 @@ use partita_check::Verdict;
 use partita_scenario::{Document, ExpectedVerdict, RunOptions, Scenario};
 use serde_json::{Value, json};
 
-use crate::origin::Origin;
-use crate::row::Failure;
+use partita_explore::Failure;
+use partita_explore::origin::Origin;
 
 use super::candidate::Candidate;
 use super::control::Control;

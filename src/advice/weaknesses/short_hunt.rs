@@ -8,9 +8,9 @@ use partita_scenario::settings::design::Concern;
 use partita_scenario::{Run, RunOptions, Scenario};
 use serde_json::{Value, json};
 
-use crate::origin::{FoundBy, Origin};
-use crate::row::Failure;
-use crate::shrink::Shrinking;
+use partita_explore::Failure;
+use partita_explore::Shrinking;
+use partita_explore::origin::{FoundBy, Origin};
 
 use super::candidate::Candidate;
 use super::control::Control;

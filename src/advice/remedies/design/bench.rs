@@ -11,7 +11,6 @@ use partita_check::{Class, Verdict};
 use partita_kernel::{Arrange, stable_hash_str};
 use partita_scenario::{Document, Guarantee, Registry, Run, RunError, RunOptions, Scenario};
 
-use crate::pool::Pool;
 use crate::remedies::avoided::Avoided;
 use crate::remedies::budget::SearchBudget;
 use crate::remedies::change::set;
@@ -22,6 +21,7 @@ use crate::remedies::row::Harm;
 use crate::remedies::strain::Strain;
 use crate::remedies::trial::{HEALTHY_REQUESTS, Original, Outcome};
 use crate::weaknesses::{Experiment, Progress, Question, WeaknessId, WeaknessSearch, seconds, violations};
+use partita_explore::Pool;
 
 use super::variant::{Step, Variant};
 use super::witness::{Test, Witness};

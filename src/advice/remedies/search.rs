@@ -22,7 +22,7 @@ use partita_kernel::{Arrange, Span};
 use partita_scenario::settings::WholeNumber;
 use partita_scenario::{Document, Registry, Run, Scenario};
 
-use crate::needed_faults::NeededFaults;
+use partita_explore::needed_faults::NeededFaults;
 
 use super::avoided::Avoided;
 use super::baseline::Baseline;

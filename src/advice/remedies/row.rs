@@ -7,9 +7,9 @@ use partita_check::finding::Finding;
 use partita_check::{Concern, Quantity};
 use partita_scenario::{Guarantee, Scenario};
 
-use crate::hunt::Hunt;
-use crate::row::Failure;
 use crate::weaknesses::{Review, Weakness};
+use partita_explore::Failure;
+use partita_explore::Hunt;
 
 use super::change::{Change, Edit, Relevance, edits};
 use super::gate::Regression;
