@@ -90,10 +90,10 @@
 //!     "services": { "store": { "quorum": { "replicas": 3 } } },
 //!     "clients": {
 //!         "left": { "calls": "store", "arrivals": { "poisson": "20/s" }, "operations": { "write": 1 } },
-//!         "right": { "calls": "store", "arrivals": { "poisson": "20/s" }, "operations": { "read": 1 } }
+//!         "right": { "calls": "store", "prefer": "store-2", "arrivals": { "poisson": "20/s" }, "operations": { "read": 1 } }
 //!     },
 //!     "faults": [{ "partition": { "groups": [["right", "store-2"], "rest"], "at": "1s", "for": "3s" } }],
-//!     "hypothesis": { "during": [{ "of": "right", "availability": { "at_least": "10%" } }, "stale_reads"] }
+//!     "hypothesis": { "during": [{ "of": "right", "availability": { "at_least": "90%" } }, "stale_reads"] }
 //! }"#;
 //! let lesson = Document::parse("cap.json", file)?;
 //!
@@ -174,8 +174,8 @@ pub mod load {
 /// Verdicts, figures, and the check of a history against a [`Model`](check::Model).
 pub mod check {
     pub use partita_check::{
-        Budget, Class, Decision, Expectation, Figure, Linearizability, Model, Phase, Quantity, StateEffect, Verdict,
-        linearizable,
+        Budget, Class, Decision, Expectation, Figure, Linearizability, Model, Phase, Quantity, Register, StateEffect,
+        Verdict, linearizable,
     };
     pub use partita_scenario::Check;
 }

@@ -59,8 +59,7 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
-//! The readers for a kind's settings are in [`scenario::input`](crate::scenario::input), and the types for driving a simulation
-//! directly are in [`host`](crate::host).
+//! The readers for a kind's settings are in [`scenario::input`](crate::scenario::input).
 
 pub use crate::host::{
     Birth, Breach, CallError, CallId, CausalContext, ComputationId, Context, DebugMessage, DiskError, DiskId,

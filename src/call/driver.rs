@@ -134,7 +134,6 @@ impl Driver {
     }
 
     /// Replaces the targets. If the next operation would begin at one that is gone, it begins at `instead`.
-    #[doc(hidden)]
     pub fn retarget(&mut self, targets: &Arc<[NodeId]>, instead: NodeId) {
         if !Arc::ptr_eq(&self.targets, targets) {
             self.targets = Arc::clone(targets);
@@ -146,7 +145,6 @@ impl Driver {
 
     /// Begins a read that any target can serve: at `first`, or else at the target whose `turn` it is. The next operation of
     /// [`Self::begin`] does not follow it there.
-    #[doc(hidden)]
     pub fn begin_at_any(&mut self, request: &Request, timeout: Span, first: Option<NodeId>, turn: u64) -> Attempt {
         let home = self.home.unwrap_or(self.current);
         let first = first.filter(|first| self.targets.contains(first));

@@ -56,14 +56,12 @@ impl AnyModel {
     }
 
     /// Returns the object that a request is about, as [`Model::object`] does.
-    #[doc(hidden)]
     #[must_use]
     pub fn object(&self, request: &Request) -> Option<Key> {
         self.0.object_of(request)
     }
 
     /// Whether the model knows a request, as [`Model::supports`] says.
-    #[doc(hidden)]
     #[must_use]
     pub fn supports(&self, request: &Request) -> bool {
         self.0.has_operation(request)

@@ -281,7 +281,6 @@ impl Expectation {
     }
 
     /// Whether the expectation concerns the replicas themselves, regardless of the clients' requests.
-    #[doc(hidden)]
     pub const fn is_of_replicas(&self) -> bool {
         matches!(self, Self::Convergence | Self::Invariants | Self::OneLeaderPerEpoch | Self::InRole(_))
     }

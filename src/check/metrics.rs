@@ -84,7 +84,6 @@ impl Metrics {
     }
 
     /// Also counts a number of operations that never started, as failed.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_never_started(&self, count: usize) -> Cow<'_, Self> {
         let count = count as u64;

@@ -32,7 +32,6 @@ impl Phase {
     }
 
     /// The window in a sentence: "operations due ...".
-    #[doc(hidden)]
     pub const fn words(self) -> &'static str {
         match self {
             Self::Before => "before the first fault",
@@ -107,7 +106,6 @@ impl Windows {
 
     /// Computes windows whose `during` starts `reaction` after the start of each faulty period. Faults that overlap or touch form one
     /// period, which may start in the warm-up. If `within` is above zero, `after` has a window after each period.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_deadlines(warm_up: Time, duration: Time, faults: &[Interval], within: Span, reaction: Span) -> Self {
         let run = Interval { start: warm_up, end: duration + Span::from_nanos(1) };
@@ -127,21 +125,18 @@ impl Windows {
     }
 
     /// Returns the time at the start of each faulty period that a phase leaves out, if there is any.
-    #[doc(hidden)]
     #[must_use]
     pub fn reaction_in(&self, phase: Phase) -> Option<Span> {
         (phase == Phase::During && !self.reaction.is_zero()).then_some(self.reaction)
     }
 
     /// Whether the window of a phase leaves the system some time to react or to recover.
-    #[doc(hidden)]
     #[must_use]
     pub fn starts_late(&self, phase: Phase) -> bool {
         self.reaction_in(phase).is_some() || phase == Phase::After && !self.within.is_zero()
     }
 
     /// The window in a sentence: "operations due ...".
-    #[doc(hidden)]
     #[must_use]
     pub fn words(&self, phase: Phase) -> Text {
         match self.reaction_in(phase) {

@@ -1,4 +1,4 @@
-//! Layer 8: the bundled scenarios, and courses: our workshop, and the files that teachers write in its format.
+//! Layer 9: the bundled scenarios, and courses: our workshop, and the files that teachers write in its format.
 //!
 //! The file of a property test can extend a bundled scenario, so `bases` and `bundled` need no feature.
 

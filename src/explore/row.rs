@@ -182,33 +182,12 @@ impl Failure {
         Some(Self { check: check.to_owned(), service, class: class.to_owned(), anomaly })
     }
 
-    /// The check that decides a verdict. An early end comes first, since it is what leaves the other checks undecided.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn deciding(verdict: Verdict, checks: &[Check]) -> Option<&Check> {
-        checks.iter().filter(|check| check.verdict == verdict).min_by_key(|check| check.name != "completes")
-    }
-
     /// Whether another failure may come from the same bug. It must have the same check, service and class, and an
     /// anomaly that the same violation can cause.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         let kinds = self.anomaly.as_deref().zip(other.anomaly.as_deref());
         (&self.check, &self.service, &self.class) == (&other.check, &other.service, &other.class)
             && (self.anomaly == other.anomaly || kinds.is_some_and(|(one, other)| may_be_one(one, other)))
-    }
-
-    /// Returns the name of the expectation or built-in check: `latency` for `latency:shoppers`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn kind(&self) -> &str {
-        self.check.split_once(':').map_or(&self.check, |(kind, _)| kind)
-    }
-
-    /// Returns the service, client or fault that the check is about: `shoppers` for `latency:shoppers`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn subject(&self) -> Option<&str> {
-        self.check.split_once(':').map(|(_, subject)| subject).or(self.service.as_deref())
     }
 
     /// Returns the properties of the check that has failed in `run`. A failure that a user's own judge has made has the default ones.
@@ -226,6 +205,27 @@ impl Failure {
     }
 }
 
+#[doc(hidden)]
+impl Failure {
+    /// The check that decides a verdict. An early end comes first, since it is what leaves the other checks undecided.
+    #[must_use]
+    pub fn deciding(verdict: Verdict, checks: &[Check]) -> Option<&Check> {
+        checks.iter().filter(|check| check.verdict == verdict).min_by_key(|check| check.name != "completes")
+    }
+
+    /// Returns the name of the expectation or built-in check: `latency` for `latency:shoppers`.
+    #[must_use]
+    pub fn kind(&self) -> &str {
+        self.check.split_once(':').map_or(&self.check, |(kind, _)| kind)
+    }
+
+    /// Returns the service, client or fault that the check is about: `shoppers` for `latency:shoppers`.
+    #[must_use]
+    pub fn subject(&self) -> Option<&str> {
+        self.check.split_once(':').map(|(_, subject)| subject).or(self.service.as_deref())
+    }
+}
+
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} by {}", self.class, self.name())?;
@@ -239,15 +239,12 @@ impl Row {
 
     /// The column with the number of checks that left out something that could have changed their verdicts. Only the row of a run that
     /// holds has it, and only if the number is positive. It is no figure, so [`figure_columns`] lacks it.
-    #[doc(hidden)]
     pub const NOT_JUDGED: &'static str = "not_judged";
 
     /// The mark of a run that answered next to nothing while generated faults were active. It is no figure, and no table has it.
-    #[doc(hidden)]
     pub const STARVED: &'static str = "starved";
 
     /// The entries of `figures` that are no figures. Only the stored rows of earlier releases have the last.
-    #[doc(hidden)]
     pub const MARKS: [&'static str; 3] = [Self::NOT_JUDGED, Self::STARVED, "default_timeouts"];
 
     /// The row of a run.
@@ -321,7 +318,6 @@ impl Row {
 
     /// Returns the operations that availability counts: those that were invoked, and those that waited too long for a session. A row
     /// has no field for the latter, so their number follows from the figure.
-    #[doc(hidden)]
     #[must_use]
     pub fn due(&self) -> u64 {
         let Measure::Share(share @ 1..) = self.measure("availability") else { return self.invoked };

@@ -32,7 +32,6 @@ impl Estimate {
     }
 
     /// Returns this estimate with an interval that contains another one too.
-    #[doc(hidden)]
     #[must_use]
     pub fn widened_to(self, other: Option<Self>) -> Self {
         other.map_or(self, |other| Self { low: self.low.min(other.low), high: self.high.max(other.high), ..self })

@@ -173,7 +173,6 @@ impl Sweep {
     }
 
     /// Whether the runs of a seed are made twice. It does not depend on the grid, so that a sweep can grow.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_rechecked(&self, seed: u64) -> bool {
         let is_drawn = |one_in: NonZeroU64| SplitMix64::new(seed).next_u64() % one_in == 0;
@@ -181,11 +180,9 @@ impl Sweep {
     }
 
     /// The most buckets that all replicas together may have in the series of a sweep. Each takes about 60 bytes of memory.
-    #[doc(hidden)]
     pub const MOST_REPLICA_BUCKETS: u64 = 50_000_000;
 
     /// Whether the series are short enough to have columns for each replica.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_room_for_replica_series(&self) -> bool {
         let Some(width) = self.detail.bucket_ns else { return true };

@@ -9,7 +9,6 @@ pub trait Ground {
     /// The replicas of a service; `None` if there is no such service.
     fn replicas_of(&self, service: &str) -> Option<Vec<NodeId>>;
     /// The number of shards of a service; 1 if it has none.
-    #[doc(hidden)]
     fn shards_of(&self, _service: &str) -> u32 {
         1
     }

@@ -129,7 +129,6 @@ impl Injector {
     }
 
     /// Mutes the faults with these ids: each starts and ends as planned, and has no effect.
-    #[doc(hidden)]
     #[must_use]
     pub fn muting(mut self, ids: &BTreeSet<String>) -> Self {
         self.faults.iter_mut().for_each(|tracked| tracked.is_muted = ids.contains(&tracked.fault.id));
@@ -137,7 +136,6 @@ impl Injector {
     }
 
     /// Makes the faults with these ids permanent: [`Self::heal_all`] does not end them.
-    #[doc(hidden)]
     #[must_use]
     pub fn never_healing(mut self, ids: &BTreeSet<String>) -> Self {
         self.faults.iter_mut().for_each(|tracked| tracked.is_permanent = ids.contains(&tracked.fault.id));
@@ -145,7 +143,6 @@ impl Injector {
     }
 
     /// Gives the rolling faults with these ids their policies.
-    #[doc(hidden)]
     #[must_use]
     pub fn rolling_out(mut self, rollouts: &BTreeMap<String, Rollout>) -> Self {
         for tracked in &mut self.faults {
@@ -155,14 +152,12 @@ impl Injector {
     }
 
     /// Lets the budgets of a nemesis count these nodes as available while they recover from a crash.
-    #[doc(hidden)]
     #[must_use]
     pub fn exempting(self, nemesis: &str, nodes: NodeSet) -> Self {
         Self { exemption: Some((nemesis.to_owned(), nodes)), ..self }
     }
 
     /// Lets the faults at these places of the plan, which start in ascending order before `until`, each wait for an event.
-    #[doc(hidden)]
     pub fn react(&mut self, faults: std::ops::Range<usize>, reaction: &Reaction, mut until: Time) {
         for tracked in self.faults[faults].iter_mut().rev() {
             tracked.reaction = Some((reaction.clone(), until));
@@ -432,7 +427,6 @@ impl Injector {
     }
 
     /// Whether a rollout is draining a replica.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_open_drain(&self) -> bool {
         self.faults.iter().any(Tracked::is_draining)
@@ -452,7 +446,6 @@ impl Injector {
     }
 
     /// Returns the turns of each fault of the report; none unless it hits nodes one after the other. Its end cuts them short.
-    #[doc(hidden)]
     pub fn turns(&self) -> impl Iterator<Item = &[Stage]> {
         self.faults_of_run().map(|tracked| match &tracked.hit {
             Some(Hit::Staged(hit)) => hit.taken.as_slice(),
@@ -464,7 +457,6 @@ impl Injector {
     }
 
     /// Returns the replica for which a rollout waits until it is ready, or waited when it ended.
-    #[doc(hidden)]
     #[must_use]
     pub fn awaited_replica(&self, id: &str) -> Option<NodeId> {
         match &self.faults.iter().find(|tracked| tracked.fault.id == id)?.hit {
@@ -474,7 +466,6 @@ impl Injector {
     }
 
     /// Whether a later rollout of the same service has cancelled this one.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_superseded(&self, id: &str) -> bool {
         let mut meant = self.faults.iter().filter(|tracked| tracked.fault.id == id);

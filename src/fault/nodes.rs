@@ -326,7 +326,6 @@ const fn death(how: CrashSettings) -> Demand {
 
 impl NodeEffect {
     /// A row for each effect: its family, the kind of its targets, whether it takes them out, its end, and the tolerance that it needs.
-    #[doc(hidden)]
     pub const fn profile(&self) -> Profile {
         use Demand::{Crashes, Damage, Drift, LostClocks, Pauses, TooMuch, WallClocks};
         use FaultEnd::{After, Given};

@@ -78,7 +78,6 @@ impl Fault {
     }
 
     /// Returns the id by which the host knows this fault.
-    #[doc(hidden)]
     #[must_use]
     pub fn host_id(&self) -> FaultId {
         FaultId(stable_hash_str(&self.id))
@@ -95,7 +94,6 @@ impl Fault {
 
 impl Effect {
     /// Its properties, besides the functions that start and end it.
-    #[doc(hidden)]
     pub const fn profile(&self) -> Profile {
         match self {
             Self::Partition { .. } => Profile {

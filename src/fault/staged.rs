@@ -195,7 +195,6 @@ pub(super) const FAMILIES: &[Family] = &[
 
 impl Stages {
     /// The nodes that they are for.
-    #[doc(hidden)]
     pub fn targets(&self) -> Selector {
         match self {
             Self::Drawn(selector) => selector.clone(),

@@ -239,7 +239,6 @@ impl Builder {
     }
 
     /// As [`Self::watched_service`], with the replicas split into `count` shards of equal size. Each has its own copy of the watch.
-    #[doc(hidden)]
     pub fn sharded_service<N: Node>(
         &mut self,
         (name, count, key): (&str, u32, RoutingKey),

@@ -65,7 +65,6 @@ impl<N: Node> Context<'_, N> {
 
 impl Simulation {
     /// Declares that no fault changes the settings of a service's kind.
-    #[doc(hidden)]
     pub fn declare_fixed_settings(&mut self, service: &str) {
         self.replicas(service).for_each(|replica| self.core.part(replica).has_fixed_settings = true);
     }

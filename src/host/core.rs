@@ -86,7 +86,6 @@ pub enum End {
         /// What it did and what to do instead, as sentences that follow the node's name.
         explanation: String,
         /// A few words that follow the node's name, if the trouble is not that its code cannot be simulated.
-        #[doc(hidden)]
         summary: Option<&'static str>,
     },
     /// A real process has died of its own fatal signal, such as SIGSEGV.

@@ -36,7 +36,6 @@ pub trait Interceptor: Debug + Send {
     fn intercept(&mut self, message: &OutgoingMessage) -> Option<MessageDeed>;
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Shows each message to an interceptor, until the next reset.
     pub fn intercept_messages(&mut self, interceptor: Arc<Mutex<dyn Interceptor>>) {

@@ -30,9 +30,9 @@ impl Internals<'_> {
     }
 }
 
+#[doc(hidden)]
 impl<N: Node> Context<'_, N> {
     /// Returns the facilities for built-in services.
-    #[doc(hidden)]
     pub const fn internals(&mut self) -> Internals<'_> {
         Internals { core: self.core, me: self.me }
     }

@@ -25,12 +25,10 @@ pub struct NodeId(pub u32);
 ///
 /// Callbacks run one at a time, in the order that [the `host` module](crate) describes. All of them have default implementations.
 ///
-/// This example drives a node directly. To run one in a scenario, with clients, faults and checks, implement
-/// `partita::store::Protocol` as well.
+/// To run a node in a scenario, with clients, faults and checks, implement `partita::store::Protocol` as well.
 ///
 /// ```
-/// # mod partita { pub use partita_host as host; pub mod prelude { pub use partita_host::*; pub use partita_kernel::Span; } }
-/// use partita::host::{Builder, HostSettings, Step, ZoneId};
+/// # mod partita { pub use partita_host as prelude; }
 /// use partita::prelude::*;
 ///
 /// /// Counts its requests.
@@ -46,16 +44,6 @@ pub struct NodeId(pub u32);
 ///         cx.reply(id, Reply::Ok(Value::Int(self.0)));
 ///     }
 /// }
-///
-/// let mut builder = Builder::new(1);
-/// let replicas = builder.service("counter", &[ZoneId(0)], &HostSettings::default(), |_| Counter(0));
-/// let client = builder.client("client", ZoneId(0));
-/// let mut simulation = builder.finish()?;
-///
-/// simulation.call(client, NodeId(replicas.start), Request::Read { key: Key(0) }, Span::from_secs(1), 0);
-/// let Step::Answer { result, .. } = simulation.run() else { panic!("the call has not ended") };
-/// assert_eq!(result, Ok(Reply::Ok(Value::Int(1))));
-/// # Ok::<(), partita::host::BuildError>(())
 /// ```
 pub trait Node: Clone + 'static {
     /// The messages between replicas of this service. They never leave the service. Use [`Infallible`] if there are none.

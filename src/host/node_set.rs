@@ -34,7 +34,6 @@ impl NodeSet {
     }
 
     /// Takes this set as the running nodes, and returns those that `contact` can reach if it is `cut_off` from some.
-    #[doc(hidden)]
     #[must_use]
     pub fn reachable_from(&self, contact: NodeId, cut_off: &Self) -> Self {
         if !self.contains(contact) {

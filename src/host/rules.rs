@@ -26,7 +26,6 @@ pub struct ServiceRules {
 
 impl Simulation {
     /// Declares the rules of a service, before the first step.
-    #[doc(hidden)]
     pub fn declare_rules(&mut self, service: &str, rules: ServiceRules) {
         self.core.has_returns |= rules.returns_messages.contains(&true);
         if let Some(tcp) = rules.tcp {

@@ -580,7 +580,6 @@ impl Simulation {
     }
 
     /// As [`Self::call`], with terms and headers.
-    #[doc(hidden)]
     pub fn call_with_headers(
         &mut self,
         (client, to): (NodeId, NodeId),

@@ -85,7 +85,6 @@ impl Core {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Takes the remarks of all nodes, in chronological order.
     pub fn take_remarks(&mut self) -> Vec<Remark> {

@@ -38,13 +38,12 @@ pub use words::Words;
 /// Reads a history of objects of the given kind. Without `format`, the format is detected from the content.
 ///
 /// ```
-/// # mod partita { pub use partita_import as import; }
-/// use partita::import::{Nil, ObjectKind, read};
+/// use partita_import::{Nil, ObjectKind, read};
 ///
 /// let file = b"{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 3}";
 /// let imported = read(file, None, ObjectKind::Register, Nil::Value)?;
 /// assert_eq!(imported.history.operations.len(), 1);
-/// # Ok::<(), partita::import::ReadError>(())
+/// # Ok::<(), partita_import::ReadError>(())
 /// ```
 ///
 /// # Errors

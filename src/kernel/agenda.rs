@@ -82,7 +82,6 @@ impl<E, Q: Pending> Default for Agenda<E, Q> {
 impl<E> Agenda<E> {
     /// The next events, as far as they are sorted already. Earlier ones may still be scheduled.
     #[inline]
-    #[doc(hidden)]
     pub fn sorted(&self) -> impl ExactSizeIterator<Item = Option<&E>> {
         self.pending.sorted().iter().map(|key| self.entries[key.slot() as usize].event.as_ref())
     }
@@ -174,7 +173,6 @@ impl<E, Q: Pending> Agenda<E, Q> {
 
     /// As [`Self::pop`], but the caller has to take the event out of its slot. That saves copies which stall the processor.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn pop_in_place(&mut self) -> Option<(EventClass, &mut Option<E>)> {
         while !self.is_empty() {
             let key = self.pending.pop()?;

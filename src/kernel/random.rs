@@ -30,7 +30,6 @@ impl Purpose {
     }
 
     /// The stable hash of its name.
-    #[doc(hidden)]
     #[must_use]
     pub const fn id(self) -> u64 {
         self.id

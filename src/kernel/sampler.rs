@@ -132,7 +132,6 @@ impl Sampler {
     ///
     /// # Errors
     /// If `mean` is zero, or `shape` not above zero or not finite.
-    #[doc(hidden)]
     pub fn gamma(mean: Span, shape: f64) -> Result<Self, SamplerError> {
         require(!mean.is_zero(), "the mean of a gamma distribution must be above zero")?;
         require(shape.is_finite() && shape > 0.0, "the shape of a gamma distribution must be finite and above zero")?;
@@ -143,7 +142,6 @@ impl Sampler {
     ///
     /// # Errors
     /// If `scale` is zero, or `shape` not above zero or not finite.
-    #[doc(hidden)]
     pub fn weibull(scale: Span, shape: f64) -> Result<Self, SamplerError> {
         require(!scale.is_zero(), "the scale of a Weibull distribution must be above zero")?;
         require(
@@ -154,7 +152,6 @@ impl Sampler {
     }
 
     /// This distribution with a constant added to every value. Takes the same words.
-    #[doc(hidden)]
     #[must_use]
     pub fn shifted(self, offset: Span) -> Self {
         Self(match self.0 {

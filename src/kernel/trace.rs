@@ -86,7 +86,6 @@ impl Trace {
 
     /// The first half of [`Self::enter`], which needs no label.
     #[inline(always)]
-    #[doc(hidden)]
     pub fn count(&mut self, fact: Fact) -> u64 {
         let sequence = self.digest.count();
         self.digest.record(fact.words());
@@ -95,7 +94,6 @@ impl Trace {
 
     /// The second half: keeps the fact that was counted last, if records are kept.
     #[inline]
-    #[doc(hidden)]
     pub fn keep(&mut self, fact: Fact, cause: Option<u64>, label: &str) {
         if let Some(kept) = &mut self.kept {
             kept.keep(fact, cause.filter(|cause| *cause < self.digest.count() - 1), label);
@@ -145,7 +143,6 @@ impl Trace {
     }
 
     /// Replaces the kept records by those of another trace, such as an excerpt of this one. The digest stays.
-    #[doc(hidden)]
     pub fn replace_records(&mut self, other: Self) {
         self.kept = other.kept;
     }

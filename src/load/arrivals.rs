@@ -33,7 +33,6 @@ impl Rate {
     }
 
     /// The mean number of operations in a time.
-    #[doc(hidden)]
     pub fn operations_in(self, time: Span) -> u64 {
         let operations = u128::from(self.operations.get()) * u128::from(time.as_nanos());
         u64::try_from(operations / u128::from(self.per.as_nanos())).unwrap_or(u64::MAX)

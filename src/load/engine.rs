@@ -113,7 +113,6 @@ impl Load {
     }
 
     /// Sets the read preference of a client, and whether its requests name their session.
-    #[doc(hidden)]
     pub fn set_reads(&mut self, client: NodeId, reads: ReadPreference, names_sessions: bool) {
         if let Some(&client) = self.by_node.get(&client) {
             let client = self.client(client);
@@ -122,7 +121,6 @@ impl Load {
     }
 
     /// Lets the closed loop of a client end after this many operations.
-    #[doc(hidden)]
     pub fn limit_operations(&mut self, client: NodeId, operations: u64) {
         if let Some(&client) = self.by_node.get(&client) {
             self.client(client).plan.limit(operations);
@@ -130,7 +128,6 @@ impl Load {
     }
 
     /// Lets an open load whose rate is 1/s follow a schedule of rates.
-    #[doc(hidden)]
     pub fn follow_schedule(&mut self, client: NodeId, schedule: Arc<RateSchedule>) {
         if let Some(&client) = self.by_node.get(&client) {
             self.client(client).plan.follow(Some(&schedule));
@@ -139,7 +136,6 @@ impl Load {
     }
 
     /// Draws the timeout of each operation of a client, up to its `timeout`.
-    #[doc(hidden)]
     pub fn set_patience(&mut self, client: NodeId, patience: Sampler) {
         if let Some(&client) = self.by_node.get(&client) {
             let (seed, client) = (self.seed, self.client(client));
@@ -154,31 +150,26 @@ impl Load {
     }
 
     /// Makes its idempotency keys differ from those of other loads. The numbers of the loads must be below 8.
-    #[doc(hidden)]
     pub fn separate_keys(&mut self) {
         self.clients.iter_mut().for_each(|client| client.separate_sessions(self.number));
     }
 
     /// Lets the headers of requests name their operation, from which side calls derive their own requests.
-    #[doc(hidden)]
     pub const fn name_operations(&mut self) {
         self.names_operations = true;
     }
 
     /// Leaves the contacts, the calls and the script out of the recording. Call this before the first operation ends.
-    #[doc(hidden)]
     pub const fn omit_details(&mut self) {
         self.recording.omits_details = true;
     }
 
     /// Leaves the idempotency keys out of the recording. Only the checks of data need them.
-    #[doc(hidden)]
     pub const fn omit_keys(&mut self) {
         self.recording.omits_keys = true;
     }
 
     /// Gives the operations of a client's script their endpoints, by their numbers.
-    #[doc(hidden)]
     pub fn set_endpoints(&mut self, client: NodeId, endpoints: BTreeMap<u64, EndpointId>) {
         if let Some(&client) = self.by_node.get(&client) {
             self.client(client).endpoints = endpoints;
@@ -386,7 +377,6 @@ impl Load {
     }
 
     /// The requests of all operations that have started, each with the number of its client.
-    #[doc(hidden)]
     pub fn requests(&self) -> impl Iterator<Item = (u32, &Request)> {
         let ended = self.recording.history.operations.iter().map(|operation| (operation.client, &operation.request));
         let clients = (0..).zip(&self.clients);

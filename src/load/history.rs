@@ -57,10 +57,12 @@ impl History {
         let client = self.clients.get(operation.client as usize).map_or("?", String::as_str);
         format!("{client}-{}", operation.number)
     }
+}
 
+#[doc(hidden)]
+impl History {
     /// Appends the operations of other clients, and numbers these clients and their sessions after the existing ones. Returns the
     /// number of the first new client.
-    #[doc(hidden)]
     pub fn append(&mut self, other: Self) -> u32 {
         let first_client = u32::try_from(self.clients.len()).unwrap_or(u32::MAX);
         let first_session = self.operations.iter().map(|operation| operation.session + 1).max().unwrap_or(0);
@@ -74,7 +76,6 @@ impl History {
     }
 
     /// Returns the indices of the operations in the order that [`Self::operations`] requires. The sort is stable.
-    #[doc(hidden)]
     pub fn invocation_order(&self) -> Vec<usize> {
         let mut order: Vec<_> = (0..self.operations.len()).collect();
         order.sort_unstable_by_key(|&place| {
@@ -113,7 +114,6 @@ impl Operation {
 
 impl Outcome {
     /// Why there was no answer, without the details that differ between operations.
-    #[doc(hidden)]
     #[must_use]
     pub fn kind_of_reason(&self) -> Option<String> {
         let (Self::Fail(why) | Self::Info(why)) = self else { return None };

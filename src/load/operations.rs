@@ -119,7 +119,6 @@ impl Mix {
     }
 
     /// As [`Self::new`], with custom operations.
-    #[doc(hidden)]
     #[must_use]
     pub fn of(weights: Vec<(MixEntry, u64)>) -> Option<Self> {
         let mut total = 0u64;
@@ -132,14 +131,12 @@ impl Mix {
     }
 
     /// Gives each of its entries an endpoint, in the order of the weights.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_endpoints(self, endpoints: Vec<EndpointId>) -> Self {
         Self { endpoints, ..self }
     }
 
     /// Returns an example of each entry that has a weight, with its endpoint.
-    #[doc(hidden)]
     pub fn examples(&self) -> impl Iterator<Item = (Request, Option<EndpointId>)> {
         let has_weight =
             |&place: &usize| self.entries[place].0 > place.checked_sub(1).map_or(0, |last| self.entries[last].0);

@@ -99,40 +99,6 @@ impl Recording {
         self.endpoints.extend(planned.endpoint.map(|endpoint| ((client, planned.number), endpoint)));
     }
 
-    /// Returns the endpoint of the operation of a client with this number.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn endpoint(&self, client: u32, number: u64) -> Option<EndpointId> {
-        self.endpoints.get(&(client, number)).copied()
-    }
-
-    /// Returns the operations of a client in the order of the history, each with its index.
-    #[doc(hidden)]
-    pub fn operations_of(&self, client: u32) -> impl Iterator<Item = (usize, &Operation)> + Clone {
-        self.by_client.of(client).map(|index| (index, &self.history.operations[index]))
-    }
-
-    /// Returns the target that answered an operation of the history, or else the one that was asked last.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn replica_of(&self, operation: usize) -> Option<NodeId> {
-        self.replicas.get(operation).copied().flatten()
-    }
-
-    /// Returns the number of attempts of each operation of the history.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn attempts(&self) -> &[u32] {
-        &self.attempts
-    }
-
-    /// Returns the idempotency key of an operation of the history.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn idempotency_key(&self, operation: usize) -> Option<IdempotencyKey> {
-        self.keys.get(operation).copied()
-    }
-
     /// Adds an operation that has ended, in whatever order.
     pub(super) fn add(&mut self, client: u32, ended: EndedOperation) {
         let EndedOperation { planned, session, replaced, invoked, completed, contacts, calls, outcome, .. } = ended;
@@ -208,13 +174,6 @@ impl Recording {
         self.unstarted.len()
     }
 
-    /// Returns the operations that [never started](Self::never_started).
-    #[doc(hidden)]
-    #[must_use]
-    pub fn unstarted(&self) -> &[UnstartedOperation] {
-        &self.unstarted
-    }
-
     /// Returns the operations of a client as a script, which replays to the same history and digest if nothing else changes. Each
     /// operation names its first target, so that removing others does not change it.
     #[must_use]
@@ -234,6 +193,44 @@ impl Recording {
             .collect();
         script.arrange_by_key(|operation| (operation.at, operation.number));
         script
+    }
+}
+
+#[doc(hidden)]
+impl Recording {
+    /// Returns the endpoint of the operation of a client with this number.
+    #[must_use]
+    pub fn endpoint(&self, client: u32, number: u64) -> Option<EndpointId> {
+        self.endpoints.get(&(client, number)).copied()
+    }
+
+    /// Returns the operations of a client in the order of the history, each with its index.
+    pub fn operations_of(&self, client: u32) -> impl Iterator<Item = (usize, &Operation)> + Clone {
+        self.by_client.of(client).map(|index| (index, &self.history.operations[index]))
+    }
+
+    /// Returns the target that answered an operation of the history, or else the one that was asked last.
+    #[must_use]
+    pub fn replica_of(&self, operation: usize) -> Option<NodeId> {
+        self.replicas.get(operation).copied().flatten()
+    }
+
+    /// Returns the number of attempts of each operation of the history.
+    #[must_use]
+    pub fn attempts(&self) -> &[u32] {
+        &self.attempts
+    }
+
+    /// Returns the idempotency key of an operation of the history.
+    #[must_use]
+    pub fn idempotency_key(&self, operation: usize) -> Option<IdempotencyKey> {
+        self.keys.get(operation).copied()
+    }
+
+    /// Returns the operations that [never started](Self::never_started).
+    #[must_use]
+    pub fn unstarted(&self) -> &[UnstartedOperation] {
+        &self.unstarted
     }
 }
 

@@ -57,7 +57,6 @@ impl RateSchedule {
     }
 
     /// Returns the first of the instants before `end` that have the highest rate.
-    #[doc(hidden)]
     #[must_use]
     pub fn peak_before(&self, end: Time) -> Time {
         let begun = self.0.iter().rev().filter(|segment| segment.start < end);

@@ -1,4 +1,4 @@
-//! Layer 9: the engine behind the playground, the page that runs scenarios itself.
+//! Layer 10: the engine behind the playground, the page that runs scenarios itself.
 //!
 //! The page sends a request and gets a reply, both JSON ([`answer`]). What takes long tells its progress. `engine/` is the
 //! WebAssembly module that the page loads, `web/` the page, and `build` puts both into one HTML file.

@@ -71,63 +71,6 @@ impl Scenario {
         self.unless_cancelled(self.explained_run(options.seed, WantedRecords::of(options), &|_| (), |_| ())?)
     }
 
-    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario, the hash of the final state, and the
-    /// contacts and calls of each operation.
-    #[doc(hidden)]
-    pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
-        let options = RunOptions { seed, keep_trace: false };
-        let run = self.measured_run(options, Detail::Figures, OptionalRecords::default())?;
-        if self.context.audit_checks == 0 || !run.has_spent_memory {
-            return Ok(run);
-        }
-
-        // The checks of an audit need calls that the hypothesis may not need, and must not cost the verdict.
-        drop(run);
-        let mut run = self.without_audit().measure(seed)?;
-        run.lacks_audit = true;
-        Ok(run)
-    }
-
-    /// One of the two runs of a recheck: [`Self::run`] without a trace if it is `explained`, and else [`Self::measure`] with the hash of
-    /// the final state. With a user's own kind, the repeat formats each record and discards it, since `Debug` may have side effects.
-    #[doc(hidden)]
-    pub fn run_for_recheck(&self, seed: u64, explained: bool, is_repeat: bool) -> Result<Run, RunError> {
-        let records = OptionalRecords {
-            formats_labels: is_repeat && self.has_own_kinds,
-            requests: explained,
-            ..Default::default()
-        };
-        let detail = if explained { Detail::Full } else { Detail::FinalState };
-        self.measured_run(RunOptions { seed, keep_trace: false }, detail, records)
-    }
-
-    /// [`Self::measure`] with the trees of the requests among the details. They count towards the memory limit.
-    #[doc(hidden)]
-    pub fn measure_with_requests(&self, seed: u64) -> Result<Run, RunError> {
-        let records = OptionalRecords { requests: true, are_required: true, ..Default::default() };
-        self.measured_run(RunOptions { seed, keep_trace: false }, Detail::Requests, records)
-    }
-
-    /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
-    /// is returned as far as it came. Without the record of requests, it has no causes and no note on the slowest requests.
-    #[doc(hidden)]
-    pub fn run_watched(
-        &self,
-        seed: u64,
-        wanted: WantedRecords,
-        watch: &(dyn Fn(Time) + Sync),
-    ) -> Result<Run, RunError> {
-        self.explained_run(seed, wanted, watch, |_| ())
-    }
-
-    /// [`Self::run`] for a target that cannot catch panics. It calls `is_simulating` on entering and on leaving the code in which a
-    /// panic refutes the run, so that a panic hook can give the same verdict.
-    #[doc(hidden)]
-    pub fn run_flagging_simulation(&self, options: RunOptions, is_simulating: fn(bool)) -> Result<Run, RunError> {
-        let wanted = WantedRecords { page: options.keep_trace, ..WantedRecords::CAUSES };
-        self.explained_run(options.seed, wanted, &|_| (), is_simulating)
-    }
-
     /// Makes a run in full detail. If its trace is wanted and too large, a replay records an excerpt.
     fn explained_run(
         &self,
@@ -199,14 +142,6 @@ impl Scenario {
         Ok(ProbeResult { exposure: run.exposure, run })
     }
 
-    /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn has_nothing_to_hunt(&self) -> bool {
-        let Some(search) = &self.deep else { return false };
-        self.profile(search).is_ok_and(|profile| deep::is_pointless(self, profile))
-    }
-
     /// Returns the scenario with the values and the recipe that a seed draws, and their description; `None` if it draws neither.
     fn draw(&self, seed: u64) -> Result<Option<(Self, String)>, RunError> {
         let mut drawn = self.varied.as_ref().map(|varied| varied.draw(seed)).transpose().map_err(RunError::Drawn)?;
@@ -247,6 +182,68 @@ impl Scenario {
         let chaos = scenario.draw_chaos(options.seed)?;
 
         Ambient::isolated(options.seed, || Ok(finish(scenario.start_run(options, chaos, description)?)))
+    }
+}
+
+#[doc(hidden)]
+impl Scenario {
+    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario, the hash of the final state, and the
+    /// contacts and calls of each operation.
+    pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
+        let options = RunOptions { seed, keep_trace: false };
+        let run = self.measured_run(options, Detail::Figures, OptionalRecords::default())?;
+        if self.context.audit_checks == 0 || !run.has_spent_memory {
+            return Ok(run);
+        }
+
+        // The checks of an audit need calls that the hypothesis may not need, and must not cost the verdict.
+        drop(run);
+        let mut run = self.without_audit().measure(seed)?;
+        run.lacks_audit = true;
+        Ok(run)
+    }
+
+    /// One of the two runs of a recheck: [`Self::run`] without a trace if it is `explained`, and else [`Self::measure`] with the hash of
+    /// the final state. With a user's own kind, the repeat formats each record and discards it, since `Debug` may have side effects.
+    pub fn run_for_recheck(&self, seed: u64, explained: bool, is_repeat: bool) -> Result<Run, RunError> {
+        let records = OptionalRecords {
+            formats_labels: is_repeat && self.has_own_kinds,
+            requests: explained,
+            ..Default::default()
+        };
+        let detail = if explained { Detail::Full } else { Detail::FinalState };
+        self.measured_run(RunOptions { seed, keep_trace: false }, detail, records)
+    }
+
+    /// [`Self::measure`] with the trees of the requests among the details. They count towards the memory limit.
+    pub fn measure_with_requests(&self, seed: u64) -> Result<Run, RunError> {
+        let records = OptionalRecords { requests: true, are_required: true, ..Default::default() };
+        self.measured_run(RunOptions { seed, keep_trace: false }, Detail::Requests, records)
+    }
+
+    /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
+    /// is returned as far as it came. Without the record of requests, it has no causes and no note on the slowest requests.
+    pub fn run_watched(
+        &self,
+        seed: u64,
+        wanted: WantedRecords,
+        watch: &(dyn Fn(Time) + Sync),
+    ) -> Result<Run, RunError> {
+        self.explained_run(seed, wanted, watch, |_| ())
+    }
+
+    /// [`Self::run`] for a target that cannot catch panics. It calls `is_simulating` on entering and on leaving the code in which a
+    /// panic refutes the run, so that a panic hook can give the same verdict.
+    pub fn run_flagging_simulation(&self, options: RunOptions, is_simulating: fn(bool)) -> Result<Run, RunError> {
+        let wanted = WantedRecords { page: options.keep_trace, ..WantedRecords::CAUSES };
+        self.explained_run(options.seed, wanted, &|_| (), is_simulating)
+    }
+
+    /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
+    #[must_use]
+    pub fn has_nothing_to_hunt(&self) -> bool {
+        let Some(search) = &self.deep else { return false };
+        self.profile(search).is_ok_and(|profile| deep::is_pointless(self, profile))
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod commands;
 mod corrected;
+mod facade;
 mod hunts_and_courses;
 mod lost_failures;
 mod old_defaults;

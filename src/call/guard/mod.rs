@@ -98,7 +98,6 @@ enum GuardMemory {
 
 impl Guard {
     /// Whether it may draw random numbers.
-    #[doc(hidden)]
     #[must_use]
     pub const fn is_random(&self) -> bool {
         match self {

@@ -9,10 +9,10 @@ use super::parts::ActiveCall;
 use super::{CallSite, GuardState, Ticket};
 use crate::Guard;
 
+#[doc(hidden)]
 impl CallSite {
     /// Returns the time for the attempt of a [`Directive::Send`](super::Directive::Send), given the `timeout` of that directive.
     /// `is_connecting` tells whether the replica leaves a handshake unanswered.
-    #[doc(hidden)]
     #[inline]
     pub fn time_for_attempt(&mut self, ticket: Ticket, timeout: Span, is_connecting: impl FnOnce() -> bool) -> Span {
         let Some(limit) = self.connect_timeout else { return timeout };

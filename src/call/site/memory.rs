@@ -58,20 +58,6 @@ impl CallSite {
         of_guards.chain(ejected.map(|ejected| ("ejected_replicas", ejected)))
     }
 
-    /// Returns the name of the figure of ejections, and their number since the last call; `None` without outlier detection.
-    #[inline]
-    #[doc(hidden)]
-    pub fn take_ejections(&mut self) -> Option<(&'static str, u64)> {
-        Some(("ejections", self.balancer.iter_mut().map(crate::Balancer::take_ejections).sum::<Option<u64>>()?))
-    }
-
-    /// The size of its connection pool, if it has one.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn pool(&self) -> Option<u32> {
-        if let Some(&Guard::Pool(size)) = self.guards.last() { Some(size) } else { None }
-    }
-
     /// The work of its guards so far.
     pub fn accounts(&self, now: Time) -> impl Iterator<Item = GuardAccount> + '_ {
         let to = Some(self.balancer.service());
@@ -81,6 +67,21 @@ impl CallSite {
                 tally.account((guard.name(), guard.deeds()), to, place, now)
             }
         })
+    }
+}
+
+#[doc(hidden)]
+impl CallSite {
+    /// Returns the name of the figure of ejections, and their number since the last call; `None` without outlier detection.
+    #[inline]
+    pub fn take_ejections(&mut self) -> Option<(&'static str, u64)> {
+        Some(("ejections", self.balancer.iter_mut().map(crate::Balancer::take_ejections).sum::<Option<u64>>()?))
+    }
+
+    /// The size of its connection pool, if it has one.
+    #[must_use]
+    pub fn pool(&self) -> Option<u32> {
+        if let Some(&Guard::Pool(size)) = self.guards.last() { Some(size) } else { None }
     }
 }
 

@@ -102,14 +102,6 @@ impl CallSite {
         }
     }
 
-    /// Names the node that calls, whose zone the choice of a replica may prefer.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_caller(mut self, caller: NodeId) -> Self {
-        self.balancer.of(0).set_caller(caller);
-        self
-    }
-
     /// Limits calls to the first `count` replicas, for a service whose number of replicas changes.
     pub fn list(&mut self, count: usize) {
         self.balancer.iter_mut().for_each(|balancer| balancer.list(count));
@@ -120,12 +112,6 @@ impl CallSite {
     #[inline]
     pub fn refresh(&mut self, directory: &Directory) {
         self.balancer.refresh(directory);
-    }
-
-    /// Lets the next call look for the leader again, if this replica was taken for it.
-    #[doc(hidden)]
-    pub fn forget_leader(&mut self, replica: NodeId) {
-        self.balancer.iter_mut().for_each(|balancer| balancer.forget_leader(replica));
     }
 
     /// Begins a call that may take `patience` in all, and returns its number. It asks the replica `first`, if that is listed and not
@@ -139,42 +125,6 @@ impl CallSite {
         draws: &mut dyn Draw,
     ) -> u64 {
         self.begin_at(0, (request, ReadPreference::Primary), patience, first, now, draws)
-    }
-
-    /// As [`Self::begin`], with a read preference, at one of [several entrances](Self::with_entrances). Otherwise `entrance` is 0.
-    #[doc(hidden)]
-    pub fn begin_at(
-        &mut self,
-        entrance: usize,
-        (request, reads): (&Request, ReadPreference),
-        patience: Span,
-        first: Option<NodeId>,
-        now: Time,
-        draws: &mut dyn Draw,
-    ) -> u64 {
-        self.last_step.clear();
-        let number = self.begun;
-        self.begun += 1;
-        let call = ActiveCall {
-            entrance: self.entrances[entrance],
-            is_read: request.is_read(),
-            may_change: !request.is_read() || self.has_side_writes(),
-            key: request.key(),
-            shard: self.balancer.shard_for(request),
-            needs_leader: self.balancer.first().needs_leader(request, reads),
-            first,
-            pinned: None,
-            kept: None,
-            began: now,
-            until: now + patience,
-            may_have_changed: false,
-            layers: self.spare_layers.pop().unwrap_or_else(|| Vec::with_capacity(self.guards.len() + 1)),
-            numbered: 0,
-        };
-        self.calls.insert(number, call);
-        self.enter(number, None, (now, draws));
-        self.run((now, draws));
-        number
     }
 
     /// The time of a [`Directive::Wake`] has come.
@@ -211,13 +161,6 @@ impl CallSite {
         }
     }
 
-    /// Whether the service may change something for any request, even for a read.
-    #[inline]
-    #[doc(hidden)]
-    pub fn has_side_writes(&self) -> bool {
-        self.balancer.first().has_side_writes()
-    }
-
     /// The next thing to do.
     #[inline]
     pub fn next_directive(&mut self) -> Option<Directive> {
@@ -226,12 +169,6 @@ impl CallSite {
             self.last_failure = self.failures.pop_front().flatten();
         }
         Some(directive)
-    }
-
-    /// How the call of the last [`Directive::Finish`] failed, if it did.
-    #[doc(hidden)]
-    pub const fn last_failure(&self) -> Option<FailureKind> {
-        self.last_failure
     }
 
     #[inline]
@@ -496,6 +433,67 @@ impl CallSite {
             Conclusion::Failed(_, reason) => failed(reason),
         };
         self.directives.push_back(Directive::Finish { call: number, done, is_degraded });
+    }
+}
+
+#[doc(hidden)]
+impl CallSite {
+    /// Names the node that calls, whose zone the choice of a replica may prefer.
+    #[must_use]
+    pub fn with_caller(mut self, caller: NodeId) -> Self {
+        self.balancer.of(0).set_caller(caller);
+        self
+    }
+
+    /// Lets the next call look for the leader again, if this replica was taken for it.
+    pub fn forget_leader(&mut self, replica: NodeId) {
+        self.balancer.iter_mut().for_each(|balancer| balancer.forget_leader(replica));
+    }
+
+    /// As [`Self::begin`], with a read preference, at one of [several entrances](Self::with_entrances). Otherwise `entrance` is 0.
+    pub fn begin_at(
+        &mut self,
+        entrance: usize,
+        (request, reads): (&Request, ReadPreference),
+        patience: Span,
+        first: Option<NodeId>,
+        now: Time,
+        draws: &mut dyn Draw,
+    ) -> u64 {
+        self.last_step.clear();
+        let number = self.begun;
+        self.begun += 1;
+        let call = ActiveCall {
+            entrance: self.entrances[entrance],
+            is_read: request.is_read(),
+            may_change: !request.is_read() || self.has_side_writes(),
+            key: request.key(),
+            shard: self.balancer.shard_for(request),
+            needs_leader: self.balancer.first().needs_leader(request, reads),
+            first,
+            pinned: None,
+            kept: None,
+            began: now,
+            until: now + patience,
+            may_have_changed: false,
+            layers: self.spare_layers.pop().unwrap_or_else(|| Vec::with_capacity(self.guards.len() + 1)),
+            numbered: 0,
+        };
+        self.calls.insert(number, call);
+        self.enter(number, None, (now, draws));
+        self.run((now, draws));
+        number
+    }
+
+    /// Whether the service may change something for any request, even for a read.
+    #[inline]
+    pub fn has_side_writes(&self) -> bool {
+        self.balancer.first().has_side_writes()
+    }
+
+    /// How the call of the last [`Directive::Finish`] failed, if it did.
+    pub const fn last_failure(&self) -> Option<FailureKind> {
+        self.last_failure
     }
 }
 

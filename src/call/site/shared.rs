@@ -44,10 +44,10 @@ impl EntranceLevels {
     }
 }
 
+#[doc(hidden)]
 impl CallSite {
     /// As [`Self::new`], with an entrance for each of the lists in `own`. The [accounts](Self::accounts) of the site are those
     /// of these lists, and then those of the `shared` guards.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_entrances(
         (caller, first): (NodeId, usize),

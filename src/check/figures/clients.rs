@@ -137,7 +137,6 @@ impl ServedByPhase {
 
     /// Returns the counts before the faults, during them, between them or in the grace period, and after them. Each operation after the
     /// warm-up is in one column.
-    #[doc(hidden)]
     #[must_use]
     pub const fn columns(&self) -> [ServedCounts; 4] {
         self.columns

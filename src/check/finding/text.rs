@@ -13,7 +13,6 @@ use super::measure::{Measure, Number};
 
 /// Builds a [`Text`](crate::finding::Text) like `format!`, but keeps the arguments as values. The template has only `{}` as
 /// placeholders, and a full stop with a space after it separates its sentences.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! text {
     ($template:literal $(, $argument:expr)* $(,)?) => {{

@@ -56,9 +56,8 @@ pub fn linearizes(history: &History, key: Option<Key>, applied: &[Request]) -> b
 /// As [`linearizes`], with a given model as in [`linearizable`](super::linearizable).
 ///
 /// ```
-/// # mod partita { pub use partita_check as check; pub use partita_load as load; }
-/// use partita::check::{QueueModel, linearizes_as};
-/// use partita::load::History;
+/// use partita_check::{QueueModel, linearizes_as};
+/// use partita_load::History;
 ///
 /// assert!(linearizes_as(&QueueModel, &History::default(), None, &[]));
 /// ```

@@ -36,9 +36,8 @@ impl KeyValue {
     /// Builds the model for a history. The history's values and elements are numbers, and `text` maps each number to its text.
     ///
     /// ```
-    /// # mod partita { pub use partita_check as check; pub use partita_load as load; }
-    /// use partita::check::{Budget, KeyValue, Linearizability, linearizable};
-    /// use partita::load::History;
+    /// use partita_check::{Budget, KeyValue, Linearizability, linearizable};
+    /// use partita_load::History;
     ///
     /// let history = History::default();
     /// let model = KeyValue::new(&history, |number| number.to_string());

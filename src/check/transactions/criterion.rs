@@ -8,8 +8,7 @@ use super::level::{IsolationLevel, Level, Order};
 /// snapshot isolation, and constrain what transactions see but not what they overwrite.
 ///
 /// ```
-/// # mod partita { pub use partita_check as check; }
-/// use partita::check::transactions::{Criterion, Level};
+/// use partita_check::transactions::{Criterion, Level};
 ///
 /// assert!(Criterion::from(Level::STRICT_SERIALIZABLE).implies(Criterion::Causal));
 /// assert!(Criterion::Causal.implies(Criterion::ReadAtomic));

@@ -148,9 +148,8 @@ impl IsolationReport {
 /// spend a further fraction of it.
 ///
 /// ```
-/// # mod partita { pub use partita_check as check; }
-/// use partita::check::Budget;
-/// use partita::check::transactions::{TransactionHistory, check};
+/// use partita_check::Budget;
+/// use partita_check::transactions::{TransactionHistory, check};
 ///
 /// let isolation = check(&TransactionHistory::default(), Budget::default());
 /// assert_eq!(isolation.strongest()[0].to_string(), "strict serializable");

@@ -70,14 +70,12 @@ impl Shrinking<'_> {
     }
 
     /// Returns the number of runs that commands and property tests allow by default. A run of real processes takes seconds.
-    #[doc(hidden)]
     #[must_use]
     pub fn usual_budget(scenario: &Scenario) -> u64 {
         if scenario.has_processes() { 40 } else { 2_000 }
     }
 
     /// As [`Self::shrink`], and also returns the irrelevant parts as values.
-    #[doc(hidden)]
     pub fn shrink_with_parts(
         &self,
         scenario: &Scenario,
@@ -88,7 +86,6 @@ impl Shrinking<'_> {
 
     /// As [`Self::shrink`], and keeps the values at these JSON Pointers. The inner error is a pointer that cannot be kept, with
     /// the reason.
-    #[doc(hidden)]
     pub fn shrink_pinned(
         &self,
         scenario: &Scenario,

@@ -17,21 +17,22 @@ use crate::{Clock, Headers, IdempotencyKey, NodeId, Reply, Request, Terms};
 pub struct CallId(pub(crate) u64);
 
 impl CallId {
-    /// The call with this number in the trace.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn from_number(number: u64) -> Self {
-        Self(number)
-    }
-
     /// Returns its number in the run, as used in trace records.
     #[must_use]
     pub const fn number(self) -> u64 {
         self.0
     }
+}
+
+#[doc(hidden)]
+impl CallId {
+    /// The call with this number in the trace.
+    #[must_use]
+    pub const fn from_number(number: u64) -> Self {
+        Self(number)
+    }
 
     /// Returns the call to which a dropped message belonged, from the message's label in the trace.
-    #[doc(hidden)]
     pub fn of_dropped(label: &str) -> Option<Self> {
         let (_, said) = label.split_once('\t')?;
         let (number, _) = said.strip_prefix("call ")?.split_once(':')?;

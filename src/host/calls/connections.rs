@@ -306,13 +306,11 @@ impl Core {
 
 impl Simulation {
     /// Lets a caller pass every limit of connections from now on, like a database's administrator.
-    #[doc(hidden)]
     pub const fn exempt_from_connection_limits(&mut self, caller: NodeId) {
         self.core.connections.exempt = Some(caller);
     }
 
     /// The use of a replica's connections at its first refusal from an instant on, if the run keeps the record of requests.
-    #[doc(hidden)]
     #[must_use]
     pub fn connections_at_refusal(&self, replica: NodeId, from: Time) -> Option<ConnectionUse> {
         self.core.connections.refusals.range((replica, from)..=(replica, Time::MAX)).next().map(|(_, &found)| found)

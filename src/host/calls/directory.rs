@@ -166,14 +166,12 @@ impl fmt::Debug for Directory {
 
 impl Simulation {
     /// What callers know now.
-    #[doc(hidden)]
     #[must_use]
     pub const fn client_directory(&self) -> &Directory {
         &self.core.directory
     }
 
     /// Declares which requests have to reach the leader of a service; by default all do.
-    #[doc(hidden)]
     pub fn declare_leader_rule(&mut self, service: &str, rule: impl Fn(&Request) -> bool + Send + Sync + 'static) {
         if let Some(&(first, count)) = self.core.services.get(service) {
             Arc::make_mut(&mut self.core.directory.0).leader_rules.push((first..first + count, Arc::new(rule)));
@@ -181,7 +179,6 @@ impl Simulation {
     }
 
     /// Declares that a service may change something for any request, even for a read.
-    #[doc(hidden)]
     pub fn declare_side_writes(&mut self, service: &str) {
         for replica in self.replicas(service) {
             Arc::make_mut(&mut self.core.directory.0).side_writers.insert(replica);
@@ -189,7 +186,6 @@ impl Simulation {
     }
 
     /// Declares that a service follows the read preference of a request.
-    #[doc(hidden)]
     pub fn declare_replica_reads(&mut self, service: &str) {
         for replica in self.replicas(service) {
             Arc::make_mut(&mut self.core.directory.0).replica_readers.insert(replica);
@@ -197,7 +193,6 @@ impl Simulation {
     }
 
     /// Lists only these replicas of a service.
-    #[doc(hidden)]
     pub fn list_replicas(&mut self, service: &str, listed: &NodeSet) {
         let (replicas, mut prefix) = (self.replicas(service), 0);
         let unlisted = &mut Arc::make_mut(&mut self.core.directory.0).unlisted;
@@ -213,7 +208,6 @@ impl Simulation {
     }
 
     /// As [`Self::list_replicas`], except that calls fail if the list is empty.
-    #[doc(hidden)]
     pub fn list_ready_replicas(&mut self, service: &str, ready: &NodeSet) {
         self.list_replicas(service, ready);
         let replicas = self.replicas(service);

@@ -26,7 +26,6 @@ pub struct EndlessCall {
 
 impl Simulation {
     /// Returns the open calls without a timeout, in the order in which they were made.
-    #[doc(hidden)]
     #[must_use]
     pub fn endless_calls(&self) -> Vec<EndlessCall> {
         let core = &self.core;

@@ -105,7 +105,6 @@ impl Simulation {
     }
 
     /// Returns the poison messages that were delivered again without failing: the name of the fault, the worker and the time.
-    #[doc(hidden)]
     pub fn escaped_poison_messages(&self) -> impl Iterator<Item = (&str, NodeId, Time)> {
         self.core.calls.bad_messages.iter().filter_map(|(fault, poison)| {
             let (worker, at) = poison.escaped?;

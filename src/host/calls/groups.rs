@@ -105,7 +105,6 @@ impl GroupAction {
 
 impl crate::Reply {
     /// Returns the messages that a queue or a topic hands out with this reply.
-    #[doc(hidden)]
     pub fn delivered_messages(&self) -> impl Iterator<Item = &QueuedRequest> {
         let (one, many) = match self {
             Self::Message(message) => (Some(&**message), &[][..]),
@@ -169,7 +168,6 @@ pub(crate) struct DeclaredGroup {
 
 impl Simulation {
     /// Declares a consumer group of `source` before the first step. The service `member` gets its measures.
-    #[doc(hidden)]
     pub fn declare_group(&mut self, source: &str, name: &str, member: Option<&str>) {
         let Some(NodeId(source)) = self.replicas(source).next() else { return };
         let measured_at = member.and_then(|member| self.replicas(member).next());

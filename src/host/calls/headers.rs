@@ -60,20 +60,6 @@ impl Hash for Headers {
 }
 
 impl Headers {
-    /// Returns the number by which headers name an operation of a client.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn operation_id(client: &str, number: u64) -> u64 {
-        stable_hash(&(stable_hash_str(client), number)) | 1
-    }
-
-    /// Returns the headers of an operation. `variant` tells apart the requests that share its id.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn of_operation(operation: u64, variant: u64) -> Self {
-        Self { operation, path: stable_hash(&(operation, variant)), ..Self::default() }
-    }
-
     /// Whether nothing is set.
     #[inline]
     #[must_use]
@@ -105,35 +91,14 @@ impl Headers {
         Self { reads: reads.unwrap_or(self.reads), ..self }
     }
 
-    /// Names the client's session, by its number in the run.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn in_session(self, session: u64) -> Self {
-        Self { session: NonZeroU64::new(session.wrapping_add(1)), ..self }
-    }
-
     pub(crate) fn session(&self) -> Option<u64> {
         self.session.map(NonZeroU64::get)
-    }
-
-    /// Returns the id of the client's operation, or 0.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn root_operation(&self) -> u64 {
-        self.operation
     }
 
     /// Returns a hash of the client's operation and the calls since. It is set only in scenarios that generate requests.
     #[must_use]
     pub fn path(&self) -> Option<u64> {
         (self.operation != 0).then_some(self.path)
-    }
-
-    /// Returns a number that tells equal requests apart if different calls generated them.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn generating_call(&self) -> u64 {
-        self.source
     }
 
     /// Returns the headers for a downstream call. `place` distinguishes the calls for one request.
@@ -193,6 +158,39 @@ impl Headers {
             source: next()?,
             ..Self::default()
         })
+    }
+}
+
+#[doc(hidden)]
+impl Headers {
+    /// Returns the number by which headers name an operation of a client.
+    #[must_use]
+    pub fn operation_id(client: &str, number: u64) -> u64 {
+        stable_hash(&(stable_hash_str(client), number)) | 1
+    }
+
+    /// Returns the headers of an operation. `variant` tells apart the requests that share its id.
+    #[must_use]
+    pub fn of_operation(operation: u64, variant: u64) -> Self {
+        Self { operation, path: stable_hash(&(operation, variant)), ..Self::default() }
+    }
+
+    /// Names the client's session, by its number in the run.
+    #[must_use]
+    pub const fn in_session(self, session: u64) -> Self {
+        Self { session: NonZeroU64::new(session.wrapping_add(1)), ..self }
+    }
+
+    /// Returns the id of the client's operation, or 0.
+    #[must_use]
+    pub const fn root_operation(&self) -> u64 {
+        self.operation
+    }
+
+    /// Returns a number that tells equal requests apart if different calls generated them.
+    #[must_use]
+    pub const fn generating_call(&self) -> u64 {
+        self.source
     }
 }
 

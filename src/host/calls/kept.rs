@@ -162,7 +162,6 @@ impl Simulation {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Keeps every call that is no read, and the reads from one of the `readers` to one of the `callees`. The index of a call in
     /// [`Self::exchanges`] is then not its number.

@@ -54,7 +54,6 @@ impl Internals<'_> {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Returns each completed message with its worker and its key.
     #[must_use]

@@ -34,7 +34,6 @@ impl<N: Node> Context<'_, N> {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Returns the calls that have written a set back for an insertion, in their order.
     pub fn merges(&self) -> impl Iterator<Item = (&Exchange, &MergedInsert)> + Clone {

@@ -343,7 +343,6 @@ impl Request {
     }
 
     /// Whether a worker sends it to its queue or topic to take a message, to keep it or to acknowledge it.
-    #[doc(hidden)]
     #[must_use]
     pub const fn is_of_worker(&self) -> bool {
         matches!(

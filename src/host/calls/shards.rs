@@ -89,7 +89,6 @@ impl HostedShard {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     fn shard_map(&self, service: &str) -> Option<&ShardMap> {
         self.core.directory.shards(NodeId(self.core.services.get(service)?.0))

@@ -52,7 +52,6 @@ impl Internals<'_> {
 
 impl Simulation {
     /// Returns the needed attempts that callers did not send, in their order. Each has a number that no call has.
-    #[doc(hidden)]
     pub fn withheld_calls(&self) -> impl Iterator<Item = (u64, &WithheldCall)> {
         (self.core.calls.made()..).zip(&self.core.calls.withheld)
     }

@@ -36,7 +36,6 @@ impl Simulation {
     }
 
     /// Lets a fault of latency that has not started yet delay only the answers of one endpoint.
-    #[doc(hidden)]
     pub fn confine_to_endpoint(&mut self, fault: FaultId, endpoint: EndpointId) {
         self.core.network.faults.confine(fault, endpoint);
     }
@@ -79,14 +78,12 @@ impl Simulation {
 
     /// Returns the time by which all pending retransmissions have fired; the present if there are none. Healing a link does not
     /// hasten them, since no sender learns of it.
-    #[doc(hidden)]
     #[must_use]
     pub fn last_retransmission(&self) -> Time {
         self.core.last_retransmission().max(self.core.network.faults.last_return_of_links())
     }
 
     /// Returns the last time at which TCP backoff lost a message on a link whose cut had ended.
-    #[doc(hidden)]
     #[must_use]
     pub const fn last_loss_in_backoff(&self) -> Option<Time> {
         self.core.network.faults.last_loss_in_backoff()
@@ -120,14 +117,12 @@ impl Simulation {
     }
 
     /// Returns the nodes that no fault keeps down or pauses.
-    #[doc(hidden)]
     #[must_use]
     pub fn running_nodes(&self) -> NodeSet {
         self.nodes().filter(|&node| !self.is_taken_out(node)).collect()
     }
 
     /// Returns the contacts that cannot exchange messages in both directions with some nodes, each with those nodes.
-    #[doc(hidden)]
     #[must_use]
     pub fn cut_off_from(&self, contacts: &[NodeId]) -> Vec<(NodeId, NodeSet)> {
         let faults = &self.core.network.faults;

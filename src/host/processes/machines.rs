@@ -124,7 +124,6 @@ impl MachineSize {
 impl Simulation {
     /// Describes the machines of a service before the first step: their complete size at the start, and the upgrade that comes with each number
     /// of its settings, from 1.
-    #[doc(hidden)]
     pub fn plan_machines(&mut self, service: &str, initial: &MachineSize, upgrades: &[MachineUpgrade]) {
         let plan = Arc::new(MachinePlan { initial: initial.clone(), upgrades: upgrades.to_vec() });
         for node in self.replicas(service) {
@@ -135,20 +134,17 @@ impl Simulation {
     }
 
     /// Whether a replica that is not parked has yet to finish its start, or to pass a readiness probe.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_unready(&self, node: NodeId) -> bool {
         !self.is_parked(node) && (self.core.parts[node.0 as usize].is_unready || !self.is_ready(node))
     }
 
     /// Notes whether a replica has yet to pass a readiness probe.
-    #[doc(hidden)]
     pub fn set_unready(&mut self, node: NodeId, is_unready: bool) {
         self.core.part(node).is_unready = is_unready;
     }
 
     /// The time of all cores of a node while its process existed between two instants.
-    #[doc(hidden)]
     #[must_use]
     pub fn core_time(&self, node: NodeId, mut from: Time, to: Time) -> Span {
         let earlier = self.core.parts[node.0 as usize].machine.earlier_cores.iter().copied();

@@ -52,7 +52,6 @@ impl Simulation {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Sets how far a rolling fault or the autoscaler has drained a replica; `None` returns the replica to service.
     pub fn set_departure(&mut self, fault: FaultId, node: NodeId, departure: Option<Departure>) {

@@ -56,7 +56,6 @@ impl Core {
 
 impl Simulation {
     /// Sends a probe to a process that is ready. The `token` comes in [`class::CHECK`] when it has answered.
-    #[doc(hidden)]
     pub fn begin_probe(&mut self, node: NodeId, is_liveness: bool, timeout: Span, token: u64) -> CallId {
         let core = &mut self.core;
         core.probes.begun += 1;
@@ -94,40 +93,34 @@ impl Simulation {
     }
 
     /// Whether a probe has passed; `None` while it has no answer.
-    #[doc(hidden)]
     pub fn has_passed_probe(&self, id: CallId) -> Option<bool> {
         self.core.probes.open.get(id)?.has_passed
     }
 
     /// Ends a probe, as a timeout if it has no answer. Returns the index of its span, if the run has a record of its requests.
-    #[doc(hidden)]
     pub fn end_probe(&mut self, id: CallId) -> Option<usize> {
         let probe = self.core.probes.open.remove(id)?;
         self.core.span_probe_end(id, probe.has_reached_process)
     }
 
     /// When a node's last process started, and with which of its service's settings.
-    #[doc(hidden)]
     pub fn last_start(&self, node: NodeId) -> (Time, u32) {
         self.core.parts[node.0 as usize].ails.last_start
     }
 
     /// The name of the fault that keeps a node down, if one does.
-    #[doc(hidden)]
     pub fn kept_down_by(&self, node: NodeId) -> Option<&str> {
         let fault = self.core.parts[node.0 as usize].crashes.first()?.fault;
         self.core.fault_names.get(&fault).map(String::as_str)
     }
 
     /// Puts a remark on a node's health into the trace.
-    #[doc(hidden)]
     pub fn note_health(&mut self, node: NodeId, text: &str) {
         self.core.annotate(Tag::Note, node, 0, text);
     }
 
     /// Kills a process that has failed its liveness probe, until [`Self::start_killed`]. That is no fault, so it excuses no unanswered
     /// request. A pause ends with the process that it has stopped.
-    #[doc(hidden)]
     pub fn kill_unhealthy(&mut self, node: NodeId) {
         self.crash(ITSELF, node, CrashSettings { silent: false, keeps: CrashKeeps::Everything });
         for fault in self.core.part(node).run.pauses.clone() {
@@ -136,7 +129,6 @@ impl Simulation {
     }
 
     /// Starts a process again that was [killed](Self::kill_unhealthy).
-    #[doc(hidden)]
     pub fn start_killed(&mut self, node: NodeId) {
         self.restart(ITSELF, node);
     }

@@ -35,7 +35,6 @@ impl SealedNodes {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Seals this simulation, and returns one that continues it for at most `events` events, without a trace, points or triggers.
     /// The sealed simulation can be inspected, but must not run any more. The record of requests moves on with the nodes.

@@ -48,7 +48,6 @@ impl Simulation {
     }
 
     /// Like [`Self::observe`], but for checks: the node may omit [`View::facts`].
-    #[doc(hidden)]
     pub fn inspect(&self, node: NodeId) -> View {
         self.view(node, View { is_for_checks: true, ..View::default() })
     }
@@ -70,7 +69,6 @@ impl Simulation {
     }
 
     /// Returns the first panic of a node while it reported its state.
-    #[doc(hidden)]
     #[must_use]
     pub fn panic_in_observe(&self) -> Option<&(NodeId, SeenPanic)> {
         self.panic_in_observe.get()
@@ -90,14 +88,12 @@ impl Simulation {
     }
 
     /// Whether a node has crashed, and has not become ready since.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_recovering(&self, node: NodeId) -> bool {
         !self.is_ready(node) && self.core.parts[node.0 as usize].incarnation > 0 && !self.is_parked(node)
     }
 
     /// Counts the processes that have started after a crash.
-    #[doc(hidden)]
     #[must_use]
     pub fn restarted_processes(&self) -> u64 {
         let replicas = self.replica_groups().into_iter().flatten();
@@ -178,7 +174,6 @@ impl Simulation {
     }
 
     /// Returns the acknowledged writes that a service has discarded, as reported by its watch.
-    #[doc(hidden)]
     #[must_use]
     pub fn discarded_by(&self, service: &str) -> Vec<crate::DiscardedWrite> {
         if let Some(discarded) = self.sealed.as_ref().and_then(|sealed| sealed.discarded.get(service)) {

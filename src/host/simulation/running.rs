@@ -37,14 +37,12 @@ impl Simulation {
     }
 
     /// Returns the panic that has ended the run.
-    #[doc(hidden)]
     #[must_use]
     pub const fn panic(&self) -> Option<&SeenPanic> {
         self.core.panic.as_ref()
     }
 
     /// Calls `act` on behalf of a client. A panic in it ends the run, like one in the code of a node.
-    #[doc(hidden)]
     pub fn act_as_client(&mut self, client: NodeId, act: impl FnOnce(&mut Self)) {
         if let Err(panic) = SeenPanic::catch(|| act(self)) {
             let message = self.core.panic.insert(panic).message.clone();

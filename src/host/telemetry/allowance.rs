@@ -27,7 +27,6 @@ pub struct OptionalRecords {
     pub are_required: bool,
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Chooses the optional records, before the first step.
     pub fn keep_records(&mut self, records: OptionalRecords) {

@@ -43,7 +43,6 @@ impl Simulation {
     }
 
     /// Adds to a count of a node or client. Adding zero makes it a figure of the run.
-    #[doc(hidden)]
     pub fn add_to_count(&mut self, node: NodeId, name: &'static str, amount: u64) {
         self.core.add(node, name, amount);
     }

@@ -112,7 +112,6 @@ impl Core {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Records an excerpt in place of the whole trace, before the first step. An overview includes the readings.
     pub fn record_excerpt(&mut self, mut excerpt: Excerpt) {

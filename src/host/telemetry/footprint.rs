@@ -191,34 +191,29 @@ fn elements(value: &Value) -> u64 {
 
 impl Simulation {
     /// Ends the run with [`End::MemorySpent`] soon after the [needed](Footprint::needed) memory exceeds `bytes`.
-    #[doc(hidden)]
     pub const fn limit_memory(&mut self, bytes: u64) {
         self.memory_limit = bytes;
         self.core.branches.most = Some(bytes / OPEN_REQUEST);
     }
 
     /// Counts the data of stores towards the memory limit: their disks, and `copies` of each object that clients write.
-    #[doc(hidden)]
     pub fn count_stores(&mut self, replicas: Vec<NodeId>, copies: u64) {
         self.usage.stores = CountedStores { replicas, copies };
     }
 
     /// Counts an operation that has arrived at a client.
-    #[doc(hidden)]
     pub fn count_operation(&mut self, client: NodeId) {
         self.usage.operations += 1;
         *self.usage.by_client.get_or_default(client.0.into()) += 1;
     }
 
     /// The number of operations that have arrived at a client.
-    #[doc(hidden)]
     #[must_use]
     pub fn operations_of(&self, client: NodeId) -> u64 {
         self.usage.by_client.get(client.0.into()).copied().unwrap_or(0)
     }
 
     /// The estimated memory of the run so far. Its time depends only on the number of replicas of stores.
-    #[doc(hidden)]
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let core = &self.core;

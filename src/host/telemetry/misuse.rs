@@ -115,7 +115,6 @@ impl Internals<'_> {
     }
 }
 
-#[doc(hidden)]
 impl End {
     /// Returns the end of a run that real processes cannot continue. Both texts follow the node's name.
     #[must_use]
@@ -131,19 +130,16 @@ impl End {
 
 impl Simulation {
     /// Ends the run before its next event.
-    #[doc(hidden)]
     pub fn end_run(&mut self, end: End) {
         self.core.ended.get_or_insert(end);
     }
 
     /// Sets whether the host records misuse of its API by nodes. Call this before the first step.
-    #[doc(hidden)]
     pub fn keep_misuse(&mut self, is_kept: bool) {
         self.core.misuse = is_kept.then(MisuseLog::default);
     }
 
     /// Takes the recorded misuse, if recording was on.
-    #[doc(hidden)]
     pub const fn take_misuse(&mut self) -> Option<MisuseLog> {
         self.core.misuse.take()
     }

@@ -12,7 +12,6 @@ impl Core {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Keeps the notes of nodes from now on.
     pub fn keep_notes(&mut self) {

@@ -89,7 +89,6 @@ pub const COMPUTED: &str = "computed";
 
 impl Simulation {
     /// Frees the readings so far. Each gauge begins again with its present value.
-    #[doc(hidden)]
     pub fn restart_readings(&mut self) {
         let now = self.now();
         let readings = &mut self.core.readings;

@@ -13,7 +13,6 @@ use crate::{Operation, ScriptedOperation};
 /// The retries that wait while a driver bounds them, each with its client and session, in their order.
 pub(super) type WaitingRetries = VecDeque<(u32, u32, Attempt)>;
 
-#[doc(hidden)]
 impl Load {
     /// Returns the operations that have ended, in the order of their ends.
     #[must_use]

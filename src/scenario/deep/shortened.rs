@@ -7,9 +7,9 @@ use serde_json::json;
 use crate::deep::dice::share;
 use crate::model::scenario::Scenario;
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns this scenario, which has been [drawn](Self::drawn), with a load of about so many thousandths of its length.
-    #[doc(hidden)]
     #[must_use]
     pub fn shortened(&self, permille: u64) -> Self {
         let mut short = self.clone();

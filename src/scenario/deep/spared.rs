@@ -6,9 +6,9 @@ use partita_store::{Crashes, Tolerance};
 use crate::model::deep::{DeepSearch, Minorities};
 use crate::model::scenario::{Scenario, ServiceSpec};
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns a sentence for each group of services that its deep search spares the same faults.
-    #[doc(hidden)]
     #[must_use]
     pub fn spared_faults(&self) -> Vec<String> {
         let Some(search) = &self.deep else { return Vec::new() };
@@ -27,7 +27,6 @@ impl Scenario {
     }
 
     /// Returns the everyday faults that its deep search spares a store, such as `crashes of db`. Its data may not survive them.
-    #[doc(hidden)]
     #[must_use]
     pub fn spared_everyday_faults(&self) -> Vec<String> {
         let Some(search) = &self.deep else { return Vec::new() };

@@ -101,9 +101,9 @@ impl RequestSlice {
     }
 }
 
+#[doc(hidden)]
 impl Run {
     /// Returns the turning points of a run that kept its trace, the most informative first.
-    #[doc(hidden)]
     pub fn turns(&self, scenario: &Scenario) -> Vec<Turn> {
         let slices = slices(&self.judged().map(|(_, operation)| operation).collect::<Vec<_>>());
         let mut turns = self.singles();
@@ -132,7 +132,6 @@ impl Run {
     }
 
     /// Returns the initial steady state: how the first requests of the load are served.
-    #[doc(hidden)]
     pub fn beginning(&self) -> Option<Turn> {
         let operations: Vec<&Operation> = self.judged().map(|(_, operation)| operation).collect();
         if operations.len() <= FEW {

@@ -10,10 +10,10 @@ use partita_kernel::Gather;
 use crate::reader::document::Document;
 use crate::reader::tree::{Tree, TreeValue};
 
+#[doc(hidden)]
 impl Document {
     /// Returns a function that takes the values of a point, as pointers and JSON texts. Its result is this document without the sweep
     /// and the other variants; the values are not yet set in it. Its lines may have other numbers than in the file.
-    #[doc(hidden)]
     pub fn narrower(&self) -> impl Fn(&[(String, String)]) -> Self + '_ {
         let emptied = |document: &Self, field: &str| {
             let emptied = document.tree().pointer(field).and_then(|_| document.set(field, "{}").ok());

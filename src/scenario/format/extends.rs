@@ -87,12 +87,12 @@ pub(crate) fn unresolved(document: &Document) -> Option<Problem> {
     Some(Problem::new(&place_of("", field), "`set` changes a base, but this file extends none").help(help))
 }
 
+#[doc(hidden)]
 impl Document {
     /// Returns the document with the fields of its bases written out. This layer reads no files, so `load` has to.
     ///
     /// # Errors
     /// If a base is missing or is no scenario, the chain is too long, or a change of `set` cannot be made.
-    #[doc(hidden)]
     pub fn flattened(self, load: Loader<'_>) -> Result<Self, Problems> {
         if self.tree().get(EXTENDS).is_none() {
             return Ok(self);

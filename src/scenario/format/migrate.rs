@@ -46,8 +46,26 @@ impl Document {
         Self::parse_as(name, bytes, Provenance::Unknown)
     }
 
+    /// Rewrites the top-level fields in which `new` differs from `old`. Problems still point into the stored file.
+    fn with_fields_of(&self, old: &Value, new: &Value) -> Result<Self, Problems> {
+        let refusal = |says: String| self.refusal(Problem::new(&self.opening(), says));
+        let mut document = self.clone().with_origins(Origins::of_file(self.source()));
+
+        for (name, value) in
+            new.as_object().into_iter().flatten().filter(|(name, value)| old.get(name) != Some(value))
+        {
+            let text = format!("{value:#}").replace('\n', "\n  ");
+            let (range, inserted) = document.change(&format!("/{name}"), &text).map_err(refusal)?;
+            let origin = self.tree().get(name).map(|field| (Arc::clone(self.source()), field.span.clone()));
+            document = document.spliced(range, &[(&inserted, origin)]).map_err(refusal)?;
+        }
+        Ok(if old == new { self.clone() } else { document })
+    }
+}
+
+#[doc(hidden)]
+impl Document {
     /// As [`Self::parse`], for a file whose place says what it is.
-    #[doc(hidden)]
     pub fn parse_as(name: impl Into<String>, bytes: &[u8], provenance: Provenance) -> Result<Self, Problems> {
         Self::parse_plain(name, bytes)?.migrated(provenance)
     }
@@ -56,7 +74,6 @@ impl Document {
     ///
     /// # Errors
     /// If the added fields nest it too deeply.
-    #[doc(hidden)]
     pub fn migrated(self, provenance: Provenance) -> Result<Self, Problems> {
         let tree = self.tree();
         if self.stored_form().is_some() || !matches!(tree.node, TreeValue::Object(_)) {
@@ -86,22 +103,6 @@ impl Document {
         let has_inferred_defaults = has_old_defaults && tree.get(REVISION).is_none();
         migrated.note_migration(StoredForm { file: stored, is_failure }, has_inferred_defaults);
         Ok(migrated)
-    }
-
-    /// Rewrites the top-level fields in which `new` differs from `old`. Problems still point into the stored file.
-    fn with_fields_of(&self, old: &Value, new: &Value) -> Result<Self, Problems> {
-        let refusal = |says: String| self.refusal(Problem::new(&self.opening(), says));
-        let mut document = self.clone().with_origins(Origins::of_file(self.source()));
-
-        for (name, value) in
-            new.as_object().into_iter().flatten().filter(|(name, value)| old.get(name) != Some(value))
-        {
-            let text = format!("{value:#}").replace('\n', "\n  ");
-            let (range, inserted) = document.change(&format!("/{name}"), &text).map_err(refusal)?;
-            let origin = self.tree().get(name).map(|field| (Arc::clone(self.source()), field.span.clone()));
-            document = document.spliced(range, &[(&inserted, origin)]).map_err(refusal)?;
-        }
-        Ok(if old == new { self.clone() } else { document })
     }
 }
 

@@ -9,9 +9,9 @@ use crate::format::written::{Breaks, MUTE_NEUTRAL_FAULTS};
 use crate::reader::document::Document;
 use crate::reader::problem::Problems;
 
+#[doc(hidden)]
 impl Document {
     /// Returns this document with its neutral faults muted, or unchanged if it is no object.
-    #[doc(hidden)]
     #[must_use]
     pub fn muting_neutral_faults(&self) -> Self {
         self.set(&format!("/{MUTE_NEUTRAL_FAULTS}"), "true").unwrap_or_else(|_| self.clone())

@@ -236,13 +236,13 @@ fn include_schedules(root: &mut Tree, document: &Document, problems: &mut Proble
     }
 }
 
+#[doc(hidden)]
 impl Document {
     /// Rejects varying a parameter that the file does not declare, or that is also set by a variant that will run. Pointers
     /// to anything other than a parameter are accepted.
     ///
     /// # Errors
     /// If a value at this pointer would have no effect; the message explains why.
-    #[doc(hidden)]
     pub fn check_parameter(&self, pointer: &str, runs_all_variants: bool) -> Result<(), String> {
         let Some(name) = pointer.strip_prefix("/parameters/").filter(|name| !name.contains('/')) else {
             return Ok(());
@@ -271,7 +271,6 @@ impl Document {
     }
 
     /// Returns the file with its included schedules written out, so that it needs no other file. Its parameters stay.
-    #[doc(hidden)]
     #[must_use]
     pub fn self_contained(&self) -> Value {
         let mut file = self.tree().to_value();

@@ -10,10 +10,10 @@ use crate::reader::parse::parse;
 use crate::reader::problem::quoted;
 use crate::reader::tree::{Tree, TreeValue};
 
+#[doc(hidden)]
 impl Document {
     /// Returns the names of the files that the document's rate schedules refer to, and of the CSV files that its sweep,
     /// variants or controls may substitute for them.
-    #[doc(hidden)]
     #[must_use]
     pub fn schedule_files(&self) -> BTreeSet<String> {
         let mut names = self.files_in_use();
@@ -24,7 +24,6 @@ impl Document {
     }
 
     /// Returns the document with a folder put in front of the relative names of its schedules, for a file that extends it from elsewhere.
-    #[doc(hidden)]
     pub fn with_schedules_in(mut self, folder: &str) -> Result<Self, String> {
         let mut names = self.files_in_use();
         let written = |name: &Tree| parse(&self.source().text[name.span.clone()]).ok().map(|tree| tree.node);

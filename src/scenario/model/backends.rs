@@ -11,6 +11,7 @@ use partita_store::SideCalls;
 use crate::model::routes::keeps_messages;
 use crate::model::scenario::{ClientSpec, Scenario, ServiceSpec};
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns the service that a service reads as a member of a consumer group, and the name of that group.
     pub(crate) fn subscription(&self, service: usize) -> Option<(usize, &str)> {
@@ -76,7 +77,6 @@ impl Scenario {
 
     /// Whether the clients' history may omit requests that their stores received. This is the case if the scenario has side calls
     /// or endpoints, or if a handler that follows a change feed writes to one of these stores.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_partial_history(&self) -> bool {
         let of_clients: BTreeSet<usize> = self.called().iter().flat_map(|&it| self.routes.stores(it)).gather();
@@ -89,7 +89,6 @@ impl Scenario {
 
     /// Whether verdicts or the figures of objects depend on the calls between services. If not, a run needs those calls only to
     /// explain a refutation.
-    #[doc(hidden)]
     pub fn needs_inner_histories(&self) -> bool {
         let is_entangled = |service: usize| {
             self.routes.is_inner(service)
@@ -114,7 +113,6 @@ impl Scenario {
 
     /// Returns, for each client in a run's history, the names of the service that it calls and of the store that holds its
     /// objects. Stores behind the same service share one name, such as `a+b`. A service without a store counts as its own store.
-    #[doc(hidden)]
     pub fn stores_of_clients(&self) -> Vec<(&str, String)> {
         let called = self.called();
         let mut groups: Vec<BTreeSet<usize>> = Vec::new();

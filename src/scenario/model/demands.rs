@@ -10,9 +10,9 @@ use crate::model::descriptor::JudgedBy;
 use crate::model::guarantee::Guarantee;
 use crate::model::scenario::Scenario;
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns the guarantees that protect its expectations.
-    #[doc(hidden)]
     #[must_use]
     pub fn demanded_guarantees(&self) -> Vec<Guarantee> {
         let mut demanded = Vec::new();
@@ -27,7 +27,6 @@ impl Scenario {
     }
 
     /// Whether a service calls two others that lead to different ones of the stores that an expectation compares.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_dual_write(&self) -> bool {
         let mut compared = BTreeSet::new();
@@ -51,7 +50,6 @@ impl Scenario {
     }
 
     /// Whether a store works with quorums, and no service promises linearizability.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_only_weak_quorums(&self) -> bool {
         self.services().any(|(_, kind)| kind.declaration().has_quorums())

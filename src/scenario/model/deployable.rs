@@ -29,25 +29,21 @@ pub trait Deployable: Send + Sync {
     }
 
     /// Returns a copy of the service with `count` shards.
-    #[doc(hidden)]
     fn in_shards(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
         None
     }
 
     /// Returns how many of its replicas are spares, which have the highest numbers and run only during a rollout.
-    #[doc(hidden)]
     fn spares(&self) -> u32 {
         0
     }
 
     /// Returns a copy of the service with `count` spares; `None` if it has as many already.
-    #[doc(hidden)]
     fn with_spares(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
         None
     }
 
     /// Returns the key that chooses the shard of a request.
-    #[doc(hidden)]
     fn routing_key(&self, request: &Request) -> Option<Key> {
         routing_key(self.model(), request)
     }
@@ -78,7 +74,6 @@ pub trait Deployable: Send + Sync {
     /// Its points. See [`Protocol::rare_points`].
     fn rare_points(&self) -> &'static [RarePoint];
     /// Whether its nodes run async tasks.
-    #[doc(hidden)]
     fn has_tasks(&self) -> bool {
         false
     }
@@ -132,7 +127,6 @@ pub trait Deployable: Send + Sync {
         self.passes_on_to().into_iter().collect()
     }
     /// Returns the selected calls that the service makes for a request.
-    #[doc(hidden)]
     fn onward(&self, asked: &RoutedRequest, _: CallSelection) -> OnwardCalls {
         OnwardCalls::unchanged(asked, self.answers_from())
     }
@@ -149,7 +143,6 @@ pub trait Deployable: Send + Sync {
         false
     }
     /// Whether the idempotency key of a read can affect the service.
-    #[doc(hidden)]
     fn recognises_reads(&self) -> bool {
         self.applies_once()
     }

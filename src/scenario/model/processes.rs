@@ -9,13 +9,13 @@ use crate::reader::problem::quoted;
 
 const UNCHANGED_SPEED_PPB: u64 = 1_000_000_000;
 
+#[doc(hidden)]
 impl Scenario {
     pub(crate) fn external_services(&self) -> impl Iterator<Item = (&str, &dyn ExternalService)> {
         self.services().filter_map(|(name, kind)| Some((name, kind.declaration().external()?)))
     }
 
     /// Whether a service runs unmodified processes.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_processes(&self) -> bool {
         self.external_services().next().is_some()

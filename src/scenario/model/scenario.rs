@@ -207,21 +207,6 @@ pub struct Home {
 }
 
 impl Scenario {
-    /// Explains a deep search without a check.
-    #[doc(hidden)]
-    pub const NOTHING_TO_HUNT: &str = "The deep search has nothing to check: the file expects nothing of safety or liveness, and no kind promises anything \
-        that its clients test. Add an expectation such as \"lost_writes\" to \"always\", or declare `Protocol::promises`.";
-
-    /// The places at which a file may have a list of expectations, in the order of their checks. `during` has two forms.
-    #[doc(hidden)]
-    pub const EXPECTATION_LISTS: [&str; 5] = [
-        "/hypothesis/before",
-        "/hypothesis/during",
-        "/hypothesis/during/hold",
-        "/hypothesis/after/hold",
-        "/hypothesis/always",
-    ];
-
     /// Returns this scenario with a cancellation flag. Soon after the flag is set, runs in progress end with
     /// [`RunError::Cancelled`](crate::RunError::Cancelled). The flag does not affect runs that finish.
     #[must_use]
@@ -236,30 +221,10 @@ impl Scenario {
         self
     }
 
-    /// Returns this scenario with the faults that repeats of a run have cleared for each check. The run stays the same.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_cleared_faults(mut self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
-        self.context.cleared_faults = cleared_faults;
-        self
-    }
-
     /// Returns each expectation as the resolved scenario has it, with its clause.
     pub(crate) fn written_expectations(&self) -> Vec<(&Value, Clause)> {
         let lists = Self::EXPECTATION_LISTS.into_iter().filter_map(|list| self.resolved.pointer(list)?.as_array());
         lists.flatten().zip(self.hypothesis.clauses()).collect()
-    }
-
-    /// Returns this scenario for a search that looks only at the checks with these names. Its runs skip the epilogue if that cannot
-    /// change any of them.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn for_checks<'c>(self, checks: impl IntoIterator<Item = &'c str>) -> Self {
-        let mut clauses = self.hypothesis.clauses();
-        clauses.retain(|clause| !self.may_read_epilogue(clause));
-
-        let skips_epilogue = checks.into_iter().all(|check| clauses.iter().any(|clause| clause.what.name == check));
-        Self { context: RunContext { skips_epilogue, ..self.context }, ..self }
     }
 
     /// Whether the epilogue can change the verdict on a clause. The calls that a service gets from others go on in it.
@@ -270,133 +235,6 @@ impl Scenario {
         clause.what.judged_by.may_read_epilogue()
             || may_find_stuck_calls
             || service.is_some_and(|service| self.routes.is_inner(service))
-    }
-
-    /// Whether work that is still open at the end of `settle` is late. A probe has to be short, so it always has a
-    /// deadline.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn settle_is_deadline(&self) -> bool {
-        self.settle_without_deadline != Some(self.settle) || self.is_probe()
-    }
-
-    /// Returns this scenario with another `settle`, which is a deadline only if the present one is.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_settle(mut self, settle: Span) -> Self {
-        self.settle_without_deadline = (!self.settle_is_deadline()).then_some(settle);
-        self.settle = settle;
-        self.resolved["settle"] = settle.to_string().into();
-        self
-    }
-
-    /// Returns this scenario with a limit of events that is at most this one.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_event_limit(mut self, events: u64) -> Self {
-        self.limits.events = self.limits.events.min(events);
-        self
-    }
-
-    /// The flag that cancels the scenario's runs, if there is one.
-    #[doc(hidden)]
-    pub const fn cancelled(&self) -> Option<&'static AtomicBool> {
-        self.context.cancelled
-    }
-
-    /// Whether its runs have been cancelled.
-    #[doc(hidden)]
-    pub fn is_cancelled(&self) -> bool {
-        self.context.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
-    }
-
-    /// Returns the written answer if it describes the run with this seed, and otherwise an empty string. The answer describes
-    /// only the unchanged file run with its own seed.
-    #[doc(hidden)]
-    pub fn answer_for(&self, seed: u64) -> &str {
-        if self.context.is_changed || seed != self.seed { "" } else { &self.answer }
-    }
-
-    /// Whether a value was changed after the file was read, so that its story and its question may be about another system.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn is_changed(&self) -> bool {
-        self.context.is_changed
-    }
-
-    /// Returns the resolved file to save for runs with this seed. The question and the answer are cleared if they do not describe
-    /// these runs.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn resolved_for(&self, seed: u64) -> Value {
-        let mut resolved = self.resolved.clone();
-        if self.answer_for(seed) != self.answer {
-            (resolved["question"], resolved["answer"]) = (Value::from(""), Value::from(""));
-        }
-        resolved
-    }
-
-    /// Whether the file says that it has no hypothesis.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn only_measures(&self) -> bool {
-        self.only_measures
-    }
-
-    /// Returns the verdict with which the scenario passes in a suite.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn expected_verdict(&self) -> ExpectedVerdict {
-        self.expected_verdict
-    }
-
-    /// Whether the file has parameters, so that a pointer into the resolved scenario may lead nowhere in the file.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn has_parameters(&self) -> bool {
-        self.has_parameters
-    }
-
-    /// Whether its runs may depend on the code of a user, whose changes no version or revision shows.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn may_run_own_code(&self) -> bool {
-        self.has_own_kinds || self.has_extended_registry
-    }
-
-    /// If this is a kept failure of another revision of the simulation, returns what is known about it.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn foreign_failure(&self) -> Option<ForeignFailure> {
-        self.foreign_failure
-    }
-
-    /// Returns the names of the services that are real programs with sockets.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn programs(&self) -> Vec<String> {
-        self.services.iter().filter(|it| it.what.declaration().is_program()).map(|it| it.name.clone()).collect()
-    }
-
-    /// Whether it has clients and all of them follow a script, as in a shrunk failure. Every seed then has the same operations.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn has_only_scripts(&self) -> bool {
-        !self.clients.is_empty() && self.clients.iter().all(|it| matches!(it.written.workload, Workload::Scripted(_)))
-    }
-
-    /// Returns the columns of the figures that the file wants plotted.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn plotted(&self) -> &[String] {
-        &self.plotted
-    }
-
-    /// Returns the pointers to the faults and nemeses of a neutral strength, such as a loss of 0%, that have no field `muted`.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn neutral_faults(&self) -> &[String] {
-        &self.neutral_faults
     }
 
     /// Whether the listed or generated fault with this id is muted.
@@ -459,13 +297,6 @@ impl Scenario {
         self.services.iter().find(|known| known.name == service).map(|known| known.what.declaration())
     }
 
-    /// Returns the name of a service's kind, for display. What the service does is in its [declaration](Deployable::declaration).
-    #[doc(hidden)]
-    pub fn kind_of(&self, service: &str) -> Option<&str> {
-        let written = &self.resolved["services"][service];
-        self.kinds.iter().map(|kind| kind.name.as_str()).find(|kind| written.get(kind).is_some())
-    }
-
     /// Whether a service answers early, and notifies the client when the request is done.
     pub(crate) fn notifies(&self, service: usize) -> bool {
         self.services[service].what.declaration().notifies()
@@ -496,15 +327,6 @@ impl Scenario {
     /// tests the default checks needs them.
     pub(crate) fn judges_by_final_reads(&self) -> bool {
         self.deep_run.is_none_or(|deep| !deep.is_probe || deep.tests_default_checks)
-    }
-
-    /// Whether a search for weaknesses has something to review: a generated load on services, or objectives that a hunt sets aside.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_worth_a_review(&self) -> bool {
-        let has_load =
-            self.clients.iter().any(|client| matches!(client.written.workload, partita_load::Workload::Generated(_)));
-        has_load && (self.is_about_calls() || !self.hypothesis.set_aside_under_deep().is_empty())
     }
 
     /// Whether services call others.
@@ -552,5 +374,163 @@ impl Scenario {
             service.placement.iter().map(home).collect::<Vec<_>>()
         });
         replicas.chain(self.clients.iter().map(|client| Home { service: None, zone: zone(client.zone) })).collect()
+    }
+}
+
+#[doc(hidden)]
+impl Scenario {
+    /// Explains a deep search without a check.
+    pub const NOTHING_TO_HUNT: &str = "The deep search has nothing to check: the file expects nothing of safety or liveness, and no kind promises anything \
+        that its clients test. Add an expectation such as \"lost_writes\" to \"always\", or declare `Protocol::promises`.";
+
+    /// The places at which a file may have a list of expectations, in the order of their checks. `during` has two forms.
+    pub const EXPECTATION_LISTS: [&str; 5] = [
+        "/hypothesis/before",
+        "/hypothesis/during",
+        "/hypothesis/during/hold",
+        "/hypothesis/after/hold",
+        "/hypothesis/always",
+    ];
+
+    /// Returns this scenario with the faults that repeats of a run have cleared for each check. The run stays the same.
+    #[must_use]
+    pub fn with_cleared_faults(mut self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
+        self.context.cleared_faults = cleared_faults;
+        self
+    }
+
+    /// Returns this scenario for a search that looks only at the checks with these names. Its runs skip the epilogue if that cannot
+    /// change any of them.
+    #[must_use]
+    pub fn for_checks<'c>(self, checks: impl IntoIterator<Item = &'c str>) -> Self {
+        let mut clauses = self.hypothesis.clauses();
+        clauses.retain(|clause| !self.may_read_epilogue(clause));
+
+        let skips_epilogue = checks.into_iter().all(|check| clauses.iter().any(|clause| clause.what.name == check));
+        Self { context: RunContext { skips_epilogue, ..self.context }, ..self }
+    }
+
+    /// Whether work that is still open at the end of `settle` is late. A probe has to be short, so it always has a
+    /// deadline.
+    #[must_use]
+    pub fn settle_is_deadline(&self) -> bool {
+        self.settle_without_deadline != Some(self.settle) || self.is_probe()
+    }
+
+    /// Returns this scenario with another `settle`, which is a deadline only if the present one is.
+    #[must_use]
+    pub fn with_settle(mut self, settle: Span) -> Self {
+        self.settle_without_deadline = (!self.settle_is_deadline()).then_some(settle);
+        self.settle = settle;
+        self.resolved["settle"] = settle.to_string().into();
+        self
+    }
+
+    /// Returns this scenario with a limit of events that is at most this one.
+    #[must_use]
+    pub fn with_event_limit(mut self, events: u64) -> Self {
+        self.limits.events = self.limits.events.min(events);
+        self
+    }
+
+    /// The flag that cancels the scenario's runs, if there is one.
+    pub const fn cancelled(&self) -> Option<&'static AtomicBool> {
+        self.context.cancelled
+    }
+
+    /// Whether its runs have been cancelled.
+    pub fn is_cancelled(&self) -> bool {
+        self.context.cancelled.is_some_and(|flag| flag.load(Ordering::Relaxed))
+    }
+
+    /// Returns the written answer if it describes the run with this seed, and otherwise an empty string. The answer describes
+    /// only the unchanged file run with its own seed.
+    pub fn answer_for(&self, seed: u64) -> &str {
+        if self.context.is_changed || seed != self.seed { "" } else { &self.answer }
+    }
+
+    /// Whether a value was changed after the file was read, so that its story and its question may be about another system.
+    #[must_use]
+    pub const fn is_changed(&self) -> bool {
+        self.context.is_changed
+    }
+
+    /// Returns the resolved file to save for runs with this seed. The question and the answer are cleared if they do not describe
+    /// these runs.
+    #[must_use]
+    pub fn resolved_for(&self, seed: u64) -> Value {
+        let mut resolved = self.resolved.clone();
+        if self.answer_for(seed) != self.answer {
+            (resolved["question"], resolved["answer"]) = (Value::from(""), Value::from(""));
+        }
+        resolved
+    }
+
+    /// Whether the file says that it has no hypothesis.
+    #[must_use]
+    pub const fn only_measures(&self) -> bool {
+        self.only_measures
+    }
+
+    /// Returns the verdict with which the scenario passes in a suite.
+    #[must_use]
+    pub const fn expected_verdict(&self) -> ExpectedVerdict {
+        self.expected_verdict
+    }
+
+    /// Whether the file has parameters, so that a pointer into the resolved scenario may lead nowhere in the file.
+    #[must_use]
+    pub const fn has_parameters(&self) -> bool {
+        self.has_parameters
+    }
+
+    /// Whether its runs may depend on the code of a user, whose changes no version or revision shows.
+    #[must_use]
+    pub const fn may_run_own_code(&self) -> bool {
+        self.has_own_kinds || self.has_extended_registry
+    }
+
+    /// If this is a kept failure of another revision of the simulation, returns what is known about it.
+    #[must_use]
+    pub const fn foreign_failure(&self) -> Option<ForeignFailure> {
+        self.foreign_failure
+    }
+
+    /// Returns the names of the services that are real programs with sockets.
+    #[must_use]
+    pub fn programs(&self) -> Vec<String> {
+        self.services.iter().filter(|it| it.what.declaration().is_program()).map(|it| it.name.clone()).collect()
+    }
+
+    /// Whether it has clients and all of them follow a script, as in a shrunk failure. Every seed then has the same operations.
+    #[must_use]
+    pub fn has_only_scripts(&self) -> bool {
+        !self.clients.is_empty() && self.clients.iter().all(|it| matches!(it.written.workload, Workload::Scripted(_)))
+    }
+
+    /// Returns the columns of the figures that the file wants plotted.
+    #[must_use]
+    pub fn plotted(&self) -> &[String] {
+        &self.plotted
+    }
+
+    /// Returns the pointers to the faults and nemeses of a neutral strength, such as a loss of 0%, that have no field `muted`.
+    #[must_use]
+    pub fn neutral_faults(&self) -> &[String] {
+        &self.neutral_faults
+    }
+
+    /// Returns the name of a service's kind, for display. What the service does is in its [declaration](Deployable::declaration).
+    pub fn kind_of(&self, service: &str) -> Option<&str> {
+        let written = &self.resolved["services"][service];
+        self.kinds.iter().map(|kind| kind.name.as_str()).find(|kind| written.get(kind).is_some())
+    }
+
+    /// Whether a search for weaknesses has something to review: a generated load on services, or objectives that a hunt sets aside.
+    #[must_use]
+    pub fn is_worth_a_review(&self) -> bool {
+        let has_load =
+            self.clients.iter().any(|client| matches!(client.written.workload, partita_load::Workload::Generated(_)));
+        has_load && (self.is_about_calls() || !self.hypothesis.set_aside_under_deep().is_empty())
     }
 }

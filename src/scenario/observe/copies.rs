@@ -10,9 +10,9 @@ use crate::model::scenario::Scenario;
 /// A version for each object; without a key, a position in the log that the replicas share.
 pub type Versions = BTreeMap<Option<Key>, u64>;
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns the replicas of each service or shard that has several copies of its data.
-    #[doc(hidden)]
     #[must_use]
     pub fn copy_groups(&self) -> Vec<Vec<NodeId>> {
         let mut groups = Vec::new();

@@ -159,9 +159,9 @@ fn first_fault(run: &Run) -> Option<Time> {
     run.faults.iter().filter(|fault| !run.is_muted(fault)).filter_map(|fault| fault.start).min()
 }
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns the width of a slice in the charts of a run.
-    #[doc(hidden)]
     #[must_use]
     pub fn slice_width(&self) -> Span {
         rounded(self.duration.as_nanos() / SLICES)

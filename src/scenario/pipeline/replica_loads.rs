@@ -12,9 +12,9 @@ use crate::observe::measures::SHARE_OF_REQUESTS;
 /// waited.
 const SATURATED: u64 = BILLION / 10 * 9;
 
+#[doc(hidden)]
 impl Run {
     /// Returns each shard's share of a service's requests. The result is empty if the service has no shards.
-    #[doc(hidden)]
     #[must_use]
     pub fn shares_of_shards(&self, service: &str) -> Vec<Quantity> {
         let is_of_shard = |figure: &&Figure| matches!(&figure.subject, Subject::Service(name) if parse_shard_name(name).is_some_and(|it| it.0 == service));
@@ -23,7 +23,6 @@ impl Run {
     }
 
     /// The saturated replica with the most waiting time, if a replica was saturated. The waits of its own calls do not count.
-    #[doc(hidden)]
     #[must_use]
     pub fn bottleneck(&self) -> Option<&ReplicaLoad> {
         let is_saturated = |load: &&ReplicaLoad| {

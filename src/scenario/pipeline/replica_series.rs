@@ -29,9 +29,9 @@ const OBJECTS_PER_EVENT: u64 = 20;
 /// The name of a column, such as `db-1.lag`, and its value in each bucket, in millionths.
 pub type ReplicaColumn = (String, Vec<Option<u64>>);
 
+#[doc(hidden)]
 impl Scenario {
     /// [`Self::measure`] with the series of all replicas, in buckets of this width up to the end of the load.
-    #[doc(hidden)]
     pub fn measure_with_series(&self, seed: u64, width: Span) -> Result<(Run, Vec<ReplicaColumn>), RunError> {
         let (run, columns) = self.with_active_run(RunOptions { seed, keep_trace: false }, |mut active| {
             active.simulation.keep_records(OptionalRecords::default());

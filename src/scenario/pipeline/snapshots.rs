@@ -7,10 +7,10 @@ use crate::model::scenario::Scenario;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 
+#[doc(hidden)]
 impl Scenario {
     /// Replays the run one event at a time. For each of the `instants`, which must be ascending, it calls `look` with the
     /// simulation and the guards of the clients after all events of that instant.
-    #[doc(hidden)]
     pub fn replay_to(
         &self,
         seed: u64,

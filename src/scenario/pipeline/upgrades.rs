@@ -21,12 +21,12 @@ pub struct UpgradedDesign {
     pub scenario: Scenario,
 }
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns the different designs that follow from the upgrades of this scenario, which was read from `document`.
     ///
     /// # Errors
     /// If the settings of an upgrade are valid only beside the old ones.
-    #[doc(hidden)]
     pub fn upgraded_designs(&self, document: &Document, registry: &Registry) -> Result<Vec<UpgradedDesign>, String> {
         let mut upgraded = document.clone();
         let mut changes = Vec::new();

@@ -78,14 +78,6 @@ impl Document {
         Self::parse_plain(name, format!("{value:#}").as_bytes())
     }
 
-    /// Builds a document without source text, which halves the time to read it. Its problems have no positions, so
-    /// they must not be shown.
-    #[doc(hidden)]
-    pub fn without_text(value: &Value) -> Self {
-        let source = Arc::new(Source { name: String::new(), text: String::new() });
-        Self::of(source, Tree::of_value(value, &(0..0)))
-    }
-
     fn of(source: Arc<Source>, tree: Tree) -> Self {
         Self {
             source,
@@ -201,13 +193,6 @@ impl Document {
         self.has_inferred_defaults
     }
 
-    /// Returns the content of the file before its migration.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn as_stored(&self) -> Value {
-        self.stored_form().map_or_else(|| self.tree.to_value(), |stored| stored.file.clone())
-    }
-
     /// Returns the position of the opening brace, for a problem of the file as a whole.
     pub(crate) fn opening(&self) -> Place {
         let start = self.tree.span.start;
@@ -236,13 +221,6 @@ impl Document {
             document = document.set(pointer, json).map_err(|says| format!("{pointer}={json}: {says}"))?;
         }
         Ok(document)
-    }
-
-    /// Adds the content of a file that the document refers to, or the error from reading it. This layer reads no
-    /// files itself.
-    #[doc(hidden)]
-    pub fn include(&mut self, name: String, content: Result<Value, String>) {
-        Arc::make_mut(&mut self.included).insert(name, content);
     }
 
     pub(crate) fn included(&self) -> &IncludedFiles {
@@ -322,6 +300,28 @@ impl Document {
         let text = &self.source.text[..start];
         let line = text.trim_end_matches([' ', '\t']);
         if line.ends_with('\n') { &text[line.len() - 1..] } else { " " }
+    }
+}
+
+#[doc(hidden)]
+impl Document {
+    /// Builds a document without source text, which halves the time to read it. Its problems have no positions, so
+    /// they must not be shown.
+    pub fn without_text(value: &Value) -> Self {
+        let source = Arc::new(Source { name: String::new(), text: String::new() });
+        Self::of(source, Tree::of_value(value, &(0..0)))
+    }
+
+    /// Returns the content of the file before its migration.
+    #[must_use]
+    pub fn as_stored(&self) -> Value {
+        self.stored_form().map_or_else(|| self.tree.to_value(), |stored| stored.file.clone())
+    }
+
+    /// Adds the content of a file that the document refers to, or the error from reading it. This layer reads no
+    /// files itself.
+    pub fn include(&mut self, name: String, content: Result<Value, String>) {
+        Arc::make_mut(&mut self.included).insert(name, content);
     }
 }
 

@@ -275,7 +275,6 @@ impl Problems {
     }
 
     /// Returns the file that has a problem, and the range in it. For a file that extends another, that may be the base.
-    #[doc(hidden)]
     #[must_use]
     pub fn origin(&self, problem: &Problem) -> (Arc<Source>, Range<usize>) {
         let span = &problem.place.span;

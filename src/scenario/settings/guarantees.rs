@@ -15,9 +15,9 @@ use crate::reader::input::tuning::Tuning;
 /// The guarantees of each service, client and call, with those that they imply.
 pub type DesignGuarantees = Vec<(Guarantor, BTreeSet<Guarantee>)>;
 
+#[doc(hidden)]
 impl Scenario {
     /// Returns what the design guarantees without a run.
-    #[doc(hidden)]
     #[must_use]
     pub fn guarantees(&self) -> DesignGuarantees {
         let index = self.indexed();

@@ -80,7 +80,6 @@ impl Default for Queue {
 
 impl Queue {
     /// Returns a node with the settings for which [`Queue`] has no field.
-    #[doc(hidden)]
     pub fn extended_node(&self, dead_letters_to: Option<String>, is_round_robin: bool) -> QueueNode {
         QueueNode::new(self.clone(), dead_letters_to, is_round_robin)
     }

@@ -60,7 +60,6 @@ use storage::{Postponed, RaftRecord, Storage, StorageEvent};
 
 impl Raft {
     /// Returns a replica that has the settings for which [`Raft`] has no field.
-    #[doc(hidden)]
     #[must_use]
     pub fn node_with(
         &self,

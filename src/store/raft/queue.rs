@@ -424,7 +424,6 @@ impl RaftNode {
 
 impl ReplicatedQueue {
     /// Returns a replica with the settings for which [`Queue`] has no field.
-    #[doc(hidden)]
     pub fn extended_node(&self, birth: Birth, dead_letters_to: Option<String>, is_round_robin: bool) -> RaftNode {
         let mut node = self.raft.node(birth);
         node.machine = node.machine.with_queue(QueueState::new(&self.queue, dead_letters_to.is_some()));

@@ -72,7 +72,6 @@ impl Single {
     pub const REPLICAS: u32 = 1;
 
     /// Returns a node that does not remember compensations.
-    #[doc(hidden)]
     #[must_use]
     pub fn node_without_tombstones(&self, birth: Birth) -> SingleNode {
         let mut node = self.node(birth);

@@ -196,14 +196,12 @@ impl Internals<'_> {
 
 impl Simulation {
     /// Whether an attempt of a client to connect to a replica would get neither an acceptance nor a refusal.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_handshake_of_client_unanswered(&self, client: NodeId, callee: NodeId) -> bool {
         self.core.is_handshake_unanswered(client, callee)
     }
 
     /// Ends the backoffs of a replica's callers, as if it had got a new address.
-    #[doc(hidden)]
     pub fn end_backoffs_towards(&mut self, replica: NodeId) {
         self.core.end_reconnections(|_, callee| callee == replica);
     }

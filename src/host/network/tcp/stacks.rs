@@ -184,27 +184,23 @@ impl Core {
 
 impl Simulation {
     /// Gives a machine a stack that already has connections, before the first event.
-    #[doc(hidden)]
     pub fn install_tcp_stack(&mut self, node: NodeId, stack: Arc<dyn TcpStack>) {
         self.core.tcp.stacks.hosted.insert(node, HostedStack { stack, timer: None });
     }
 
     /// Lets a node that is up look at its sockets, as after a segment.
-    #[doc(hidden)]
     pub fn wake_sockets(&mut self, node: NodeId) {
         self.core.record(Tag::Timer, (node, node, 0, 0), NO_RECORD, || "TcpTimer".to_owned());
         self.follow_stack(node, true);
     }
 
     /// Returns the `reconnect_after` of a replica, if its service has `tcp`.
-    #[doc(hidden)]
     #[must_use]
     pub fn reconnect_after_of(&self, server: NodeId) -> Option<Span> {
         Some(self.core.tcp_of(server)?.reconnect_after)
     }
 
     /// Takes the segments that have brought their processes nothing, by the records of their arrivals.
-    #[doc(hidden)]
     pub fn take_futile_segments(&mut self) -> BTreeMap<usize, FutileSegment> {
         std::mem::take(&mut self.core.tcp.stacks.futile)
     }

@@ -210,7 +210,6 @@ impl Internals<'_> {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Follows the reads from these nodes from now on, until a reset. It needs [`Self::measure_calls`].
     pub fn measure_caches(&mut self, caches: NodeSet) {

@@ -252,19 +252,16 @@ impl Core {
 
 impl Simulation {
     /// Counts calls from now on, until a reset. The answers of the `notifying` nodes promise a notice.
-    #[doc(hidden)]
     pub fn measure_calls(&mut self, notifying: NodeSet) {
         self.core.measures.calls = Some(CallMeasures { notifying, ..CallMeasures::default() });
     }
 
     /// Frees what is remembered by idempotency key, to make room for the checks. The run must not go on afterwards.
-    #[doc(hidden)]
     pub fn forget_keys(&self) {
         self.core.keys.borrow_mut().clear();
     }
 
     /// The calls that a node or client has made in a window.
-    #[doc(hidden)]
     #[must_use]
     pub fn calls_sent(&self, node: NodeId, window: TimeWindow<'_>) -> CallCounts {
         let measures = &self.core.measures;
@@ -272,7 +269,6 @@ impl Simulation {
     }
 
     /// The calls that were made to a node in a window.
-    #[doc(hidden)]
     #[must_use]
     pub fn calls_received(&self, node: NodeId, window: TimeWindow<'_>) -> CallCounts {
         let measures = &self.core.measures;
@@ -285,7 +281,6 @@ impl Simulation {
     }
 
     /// The answers that have promised a notice, in the order of their arrival.
-    #[doc(hidden)]
     #[must_use]
     pub fn early_answers(&self) -> &[EarlyAnswer] {
         self.core.measures.calls.as_ref().map_or(&[], |calls| &calls.early_answers)

@@ -29,7 +29,6 @@ pub struct ReplicaLoad {
     /// The sum of all waits, as far as they lie in that part of the run. A message of a queue counts until it is done.
     pub time_in_line: Span,
     /// `most_waiting` and `time_in_line`, without the waits of the replica's own calls for guards and locks.
-    #[doc(hidden)]
     pub own_backlog: (Option<(u64, Time)>, Span),
 }
 
@@ -59,21 +58,18 @@ impl Core {
 
 impl Simulation {
     /// The time that the cores of a node have spent on events and computations so far, in nanoseconds.
-    #[doc(hidden)]
     #[must_use]
     pub fn busy_time(&self, node: NodeId) -> u128 {
         self.core.measures.node(node).map_or(0, |node| node.busy.integral(self.now()))
     }
 
     /// Like [`Self::busy_time`], up to a later instant before which nothing happens.
-    #[doc(hidden)]
     #[must_use]
     pub fn busy_time_until(&self, node: NodeId, until: Time) -> u128 {
         self.core.measures.node(node).map_or(0, |node| node.busy.integral(until))
     }
 
     /// The load of a replica in a window.
-    #[doc(hidden)]
     #[must_use]
     pub fn load_in(&self, node: NodeId, window: TimeWindow<'_>) -> ReplicaLoad {
         let (now, periods, accumulators) = (self.now(), &self.core.measures.periods, self.core.measures.node(node));

@@ -203,27 +203,23 @@ impl Core {
 
 impl Simulation {
     /// Starts periods at these instants, and sets the delays after the start or end of a fault at which further ones start.
-    #[doc(hidden)]
     pub fn plan_periods(&mut self, starts: &[Time], graces: [Span; 2]) {
         self.core.measures.graces = graces;
         starts.iter().for_each(|&at| self.core.measures.periods.split(at));
     }
 
     /// Starts a period now, because a fault starts or ends, and another one after each grace time.
-    #[doc(hidden)]
     pub fn split_period(&mut self) {
         self.core.measures.split_at_fault(self.core.agenda.now());
     }
 
     /// What a node has counted in a window, by name. A name that was counted only at other times has zero.
-    #[doc(hidden)]
     #[must_use]
     pub fn counts_in(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, u64> {
         self.core.measures.counts(node, window)
     }
 
     /// The longest durations that began at a node in a window, by name.
-    #[doc(hidden)]
     #[must_use]
     pub fn longest_in(&self, node: NodeId, window: TimeWindow<'_>) -> BTreeMap<&'static str, Span> {
         self.core.measures.longest(node, window)

@@ -139,7 +139,6 @@ impl Core {
 
 impl Simulation {
     /// Whether a request or an event waits for its turn at any node. The messages of queues do not count.
-    #[doc(hidden)]
     #[must_use]
     pub fn has_waiting_work(&self) -> bool {
         self.nodes().any(|node| {
@@ -148,7 +147,6 @@ impl Simulation {
     }
 
     /// The number of messages that are not done at the service of a replica.
-    #[doc(hidden)]
     #[must_use]
     pub fn backlog(&self, replica: NodeId) -> u64 {
         let tracked = self.core.measures.messages.get(&self.core.nodes[replica.0 as usize].service);
@@ -229,7 +227,6 @@ impl<N: Node> Context<'_, N> {
 
 impl crate::Simulation {
     /// Returns how long the earliest request that is waiting at the entry of a node has waited so far.
-    #[doc(hidden)]
     #[must_use]
     pub fn oldest_wait(&self, node: NodeId) -> Span {
         let since = self.core.measures.node(node).and_then(|it| it.waits.values().next());

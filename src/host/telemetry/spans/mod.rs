@@ -331,7 +331,6 @@ impl<N: Node> Context<'_, N> {
 
 impl Simulation {
     /// Opens the root of the operation with this id, which was due at `intended`.
-    #[doc(hidden)]
     pub fn begin_operation(&mut self, client: NodeId, id: (&str, u64), intended: Time) -> SpanId {
         let now = self.now();
         self.core
@@ -341,28 +340,24 @@ impl Simulation {
     }
 
     /// Ends an operation.
-    #[doc(hidden)]
     pub fn end_operation(&mut self, operation: SpanId, outcome: SpanOutcome) {
         let now = self.now();
         self.core.spans.iter_mut().for_each(|spans| spans.end_operation(operation, outcome, now));
     }
 
     /// As [`Context::resume`], for the next call of a client.
-    #[doc(hidden)]
     pub fn resume_operation(&mut self, operation: SpanId) {
         let event = self.core.moment.record;
         self.core.spans.iter_mut().for_each(|spans| spans.resume(operation, event));
     }
 
     /// As [`Context::record`], for a client.
-    #[doc(hidden)]
     pub fn record_activity(&mut self, client: NodeId, operation: SpanId, activity: Activity) {
         let now = self.now();
         self.core.spans.iter_mut().for_each(|spans| spans.add_activity(operation, client, activity, now));
     }
 
     /// Takes the record, if it was kept.
-    #[doc(hidden)]
     pub fn take_spans(&mut self) -> Option<SpanTrees> {
         self.core.spans.take().map(|spans| spans.finish(self.core.now()))
     }

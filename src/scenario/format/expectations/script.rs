@@ -6,9 +6,9 @@ use crate::reader::input::{self, text};
 
 const SCRIPT: &str = "script";
 
+#[doc(hidden)]
 impl Registry {
     /// Adds the expectation that runs a check from the folder of a program.
-    #[doc(hidden)]
     #[must_use]
     pub fn with_scripts(self) -> Self {
         let settings = text().spanned().map(|name| Descriptor {

@@ -35,9 +35,9 @@ impl Declaration {
     }
 }
 
+#[doc(hidden)]
 impl<T: 'static> Shape<T> {
     /// Declares what values of this shape mean.
-    #[doc(hidden)]
     #[must_use]
     pub fn role(self, role: Role) -> Self {
         self.declaring(Declaration::Role(role))

@@ -61,14 +61,11 @@ mod compound;
 mod declared;
 mod fields;
 mod kinds;
-#[doc(hidden)]
 pub(crate) mod outline;
-#[doc(hidden)]
 pub(crate) mod role;
 mod scalars;
 mod shape;
 mod short_forms;
-#[doc(hidden)]
 pub(crate) mod tuning;
 
 pub(crate) use amount::{Amount, amount, factor};
