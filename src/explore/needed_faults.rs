@@ -94,7 +94,7 @@ impl FaultSearch {
     #[must_use]
     pub fn new(run: &Run, limit: RepeatLimit) -> Self {
         let listed = run.resolved["faults"].as_array().map_or(0, Vec::len).min(run.faults.len());
-        let candidates: FaultSet = (0..listed).filter(|&place| !run.is_muted(&run.faults[place])).gather();
+        let candidates: FaultSet = (0..listed).filter(|&place| !run.faults[place].is_muted).gather();
         let is_target = |(_, check): &(usize, &Check)| is_refuted(check) && !candidates.is_empty();
         let target = |(index, check): (usize, &Check)| {
             let suspects = named_faults(run, check);

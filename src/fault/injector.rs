@@ -15,7 +15,6 @@ use super::partition::{PartitionShape, nothing_of};
 use super::plan::{Effect, Fault, Plan};
 use super::profile::Targets;
 use super::reaction::Reaction;
-use super::rollout::Rollout;
 use super::selector::Selector;
 use super::staged::{Stage, Stages};
 use super::staged_hit::StagedHit;
@@ -52,6 +51,10 @@ pub struct FaultReport {
     pub may_miss: bool,
     /// The nemesis that made it, if one did.
     pub nemesis: Option<String>,
+    /// Whether it only kept its window, and had no effect.
+    pub is_muted: bool,
+    /// Whether it is a crash whose machines never come back.
+    pub is_permanent: bool,
 }
 
 /// Applies one plan in one run. The host identifies a fault by the stable hash of its id.
@@ -83,13 +86,8 @@ pub(super) struct Tracked {
     /// The states of its targets when it hit them.
     pub(super) found: Found,
     pub(super) ended: Option<Time>,
-    /// Whether it only keeps its window, and has no effect.
-    is_muted: bool,
-    /// Whether it never ends, not even when everything heals.
-    is_permanent: bool,
     /// Whether it ends when the next exclusive fault has started.
     is_exclusive: bool,
-    rollout: Rollout,
 }
 
 /// The targets of a fault that has started.
@@ -126,29 +124,6 @@ impl Injector {
     #[must_use]
     pub fn up_to(self, horizon: Time) -> Self {
         Self { horizon, ..self }
-    }
-
-    /// Mutes the faults with these ids: each starts and ends as planned, and has no effect.
-    #[must_use]
-    pub fn muting(mut self, ids: &BTreeSet<String>) -> Self {
-        self.faults.iter_mut().for_each(|tracked| tracked.is_muted = ids.contains(&tracked.fault.id));
-        self
-    }
-
-    /// Makes the faults with these ids permanent: [`Self::heal_all`] does not end them.
-    #[must_use]
-    pub fn never_healing(mut self, ids: &BTreeSet<String>) -> Self {
-        self.faults.iter_mut().for_each(|tracked| tracked.is_permanent = ids.contains(&tracked.fault.id));
-        self
-    }
-
-    /// Gives the rolling faults with these ids their policies.
-    #[must_use]
-    pub fn rolling_out(mut self, rollouts: &BTreeMap<String, Rollout>) -> Self {
-        for tracked in &mut self.faults {
-            tracked.rollout = rollouts.get(&tracked.fault.id).cloned().unwrap_or_default();
-        }
-        self
     }
 
     /// Lets the budgets of a nemesis count these nodes as available while they recover from a crash.
@@ -192,7 +167,7 @@ impl Injector {
                 _ if tracked.fault.what.is_one_message() => self.start(simulation, number),
                 Start::At(at) => {
                     let at = *at;
-                    if let Some(taken) = tracked.fault.what.backup_taken().filter(|_| !tracked.is_muted) {
+                    if let Some(taken) = tracked.fault.what.backup_taken().filter(|_| !tracked.fault.is_muted) {
                         self.request_token(simulation, class, taken, number);
                     }
                     self.request_token(simulation, class, at, number);
@@ -248,7 +223,7 @@ impl Injector {
             }
             _ => self.start(simulation, number),
         }
-        self.faults[number].is_muted
+        self.faults[number].fault.is_muted
     }
 
     /// Backs up all disks that a fault may restore.
@@ -301,11 +276,11 @@ impl Injector {
 
     /// Ends the unfinished rollouts whose spares a starting one needs, as a new revision does in Kubernetes.
     fn supersede_rollouts(&mut self, simulation: &mut Simulation, number: usize) {
-        let Some(&spare) = self.faults[number].rollout.spares.first() else { return };
+        let Some(&spare) = self.faults[number].spares().first() else { return };
         for earlier in 0..self.faults.len() {
             let tracked = &mut self.faults[earlier];
             if tracked.is_at_work()
-                && tracked.rollout.spares.contains(&spare)
+                && tracked.spares().contains(&spare)
                 && let Some(Hit::Staged(hit)) = &mut tracked.hit
             {
                 hit.yield_spares(tracked.fault.host_id(), simulation);
@@ -318,7 +293,7 @@ impl Injector {
         if self.faults[number].is_exclusive {
             self.end_exclusive_fault(simulation);
         }
-        if !self.faults[number].is_muted {
+        if !self.faults[number].fault.is_muted {
             self.supersede_rollouts(simulation, number);
         }
 
@@ -326,7 +301,7 @@ impl Injector {
         let tracked = &mut self.faults[number];
         let id = tracked.fault.host_id();
         let now = simulation.now();
-        if tracked.is_muted {
+        if tracked.fault.is_muted {
             if let Some(span) = tracked.start_muted(simulation, budget.as_ref()) {
                 self.request_token(simulation, class::FAULT_END, now + span, number);
             }
@@ -366,9 +341,10 @@ impl Injector {
             }
             Effect::Staged { stages, program } => {
                 let lasts = tracked.fault.lasts.map(|lasts| lasts.min(self.horizon.since(now)));
-                let planned = (stages, &tracked.rollout);
+                let rollout = tracked.fault.rollout.clone().unwrap_or_default();
+                let planned = (stages, &rollout);
                 let turns = program.timetable(planned, lasts, budget.as_ref(), simulation, &mut tracked.stream);
-                let mut hit = StagedHit::new(program, turns, tracked.rollout.clone(), simulation);
+                let mut hit = StagedHit::new(program, turns, rollout, simulation);
                 hit.step(id, None, simulation, &mut tracked.found);
                 tracked.hit = Some(Hit::Staged(Box::new(hit)));
             }
@@ -441,7 +417,7 @@ impl Injector {
         let by_id = |(number, tracked): (usize, &Tracked)| (tracked.fault.id.clone(), number);
         let faults = self.faults.iter().enumerate();
         let at_work: BTreeSet<_> =
-            faults.filter(|(_, tracked)| tracked.is_at_work() && !tracked.is_permanent).map(by_id).gather();
+            faults.filter(|(_, tracked)| tracked.is_at_work() && !tracked.fault.is_permanent).map(by_id).gather();
         at_work.into_iter().for_each(|(_, number)| self.end(simulation, number));
     }
 
@@ -494,8 +470,10 @@ impl Injector {
                 tally: simulation.tally(id),
                 dropped: simulation.killed(id),
                 started,
-                may_miss: tracked.fault.may_miss || tracked.is_muted,
+                may_miss: tracked.fault.may_miss || tracked.fault.is_muted,
                 nemesis: tracked.fault.nemesis.clone(),
+                is_muted: tracked.fault.is_muted,
+                is_permanent: tracked.fault.is_permanent,
             }
         };
         self.faults_of_run().map(report).collect()
@@ -509,7 +487,7 @@ impl Injector {
             let mut fault = tracked.fault.clone();
             // A skipped turn has left a token in the trace, so a replay has to skip it again.
             let has_skipped = matches!(&tracked.hit, Some(Hit::Staged(hit)) if !hit.skipped.is_empty());
-            if tracked.hit.is_some() && !tracked.is_muted && !has_skipped {
+            if tracked.hit.is_some() && !tracked.fault.is_muted && !has_skipped {
                 fault.keep = None;
             }
             match (&tracked.hit, &mut fault.what) {
@@ -544,10 +522,7 @@ impl Tracked {
             hit,
             found: Found::new(),
             ended: None,
-            is_muted: false,
-            is_permanent: false,
             is_exclusive: false,
-            rollout: Rollout::default(),
         }
     }
 
@@ -563,10 +538,11 @@ impl Tracked {
             }
             // A rolling fault ends with its last turn.
             what @ Effect::Staged { stages, program } if what.ends_by_itself() => {
-                let turns = program.timetable((stages, &self.rollout), None, budget, simulation, &mut self.stream);
+                let rollout = self.fault.rollout.clone().unwrap_or_default();
+                let turns = program.timetable((stages, &rollout), None, budget, simulation, &mut self.stream);
                 let starts: BTreeSet<_> = turns.iter().map(|turn| turn.from).gather();
                 let (down, gap) = program.pace();
-                let delay = self.rollout.shortest_delay(starts.len() as u64, down + gap);
+                let delay = rollout.shortest_delay(starts.len() as u64, down + gap);
                 Some(turns.iter().map(|turn| turn.until).max().unwrap_or_default() + delay)
             }
             _ => self.fault.span(),
@@ -576,6 +552,10 @@ impl Tracked {
     /// The class of the tokens for its start and its steps: clocks change last.
     pub(super) const fn class(&self) -> EventClass {
         if matches!(self.fault.what.profile().targets, Targets::Clocks) { class::CLOCK } else { class::FAULT_START }
+    }
+
+    fn spares(&self) -> &[NodeId] {
+        self.fault.rollout.as_ref().map_or(&[], |rollout| &rollout.spares)
     }
 
     fn is_draining(&self) -> bool {

@@ -7,7 +7,7 @@ use super::found::hit_by_links;
 use super::links::Swizzle;
 use super::nodes::affected;
 use super::profile::{Demand, FaultEnd, Profile, Targets};
-use super::{Keep, LinkEffect, NodeEffect, PartitionShape, Program, Selector, Stages, Start};
+use super::{Keep, LinkEffect, NodeEffect, PartitionShape, Program, Rollout, Selector, Stages, Start};
 
 /// The faults of a run. Ids are unique.
 #[derive(Clone, Debug, PartialEq, Default)]
@@ -34,6 +34,12 @@ pub struct Fault {
     pub nemesis: Option<String>,
     /// Its budget; `None`: it hits all its targets.
     pub keep: Option<Keep>,
+    /// Whether it starts and ends as planned, but has no effect.
+    pub is_muted: bool,
+    /// Whether it never ends, not even when everything heals.
+    pub is_permanent: bool,
+    /// Its policy, if it is a rolling fault that has one.
+    pub rollout: Option<Rollout>,
 }
 
 /// The effect of a fault.
@@ -68,7 +74,18 @@ impl Fault {
     /// A fault at an instant, which has to touch something and has no budget.
     #[must_use]
     pub const fn new(id: String, what: Effect, at: Time, lasts: Option<Span>) -> Self {
-        Self { id, what, start: Start::At(at), lasts, may_miss: false, nemesis: None, keep: None }
+        Self {
+            id,
+            what,
+            start: Start::At(at),
+            lasts,
+            may_miss: false,
+            nemesis: None,
+            keep: None,
+            is_muted: false,
+            is_permanent: false,
+            rollout: None,
+        }
     }
 
     /// When it ends, if that is known and before the run's end.

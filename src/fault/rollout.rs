@@ -19,7 +19,7 @@ pub(super) const READINESS_CHECK: Span = Span::from_millis(100);
 const LONGEST_DEPARTURE: Span = Span::from_secs(600);
 
 /// How a rolling fault replaces the replicas of a service.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Rollout {
     /// How each replica is shut down; `None` kills it at once.
     pub drain: Option<Drain>,

@@ -142,7 +142,7 @@ fn fault(run: &Run, fault: &FaultReport) -> Value {
         "touched": integer(fault.touched),
         "touches": touches(fault),
         "dropped": integer(fault.dropped),
-        "muted": run.is_muted(fault),
+        "muted": fault.is_muted,
     })
 }
 

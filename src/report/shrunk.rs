@@ -312,7 +312,7 @@ fn faults(run: &Run) -> impl Iterator<Item = StoryLine> {
 
 /// Describes a fault's effect and its targets.
 fn hit(run: &Run, fault: &FaultReport) -> String {
-    if run.is_muted(fault) {
+    if fault.is_muted {
         return format!("{} \"{}\" is muted", fault.kind, fault.id);
     }
     let settings = settings(run, fault);

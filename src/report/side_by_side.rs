@@ -99,7 +99,7 @@ pub fn changed_beside(
     let differing: Vec<_> = figures.iter().filter(|row| row.differs()).collect();
     let mut table = vec![["".to_owned(), "A".to_owned(), "B".to_owned()]];
     // The harm of a permanent crash counts as after the faults, so the figures during them would hide it.
-    let has_permanent_crash = runs.iter().any(|run| run.faults.iter().any(|fault| run.is_permanent(fault)));
+    let has_permanent_crash = runs.iter().any(|run| run.faults.iter().any(|fault| fault.is_permanent));
     let is_main = |figure: &Figure| {
         let misleads = has_permanent_crash && matches!(figure.subject, Subject::ClientDuringFaults(_));
         !misleads && FigureSpec::named(figure.name).is_some_and(|spec| spec.is_main)

@@ -238,7 +238,7 @@ pub(super) fn broke(text: &mut String, run: &Run) {
             continue;
         }
         let end = fault.end.map_or("the end".to_owned(), |end| end.to_string());
-        if run.is_muted(fault) {
+        if fault.is_muted {
             let _ = writeln!(text, "{head:<9} {} \"{}\" from {start} to {end}: muted", fault.kind, fault.id);
             continue;
         }

@@ -431,7 +431,6 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         windows: finished.reported_windows,
         metrics: finished.metrics,
         figures: finished.figures.into_inner().unwrap_or_default(),
-        muted: scenario.muted_among(finished.faults.iter().map(|fault| &fault.id)),
         faults: finished.faults,
         census,
         ended_early: finished.ended_early.or(cancellation),
@@ -482,7 +481,6 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         has_spent_memory,
         first_violation,
         outside_the_core: finished.frozen,
-        permanent: scenario.permanent.clone(),
         has_own_kinds: scenario.has_own_kinds,
     }
 }

@@ -51,12 +51,12 @@ pub(super) fn fault_lines(run: &Run, needed: &[NeededFaults], width: usize) -> P
 fn describe(run: &Run, fault: &FaultReport) -> String {
     let when = match (fault.start, fault.end) {
         (None, _) => "never".to_owned(),
-        (Some(start), None) if run.is_permanent(fault) => format!("from {}, for good", brief(start)),
+        (Some(start), None) if fault.is_permanent => format!("from {}, for good", brief(start)),
         (Some(start), None) => format!("from {}", brief(start)),
         (Some(start), Some(end)) if end == start => format!("at {}", brief(start)),
         (Some(start), Some(end)) => format!("{} to {}", brief(start), brief(end)),
     };
-    let course = if run.is_muted(fault) {
+    let course = if fault.is_muted {
         "is muted".to_owned()
     } else if !fault.started && fault.start.is_some() && run.ended_early.is_some() {
         "was due, but the run ended first".to_owned()

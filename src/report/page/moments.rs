@@ -158,7 +158,7 @@ fn faults(run: &Run, is_about_leaders: bool) -> Vec<Scene> {
     let mut moments = Vec::new();
     // The end of a fault after the last operation makes no difference.
     let last = run.load_operations().last().map_or(run.simulated, |operation| operation.invoked);
-    let acted = run.faults.iter().enumerate().filter(|(_, fault)| fault.started && !run.is_muted(fault));
+    let acted = run.faults.iter().enumerate().filter(|(_, fault)| fault.started && !fault.is_muted);
     for (index, fault) in acted.take(FAULTS) {
         let Some(start) = fault.start else { continue };
         let begins = if start == Time::ZERO { "is active from the start" } else { "begins" };
@@ -197,7 +197,7 @@ fn place(index: usize, shown: &[usize]) -> Option<Value> {
 fn first_leader(run: &Run, fault: &FaultReport, since: Time) -> Option<Scene> {
     let (at, node, _) = elections(run).find(|&(at, ..)| at > since)?;
     let earlier =
-        run.faults.iter().filter(|it| it.started && it.kind != "surge" && !run.is_muted(it) && it.start < Some(at));
+        run.faults.iter().filter(|it| it.started && it.kind != "surge" && !it.is_muted && it.start < Some(at));
     if earlier.max_by_key(|it| it.start)?.id != fault.id {
         return None;
     }

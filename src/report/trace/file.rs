@@ -118,7 +118,7 @@ impl TraceHeader {
 }
 
 fn faults(run: &Run) -> Vec<TracedFault> {
-    let acted = |fault: &partita_fault::FaultReport| fault.started && !run.is_muted(fault);
+    let acted = |fault: &partita_fault::FaultReport| fault.started && !fault.is_muted;
     let fault = |fault: &partita_fault::FaultReport| TracedFault {
         id: fault.id.clone(),
         number: digest(stable_hash_str(&fault.id)),

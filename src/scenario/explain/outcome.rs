@@ -1,6 +1,6 @@
 //! The result of a run, which outlives its scenario and its simulation.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
 
 use partita_check::finding::Finding;
@@ -150,10 +150,6 @@ pub struct Run {
     pub turns: BTreeMap<String, Vec<Stage>>,
     /// For each rollout whose untested replicas do not make the run inconclusive, their number.
     pub untested_replicas: BTreeMap<String, usize>,
-    /// The ids of the muted faults.
-    pub(crate) muted: BTreeSet<String>,
-    /// The ids of the permanent crashes.
-    pub(crate) permanent: BTreeSet<String>,
 }
 
 impl Run {
@@ -213,18 +209,6 @@ impl Run {
             kept["settle"] = settle.to_string().into();
         }
         kept
-    }
-
-    /// Whether a fault was muted, so that it defined the phases but had no effect.
-    #[must_use]
-    pub fn is_muted(&self, fault: &FaultReport) -> bool {
-        self.muted.contains(&fault.id)
-    }
-
-    /// Whether a fault is a crash whose machines never return.
-    #[must_use]
-    pub fn is_permanent(&self, fault: &FaultReport) -> bool {
-        self.permanent.contains(&fault.id)
     }
 
     /// Returns the checks that left out something that could have changed their verdicts.

@@ -141,7 +141,7 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
     let link = written.network.base.applied_to(&Link::default());
     let (zone_links, node_links) = links(&written.network, &link, &layout, problems);
     let names: Vec<_> = written.breaks.nemeses.iter().map(|(name, _)| name.value.as_str()).collect();
-    let (plan, rollouts) = faults::plan(&written.breaks.faults, &names, &mut layout, problems);
+    let plan = faults::plan(&written.breaks.faults, &names, &mut layout, problems);
     let times = (written.warm_up, Some(written.seed));
     let nemeses = nemesis::generators(&written.breaks.nemeses, &resolved["nemesis"], times, &mut layout, problems);
     roles(&written.hypothesis.roles, written.services.as_deref(), problems);
@@ -206,11 +206,8 @@ fn assemble(written: WrittenFile, mut resolved: Value, registry: &Registry, prob
         node_links,
         services,
         clients,
-        muted: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_muted),
         neutral_faults: Vec::new(),
-        rollouts,
         slow_endpoints: faults::slow_endpoints(&written.breaks.faults, &plan),
-        permanent: faults::ids(&written.breaks.faults, &plan, |fault| fault.is_permanent),
         plan,
         nemeses,
         chaos: written.breaks.chaos.chaos.clone(),

@@ -14,7 +14,7 @@ mod staged;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Rollout, Stages};
+use partita_fault::{Effect, Fault, Keep, MOST_TURNS, Plan, Program, Stages};
 use partita_host::{EndpointId, FaultId};
 use partita_kernel::{Gather, Span, Time};
 
@@ -144,20 +144,14 @@ pub(crate) fn keep(fields: &mut Fields<'_>) -> Option<Option<Spanned<Keep>>> {
     )
 }
 
-/// Builds the fault plan from the written faults, and the policies of its rollouts by their ids. Reports unknown names, duplicate ids, and ids that could collide with
+/// Builds the fault plan from the written faults. Reports unknown names, duplicate ids, and ids that could collide with
 /// those of the faults that one of the `nemeses` generates.
-pub(crate) fn plan(
-    written: &[WrittenFault],
-    nemeses: &[&str],
-    layout: &mut Layout,
-    problems: &mut Problems,
-) -> (Plan, BTreeMap<String, Rollout>) {
+pub(crate) fn plan(written: &[WrittenFault], nemeses: &[&str], layout: &mut Layout, problems: &mut Problems) -> Plan {
     let mut ids = BTreeSet::new();
     let explicit_ids: BTreeSet<_> =
         written.iter().filter_map(|fault| Some(fault.id.as_ref()?.value.clone())).gather();
     let mut last_numbers = BTreeMap::new();
     let mut faults = Vec::new();
-    let mut rollouts = BTreeMap::new();
     for fault in written {
         let before = problems.len();
         // The settings of a muted upgrade are checked, but do not become a version of their service.
@@ -209,22 +203,25 @@ pub(crate) fn plan(
             problems.add(Problem::new(&fault.place, says).help("move it, or lengthen \"duration\""));
         }
         let keep = budget(fault.keep.as_ref(), &what, problems);
-        let (may_miss, nemesis) = (fault.may_miss, fault.nemesis.clone());
-        let planned = Fault { id, what, start, lasts: fault.lasts, may_miss, nemesis, keep };
+        let mut planned = Fault {
+            id,
+            what,
+            start,
+            lasts: fault.lasts,
+            may_miss: fault.may_miss,
+            nemesis: fault.nemesis.clone(),
+            keep,
+            is_muted: fault.is_muted,
+            is_permanent: fault.is_permanent,
+            rollout: None,
+        };
         if problems.len() == before {
-            let rollout = fault.rollout.resolve(&planned.what, layout, problems);
-            rollouts.extend(rollout.map(|rollout| (planned.id.clone(), rollout)));
+            planned.rollout = fault.rollout.resolve(&planned.what, layout, problems);
             check(&planned, &fault.place, layout, problems);
         }
         faults.push(planned);
     }
-    (Plan { faults }, rollouts)
-}
-
-/// Returns the ids of the selected faults of a plan that was built from `written`.
-pub(crate) fn ids(written: &[WrittenFault], plan: &Plan, is_selected: fn(&WrittenFault) -> bool) -> BTreeSet<String> {
-    let faults = written.iter().zip(&plan.faults);
-    faults.filter(|(written, _)| is_selected(written)).map(|(_, fault)| fault.id.clone()).gather()
+    Plan { faults }
 }
 
 /// Returns the faults of latency that are confined to an endpoint, each with that endpoint.

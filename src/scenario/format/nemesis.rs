@@ -246,6 +246,8 @@ impl Generator {
     /// Assigns a generated fault to the generator's group, and shortens the fault so that it ends by `over_by`.
     fn adopt(&self, fault: &mut Fault) {
         fault.nemesis = Some(self.group.clone());
+        fault.is_muted = self.is_muted;
+        fault.rollout.clone_from(&self.rollout);
         if let (Some(lasts), Some(start)) = (&mut fault.lasts, fault.start.instant()) {
             *lasts = (*lasts).min(self.over_by.since(start));
         }

@@ -28,7 +28,7 @@ fn empty_phase(scenario: &Scenario, phases: &BTreeSet<Phase>, fault: &Fault, pla
     }
     let id = quoted(&fault.id);
 
-    if !scenario.permanent.contains(&fault.id) {
+    if !fault.is_permanent {
         let says = format!(
             "the crash {id} has neither \"for\" nor \"permanent\", so it lasts until the load ends, and \"after\" has no operations"
         );
@@ -36,7 +36,7 @@ fn empty_phase(scenario: &Scenario, phases: &BTreeSet<Phase>, fault: &Fault, pla
         return phases.contains(&Phase::After).then(|| Problem::new(place, says).help(help));
     }
 
-    let has_other_faults = scenario.plan.faults.len() > scenario.permanent.len()
+    let has_other_faults = scenario.plan.faults.iter().any(|other| !other.is_permanent)
         || !scenario.nemeses.is_empty()
         || scenario.chaos.is_some();
     let says = format!("the permanent crash {id} ends when it starts, so \"during\" has no operations");

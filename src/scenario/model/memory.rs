@@ -96,7 +96,7 @@ fn operations(client: &ClientSpec, scenario: &Scenario, plan: &Plan) -> Option<u
     let end = Time::ZERO + scenario.duration;
     // The instants at which the load changes, each with the factor of the change.
     let mut changes = vec![(end, 1.0)];
-    for fault in plan.faults.iter().filter(|fault| !scenario.is_muted(&fault.id)) {
+    for fault in plan.faults.iter().filter(|fault| !fault.is_muted) {
         if let Effect::Nodes { whom: Selector::Nodes(nodes), what: NodeEffect::Surge { factor_ppb } } = &fault.what
             && let Some(from) = fault.start.instant().filter(|_| nodes.contains(&client.node))
         {

@@ -18,7 +18,7 @@ use crate::model::controls::Control;
 use crate::model::deep::{DeepRun, DeepSearch};
 use crate::model::deployable::Deployable;
 use crate::model::expected_verdict::ExpectedVerdict;
-use crate::model::faults::{Chaos, Generator, Heal, is_of};
+use crate::model::faults::{Chaos, Generator, Heal};
 use crate::model::grid::Grid;
 use crate::model::hypothesis::{Clause, Hypothesis};
 use crate::model::object_scopes::ObjectScopes;
@@ -113,16 +113,10 @@ pub struct Scenario {
     pub(crate) services: Vec<ServiceSpec>,
     pub(crate) clients: Vec<ClientSpec>,
     pub(crate) plan: Plan,
-    /// The ids of the muted faults, which have no effect but still define the phases.
-    pub(crate) muted: BTreeSet<String>,
     /// The pointers to the faults and nemeses of a neutral strength that the file has not muted one by one.
     pub(crate) neutral_faults: Vec<String>,
-    /// The ids of the crashes whose machines never come back.
-    pub(crate) permanent: BTreeSet<String>,
     /// The faults of latency that delay only the answers of an endpoint.
     pub(crate) slow_endpoints: Vec<(partita_host::FaultId, partita_host::EndpointId)>,
-    /// The policies of the rolling faults that have one, by their ids.
-    pub(crate) rollouts: BTreeMap<String, Rollout>,
     /// The name of the service of each `to` of a fault, and the pointer to that field.
     pub(crate) replacements: Vec<(String, String)>,
     pub(crate) nemeses: Vec<Generator>,
@@ -237,19 +231,14 @@ impl Scenario {
             || service.is_some_and(|service| self.routes.is_inner(service))
     }
 
-    /// Whether the listed or generated fault with this id is muted.
-    pub(crate) fn is_muted(&self, id: &str) -> bool {
-        self.muted.contains(id) || self.nemeses.iter().any(|it| it.is_muted && is_of(id, &it.nemesis.name))
-    }
-
-    /// Returns those of these ids whose faults are muted.
-    pub(crate) fn muted_among<'i>(&self, ids: impl Iterator<Item = &'i String>) -> BTreeSet<String> {
-        ids.filter(|id| self.is_muted(id)).cloned().gather()
+    /// Returns the policy of the file's rolling fault with this id, if it has one.
+    pub(crate) fn rollout_of(&self, id: &str) -> Option<&Rollout> {
+        self.plan.faults.iter().find(|fault| fault.id == id)?.rollout.as_ref()
     }
 
     /// Returns the faults of the file that are not muted.
     pub(crate) fn unmuted_faults(&self) -> impl Iterator<Item = &Fault> {
-        self.plan.faults.iter().filter(|fault| !self.muted.contains(&fault.id))
+        self.plan.faults.iter().filter(|fault| !fault.is_muted)
     }
 
     /// The budget of each check of its runs.

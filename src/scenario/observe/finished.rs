@@ -111,7 +111,7 @@ impl<'a> FinishedRun<'a> {
         let (windows, reported_windows) = windows(scenario, &faults);
         let overdue = demand::overdue(scenario, &recording).map(|it| (it.client, it.planned.at));
 
-        let lost_machines = lost_machines(scenario, &faults);
+        let lost_machines = lost_machines(&faults);
         let sealed = SystemState::of(scenario, &simulation, &lost_machines);
         let open_work =
             if ended_early.is_none() { OpenWork::all(scenario, &simulation, &sealed) } else { Vec::new() };
@@ -160,7 +160,7 @@ impl<'a> FinishedRun<'a> {
 
     /// Returns the reports of the faults that are not muted.
     pub(crate) fn unmuted_faults(&self) -> impl Iterator<Item = &FaultReport> {
-        self.faults.iter().filter(|fault| !self.scenario.is_muted(&fault.id))
+        self.faults.iter().filter(|fault| !fault.is_muted)
     }
 
     /// Returns the simulation at the end of the epilogue, or of the run if it had none.
@@ -215,15 +215,14 @@ fn behind_messages(scenario: &Scenario, simulation: &Simulation, has_probed: boo
 }
 
 /// Returns the time from which the system has to recover from a fault. A lost machine never returns, so that is the time of its loss.
-pub(crate) fn start_of_recovery(scenario: &Scenario, fault: &FaultReport) -> Time {
-    let end = if scenario.permanent.contains(&fault.id) { fault.start } else { fault.end };
+pub(crate) fn start_of_recovery(fault: &FaultReport) -> Time {
+    let end = if fault.is_permanent { fault.start } else { fault.end };
     end.unwrap_or(Time::MAX)
 }
 
 /// Returns the judged and the reported phases of a run, from the times at which its faults were active.
 fn windows(scenario: &Scenario, faults: &[FaultReport]) -> (Windows, Windows) {
-    let interval =
-        |fault: &FaultReport| Some(Interval { start: fault.start?, end: start_of_recovery(scenario, fault) });
+    let interval = |fault: &FaultReport| Some(Interval { start: fault.start?, end: start_of_recovery(fault) });
     let active: Vec<_> = faults.iter().filter_map(interval).collect();
 
     let [start, end] = [scenario.warm_up, scenario.duration].map(|time| Time::ZERO + time);

@@ -39,7 +39,7 @@ impl Demand {
 
 /// Returns the time from which a recovery is measured.
 pub(crate) fn end_of_faults(run: &FinishedRun<'_>) -> Option<Time> {
-    let end_of = |fault: &FaultReport| fault.started.then(|| start_of_recovery(run.scenario, fault));
+    let end_of = |fault: &FaultReport| fault.started.then(|| start_of_recovery(fault));
     // A muted fault must not hide a slow recovery from an earlier one.
     run.unmuted_faults().filter_map(end_of).max().or_else(|| run.faults.iter().filter_map(end_of).max())
 }

@@ -41,7 +41,8 @@ fn unfinished_rollout<'r>(
     turns: &[Stage],
 ) -> Option<UnfinishedRollout<'r>> {
     let is_upgrade = matches!(fault.what, Effect::Staged { program: Program::RollingUpgrade { .. }, .. });
-    if !is_upgrade && !run.scenario.rollouts.contains_key(&fault.id) {
+    let has_listed_policy = fault.rollout.is_some() && run.scenario.rollout_of(&fault.id).is_some();
+    if !is_upgrade && !has_listed_policy {
         return None;
     }
 

@@ -156,7 +156,7 @@ fn first_violation(run: &Run) -> Option<Time> {
 }
 
 fn first_fault(run: &Run) -> Option<Time> {
-    run.faults.iter().filter(|fault| !run.is_muted(fault)).filter_map(|fault| fault.start).min()
+    run.faults.iter().filter(|fault| !fault.is_muted).filter_map(|fault| fault.start).min()
 }
 
 #[doc(hidden)]

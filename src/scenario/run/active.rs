@@ -166,24 +166,19 @@ impl<'a> ActiveRun<'a> {
             chaos.map_or_else(Default::default, |chaos| (Some(chaos.description), chaos.points, chaos.generators));
         let generators: Vec<_> = scenario.nemeses.iter().cloned().chain(of_chaos).collect();
         let drawn = nemesis::drawn(&generators, &mut streams).map_err(RunError::Plan)?;
-        let mut rollouts = scenario.rollouts.clone();
         for (generator, faults) in generators.into_iter().zip(drawn) {
-            if let Some(rollout) = &generator.rollout {
-                rollouts.extend(faults.iter().map(|fault| (fault.id.clone(), rollout.clone())));
-            }
             generated.push((generator, faults.len()));
             plan.faults.extend(faults);
         }
-        for rollout in rollouts.values_mut() {
+        for rollout in plan.faults.iter_mut().filter_map(|fault| fault.rollout.as_mut()) {
             let has_spares =
                 |it: &&ServiceSpec| simulation.replicas(&it.name).last() == rollout.spares.last().copied();
             if let Some(service) = scenario.services.iter().find(has_spares) {
                 rollout.callers_learn_after = callers_learn_after(service);
             }
         }
-        let muted = scenario.muted_among(plan.faults.iter().map(|fault| &fault.id));
-        let unmuted = plan.faults.iter().filter(|fault| !muted.contains(&fault.id));
-        let draining = unmuted.filter_map(|fault| Some((fault, rollouts.get(&fault.id)?.drain?)));
+        let unmuted = plan.faults.iter().filter(|fault| !fault.is_muted);
+        let draining = unmuted.filter_map(|fault| Some((fault, fault.rollout.as_ref()?.drain?)));
         let drained: Vec<_> = draining.map(|(fault, drain)| (fault.what.may_hit(&simulation), drain.grace)).collect();
 
         for &(fault, endpoint) in &scenario.slow_endpoints {
@@ -196,12 +191,7 @@ impl<'a> ActiveRun<'a> {
         // A run whose faults do not heal continues until it has settled. With final reads, it settles twice.
         let horizon = scenario.drain_deadline() + scenario.settle.times(2);
         let injector = Injector::new(plan, seed, &simulation).map_err(RunError::Plan)?;
-        let mut injector = injector
-            .up_to(horizon)
-            .muting(&muted)
-            .rolling_out(&rollouts)
-            .never_healing(&scenario.permanent)
-            .exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
+        let mut injector = injector.up_to(horizon).exempting(CHAOS, self_sufficient_replicas(scenario, &simulation));
         let mut first = scenario.plan.faults.len();
         for (generator, count) in &generated {
             generator.reaction.iter().for_each(|it| injector.react(first..first + count, it, generator.nemesis.stop));
@@ -386,7 +376,7 @@ impl<'a> ActiveRun<'a> {
     fn heal(&mut self) {
         let Self { scenario, seed, simulation, .. } = self;
         if scenario.heal == Heal::Core {
-            let lost = lost_machines(scenario, &self.injector.report(simulation));
+            let lost = lost_machines(&self.injector.report(simulation));
             self.frozen = freeze(simulation, scenario, *seed, &lost);
         }
         if scenario.heal != Heal::Nothing {
@@ -442,7 +432,7 @@ impl<'a> ActiveRun<'a> {
             self.recovery = Some(probing.finish(self.scenario, &self.simulation, &self.reach));
         }
 
-        let lost = || lost_machines(self.scenario, &self.injector.report(&self.simulation));
+        let lost = || lost_machines(&self.injector.report(&self.simulation));
         self.grace = Grace::begin(self.scenario, &self.simulation, self.resent_by, lost).map(Box::new);
         if self.grace.is_none() {
             self.schedule_end();
@@ -479,7 +469,7 @@ impl<'a> ActiveRun<'a> {
             return true;
         }
 
-        let lost = lost_machines(scenario, &self.injector.report(simulation));
+        let lost = lost_machines(&self.injector.report(simulation));
         let state = SystemState::of(scenario, simulation, &lost);
         self.has_work_at_final_reads = !OpenWork::all(scenario, simulation, &state).is_empty();
 

@@ -26,8 +26,8 @@ fn outside_the_core() -> FaultId {
 }
 
 /// Returns the machines that permanent crashes have hit.
-pub(crate) fn lost_machines(scenario: &Scenario, faults: &[FaultReport]) -> NodeSet {
-    let permanent = faults.iter().filter(|fault| scenario.permanent.contains(&fault.id));
+pub(crate) fn lost_machines(faults: &[FaultReport]) -> NodeSet {
+    let permanent = faults.iter().filter(|fault| fault.is_permanent);
     permanent.flat_map(|fault| fault.targets.iter().copied()).collect()
 }
 

@@ -111,7 +111,7 @@ impl<'a> Diagnosis<'_, 'a> {
             CauseKind::Died => {
                 let faults = self.faults_named_by(group);
                 let rollout =
-                    if let [only] = faults[..] { self.explainer.run.scenario.rollouts.get(&only.id) } else { None };
+                    if let [only] = faults[..] { self.explainer.run.scenario.rollout_of(&only.id) } else { None };
                 let expired = rollout.and_then(|it| it.drain).map(|drain| FailureCause::GraceExpired(drain.grace));
                 (FailureMode::Died(fault_names(&faults)), expired.or_else(|| self.kills_by_autoscaler(group)).into())
             }
@@ -180,7 +180,7 @@ impl<'a> Diagnosis<'_, 'a> {
 
     fn short_drain(&self, group: &[RequestCause<'a>]) -> Option<FailureCause> {
         let [only] = self.faults_named_by(group)[..] else { return None };
-        let delay = self.explainer.run.scenario.rollouts.get(&only.id)?.drain?.delay;
+        let delay = self.explainer.run.scenario.rollout_of(&only.id)?.drain?.delay;
         let notice =
             callers_learn_after(&self.explainer.run.scenario.services[self.explainer.service(group[0].node)?]);
         (delay < notice).then_some(FailureCause::ShortDrain { delay, notice })

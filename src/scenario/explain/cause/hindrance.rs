@@ -132,7 +132,7 @@ impl<'a> Explainer<'a> {
     pub(crate) fn damages_disk(&self, fault: &FaultReport) -> bool {
         let planned = self.run.scenario.plan.faults.iter().find(|it| it.id == fault.id).map(|it| &it.what);
         fault.tally.of(Touch::DiskOperations) > 0
-            || self.run.scenario.permanent.contains(&fault.id)
+            || fault.is_permanent
             || matches!(planned, Some(Effect::Nodes { what: NodeEffect::Crash(how) | NodeEffect::Restart { how, .. }, .. }) if how.keeps.damages())
     }
 }

@@ -67,7 +67,7 @@ impl<'a> Diagnosis<'_, 'a> {
 
         // A rollout that drains has already taken its replica out of service.
         let is_drained = |fault: &&FaultReport| {
-            explainer.run.scenario.rollouts.get(&fault.id).is_some_and(|rollout| rollout.drain.is_some())
+            explainer.run.scenario.rollout_of(&fault.id).is_some_and(|rollout| rollout.drain.is_some())
         };
 
         match peers.len() {
