@@ -110,7 +110,7 @@ pub use network::tcp::{
     TcpSettings, TcpStack,
 };
 pub use network::{DropCause, Link};
-pub use node::{Message, Node, NodeId, View};
+pub use node::{HeldRequest, Message, Node, NodeId, View};
 pub use node_set::NodeSet;
 pub use panics::{SeenPanic, panic_message};
 pub use point::Point;

@@ -3,12 +3,13 @@
 use std::convert::Infallible;
 use std::fmt::Debug;
 use std::hash::Hash;
+use std::sync::Arc;
 
 use partita_kernel::Time;
 
 use crate::{
-    CallError, CallId, ComputationId, Context, DiskId, DiskResult, GuardAccount, Key, Reply, Request, RequestId,
-    Terms, Value,
+    CallError, CallId, ComputationId, Context, DiskId, DiskResult, GuardAccount, IdempotencyKey, Key, Reply, Request,
+    RequestId, Terms, Value,
 };
 
 /// A node of the simulated network: a replica of a service, or a client. Its name is in the topology.
@@ -231,11 +232,22 @@ pub struct View {
     /// Whether the node omits its objects from `entries`. If so, a missing entry does not mean a missing object.
     pub hides_objects: bool,
     /// The requests that the node has acknowledged but not yet forwarded.
-    pub captured: Vec<Request>,
+    pub captured: Vec<HeldRequest>,
     /// Other named values to display, such as a term or the length of a log.
     pub facts: Vec<(&'static str, String)>,
     /// Whether only checks read this view, in which case `facts` may be omitted.
     pub is_for_checks: bool,
+}
+
+/// A request that a replica has not passed on yet.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HeldRequest {
+    /// The consumer group that still has to process the request.
+    pub group: Option<Arc<str>>,
+    /// The idempotency key that the request came with.
+    pub key: Option<IdempotencyKey>,
+    /// The request.
+    pub request: Request,
 }
 
 impl View {
@@ -256,7 +268,19 @@ impl View {
 
     /// Reports a request that the node has acknowledged but not yet forwarded, so that its effect counts as late, not as lost.
     pub fn captured(&mut self, request: Request) {
-        self.captured.push(request);
+        self.captured_with_key(None, request, None);
+    }
+
+    /// As [`Self::captured`], for a message that only this consumer group still has to process.
+    pub fn captured_for(&mut self, group: &Arc<str>, request: Request) {
+        self.captured_with_key(Some(group), request, None);
+    }
+
+    /// As [`Self::captured`] or, with a group, [`Self::captured_for`], for a request that came with this idempotency key.
+    pub fn captured_with_key(&mut self, group: Option<&Arc<str>>, request: Request, key: Option<IdempotencyKey>) {
+        // The operations of a session are numbered from 1.
+        let key = key.filter(|key| key.number > 0);
+        self.captured.push(HeldRequest { group: group.cloned(), key, request });
     }
 
     /// Adds a named value for the HTML report to display.

@@ -5,9 +5,9 @@ use std::sync::Arc;
 
 use partita_kernel::Span;
 
-use crate::{Context, Headers, IdempotencyKey, Node, NodeId, QueuedRequest, Request, Simulation, View};
+use crate::{Context, Headers, Node, NodeId, QueuedRequest, Simulation};
 
-/// What a member of a consumer group asks for in a [`Request::Group`]. Each is answered with [`Reply::No`](crate::Reply::No) if the
+/// What a member of a consumer group asks for in a [`Request::Group`](crate::Request::Group). Each is answered with [`Reply::No`](crate::Reply::No) if the
 /// member has to join again.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 #[non_exhaustive]
@@ -36,8 +36,6 @@ pub enum GroupAction {
     Commit(Vec<(u32, u64)>),
     /// Leave the group.
     Leave,
-    /// Never sent: a message that the group has not committed, as [`View::captured_for`] shows it.
-    Pending(Request),
 }
 
 /// The answer to a [`GroupAction`].
@@ -84,7 +82,6 @@ impl GroupAction {
             Self::Fetch { .. } => "fetch",
             Self::Commit(_) => "commit_offsets",
             Self::Leave => "leave_group",
-            Self::Pending(_) => "pending",
         }
     }
 
@@ -98,7 +95,6 @@ impl GroupAction {
                 offsets.iter().try_for_each(|(partition, offset)| write!(f, " p{partition}={offset}"))
             }
             Self::Leave => write!(f, "leave the group {group}"),
-            Self::Pending(request) => write!(f, "{request}, pending for the group {group}"),
         }
     }
 }
@@ -112,44 +108,6 @@ impl crate::Reply {
             _ => (None, &[][..]),
         };
         one.into_iter().chain(many.iter().map(|(_, message, _)| message))
-    }
-}
-
-impl View {
-    /// As [`Self::captured`], for a message that only this consumer group still has to process.
-    pub fn captured_for(&mut self, group: &Arc<str>, request: Request) {
-        let action = Box::new(GroupAction::Pending(request));
-        self.captured(Request::Group { group: Arc::clone(group), member: 0, generation: 0, action });
-    }
-
-    /// As [`Self::captured`] or, with a group, [`Self::captured_for`], for a request that came with this idempotency key.
-    pub fn captured_with_key(&mut self, group: Option<&Arc<str>>, request: Request, key: Option<IdempotencyKey>) {
-        match (key.filter(|_| self.is_for_checks), group) {
-            (None, None) => self.captured(request),
-            (None, Some(group)) => self.captured_for(group, request),
-            // `View` can get no further field, so the key travels in the unused fields of the envelope for groups.
-            (Some(key), _) => self.captured(Request::Group {
-                group: group.cloned().unwrap_or_default(),
-                member: key.session,
-                generation: key.number,
-                action: Box::new(GroupAction::Pending(request)),
-            }),
-        }
-    }
-
-    /// Returns the captured requests, each with its consumer group and its idempotency key if it has them.
-    #[doc(hidden)]
-    pub fn into_captured(self) -> impl Iterator<Item = (Option<Arc<str>>, Option<IdempotencyKey>, Request)> {
-        self.captured.into_iter().filter_map(|request| {
-            let Request::Group { group, member, generation, action } = request else {
-                return Some((None, None, request));
-            };
-            let GroupAction::Pending(request) = *action else { return None };
-
-            // The operations of a session are numbered from 1.
-            let key = (generation > 0).then_some(IdempotencyKey { session: member, number: generation });
-            Some(((!group.is_empty()).then_some(group), key, request))
-        })
     }
 }
 

@@ -183,7 +183,8 @@ impl Track {
             self.reports |= !view.hides_objects && (view.applied.is_some() || !view.entries.is_empty());
             let log =
                 if self.keeps_log { log_entries(&simulation.observe(node)).unwrap_or_default() } else { Vec::new() };
-            let hint = view.captured.into_iter().find_map(|request| match request {
+            let mut hints = view.captured.into_iter().filter(|held| held.key.is_none() && held.group.is_none());
+            let hint = hints.find_map(|held| match held.request {
                 Request::Write { key: written, value } if self.is_stranger && written == key => Some(value),
                 _ => None,
             });

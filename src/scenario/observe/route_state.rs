@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::LEADER;
-use partita_host::{Key, NodeId, Request};
+use partita_host::{HeldRequest, Key, NodeId, Request};
 use partita_store::Promise;
 
 use crate::model::indices::{ServiceIndex, StoreIndex};
@@ -12,7 +12,7 @@ use crate::model::routes::keeps_messages;
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::observe::write_ids::{WriteId, WriteIds, is_opaque};
 use crate::run::replicas::data_replicas;
-use crate::run::system_state::{HeldRequest, ProcessState, ReplicaState, SystemState};
+use crate::run::system_state::{ProcessState, ReplicaState, SystemState};
 
 /// The stores that a write has to reach.
 #[derive(Clone)]

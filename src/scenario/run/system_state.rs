@@ -2,10 +2,9 @@
 
 use std::cell::LazyCell;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use partita_check::LEADER;
-use partita_host::{IdempotencyKey, Key, NodeId, NodeSet, Request, Simulation, Value};
+use partita_host::{HeldRequest, Key, NodeId, NodeSet, Request, Simulation, Value};
 use partita_kernel::Time;
 use partita_store::{GROUP_MEMBER, LEASE_HOLDER};
 
@@ -70,15 +69,6 @@ pub(crate) enum ProcessState {
     Parked,
     /// A permanent crash has taken the machine and its disk.
     Lost,
-}
-
-/// A request that a replica has not passed on yet.
-#[derive(Clone, PartialEq, Eq)]
-pub(crate) struct HeldRequest {
-    /// The consumer group that still has to process the request.
-    pub(crate) group: Option<Arc<str>>,
-    pub(crate) key: Option<IdempotencyKey>,
-    pub(crate) request: Request,
 }
 
 impl SystemState {
@@ -181,7 +171,9 @@ impl ReplicaState {
         let mut view = simulation.inspect(node);
         let mut grants = std::mem::take(&mut view.facts);
         grants.retain(|(name, _)| [GROUP_MEMBER, LEASE_HOLDER].contains(name));
-        let copies = view.captured.extract_if(.., |request| matches!(request, Request::Fill { .. }));
+        let copies = view.captured.extract_if(.., |held| {
+            matches!(held, HeldRequest { group: None, key: None, request: Request::Fill { .. } })
+        });
 
         Self {
             node,
@@ -191,10 +183,10 @@ impl ReplicaState {
             in_progress: Vec::new(),
             open_requests: 0,
             grants,
-            copies: copies.filter_map(CachedCopy::of).collect(),
+            copies: copies.filter_map(|held| CachedCopy::of(held.request)).collect(),
             entries: (!view.hides_objects).then(|| std::mem::take(&mut view.entries)),
             waits_for: std::mem::take(&mut view.waits_for),
-            held: view.into_captured().map(|(group, key, request)| HeldRequest { group, key, request }).collect(),
+            held: view.captured,
         }
     }
 
