@@ -8,7 +8,7 @@ use std::sync::atomic::Ordering;
 use clap::Args;
 
 use partita_report::{Caveats, Onlooker, Side, add_price, changed_beside, page, side_by_side_document};
-use partita_scenario::{Registry, WantedRecords};
+use partita_scenario::{Needs, Registry};
 
 use super::destinations::Destination;
 use super::ending::{INTERRUPTED, interrupted};
@@ -96,8 +96,8 @@ pub(super) fn both(
     }
     let mut runs = Vec::new();
     for (letter, scenario) in [("A", &one), ("B", &other)] {
-        let wanted = WantedRecords { page: report.is_some(), ..WantedRecords::CAUSES };
-        let (run, _) = memory::run_within_limit(scenario, seed, wanted, output)?;
+        let needs = Needs { page: report.is_some(), ..Needs::CAUSES };
+        let (run, _) = memory::run_within_limit(scenario, seed, needs, output)?;
         if interrupted().load(Ordering::Relaxed) {
             output.hint(&format!("interrupted in {letter}: {}", how_far(run.simulated, scenario.duration)));
             return Ok(INTERRUPTED);

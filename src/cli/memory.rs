@@ -6,7 +6,7 @@ use std::time::Duration;
 use partita_check::Verdict;
 use partita_explore::quietly;
 use partita_host::End;
-use partita_scenario::{Run, Scenario, WantedRecords};
+use partita_scenario::{Needs, Run, Scenario};
 
 use super::ending::interrupted;
 use super::output::{CommandError, Output};
@@ -25,7 +25,7 @@ pub(super) fn warn<'s>(scenarios: impl IntoIterator<Item = &'s Scenario>, seed: 
 pub(super) fn run_within_limit(
     scenario: &Scenario,
     seed: u64,
-    wanted: WantedRecords,
+    needs: Needs<'_>,
     output: &mut Output<'_>,
 ) -> Result<(Run, Duration), CommandError> {
     let forecast = quietly(|| scenario.forecast(seed));
@@ -34,17 +34,17 @@ pub(super) fn run_within_limit(
     }
 
     let hopeless = forecast.note_on_hopeless_requests();
-    let requests = hopeless.is_none() && (wanted.requests || !forecast.is_long());
-    let (mut run, elapsed) = watched(scenario, seed, WantedRecords { requests, ..wanted })?;
+    let requests = hopeless.is_none() && (needs.requests || !forecast.is_long());
+    let (mut run, elapsed) = watched(scenario, seed, Needs { requests, ..needs })?;
 
     let is_judged = run.ended_early != Some(End::MemorySpent) && !interrupted().load(Ordering::Relaxed);
-    if !requests && is_judged && (wanted.requests || run.verdict != Verdict::Holds) {
+    if !requests && is_judged && (needs.requests || run.verdict != Verdict::Holds) {
         if let Some(note) = hopeless {
             run.note_missing_record(note);
         } else if run.ended_early.is_none() {
             output.hint("repeating the run to find the causes");
             drop(run);
-            (run, _) = watched(scenario, seed, WantedRecords { requests: true, ..wanted })?;
+            (run, _) = watched(scenario, seed, Needs { requests: true, ..needs })?;
         }
     }
     Ok((run, elapsed))

@@ -8,7 +8,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use partita_explore::needed_faults::{FaultSearch, NeededFaults, RepeatLimit};
 use partita_kernel::{Span, Time};
-use partita_scenario::{Registry, Run, Scenario, WantedRecords};
+use partita_scenario::{Needs, Registry, Run, Scenario};
 
 use super::ending::{end_at_next_interrupt, wait_at_next_interrupt};
 use super::output::CommandError;
@@ -19,11 +19,7 @@ const SILENCE: Duration = Duration::from_secs(1);
 const REDRAW: Duration = Duration::from_millis(200);
 
 /// Runs a scenario, and returns the run with the time that it took. An interrupt ends the run where it is.
-pub(super) fn watched(
-    scenario: &Scenario,
-    seed: u64,
-    wanted: WantedRecords,
-) -> Result<(Run, Duration), CommandError> {
+pub(super) fn watched(scenario: &Scenario, seed: u64, needs: Needs<'_>) -> Result<(Run, Duration), CommandError> {
     let scenario = scenario.clone().cancelled_by(wait_at_next_interrupt());
     let (now, duration) = (AtomicU64::new(0), scenario.duration);
     let progress = || {
@@ -31,7 +27,8 @@ pub(super) fn watched(
         (now, how_far(Time::from_nanos(now), duration))
     };
     let watch = |time: Time| now.store(time.as_nanos(), Ordering::Relaxed);
-    let run = with_bar(duration.as_nanos(), progress, || quietly(|| scenario.run_watched(seed, wanted, &watch)));
+    let needs = Needs { watch: &watch, accepts_cancelled_run: true, ..needs };
+    let run = with_bar(duration.as_nanos(), progress, || quietly(|| scenario.run_with(seed, needs)));
     end_at_next_interrupt();
     run
 }
@@ -50,7 +47,7 @@ pub(super) fn watched_search(
         let done = repeats.load(Ordering::Relaxed);
         (done as u64, format!("muting faults: repeat {} of at most {}", done + 1, limit.runs))
     };
-    let repeat = |scenario: Scenario| scenario.cancelled_by(interrupt).measure(run.seed);
+    let repeat = |scenario: Scenario, needs: Needs<'_>| scenario.cancelled_by(interrupt).run_with(run.seed, needs);
     let explained = with_bar(limit.runs as u64, progress, || {
         while partita_explore::quietly(|| search.advance(registry, repeat)) {
             repeats.store(search.repeats(), Ordering::Relaxed);

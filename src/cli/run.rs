@@ -16,7 +16,7 @@ use partita_report::{
     Audience, Runs, Side, TraceFile, TraceForm, details_with_needed, document, history_edn, history_edn_of,
     history_lines, history_lines_of, opening, outcome_with_needed, page, results, trace_file,
 };
-use partita_scenario::{Registry, Run, SIMULATION_REVISION, Scenario, WantedRecords, scripted};
+use partita_scenario::{Needs, Registry, Run, SIMULATION_REVISION, Scenario, scripted};
 
 use super::compare;
 use super::destinations::{self, Destination};
@@ -125,9 +125,9 @@ pub(super) fn run(
     }
 
     // A refuted run would have to be repeated for the trace in its folder, which takes seconds with real processes.
-    let mut wanted = arguments.wanted_records();
-    wanted.export |= scenario.has_processes() && arguments.out.is_some();
-    let (mut run, elapsed) = memory::run_within_limit(&scenario, seed, wanted, output)?;
+    let mut needs = arguments.needs();
+    needs.export |= scenario.has_processes() && arguments.out.is_some();
+    let (mut run, elapsed) = memory::run_within_limit(&scenario, seed, needs, output)?;
     let is_interrupted = || interrupted().load(Ordering::Relaxed);
     if !arguments.check_determinism && !is_interrupted() {
         let origin = (arguments.chosen.scenario.as_str(), &arguments.chosen.changes[..]);
@@ -140,11 +140,11 @@ pub(super) fn run(
     }
 
     let wants_trace = arguments.out.is_some() && matches!(run.verdict, Verdict::Refuted(_));
-    if wants_trace && !wanted.has_trace() && !is_interrupted() {
+    if wants_trace && !needs.has_trace() && !is_interrupted() {
         // Traces are recorded only on demand, so repeat the run with tracing. Determinism makes it the same run.
         let missing = &run.missing_records;
         let (mut traced, _) =
-            watched(&scenario, seed, WantedRecords { export: true, requests: missing.is_empty(), ..wanted })?;
+            watched(&scenario, seed, Needs { export: true, requests: missing.is_empty(), ..needs })?;
         missing.iter().for_each(|note| traced.note_missing_record(note.clone()));
         if !is_interrupted() {
             run = traced;
@@ -159,14 +159,14 @@ pub(super) fn run(
 }
 
 impl RunArguments {
-    fn wanted_records(&self) -> WantedRecords {
+    fn needs(&self) -> Needs<'static> {
         let page = self.report.is_some();
         let export = !self.traces.is_empty();
 
         // The short report of a run that holds needs no record of requests, which would triple the memory of a long run.
         let is_short = self.format == OutputFormat::Human && !self.details && self.out.is_none();
         let from = self.from.or((export && !page || self.until.is_some()).then_some(Time::ZERO));
-        WantedRecords { requests: page || export || !is_short, page, export, script: self.script, from }
+        Needs { requests: page || export || !is_short, page, export, script: self.script, from, ..Needs::CAUSES }
     }
 }
 

@@ -15,7 +15,7 @@ use partita_explore::Pool;
 use partita_explore::needed_faults::NeededFaults;
 use partita_explore::origin::{FoundBy, Origin};
 use partita_report::{Audience, GivenFile, SearchReport, SearchText, why_document, why_head, why_without_search};
-use partita_scenario::{Document, Registry, Run, Scenario, WantedRecords};
+use partita_scenario::{Document, Needs, Registry, Run, Scenario};
 
 use super::design;
 use super::ending::{INTERRUPTED, interrupted, wait_at_next_interrupt};
@@ -65,7 +65,7 @@ pub(super) fn why(
 ) -> Result<u8, CommandError> {
     let Chosen { scenario: name, seed, changes } = &arguments.chosen;
     let (document, scenario) = files::with_document(registry, name, changes, &[])?;
-    let (run, _) = memory::run_within_limit(&scenario, seed.unwrap_or(scenario.seed), WantedRecords::CAUSES, output)?;
+    let (run, _) = memory::run_within_limit(&scenario, seed.unwrap_or(scenario.seed), Needs::CAUSES, output)?;
     memory::tell_missing_records(&run, output);
     let interrupted = wait_at_next_interrupt();
     if interrupted.load(Ordering::Relaxed) {
@@ -138,7 +138,7 @@ struct Terminal<'a> {
 
 impl Inquirer for Terminal<'_> {
     fn examine(&self, scenario: &Scenario, seed: u64) -> Option<(Run, Vec<NeededFaults>)> {
-        let (run, _) = watched(scenario, seed, WantedRecords::CAUSES).ok()?;
+        let (run, _) = watched(scenario, seed, Needs::CAUSES).ok()?;
         Some(with_needed_faults(self.registry, scenario, run))
     }
 

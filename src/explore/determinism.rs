@@ -8,9 +8,12 @@ use partita_check::Verdict;
 use partita_host::{Ambient, Census, End};
 use partita_kernel::{StableHasher, Time, Trace, stable_hash};
 use partita_load::{History, Operation, Outcome};
-use partita_scenario::{Check, DivergenceClues, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Check, DivergenceClues, Needs, Run, RunError, RunOptions, Scenario};
 
 use super::quiet::quietly;
+
+/// What a run needs for its [`Fingerprint`].
+const FINGERPRINT: Needs<'_> = Needs { final_state: true, ..Needs::FIGURES };
 
 /// How two runs of one scenario and seed differ.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -69,8 +72,9 @@ pub fn recheck(
     seed: u64,
     explained: bool,
 ) -> Result<(Run, Option<(Run, Difference)>), RunError> {
-    let first = Fingerprint::of(&scenario.run_for_recheck(seed, explained, false)?);
-    let mut second = quietly(|| scenario.run_for_recheck(seed, explained, true))?;
+    let needs = if explained { Needs::CAUSES } else { FINGERPRINT };
+    let first = Fingerprint::of(&scenario.run_with(seed, needs)?);
+    let mut second = quietly(|| scenario.run_with(seed, Needs { formats_labels: true, ..needs }))?;
     let repeat = Fingerprint::of(&second);
     if first.differences(&repeat).is_empty() {
         // The repeat may have formatted its records, but it has kept none.
@@ -88,7 +92,7 @@ pub fn recheck(
 /// # Errors
 /// If the scenario cannot be run.
 pub fn repeat_once(scenario: &Scenario, run: &Run) -> Result<Option<(Run, Run, Difference)>, RunError> {
-    let repeat = quietly(|| scenario.run_for_recheck(run.seed, false, true))?;
+    let repeat = quietly(|| scenario.run_with(run.seed, Needs { formats_labels: true, ..FINGERPRINT }))?;
 
     // The explanations of checks depend on the records.
     let [first, repeat] =

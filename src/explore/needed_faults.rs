@@ -16,7 +16,7 @@ use partita_check::finding::{Finding, Measure, Piece, Text};
 use partita_host::End;
 use partita_kernel::{Arrange, Gather};
 use partita_scenario::settings::WholeNumber;
-use partita_scenario::{Check, Document, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Check, Document, Needs, Registry, Run, RunError, RunOptions, Scenario};
 
 use subsets::{FaultSet, Knowledge};
 pub use subsets::{RepeatOutcome, SufficientSet};
@@ -173,13 +173,18 @@ impl FaultSearch {
         }
     }
 
-    /// Makes the next repeat with `run`, which is usually `|scenario| scenario.measure(scenario.seed)`. Returns `false` if the
+    /// Makes the next repeat with `run`, which is usually `|scenario, needs| scenario.run_with(seed, needs)`. Returns `false` if the
     /// search was already over. A repeat that is cancelled ends the search.
-    pub fn advance(&mut self, registry: &Registry, run: impl FnOnce(Scenario) -> Result<Run, RunError>) -> bool {
+    pub fn advance(
+        &mut self,
+        registry: &Registry,
+        run: impl FnOnce(Scenario, Needs<'_>) -> Result<Run, RunError>,
+    ) -> bool {
         let Some(file) = self.next_repeat() else { return false };
-        let checks = self.targets.iter().map(|target| target.finding.check.as_str());
+        let checks: Vec<_> = self.targets.iter().map(|target| target.finding.check.as_str()).collect();
+        let needs = Needs { only_checks: Some(&checks), ..Needs::FIGURES };
         let scenario = Scenario::read(&Document::without_text(&file), registry).ok();
-        match scenario.map(|scenario| run(scenario.for_checks(checks))) {
+        match scenario.map(|scenario| run(scenario, needs)) {
             Some(Err(RunError::Cancelled)) => self.left.runs = 0,
             repeat => self.record(repeat.and_then(Result::ok).as_ref()),
         }

@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 use partita_check::Verdict;
 use partita_kernel::{Draw, Span, SplitMix64};
-use partita_scenario::{Run, RunError, Scenario};
+use partita_scenario::{Needs, Run, RunError, Scenario};
 
 use super::detail::Detail;
 use super::determinism::{Difference, recheck};
@@ -202,9 +202,9 @@ impl Sweep {
 
         // Real processes show neither their load nor their objects.
         let width = if scenario.has_processes() { None } else { series_width };
-        let sampled =
-            width.map(|width| scenario.measure_with_series(seed, width)).transpose().map_err(SweepError::Run)?;
-        let (sampled_run, replica_columns) = sampled.unzip();
+        let sampled = width.map(|width| scenario.run_with(seed, Needs { series: Some(width), ..Needs::FIGURES }));
+        let mut sampled_run = sampled.transpose().map_err(SweepError::Run)?;
+        let replica_columns = sampled_run.as_mut().map(|run| std::mem::take(&mut run.replica_columns));
 
         // A look at a user's own node may have side effects, so its row comes from a run without samples.
         let run = match sampled_run {

@@ -10,7 +10,7 @@ use partita_explore::{
 };
 use partita_report::{HuntReport, Side, digest, integer, page_document, shrunk_steps};
 use partita_scenario::{
-    Check, Control, ControlKind, Document, Problems, Registry, Run, RunOptions, Scenario, Setting,
+    Check, Control, ControlKind, Document, Needs, Problems, Registry, Run, RunOptions, Scenario, Setting,
 };
 
 use super::IS_SIMULATING;
@@ -74,8 +74,13 @@ fn play(registry: &Registry, written: &EditorText) -> Result<(Document, Scenario
 }
 
 pub(super) fn simulate(document: &Document, scenario: &Scenario, options: RunOptions) -> Result<Run, Problems> {
-    let run = scenario.run_flagging_simulation(options, |is_simulating| IS_SIMULATING.set(is_simulating));
-    run.map_err(|error| unrunnable(document, &error))
+    let needs = Needs {
+        page: options.keep_trace,
+        accepts_cancelled_run: true,
+        is_simulating: |is_simulating| IS_SIMULATING.set(is_simulating),
+        ..Needs::CAUSES
+    };
+    scenario.run_with(options.seed, needs).map_err(|error| unrunnable(document, &error))
 }
 
 /// Runs with many seeds, up to the first failure if only that is wanted.

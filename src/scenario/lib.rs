@@ -18,7 +18,7 @@ pub mod settings;
 
 pub use reader::input;
 
-pub use explain::outcome::{DivergenceClues, Run, TraceWindow};
+pub use explain::outcome::{DivergenceClues, ReplicaColumn, Run, TraceWindow};
 pub use format::chaos::chaos_page;
 pub use format::clients::DRIVER_FIELDS;
 pub use format::distribution::distribution;
@@ -67,7 +67,5 @@ pub use {
         revision::{ForeignFailure, REVISION, SIMULATION_REVISION, stamp},
     },
     observe::copies::{HeldCopies, Versions},
-    pipeline::{
-        records::WantedRecords, replay::WholeFailure, replica_series::ReplicaColumn, upgrades::UpgradedDesign,
-    },
+    pipeline::{needs::Needs, replay::WholeFailure, upgrades::UpgradedDesign},
 };

@@ -3,10 +3,10 @@
 pub(crate) mod choices;
 mod excerpt;
 mod forecast;
-pub(crate) mod records;
+pub(crate) mod needs;
 pub(crate) mod replay;
 mod replica_loads;
-pub(crate) mod replica_series;
+mod replica_series;
 pub(crate) mod scripted;
 mod scripts;
 mod snapshots;
@@ -15,10 +15,10 @@ pub(crate) mod upgrades;
 use std::collections::{BTreeMap, BTreeSet};
 
 use partita_check::{Class, Phase};
-use partita_host::{Ambient, End, Exchange, NodeId, OptionalRecords};
-use partita_kernel::{Gather, Time};
+use partita_host::{Ambient, End, Exchange, NodeId};
+use partita_kernel::Gather;
 
-use crate::deep::{self, ProbeResult};
+use crate::deep;
 use crate::explain::cause::Explainer;
 use crate::explain::findings::{Check, explain};
 use crate::explain::mistakes::{mistakes, spared_by_chaos};
@@ -39,7 +39,8 @@ use crate::observe::gauges::gauges;
 use crate::observe::resolve::resolved;
 use crate::observe::rollouts::unfinished_rollouts;
 use crate::pipeline::excerpt::PlannedWindow;
-use crate::pipeline::records::WantedRecords;
+use crate::pipeline::needs::Needs;
+use crate::pipeline::replica_series::ReplicaSampler;
 use crate::run::active::ActiveRun;
 use crate::run::deploy::RunOptions;
 use crate::run::ending::FollowedWork;
@@ -48,19 +49,6 @@ use crate::run::error::RunError;
 use crate::run::open_work::WorkKind;
 use crate::run::repeated_reads::RepeatedReads;
 
-/// How much of a [`Run`] is filled in.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Detail {
-    /// The verdict and the figures, which are all that a row of a sweep needs.
-    Figures,
-    /// The figures and the hash of the final state, for the comparison of two runs.
-    FinalState,
-    /// The figures and the trees of the requests.
-    Requests,
-    /// Also the causes, the notes, the resolved scenario and the hash of the final state.
-    Full,
-}
-
 impl Scenario {
     /// Runs the scenario once.
     ///
@@ -68,78 +56,33 @@ impl Scenario {
     /// If the random streams of two names clash, the values that the seed has drawn are inconsistent, or the run was
     /// [cancelled](Self::cancelled_by).
     pub fn run(&self, options: RunOptions) -> Result<Run, RunError> {
-        self.unless_cancelled(self.explained_run(options.seed, WantedRecords::of(options), &|_| (), |_| ())?)
+        self.run_with(options.seed, Needs::of_full_run(options.keep_trace))
     }
 
-    /// Makes a run in full detail. If its trace is wanted and too large, a replay records an excerpt.
-    fn explained_run(
-        &self,
-        seed: u64,
-        wanted: WantedRecords,
-        watch: &(dyn Fn(Time) + Sync),
-        is_simulating: fn(bool),
-    ) -> Result<Run, RunError> {
-        let mut run = self.with_active_run(wanted.options(seed), |mut active| {
-            active.simulation.keep_records(wanted.for_host(active.scenario));
-            if !(wanted.requests || wanted.script || wanted.has_trace()) {
-                active.load.omit_details();
-            }
+    /// Replays a run whose trace was too large, and gives it an excerpt.
+    fn add_excerpt(&self, run: &mut Run, needs: Needs<'_>) -> Result<(), RunError> {
+        let options = RunOptions { seed: run.seed, keep_trace: true };
+        let record = |plan: PlannedWindow| self.with_active_run(options, |active| plan.record(active, needs.watch));
 
-            let ended_early = active.drive(|active| {
-                is_simulating(true);
-                let step = active.next_step();
-                is_simulating(false);
-                watch(active.simulation.now());
-                step
-            });
-            conclude(active, ended_early, Detail::Full, is_simulating)
-        })?;
-
-        if wanted.has_trace() && (run.trace.records().len() as u64) < run.digest().count() {
-            let options = RunOptions { seed, keep_trace: true };
-            let record = |plan: PlannedWindow| self.with_active_run(options, |active| plan.record(active, watch));
-            let mut window = record(PlannedWindow::new(self, &run, wanted))?;
-            if let Some(plan) = window.better_plan() {
-                drop(window);
-                window = record(plan)?;
-            }
-            window.attach_to(&mut run, self);
+        let mut window = record(PlannedWindow::new(self, run, needs))?;
+        if let Some(plan) = window.better_plan() {
+            drop(window);
+            window = record(plan)?;
         }
-        Ok(run)
-    }
-
-    /// Makes a run for a search. The drawn scenario decides whether calls belong to its record of requests.
-    fn measured_run(&self, options: RunOptions, detail: Detail, records: OptionalRecords) -> Result<Run, RunError> {
-        let run = self.with_active_run(options, |mut active| {
-            let calls_with_requests = detail == Detail::Full && active.scenario.explains_by_calls();
-            active.simulation.keep_records(OptionalRecords { calls_with_requests, ..records });
-            active.simulation.keep_misuse(detail == Detail::Full);
-            if !records.requests {
-                active.load.omit_details();
-            }
-            let ended_early = active.drive(ActiveRun::next_step);
-            conclude(active, ended_early, detail, |_| ())
-        })?;
-        self.unless_cancelled(run)
-    }
-
-    fn unless_cancelled(&self, run: Run) -> Result<Run, RunError> {
-        // A cancellation after the end of the simulation stops the checkers, so their verdicts are unreliable too.
-        if self.is_cancelled() { Err(RunError::Cancelled) } else { Ok(run) }
+        window.attach_to(run, self);
+        Ok(())
     }
 
     fn profile<'s>(&self, search: &'s DeepSearch) -> Result<&'s SystemProfile, RunError> {
         deep::profile(self, search, &|probe, options| self.run_probe(probe, options))
     }
 
-    fn run_probe(&self, probe: Self, options: RunOptions) -> Result<ProbeResult, RunError> {
-        // The draws of each seed follow from the trace of the probe.
-        let records =
-            OptionalRecords { are_required: true, calls_with_trace: probe.is_about_calls(), ..Default::default() };
+    fn run_probe(&self, probe: Self, options: RunOptions) -> Result<Run, RunError> {
         let deep_run = probe.deep_run.map(|deep| DeepRun { is_probe: true, ..deep });
         let probe = Self { deep_run, ..probe }.cancelled_like(self);
-        let run = probe.measured_run(options, Detail::Figures, records)?;
-        Ok(ProbeResult { exposure: run.exposure, run })
+
+        // The draws of each seed follow from the trace of the probe.
+        probe.run_with(options.seed, Needs { export: options.keep_trace, requires_records: true, ..Needs::FIGURES })
     }
 
     /// Returns the scenario with the values and the recipe that a seed draws, and their description; `None` if it draws neither.
@@ -187,11 +130,9 @@ impl Scenario {
 
 #[doc(hidden)]
 impl Scenario {
-    /// [`Self::run`] for a row of a sweep: without notes, causes, the resolved scenario, the hash of the final state, and the
-    /// contacts and calls of each operation.
+    /// Runs the scenario for [its figures](Needs::FIGURES). An audit that does not fit into the memory limit is left out.
     pub fn measure(&self, seed: u64) -> Result<Run, RunError> {
-        let options = RunOptions { seed, keep_trace: false };
-        let run = self.measured_run(options, Detail::Figures, OptionalRecords::default())?;
+        let run = self.run_with(seed, Needs::FIGURES)?;
         if self.context.audit_checks == 0 || !run.has_spent_memory {
             return Ok(run);
         }
@@ -203,40 +144,47 @@ impl Scenario {
         Ok(run)
     }
 
-    /// One of the two runs of a recheck: [`Self::run`] without a trace if it is `explained`, and else [`Self::measure`] with the hash of
-    /// the final state. With a user's own kind, the repeat formats each record and discards it, since `Debug` may have side effects.
-    pub fn run_for_recheck(&self, seed: u64, explained: bool, is_repeat: bool) -> Result<Run, RunError> {
-        let records = OptionalRecords {
-            formats_labels: is_repeat && self.has_own_kinds,
-            requests: explained,
-            ..Default::default()
-        };
-        let detail = if explained { Detail::Full } else { Detail::FinalState };
-        self.measured_run(RunOptions { seed, keep_trace: false }, detail, records)
-    }
+    /// Runs the scenario once, and records and computes what the caller needs. It has the errors of [`Self::run`].
+    pub fn run_with(&self, seed: u64, needs: Needs<'_>) -> Result<Run, RunError> {
+        let skips_epilogue = needs.only_checks.is_some_and(|checks| self.may_skip_epilogue(checks));
+        let keep_trace = needs.has_trace() && (needs.requests || needs.requires_records);
 
-    /// [`Self::measure`] with the trees of the requests among the details. They count towards the memory limit.
-    pub fn measure_with_requests(&self, seed: u64) -> Result<Run, RunError> {
-        let records = OptionalRecords { requests: true, are_required: true, ..Default::default() };
-        self.measured_run(RunOptions { seed, keep_trace: false }, Detail::Requests, records)
-    }
+        let mut run = self.with_active_run(RunOptions { seed, keep_trace }, |mut active| {
+            active.simulation.keep_records(needs.records(active.scenario));
+            active.simulation.keep_misuse(needs.explanations);
+            if !(needs.requests || needs.script || needs.explanations && needs.has_trace()) {
+                active.load.omit_details();
+            }
 
-    /// [`Self::run`] for a user who waits: it calls `watch` with the simulated time as the run advances. A run that is cancelled
-    /// is returned as far as it came. Without the record of requests, it has no causes and no note on the slowest requests.
-    pub fn run_watched(
-        &self,
-        seed: u64,
-        wanted: WantedRecords,
-        watch: &(dyn Fn(Time) + Sync),
-    ) -> Result<Run, RunError> {
-        self.explained_run(seed, wanted, watch, |_| ())
-    }
+            let mut sampler = needs.series.map(|width| ReplicaSampler::new(active.scenario, width));
+            let ended_early = active.drive(|active| {
+                (needs.is_simulating)(true);
+                let step = match &mut sampler {
+                    Some(sampler) => sampler.next_step(active),
+                    None => active.next_step(),
+                };
+                (needs.is_simulating)(false);
+                (needs.watch)(active.simulation.now());
+                step
+            });
 
-    /// [`Self::run`] for a target that cannot catch panics. It calls `is_simulating` on entering and on leaving the code in which a
-    /// panic refutes the run, so that a panic hook can give the same verdict.
-    pub fn run_flagging_simulation(&self, options: RunOptions, is_simulating: fn(bool)) -> Result<Run, RunError> {
-        let wanted = WantedRecords { page: options.keep_trace, ..WantedRecords::CAUSES };
-        self.explained_run(options.seed, wanted, &|_| (), is_simulating)
+            let columns = sampler.map(|sampler| sampler.into_columns(active.scenario, &active.simulation));
+            Run {
+                replica_columns: columns.unwrap_or_default(),
+                ..conclude(active, ended_early, needs, skips_epilogue)
+            }
+        })?;
+
+        let lacks_records = (run.trace.records().len() as u64) < run.digest().count();
+        if needs.has_trace() && !needs.requires_records && lacks_records {
+            self.add_excerpt(&mut run, needs)?;
+        }
+
+        // A cancellation after the end of the simulation stops the checkers, so their verdicts are unreliable too.
+        if self.is_cancelled() && !needs.accepts_cancelled_run {
+            return Err(RunError::Cancelled);
+        }
+        Ok(run)
     }
 
     /// Probes the system, and returns whether no seed of its deep search could fail. An error of the probe is left to the first seed.
@@ -291,7 +239,7 @@ fn add_epilogue(run: &mut FinishedRun<'_>, is_simulating: fn(bool)) {
 }
 
 /// Observes, judges and explains a run that has been driven to its end.
-fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_simulating: fn(bool)) -> Run {
+fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, needs: Needs<'_>, skips_epilogue: bool) -> Run {
     let scenario = active.scenario;
     let footprint = active.simulation.footprint();
     let ended_early = match ended_early {
@@ -309,7 +257,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let (endpoints, calls_of_trace) = set_aside_calls_of_trace(&mut finished);
 
     // Only explanations look at the requests of the epilogue. The trace ends with the run.
-    let explains_work = has_work && detail == Detail::Full && !scenario.context.skips_epilogue;
+    let explains_work = has_work && needs.explanations && !skips_epilogue;
     let mut spans_of_trace = None;
     if !explains_work {
         finished.spans = finished.simulation.take_spans();
@@ -321,7 +269,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let services = ServiceEvidence::of_all(&finished);
     let is_final = finished.ended_early.is_some()
         || !has_work && OpenQuestions::new(&finished, &services).are_answered_in(&finished.ending.sealed);
-    let has_skipped_epilogue = scenario.context.skips_epilogue && !is_final;
+    let has_skipped_epilogue = skips_epilogue && !is_final;
     let services = if is_final {
         finished.simulation.forget_keys();
         services
@@ -331,7 +279,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         if has_skipped_epilogue {
             finished.ending.is_cut_short = true;
         } else {
-            add_epilogue(&mut finished, is_simulating);
+            add_epilogue(&mut finished, needs.is_simulating);
         }
         ServiceEvidence::of_all(&finished)
     };
@@ -358,7 +306,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let mistakes = mistakes(run);
     let mut all_notes = Vec::new();
     let (mut latency_note, mut judged_histories) = Default::default();
-    if detail == Detail::Full {
+    if needs.explanations {
         latency_note = explainer
             .as_ref()
             .and_then(Explainer::slowest_answers)
@@ -371,7 +319,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
     let replica_loads = load.loads(&load.nodes(None));
     drop(services);
 
-    let keeps_spans = !explains_work && (has_trace(&finished) || detail == Detail::Requests);
+    let keeps_spans = !explains_work && (has_trace(&finished) || needs.requests && needs.requires_records);
     let spans = if keeps_spans { finished.spans.take() } else { spans_of_trace };
     let ends = finished.ending.epilogue.iter().map(|epilogue| &epilogue.ended_early);
     let has_spent_memory = ends.chain([&finished.ended_early]).any(|end| *end == Some(End::MemorySpent));
@@ -405,11 +353,8 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
 
     let simulation = &finished.simulation;
     let names: Vec<_> = simulation.nodes().map(|node| simulation.name(node).to_owned()).collect();
-    let (resolved, final_state) = match detail {
-        Detail::Full => (resolved(&finished, &names), simulation.final_state()),
-        Detail::FinalState => (Default::default(), simulation.final_state()),
-        Detail::Figures | Detail::Requests => Default::default(),
-    };
+    let resolved = if needs.explanations { resolved(&finished, &names) } else { Default::default() };
+    let final_state = if needs.final_state { simulation.final_state() } else { 0 };
     let covered = Covered::by(scenario, simulation, &finished.homes, &finished.faults);
     let points = simulation.maybes().map(|(name, point)| (name.to_owned(), point)).collect();
     let (census, events, simulated) = (simulation.census(), simulation.events(), simulation.now());
@@ -473,6 +418,7 @@ fn conclude(active: ActiveRun<'_>, ended_early: Option<End>, detail: Detail, is_
         judged_histories,
         overdue: finished.overdue,
         replica_loads,
+        replica_columns: Vec::new(),
         endpoints,
         trace_window: None,
         traffic: None,

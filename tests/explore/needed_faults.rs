@@ -82,7 +82,7 @@ fn scenario_and_run(file: &Json) -> (Scenario, Run) {
 
 fn search(run: &Run, limit: RepeatLimit) -> FaultSearch {
     let mut search = FaultSearch::new(run, limit);
-    while search.advance(&registry(), |scenario| scenario.measure(1)) {}
+    while search.advance(&registry(), |scenario, needs| scenario.run_with(1, needs)) {}
     search
 }
 

@@ -17,7 +17,7 @@ type Faults = BTreeSet<usize>;
 
 fn search(run: &Run, registry: &Registry) -> FaultSearch {
     let mut search = FaultSearch::new(run, RepeatLimit::default());
-    while search.advance(registry, |scenario| scenario.measure(run.seed)) {}
+    while search.advance(registry, |scenario, needs| scenario.run_with(run.seed, needs)) {}
     assert!(search.repeats() <= 12);
     search
 }

@@ -5,7 +5,7 @@ use partita::kernel::Time;
 use partita_explore::recheck;
 use partita_host::End;
 use partita_report::{TraceFile, TraceForm};
-use partita_scenario::{Run, Scenario, WantedRecords};
+use partita_scenario::{Needs, Run, Scenario};
 use serde_json::{Value as Json, json};
 
 use super::cases::for_a_sample;
@@ -65,13 +65,13 @@ fn every_output_has_the_result_of_the_plain_run_under_any_limit() {
         let scenario = read(&file);
         let plain = measured(&scenario);
 
-        let watched = |wanted| scenario.run_watched(scenario.seed, wanted, &|_| ()).expect("a run");
-        let page = watched(WantedRecords { page: true, ..WantedRecords::CAUSES });
+        let watched = |needs| scenario.run_with(scenario.seed, needs).expect("a run");
+        let page = watched(Needs { page: true, ..Needs::CAUSES });
         let from = Some(Time::from_nanos(plain.simulated.as_nanos() / 3));
-        let export = watched(WantedRecords { export: true, from, ..WantedRecords::CAUSES });
+        let export = watched(Needs { export: true, from, ..Needs::CAUSES });
         let (rechecked, difference) = recheck(&scenario, scenario.seed, false).expect("two runs");
 
-        assert_same_result(&plain, &watched(WantedRecords::CAUSES), "causes");
+        assert_same_result(&plain, &watched(Needs::CAUSES), "causes");
         assert_same_result(&plain, &page, "a page");
         assert_same_result(&plain, &export, "an export");
         assert_same_result(&plain, &rechecked, "a recheck");

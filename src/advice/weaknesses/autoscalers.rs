@@ -7,7 +7,7 @@
 
 use partita_check::BILLION;
 use partita_kernel::Span;
-use partita_scenario::Scenario;
+use partita_scenario::Needs;
 use partita_scenario::settings::design::{DesignFacts, LimitSize, Replication, ScaleTarget};
 use serde_json::json;
 
@@ -33,7 +33,7 @@ pub(super) fn settle(runner: &mut Runner, seed: u64, steady: Span) -> Result<(),
         return Ok(());
     }
 
-    let (observation, run) = runner.observe(setup, Scenario::measure_with_requests)?;
+    let (observation, run) = runner.observe(setup, Needs::REQUESTS)?;
     let contacts = Contacts::of(&runner.facts, &run, &(steady..steady + MEASURED_TIME));
     for (index, target) in scaled {
         let needed = needed_replicas(&runner.facts, index, target, &observation, &contacts);

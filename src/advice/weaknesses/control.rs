@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use partita_check::{BILLION, Phase, Verdict};
 use partita_kernel::Span;
-use partita_scenario::Scenario;
 use partita_scenario::settings::design::{Concern, DesignFacts, Pacing};
+use partita_scenario::{Needs, Scenario};
 
 use super::autoscalers;
 use super::contacts::Contacts;
@@ -120,7 +120,7 @@ impl Control {
         let checked = goals.iter().map(|(_, goal)| goal);
         let setup =
             Setup::healthy(seed, planned).checking(Phase::Always, checked.chain([&objectives::full_answers("5%")]));
-        let (run, recorded) = runner.observe(setup, Scenario::measure_with_requests)?;
+        let (run, recorded) = runner.observe(setup, Needs::REQUESTS)?;
 
         // A job or a script may be over in a moment, and the fault has to come before that.
         let (start, window) = if has_endless_load(facts) {

@@ -7,7 +7,7 @@ use partita_check::{Class, Figure, Phase, Quantity, Subject, Verdict};
 use partita_host::ReplicaLoad;
 use partita_kernel::Span;
 use partita_scenario::settings::design::{Concern, DesignFacts};
-use partita_scenario::{Check, Document, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Check, Document, Needs, Registry, Run, RunError, Scenario};
 use serde_json::Value;
 
 use super::goal::{Goal, GoalKind};
@@ -117,12 +117,11 @@ impl Runner {
     }
 
     pub(super) fn measure(&self, setup: Setup) -> Result<Observation, Obstacle> {
-        self.observe(setup, Scenario::measure).map(|(observation, _)| observation)
+        self.observe(setup, Needs::FIGURES).map(|(observation, _)| observation)
     }
 
     pub(super) fn explain(&self, setup: Setup) -> Result<Observation, Obstacle> {
-        let explained = |scenario: &Scenario, seed| scenario.run(RunOptions { seed, keep_trace: false });
-        self.observe(setup, explained).map(|(observation, _)| observation)
+        self.observe(setup, Needs::CAUSES).map(|(observation, _)| observation)
     }
 
     /// Repeats a run with longer durations until each job with a deadline has ended or has missed it.
@@ -143,14 +142,10 @@ impl Runner {
         }
     }
 
-    pub(super) fn observe(
-        &self,
-        setup: Setup,
-        simulate: impl FnOnce(&Scenario, u64) -> Result<Run, RunError>,
-    ) -> Result<(Observation, Run), Obstacle> {
+    pub(super) fn observe(&self, setup: Setup, needs: Needs<'_>) -> Result<(Observation, Run), Obstacle> {
         let setup = self.with_whole_load(setup);
         let scenario = self.scenario(&setup)?;
-        let mut run = self.counted(|| simulate(&scenario, setup.seed))?;
+        let mut run = self.counted(|| scenario.run_with(setup.seed, needs))?;
 
         let figures = std::mem::take(&mut run.figures);
         let events = run.events + run.epilogue_events;

@@ -10,7 +10,7 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use partita_kernel::{Draw, Span, SplitMix64};
 use partita_scenario::settings::WholeNumber;
 use partita_scenario::settings::{IndexedSetting, Role};
-use partita_scenario::{RunOptions, Scenario, scripted};
+use partita_scenario::{Needs, Scenario, scripted};
 use serde_json::{Value, json};
 
 use super::edit::{faults, scripts, span_at, with, with_scripts};
@@ -77,7 +77,7 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
 
     for permille in SHORTER {
         let settle = span_at(&shrinker.best, "/settle").unwrap_or(original.settle);
-        let short = original.shortened(permille).with_settle(settle).for_checks([shrinker.target().check.as_str()]);
+        let short = original.shortened(permille).with_settle(settle);
         if short.duration >= last_start(&shrinker.index()) {
             break;
         }
@@ -88,7 +88,8 @@ fn search_again(shrinker: &mut Shrinker<'_>, original: &Scenario, events: u64, r
             if shrinker.is_over() {
                 return Break(());
             }
-            let Ok(run) = short.run(RunOptions { seed: seeds.below(SEEDS), keep_trace: false }) else { break };
+            let needs = Needs { only_checks: Some(&[shrinker.target().check.as_str()]), ..Needs::CAUSES };
+            let Ok(run) = short.run_with(seeds.below(SEEDS), needs) else { break };
             spent += run.events + run.epilogue_events + OVERHEAD;
 
             if shrinker.is_alike(&run) {

@@ -12,7 +12,7 @@ use partita_check::{Class, Phase, Verdict};
 use partita_kernel::stable_hash;
 use partita_scenario::settings::WholeNumber;
 use partita_scenario::settings::{IndexedSetting, Outline};
-use partita_scenario::{CauseSignature, Document, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{CauseSignature, Document, Needs, Run, RunError, RunOptions, Scenario};
 
 use super::super::row::Failure;
 use super::edit::{faults, is_of_message, size, with, with_scripts, without};
@@ -368,11 +368,9 @@ impl<'a> Shrinker<'a> {
         }
         let is_wanted = ScenarioSize::of(&self.index_of(candidate)) < self.measure
             && self.preserved.admits(candidate, &self.outline);
-        let scenario = is_wanted
-            .then(|| self.read(candidate).ok())
-            .flatten()
-            .map(|it| it.for_checks([self.target.check.as_str()]));
-        let run = scenario.and_then(|scenario| scenario.measure(scenario.seed).ok());
+        let scenario = is_wanted.then(|| self.read(candidate).ok()).flatten();
+        let needs = Needs { only_checks: Some(&[self.target.check.as_str()]), ..Needs::FIGURES };
+        let run = scenario.and_then(|scenario| scenario.run_with(scenario.seed, needs).ok());
         Continue(run.map_or((0, false), |run| (run.events + run.epilogue_events, self.has_target(&run))))
     }
 
@@ -401,20 +399,20 @@ impl<'a> Shrinker<'a> {
 
     /// Returns the run of a candidate if it fails in the same way. Most do not, which often shows without an epilogue.
     fn try_candidate(&mut self, candidate: &Value) -> Option<Run> {
-        let mut scenario = self.read(candidate).ok()?;
-        if matches!(self.run.verdict, Verdict::Refuted(_)) {
-            scenario = scenario.for_checks([self.target.check.as_str()]);
-        }
-        let options = RunOptions { seed: scenario.seed, keep_trace: self.run.events <= TRACED };
+        let scenario = self.read(candidate).ok()?;
         self.count_run();
 
-        let run = scenario.run(options).ok().filter(|run| self.is_alike(run))?;
+        let full = Needs::of_full_run(self.run.events <= TRACED);
+        let target = [self.target.check.as_str()];
+        let only_checks = matches!(self.run.verdict, Verdict::Refuted(_)).then_some(target.as_slice());
+        let run =
+            scenario.run_with(scenario.seed, Needs { only_checks, ..full }).ok().filter(|run| self.is_alike(run))?;
         if !run.has_skipped_epilogue {
             return Some(run);
         }
 
         // The epilogue may find a failure that takes precedence.
-        self.read(candidate).ok()?.run(options).ok().filter(|run| self.is_alike(run))
+        scenario.run_with(scenario.seed, full).ok().filter(|run| self.is_alike(run))
     }
 
     fn adopt_if_smaller(&mut self, candidate: Value, run: Run) {

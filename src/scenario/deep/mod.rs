@@ -43,7 +43,7 @@ use dice::Dice;
 use draft::{Draft, Stage};
 use focus::Focus;
 use load::LoadRecipe;
-pub(crate) use probe::{ProbeResult, profile};
+pub(crate) use probe::profile;
 use theme::Theme;
 
 #[derive(Clone, Copy, PartialEq, Eq)]

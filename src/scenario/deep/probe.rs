@@ -16,7 +16,7 @@ use crate::model::scenario::Scenario;
 use crate::run::error::RunError;
 pub(super) use liveness::is_dispensable;
 use runs::Probe;
-pub(crate) use runs::{ProbeResult, Runner, SEED};
+pub(crate) use runs::{Runner, SEED};
 
 /// The time scale of real processes that have no failover.
 const SCALE_OF_PROCESSES: Span = Span::from_millis(500);
@@ -33,8 +33,8 @@ pub(crate) fn profile<'s>(
 
     let refusal = OnceCell::new();
     let run = &|scenario, options| {
-        let result: ProbeResult = run(scenario, options)?;
-        if let Some(end @ End::Unsupported { .. }) = &result.run.ended_early {
+        let result = run(scenario, options)?;
+        if let Some(end @ End::Unsupported { .. }) = &result.ended_early {
             refusal.get_or_init(|| end.clone());
         }
         Ok(result)

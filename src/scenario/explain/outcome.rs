@@ -96,7 +96,7 @@ pub struct Run {
     pub backlogs: BTreeMap<String, u64>,
     /// Whether work was stuck, or open at a limit, so that the figures of work are only lower bounds.
     pub has_unfinished_work: bool,
-    /// Whether something was still open, but the scenario was run [for other checks](crate::Scenario::for_checks).
+    /// Whether something was still open, but the run was made [for other checks](crate::Needs::only_checks).
     pub has_skipped_epilogue: bool,
     /// How hard the run has tested its system. Only a deep run counts more than whether it was starved.
     pub exposure: Exposure,
@@ -116,6 +116,8 @@ pub struct Run {
     pub overdue: Vec<(u32, Time)>,
     /// The load of each replica, from the end of the warm-up to the end of the load.
     pub replica_loads: Vec<ReplicaLoad>,
+    /// The series of all replicas, if they were asked for.
+    pub replica_columns: Vec<ReplicaColumn>,
     /// The endpoints, if the run kept its trace.
     pub endpoints: CallEndpoints,
     /// The part of the run that the trace and the spans cover, if they are an excerpt.
@@ -238,6 +240,9 @@ impl Run {
         self.notes.push(note);
     }
 }
+
+/// The name of a column, such as `db-1.lag`, and its value in each bucket, in millionths.
+pub type ReplicaColumn = (String, Vec<Option<u64>>);
 
 /// What may have made two runs of one seed differ.
 #[derive(Clone, Debug, Default)]

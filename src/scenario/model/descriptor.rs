@@ -26,7 +26,7 @@ pub(crate) struct Descriptor {
     pub(crate) rests_on: RestsOn,
     pub(crate) work_effect: WorkEffect,
     pub(crate) traits: CheckTraits,
-    pub(crate) needs: Needs,
+    pub(crate) needs: NeededEvidence,
     pub(crate) judged_by: JudgedBy,
 }
 
@@ -115,7 +115,7 @@ pub(crate) enum PerEndpoint {
 
 /// The evidence that a run gathers only if an expectation asks for it.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Needs {
+pub(crate) struct NeededEvidence {
     /// The calls and the measurements of services.
     pub(crate) load: bool,
     /// The violations of the invariants that kinds declare.
@@ -170,13 +170,13 @@ impl Descriptor {
             rests_on: RestsOn::State,
             work_effect: WorkEffect::None,
             traits: CheckTraits::default(),
-            needs: Needs { load: true, ..Needs::default() },
+            needs: NeededEvidence { load: true, ..NeededEvidence::default() },
             judged_by: JudgedBy::Observations(Arc::new(judge)),
         }
     }
 }
 
-impl Needs {
+impl NeededEvidence {
     /// Returns the combined needs of two expectations.
     pub(crate) fn and(self, other: Self) -> Self {
         Self {
@@ -261,7 +261,7 @@ impl From<&Expectation> for Descriptor {
             _ if expectation.is_of_load() => (Scope::ServiceOrClient, JudgedBy::Callers(it)),
             _ => (Scope::Service, JudgedBy::EachService(it)),
         };
-        let needs = Needs {
+        let needs = NeededEvidence {
             load: expectation.is_of_strain(),
             invariants: *expectation == Expectation::Invariants,
             order: expectation.may_be_belied(),
@@ -300,7 +300,7 @@ impl From<StoreComparison> for Descriptor {
             rests_on: RestsOn::State,
             work_effect: WorkEffect::FinalState,
             traits: finality.into(),
-            needs: Needs::default(),
+            needs: NeededEvidence::default(),
             judged_by: JudgedBy::Stores(comparison),
         }
     }

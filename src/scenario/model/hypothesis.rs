@@ -3,7 +3,7 @@
 use partita_check::{Expectation, Phase};
 use partita_kernel::Span;
 
-use crate::model::descriptor::{Descriptor, JudgedBy, Needs};
+use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence};
 use crate::reader::input::Spanned;
 
 /// The expectations of a run.
@@ -129,7 +129,7 @@ impl Hypothesis {
     }
 
     /// Returns the evidence that a run has to gather.
-    pub(crate) fn needs(&self) -> Needs {
-        self.clauses().iter().fold(Needs::default(), |needs, clause| needs.and(clause.what.needs))
+    pub(crate) fn needs(&self) -> NeededEvidence {
+        self.clauses().iter().fold(NeededEvidence::default(), |needs, clause| needs.and(clause.what.needs))
     }
 }

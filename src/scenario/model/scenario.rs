@@ -154,8 +154,6 @@ pub(crate) struct RunContext {
     /// For each check, the faults that its explanation must not suspect. Checks and faults are indices into the run's
     /// lists.
     pub(crate) cleared_faults: BTreeMap<usize, BTreeSet<usize>>,
-    /// Whether a search needs no epilogue. The checks of the final state are then inconclusive if something is open.
-    pub(crate) skips_epilogue: bool,
     /// The number of expectations at the end of the hypothesis that do not count for the verdict.
     pub(crate) audit_checks: usize,
 }
@@ -225,6 +223,13 @@ impl Scenario {
     pub(crate) fn written_expectations(&self) -> Vec<(&Value, Clause)> {
         let lists = Self::EXPECTATION_LISTS.into_iter().filter_map(|list| self.resolved.pointer(list)?.as_array());
         lists.flatten().zip(self.hypothesis.clauses()).collect()
+    }
+
+    /// Whether the epilogue of a run cannot change any of the checks with these names.
+    pub(crate) fn may_skip_epilogue(&self, checks: &[&str]) -> bool {
+        let mut clauses = self.hypothesis.clauses();
+        clauses.retain(|clause| !self.may_read_epilogue(clause));
+        checks.iter().all(|&check| clauses.iter().any(|clause| clause.what.name == check))
     }
 
     /// Whether the epilogue can change the verdict on a clause. The calls that a service gets from others go on in it.
@@ -397,17 +402,6 @@ impl Scenario {
     pub fn with_cleared_faults(mut self, cleared_faults: BTreeMap<usize, BTreeSet<usize>>) -> Self {
         self.context.cleared_faults = cleared_faults;
         self
-    }
-
-    /// Returns this scenario for a search that looks only at the checks with these names. Its runs skip the epilogue if that cannot
-    /// change any of them.
-    #[must_use]
-    pub fn for_checks<'c>(self, checks: impl IntoIterator<Item = &'c str>) -> Self {
-        let mut clauses = self.hypothesis.clauses();
-        clauses.retain(|clause| !self.may_read_epilogue(clause));
-
-        let skips_epilogue = checks.into_iter().all(|check| clauses.iter().any(|clause| clause.what.name == check));
-        Self { context: RunContext { skips_epilogue, ..self.context }, ..self }
     }
 
     /// Whether work that is still open at the end of `settle` is late. A probe has to be short, so it always has a

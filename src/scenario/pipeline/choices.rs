@@ -8,9 +8,10 @@ use std::collections::VecDeque;
 use partita_host::{Ambient, Delivery, End, NodeId};
 use partita_kernel::{Span, Time};
 
-use super::{Detail, conclude};
+use super::conclude;
 use crate::explain::outcome::Run;
 use crate::model::scenario::Scenario;
+use crate::pipeline::needs::Needs;
 use crate::run::active::{ActiveRun, RunStage};
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
@@ -154,7 +155,7 @@ impl RunInProgress<'_> {
     #[must_use]
     pub fn finish(mut self) -> Run {
         let ended_early = self.ended.unwrap_or_else(|| self.active.drive(ActiveRun::next_step));
-        conclude(self.active, ended_early, Detail::Full, |_| ())
+        conclude(self.active, ended_early, Needs::CAUSES, false)
     }
 
     /// The name of a node.

@@ -9,7 +9,7 @@ use crate::model::memory::size;
 use crate::model::scenario::Scenario;
 use crate::observe::endpoints::CallEndpoints;
 use crate::observe::gauges::{Gauge, GaugePeaks};
-use crate::pipeline::records::WantedRecords;
+use crate::pipeline::needs::Needs;
 use crate::run::active::ActiveRun;
 
 /// A window has this many records even if the run leaves no memory for them.
@@ -46,19 +46,19 @@ pub(super) struct RecordedWindow {
 }
 
 impl PlannedWindow {
-    pub(super) fn new(scenario: &Scenario, run: &Run, wanted: WantedRecords) -> Self {
+    pub(super) fn new(scenario: &Scenario, run: &Run, needs: Needs<'_>) -> Self {
         // The other half is for the replay itself, and for the rest of the page.
         let spare = scenario.most_memory().saturating_sub(run.needed_memory) / 2;
-        let most = if wanted.export { u64::MAX } else { RECORDS_OF_PAGE };
+        let most = if needs.export { u64::MAX } else { RECORDS_OF_PAGE };
         let room = Footprint::records_in(spare).clamp(FEWEST_RECORDS, most);
 
         // At the mean rate of the run, a quarter of the window lies before the focus.
         let length_of_run = run.digest().count();
         let lead = run.simulated.as_nanos() as f64 * room as f64 / length_of_run.max(1) as f64 / 4.0;
-        let focus = wanted.from.or_else(|| first_violation(run)).or_else(|| first_fault(run)).unwrap_or(Time::ZERO);
+        let focus = needs.from.or_else(|| first_violation(run)).or_else(|| first_fault(run)).unwrap_or(Time::ZERO);
         let start = Time::ZERO + Span::from_micros(focus.as_nanos().saturating_sub(lead as u64) / 1_000);
 
-        Self { from: wanted.from.unwrap_or(start), focus, room, has_overview: wanted.page, length_of_run }
+        Self { from: needs.from.unwrap_or(start), focus, room, has_overview: needs.page, length_of_run }
     }
 
     /// Replays a run that was started with its trace.

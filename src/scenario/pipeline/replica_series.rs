@@ -3,18 +3,13 @@
 //! The run is stopped at the end of each bucket, which adds no event. Loads and queues are exact means over their bucket, because the
 //! host integrates them anyway. The lag is a sample, since it takes a look at all objects of a store.
 
-use partita_host::{
-    FOR_CORE, GROUP_LAG, MESSAGES, NodeId, OptionalRecords, REQUESTS, RUN_QUEUE, Simulation, Step, WAITING,
-};
+use partita_host::{FOR_CORE, GROUP_LAG, MESSAGES, NodeId, REQUESTS, RUN_QUEUE, Simulation, Step, WAITING};
 use partita_kernel::{Span, Time};
 
-use super::{Detail, conclude};
-use crate::explain::outcome::Run;
+use crate::explain::outcome::ReplicaColumn;
 use crate::model::scenario::Scenario;
 use crate::observe::copies::HeldCopies;
 use crate::run::active::ActiveRun;
-use crate::run::deploy::RunOptions;
-use crate::run::error::RunError;
 
 const MILLION: u128 = 1_000_000;
 
@@ -26,28 +21,7 @@ const MEANS: [(&str, &[&str]); 3] =
 const FREE_OBJECTS: u64 = 1_000_000;
 const OBJECTS_PER_EVENT: u64 = 20;
 
-/// The name of a column, such as `db-1.lag`, and its value in each bucket, in millionths.
-pub type ReplicaColumn = (String, Vec<Option<u64>>);
-
-#[doc(hidden)]
-impl Scenario {
-    /// [`Self::measure`] with the series of all replicas, in buckets of this width up to the end of the load.
-    pub fn measure_with_series(&self, seed: u64, width: Span) -> Result<(Run, Vec<ReplicaColumn>), RunError> {
-        let (run, columns) = self.with_active_run(RunOptions { seed, keep_trace: false }, |mut active| {
-            active.simulation.keep_records(OptionalRecords::default());
-            active.simulation.keep_misuse(false);
-            active.load.omit_details();
-
-            let mut sampler = ReplicaSampler::new(active.scenario, width);
-            let ended_early = active.drive(|active| sampler.next_step(active));
-            let columns = sampler.into_columns(active.scenario, &active.simulation);
-            (conclude(active, ended_early, Detail::Figures, |_| ()), columns)
-        })?;
-        Ok((self.unless_cancelled(run)?, columns))
-    }
-}
-
-struct ReplicaSampler {
+pub(super) struct ReplicaSampler {
     width: Span,
     /// The start of the present bucket.
     start: Time,
@@ -85,7 +59,7 @@ impl MeanSeries {
 }
 
 impl ReplicaSampler {
-    fn new(scenario: &Scenario, width: Span) -> Self {
+    pub(super) fn new(scenario: &Scenario, width: Span) -> Self {
         let mut replicas = Vec::new();
         for (_, what) in scenario.services() {
             let has_full_copy =
@@ -105,7 +79,7 @@ impl ReplicaSampler {
     }
 
     /// Runs to the next step, and samples the buckets that end on the way.
-    fn next_step(&mut self, active: &mut ActiveRun<'_>) -> Step {
+    pub(super) fn next_step(&mut self, active: &mut ActiveRun<'_>) -> Step {
         while self.start < self.end_of_load {
             let end = (self.start + self.width).min(self.end_of_load);
             if let Some(step) = active.simulation.run_until(Time::from_nanos(end.as_nanos() - 1)) {
@@ -155,7 +129,7 @@ impl ReplicaSampler {
         }
     }
 
-    fn into_columns(self, scenario: &Scenario, simulation: &Simulation) -> Vec<ReplicaColumn> {
+    pub(super) fn into_columns(self, scenario: &Scenario, simulation: &Simulation) -> Vec<ReplicaColumn> {
         let mut columns = Vec::new();
         let mut replicas = self.replicas.into_iter();
         for (service, _) in scenario.services() {

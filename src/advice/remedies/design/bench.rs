@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use partita_check::{Class, Verdict};
 use partita_kernel::{Arrange, stable_hash_str};
-use partita_scenario::{Document, Guarantee, Registry, Run, RunError, RunOptions, Scenario};
+use partita_scenario::{Document, Guarantee, Needs, Registry, Run, RunError, RunOptions, Scenario};
 
 use crate::remedies::avoided::Avoided;
 use crate::remedies::budget::SearchBudget;
@@ -115,7 +115,7 @@ impl<'a> Bench<'a> {
 
         let file = bench.healthy.file_for(&bench.original);
         let scenario = bench.read(&file)?.audited();
-        let run = bench.counted(|| scenario.measure_with_requests(job.seed))?;
+        let run = bench.counted(|| scenario.run_with(job.seed, Needs::REQUESTS))?;
         bench.profile = Profile::of(&scenario, &run);
         bench.request_rate = run.load_operations().len() as f64 / seconds(scenario.duration);
         bench.events_per_second = Some(run.events as f64 / seconds(scenario.duration));

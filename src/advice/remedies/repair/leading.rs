@@ -8,7 +8,7 @@ use serde_json::Value;
 use partita_check::Class;
 use partita_kernel::{Arrange, Span};
 use partita_scenario::settings::Part;
-use partita_scenario::{Document, Guarantee, Registry, Run, Scenario};
+use partita_scenario::{Document, Guarantee, Needs, Registry, Run, Scenario};
 
 use crate::remedies::change::{Change, Relevance, edits};
 use crate::remedies::measures::{Draft, Profile, at_place_of, usual_repairs};
@@ -77,7 +77,7 @@ fn healthy_profile(failing: &FailingFile<'_>, registry: &Registry) -> Option<Pro
 
     let healthy = Scenario::read(&Document::without_text(&file), registry).ok()?;
     let healthy = Original::new(Document::clone(document), registry, scenario).cancellable(healthy);
-    Some(Profile::of(&healthy, &healthy.measure_with_requests(run.seed).ok()?))
+    Some(Profile::of(&healthy, &healthy.run_with(run.seed, Needs::REQUESTS).ok()?))
 }
 
 /// Returns the smallest change with which a store promises all that the checks demand, and has all its safeguards. It makes no run.

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::deep::dice::{ratio, share};
 use crate::deep::draft::{self, Draft};
 use crate::deep::load::{self, LoadRecipe};
-use crate::deep::probe::runs::{Probe, ProbeResult, outage_at};
+use crate::deep::probe::runs::{Probe, outage_at};
 use crate::model::deep::{HiddenFailover, SystemProfile};
 use crate::model::scenario::{Scenario, ServiceSpec};
 use crate::run::error::RunError;
@@ -113,9 +113,7 @@ fn take_out(
     draft.file["final_reads"] = json!(false);
 
     match probe.run_draft(draft) {
-        Ok(ProbeResult { run, .. }) if run.ended_early.is_none() => {
-            Ok(observation(&run.history().operations, start, start + outage))
-        }
+        Ok(run) if run.ended_early.is_none() => Ok(observation(&run.history().operations, start, start + outage)),
         Ok(_) | Err(RunError::Drawn(_)) => Ok(Observation::Failed),
         Err(error) => Err(error),
     }

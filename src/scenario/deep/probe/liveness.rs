@@ -48,7 +48,7 @@ pub(super) fn default_limit(probes: &[Probe<'_>], profile: &SystemProfile) -> Re
     for probe in probes {
         let mut draft = probe.failover_draft(profile, duration, &outage);
         draft.file["hypothesis"] = json!({ "always": [hypothesis::liveness(within)] });
-        if probe.run_draft(draft)?.run.verdict != Verdict::Holds {
+        if probe.run_draft(draft)?.verdict != Verdict::Holds {
             return Ok(None);
         }
     }
@@ -102,7 +102,7 @@ pub(super) fn try_minorities(probe: &Probe<'_>, profile: &SystemProfile) -> Resu
         }
 
         if is_new && !serves_without(probe, profile, &down, seed)? {
-            let with_all = probe.run_draft(probe.healthy_draft(profile, light_load(profile)))?.run;
+            let with_all = probe.run_draft(probe.healthy_draft(profile, light_load(profile)))?;
             return Ok(if with_all.verdict == Verdict::Holds {
                 Minorities::Needed(down)
             } else {
@@ -146,6 +146,6 @@ fn serves_without(probe: &Probe<'_>, profile: &SystemProfile, down: &[String], s
     draft.add_fault(minority::crash(down, profile.longest_main_scale().times(3)));
     draft.file["heal"] = json!("core");
 
-    let run = (probe.run)(draft.into_scenario()?, RunOptions { seed, keep_trace: false })?.run;
+    let run = (probe.run)(draft.into_scenario()?, RunOptions { seed, keep_trace: false })?;
     Ok(run.verdict == Verdict::Holds || is_unsafe(&run))
 }

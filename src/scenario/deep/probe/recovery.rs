@@ -47,7 +47,7 @@ pub(super) fn observe(probe: &Probe<'_>, profile: &mut SystemProfile) -> Result<
     draft.file["limits"]["events"] = json!(4 * MOST_EVENTS);
     services.iter().for_each(|service| add_outages(&mut draft, service, turn));
 
-    let run = (probe.run)(draft.into_scenario()?, RunOptions { seed: SEED, keep_trace: true })?.run;
+    let run = (probe.run)(draft.into_scenario()?, RunOptions { seed: SEED, keep_trace: true })?;
     let facts = TraceFacts::of(&run, Time::ZERO + turn.times(2)..Time::ZERO + duration, duration);
     profile.add_cues(facts.cues);
     profile.other_scales.extend(facts.timers);

@@ -18,7 +18,6 @@ use crate::explain::outcome::Run;
 use crate::format::points;
 use crate::model::deep::{DeepSearch, SystemProfile};
 use crate::model::scenario::{Scenario, ServiceSpec};
-use crate::observe::exposure::Exposure;
 use crate::run::deploy::RunOptions;
 use crate::run::error::RunError;
 
@@ -33,12 +32,7 @@ pub(super) const MOST_EVENTS: u64 = 40_000;
 /// The time scale of a system without a failover, in delays of a message.
 const HOPS_PER_SCALE: u64 = 20;
 
-pub(crate) struct ProbeResult {
-    pub(crate) run: Run,
-    pub(crate) exposure: Exposure,
-}
-
-pub(crate) type Runner<'a> = &'a dyn Fn(Scenario, RunOptions) -> Result<ProbeResult, RunError>;
+pub(crate) type Runner<'a> = &'a dyn Fn(Scenario, RunOptions) -> Result<Run, RunError>;
 
 pub(super) struct Probe<'a> {
     pub(super) base: &'a Scenario,
@@ -53,7 +47,7 @@ impl Probe<'_> {
             let outage = Time::ZERO + share(duration, 400)..Time::ZERO + share(duration, 850);
             let draft = self.failover_draft(profile, duration, &outage);
             let file = draft.file.clone();
-            let run = (self.run)(draft.into_scenario()?, RunOptions { seed: SEED, keep_trace: true })?.run;
+            let run = (self.run)(draft.into_scenario()?, RunOptions { seed: SEED, keep_trace: true })?;
             let facts = TraceFacts::of(&run, outage, duration);
 
             let has_failed = is_unsafe(&run);
@@ -132,7 +126,7 @@ impl Probe<'_> {
         draft.file["hypothesis"] = json!({ "always": defaults });
         let mut scenario = draft.into_scenario()?;
         scenario.deep_run.iter_mut().for_each(|deep| deep.tests_default_checks = true);
-        let run = (self.run)(scenario, RunOptions { seed: SEED, keep_trace: false })?.run;
+        let run = (self.run)(scenario, RunOptions { seed: SEED, keep_trace: false })?;
         if run.ended_early.is_some() {
             return Ok(Vec::new());
         }
@@ -170,11 +164,11 @@ impl Probe<'_> {
     /// Finds out which changes of the load the healthy system takes. A kind may claim appends and ignore them, or ignore keys.
     pub(super) fn try_loads(&self, profile: &mut SystemProfile) -> Result<(), RunError> {
         let plain = light_load(profile);
-        let usual = self.run_draft(self.healthy_draft(profile, plain))?.run;
+        let usual = self.run_draft(self.healthy_draft(profile, plain))?;
         let works = |load: LoadRecipe, has_effect: fn(&Run) -> bool| match self
             .run_draft(self.healthy_draft(profile, load))
         {
-            Ok(ProbeResult { run, .. }) => Ok(is_as_healthy(&run, &usual) && has_effect(&run)),
+            Ok(run) => Ok(is_as_healthy(&run, &usual) && has_effect(&run)),
             // The lints of a file refuse some changes, such as keys in other shards.
             Err(RunError::Drawn(_)) => Ok(false),
             Err(error) => Err(error),
@@ -191,7 +185,7 @@ impl Probe<'_> {
         if !takes_more_load && !self.base.has_calls_between_services() {
             let draft = self.healthy_draft(profile, heavy);
             let file = draft.file.clone();
-            if self.run_draft(draft).is_ok_and(|result| is_unsafe(&result.run)) {
+            if self.run_draft(draft).is_ok_and(|result| is_unsafe(&result)) {
                 profile.failed_probe.get_or_insert(file);
                 takes_more_load = true;
             }
@@ -210,8 +204,8 @@ impl Probe<'_> {
         for point in points::all(draft::targets(self.base, self.search).map(|service| service.what.rare_points())) {
             let tried = self.run_with_point(profile, Some(point.name))?;
             let is_quiet = tried.exposure.leader_changes <= usual.exposure.leader_changes
-                && tried.run.census.sent * 4 <= usual.run.census.sent * 5;
-            if is_quiet && is_as_healthy(&tried.run, &usual.run) {
+                && tried.census.sent * 4 <= usual.census.sent * 5;
+            if is_quiet && is_as_healthy(&tried, &usual) {
                 harmless.push(point.name);
             }
         }
@@ -219,7 +213,7 @@ impl Probe<'_> {
     }
 
     /// Runs only the load, because nothing is judged.
-    fn run_with_point(&self, profile: &SystemProfile, point: Option<&str>) -> Result<ProbeResult, RunError> {
+    fn run_with_point(&self, profile: &SystemProfile, point: Option<&str>) -> Result<Run, RunError> {
         let mut draft = self.healthy_draft(profile, light_load(profile));
         draft.file["hypothesis"] = json!({});
         draft.file["heal"] = json!("nothing");
@@ -240,7 +234,7 @@ impl Probe<'_> {
         draft
     }
 
-    pub(super) fn run_draft(&self, draft: Draft<'_>) -> Result<ProbeResult, RunError> {
+    pub(super) fn run_draft(&self, draft: Draft<'_>) -> Result<Run, RunError> {
         (self.run)(draft.into_scenario()?, RunOptions { seed: SEED, keep_trace: false })
     }
 }

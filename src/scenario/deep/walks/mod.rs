@@ -81,7 +81,7 @@ pub(super) fn search(
         draft.describe(format!("walk {} of this seed, at a time scale of {}", walked.walks, walk.mood.scale));
         let description = draft.description();
         let scenario = draft.into_scenario()?;
-        if run(scenario.clone(), options)?.run.verdict.class().is_some() {
+        if run(scenario.clone(), options)?.verdict.class().is_some() {
             return Ok((walked, Some((scenario, description))));
         }
         acquittals += 1;

@@ -1,6 +1,6 @@
 //! The expectation `script`, which only a registry with processes knows.
 
-use crate::model::descriptor::{Descriptor, JudgedBy, Needs, PerEndpoint, RestsOn, Scope, WorkEffect};
+use crate::model::descriptor::{Descriptor, JudgedBy, NeededEvidence, PerEndpoint, RestsOn, Scope, WorkEffect};
 use crate::model::registry::Registry;
 use crate::reader::input::{self, text};
 
@@ -21,7 +21,7 @@ impl Registry {
             rests_on: RestsOn::State,
             work_effect: WorkEffect::Unbounded,
             traits: Default::default(),
-            needs: Needs::default(),
+            needs: NeededEvidence::default(),
             judged_by: JudgedBy::Script(name),
         });
         let doc = "The name of a check of the program in `of`. It runs on each live replica at the end, and prints violations.";

@@ -1,0 +1,98 @@
+//! What the caller of a run will read. No optional record changes the verdict, the figures or the digest.
+//!
+//! A long run that holds never uses its record of requests, so it starts without one. Short runs always keep it,
+//! because a protocol's own log output would otherwise appear twice. A refuted run is also simulated again after its
+//! faults are tested: only then is it known which faults mattered, and another run is simpler than editing sentences.
+
+use partita_host::OptionalRecords;
+use partita_kernel::{Span, Time};
+
+use crate::model::scenario::Scenario;
+
+/// The page of a run with more records shows a window of them. Up to this length it shows a sample of the whole trace.
+const LONGEST_TRACE_OF_PAGE: usize = 1_500_000;
+
+/// What the caller of [`Scenario::run_with`] needs, besides the verdict and the figures.
+#[derive(Clone, Copy)]
+pub struct Needs<'a> {
+    /// Whether the run has its notes and its resolved scenario. Causes also need `requests`.
+    pub explanations: bool,
+    /// Whether the run has the hash of its final state.
+    pub final_state: bool,
+    /// Whether the requests are recorded. Without them, the trace of a run with explanations is always an excerpt.
+    pub requests: bool,
+    /// Whether a page will show the trace, with charts of the whole run.
+    pub page: bool,
+    /// Whether as much of the trace is wanted as fits.
+    pub export: bool,
+    /// The start of the excerpt, if the whole trace is too large. By default it is shortly before the first violation.
+    pub from: Option<Time>,
+    /// Whether the operations will be written as a script.
+    pub script: bool,
+    /// The width of the buckets, if the run is to have the series of all replicas up to the end of the load.
+    pub series: Option<Span>,
+    /// Whether the run ends at its memory limit, instead of dropping a record.
+    pub requires_records: bool,
+    /// Whether a user's own kind formats each record even without a trace. A recheck does so, since `Debug` may have side effects.
+    pub formats_labels: bool,
+    /// The names of the only checks that will be read. The run skips its epilogue if that cannot change any of them, and the checks
+    /// of the final state are then inconclusive if something is open.
+    pub only_checks: Option<&'a [&'a str]>,
+    /// Whether a run that is cancelled is returned as far as it came, instead of an error.
+    pub accepts_cancelled_run: bool,
+    /// Gets the simulated time as the run advances.
+    pub watch: &'a (dyn Fn(Time) + Sync),
+    /// Is called on entering and on leaving the code in which a panic refutes the run. On a target that cannot catch panics, a panic
+    /// hook can then give the same verdict.
+    pub is_simulating: fn(bool),
+}
+
+impl Needs<'_> {
+    /// Only the verdict and the figures, which are all that a row of a sweep needs.
+    pub const FIGURES: Self = Self {
+        explanations: false,
+        final_state: false,
+        requests: false,
+        page: false,
+        export: false,
+        from: None,
+        script: false,
+        series: None,
+        requires_records: false,
+        formats_labels: false,
+        only_checks: None,
+        accepts_cancelled_run: false,
+        watch: &|_| (),
+        is_simulating: |_| (),
+    };
+
+    /// The figures and the trees of all requests, which count towards the memory limit.
+    pub const REQUESTS: Self = Self { requests: true, requires_records: true, ..Self::FIGURES };
+
+    /// Everything that explains a run, without a trace.
+    pub const CAUSES: Self = Self { explanations: true, final_state: true, requests: true, ..Self::FIGURES };
+
+    /// Returns the needs of [`Scenario::run`]: the causes, and the trace from its start if that is kept.
+    #[must_use]
+    pub const fn of_full_run(keep_trace: bool) -> Self {
+        Self { export: keep_trace, from: Some(Time::ZERO), ..Self::CAUSES }
+    }
+
+    /// Whether a trace is needed.
+    #[must_use]
+    pub const fn has_trace(self) -> bool {
+        self.page || self.export
+    }
+
+    /// Returns the records that the host keeps for the scenario that the seed has drawn.
+    pub(super) fn records(self, scenario: &Scenario) -> OptionalRecords {
+        OptionalRecords {
+            requests: self.requests,
+            calls_with_requests: self.requests && self.explanations && scenario.explains_by_calls(),
+            calls_with_trace: self.has_trace() && scenario.is_about_calls(),
+            formats_labels: scenario.has_own_kinds && (self.formats_labels || self.explanations && self.has_trace()),
+            longest_trace: (!self.export).then_some(LONGEST_TRACE_OF_PAGE),
+            are_required: self.requires_records,
+        }
+    }
+}
