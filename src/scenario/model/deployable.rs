@@ -163,26 +163,8 @@ fn routing_key(model: Option<&AnyModel>, request: &Request) -> Option<Key> {
     }
 }
 
-/// Builds a replica of a protocol.
-type BuildNode<P> = Arc<dyn Fn(&P, Birth) -> <P as Protocol>::Node + Send + Sync>;
-
-/// A protocol plus the settings that its frozen type has no field for. The declaration and the function that builds the replicas
-/// carry these settings.
-pub(crate) struct Extended<P: Protocol> {
-    pub(crate) protocol: P,
-    pub(crate) declaration: Declaration,
-    pub(crate) build: BuildNode<P>,
-}
-
-impl<P: Protocol> From<P> for Extended<P> {
-    fn from(protocol: P) -> Self {
-        Self { declaration: protocol.declaration(), protocol, build: Arc::new(P::node) }
-    }
-}
-
 struct Deployment<P: Protocol> {
     protocol: Arc<P>,
-    build: BuildNode<P>,
     declaration: Declaration,
     /// The number of replicas in each shard.
     replicas: u32,
@@ -195,7 +177,6 @@ impl<P: Protocol> Deployment<P> {
     fn copy(&self) -> Self {
         Self {
             protocol: Arc::clone(&self.protocol),
-            build: Arc::clone(&self.build),
             declaration: self.declaration.clone(),
             model: self.model.clone(),
             ..*self
@@ -249,14 +230,11 @@ impl<P: Protocol> Deployable for Deployment<P> {
     ) -> Range<u32> {
         let others = others.iter().filter_map(|other| other.as_any().downcast_ref::<Self>());
         let versions = [self].into_iter().chain(others);
-        let protocols: Vec<_> = versions.map(|one| (Arc::clone(&one.protocol), Arc::clone(&one.build))).collect();
+        let protocols: Vec<_> = versions.map(|one| Arc::clone(&one.protocol)).collect();
         let order = if watched.order || self.declaration.discards_writes() { self.protocol.order() } else { None };
         let invariants = if watched.invariants { self.protocol.invariants() } else { None };
         let watch = Invariants::together(order.into_iter().chain(invariants).collect());
-        let factory = move |birth: Birth| {
-            let (protocol, build) = &protocols[birth.settings as usize];
-            build(protocol, birth)
-        };
+        let factory = move |birth: Birth| protocols[birth.settings as usize].node(birth);
         let Some(count) = self.shards else { return builder.watched_service(name, placement, host, factory, watch) };
         let model = self.model.clone();
         let key = Arc::new(move |request: &Request| routing_key(model.as_ref(), request));
@@ -404,21 +382,10 @@ pub(crate) fn deploy<P: Protocol>(
     replicas: u32,
     model: Option<AnyModel>,
 ) -> Result<Arc<dyn Deployable>, String> {
-    protocol.refuses(replicas).map_or_else(|| Ok(Extended::from(protocol).deployed(replicas, model)), Err)
-}
-
-impl<P: Protocol> Extended<P> {
-    /// A service with a number of replicas that the protocol accepts.
-    pub(crate) fn deployed(self, replicas: u32, model: Option<AnyModel>) -> Arc<dyn Deployable> {
-        let Self { protocol, declaration, build } = self;
-        Arc::new(Deployment {
-            protocol: Arc::new(protocol),
-            build,
-            declaration,
-            replicas,
-            spares: 0,
-            shards: None,
-            model,
-        })
+    if let Some(reason) = protocol.refuses(replicas) {
+        return Err(reason);
     }
+
+    let declaration = protocol.declaration();
+    Ok(Arc::new(Deployment { protocol: Arc::new(protocol), declaration, replicas, spares: 0, shards: None, model }))
 }

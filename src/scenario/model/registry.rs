@@ -13,7 +13,7 @@ use std::sync::Arc;
 use partita_check::{AnyModel, Model, counted};
 use partita_store::{Protocol, RarePoint};
 
-use crate::model::deployable::{Deployable, Extended, deploy};
+use crate::model::deployable::{Deployable, deploy};
 use crate::model::descriptor::Descriptor;
 use crate::model::observations::Judge;
 use crate::model::policies::Policies;
@@ -26,8 +26,8 @@ pub(crate) type AddedExpectations = Arc<[Kind<Descriptor>]>;
 pub(crate) type Services = Arc<[Kind<Arc<dyn Deployable>>]>;
 
 /// One of two protocols.
-pub(crate) enum EitherProtocol<P: Protocol, Q> {
-    One(Box<Extended<P>>),
+pub(crate) enum EitherProtocol<P, Q> {
+    One(P),
     Other(Q),
 }
 
@@ -133,9 +133,7 @@ impl Registry {
         read: impl Fn(&mut Fields<'_>) -> Option<EitherProtocol<P, Q>> + Send + Sync + 'static,
     ) -> Self {
         self.add(name, doc, replicas, P::rare_points(), read, |protocol, replicas| match protocol {
-            EitherProtocol::One(it) => {
-                it.protocol.refuses(replicas).map_or_else(|| Ok(it.deployed(replicas, None)), Err)
-            }
+            EitherProtocol::One(protocol) => deploy(protocol, replicas, None),
             EitherProtocol::Other(protocol) => deploy(protocol, replicas, None),
         })
     }

@@ -35,6 +35,12 @@ pub struct Queue {
     pub deduplicate_for: Span,
     /// When senders get a reply.
     pub replies: QueueReplies,
+    /// The queue to which dead letters move; `None` drops them.
+    pub dead_letters_to: Option<String>,
+    /// Whether the messages of a worker whose process has ended return at once.
+    pub redelivers_on_disconnect: bool,
+    /// Whether the workers get messages in turn, and not in the order of their polls.
+    pub is_round_robin: bool,
 }
 
 /// The reply that the sender of a message gets.
@@ -74,16 +80,14 @@ impl Default for Queue {
             order: QueueOrder::None,
             deduplicate_for: Span::ZERO,
             replies: QueueReplies::Captured,
+            dead_letters_to: None,
+            redelivers_on_disconnect: false,
+            is_round_robin: false,
         }
     }
 }
 
 impl Queue {
-    /// Returns a node with the settings for which [`Queue`] has no field.
-    pub fn extended_node(&self, dead_letters_to: Option<String>, is_round_robin: bool) -> QueueNode {
-        QueueNode::new(self.clone(), dead_letters_to, is_round_robin)
-    }
-
     /// Whether a sender that asks again has to learn that its message is a dead letter.
     pub(crate) const fn reports_dead_letters(&self) -> bool {
         matches!(self.replies, QueueReplies::Done | QueueReplies::Polled) && !self.deduplicate_for.is_zero()
@@ -94,16 +98,21 @@ impl Protocol for Queue {
     type Node = QueueNode;
 
     fn node(&self, _: Birth) -> QueueNode {
-        QueueNode::new(self.clone(), None, false)
+        QueueNode::new(self.clone())
     }
 
     fn declaration(&self) -> Declaration {
-        Declaration::of(self)
+        let declaration = Declaration::of(self)
             .tracing_writes()
             .queue(self.replies, self.max_receives)
             .with_visibility_timeout(self.visibility_timeout)
             .keeping_order(self.order)
             .counting([node::DEAD_LETTERS])
+            .redelivering_on_disconnect(self.redelivers_on_disconnect);
+        match &self.dead_letters_to {
+            Some(queue) => declaration.moving_dead_letters_to(queue.clone()),
+            None => declaration,
+        }
     }
 
     fn understands(&self, request: &Request) -> bool {

@@ -59,15 +59,15 @@ pub enum QueueTimer {
 }
 
 impl QueueNode {
-    pub(super) fn new(settings: Queue, dead_letters_to: Option<String>, is_round_robin: bool) -> Self {
+    pub(super) fn new(settings: Queue) -> Self {
         Self {
-            dead_letters: dead_letters_to.map(DeadLetterSender::new),
+            dead_letters: settings.dead_letters_to.clone().map(DeadLetterSender::new),
             log: Log::new("queue", Acceptance::Durable),
             records: 0,
             captured: 0,
             accepted: 0,
             messages: Messages::new(&settings),
-            polls: Polls::new(is_round_robin),
+            polls: Polls::new(settings.is_round_robin),
             waiting: BTreeMap::new(),
             senders: BTreeMap::new(),
             recognised: RecentKeys::new(settings.deduplicate_for),

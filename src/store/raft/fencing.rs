@@ -10,7 +10,7 @@ impl RaftNode {
     /// Handles a request to which a fence applies. Returns `false` if there is no fence, and the caller should serve the request as
     /// usual.
     pub(super) fn fence(&mut self, id: RequestId, request: &Request, cx: &mut Cx<'_>) -> bool {
-        let Some((key, token)) = self.fence_rules.fence_of(request, cx.headers().fencing_token()) else {
+        let Some((key, token)) = self.settings.fences.fence_of(request, cx.headers().fencing_token()) else {
             return false;
         };
         let Some(operation) = RaftOperation::of(request).filter(|_| self.machine.is_store()) else { return false };
@@ -18,7 +18,7 @@ impl RaftNode {
             Role::Leader(leadership) if leadership.transfer.is_some() => {
                 cx.reply(id, Reply::NotDone(NotDone::Unavailable));
             }
-            Role::Leader(_) if self.fence_rules.is_durable => {
+            Role::Leader(_) if self.settings.fences.is_durable => {
                 self.asked.insert((self.log.last_index() + 1, self.term), id);
                 self.append(RaftCommand::Fenced(token, operation, cx.terms().idempotency), cx);
             }

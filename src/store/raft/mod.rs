@@ -36,8 +36,9 @@ use partita_host::{
     RequestId, View, Watch,
 };
 
-use super::fences::{FenceRules, Fences, REFUSED_BY_FENCE};
+use super::fences::{Fences, REFUSED_BY_FENCE};
 use super::log::TORN_TAIL;
+use super::tombstones::Tombstones;
 use super::{Crashes, Declaration, Promise, Protocol, RarePoint, Tolerance};
 use crate::detailed::Detailed;
 use election::ElectionDeadline;
@@ -58,31 +59,17 @@ pub use settings::{Raft, RaftReads, RaftSafeguard};
 use snapshot::{Arriving, Snapshot};
 use storage::{Postponed, RaftRecord, Storage, StorageEvent};
 
-impl Raft {
-    /// Returns a replica that has the settings for which [`Raft`] has no field.
-    #[must_use]
-    pub fn node_with(
-        &self,
-        birth: Birth,
-        keeps_tombstones: bool,
-        fence_rules: FenceRules,
-        first_leader: Option<u32>,
-    ) -> RaftNode {
-        let leads_first = first_leader == Some(birth.replica) && birth.incarnation == 0;
-        let mut node = RaftNode { fence_rules, leads_first, ..self.node(birth) };
-        if !keeps_tombstones {
-            node.machine.tombstones = crate::tombstones::Tombstones::switched_off();
-        }
-        node
-    }
-}
-
 impl Protocol for Raft {
     type Node = RaftNode;
 
     fn node(&self, birth: Birth) -> RaftNode {
         let first = birth.id.0 - birth.replica;
         let members = first..first + self.members.map_or(birth.replicas, |count| count.min(birth.replicas));
+        let mut machine = StateMachine::new(self.sessions());
+        if !self.keeps_tombstones {
+            machine.tombstones = Tombstones::switched_off();
+        }
+
         RaftNode {
             storage: Storage::new(self),
             settings: self.clone(),
@@ -94,15 +81,14 @@ impl Protocol for Raft {
             election_deadline: ElectionDeadline::default(),
             log: Entries::default(),
             commit: 0,
-            machine: StateMachine::new(self.sessions()),
+            machine,
             members: Membership::new(members.map(NodeId).collect()),
             snapshot: None,
             arriving: None,
             has_rejected: false,
-            leads_first: false,
+            leads_first: self.first_leader == Some(birth.replica) && birth.incarnation == 0,
             asked: BTreeMap::new(),
             takers: Takers::default(),
-            fence_rules: FenceRules::default(),
             volatile_fences: Fences::default(),
             topic: None,
         }
@@ -114,6 +100,7 @@ impl Protocol for Raft {
             .with_fences()
             .counting([REFUSED_BY_FENCE])
             .with_election_timeout(self.election_timeout_max)
+            .with_first_leader(self.first_leader)
     }
 
     fn memory_bytes(&self, objects: u64) -> Option<u64> {
@@ -204,8 +191,11 @@ impl Protocol for Raft {
     }
 
     fn refuses(&self, replicas: u32) -> Option<String> {
-        let members = self.members.filter(|&members| members > replicas)?;
-        Some(format!("{members} of them are set to be initial members"))
+        if let Some(members) = self.members.filter(|&members| members > replicas) {
+            return Some(format!("{members} of them are set to be initial members"));
+        }
+        let number = self.first_leader.filter(|&number| number >= replicas)?;
+        Some(format!("`first_leader` is {number}, and the numbers of the replicas begin at 0"))
     }
 
     fn recognises_reads(&self) -> bool {
@@ -258,7 +248,6 @@ pub struct RaftNode {
     asked: BTreeMap<(u64, u64), RequestId>,
     /// The workers that wait for a message, if this is a queue.
     takers: Takers,
-    fence_rules: FenceRules,
     /// The fences, if they are not in the log.
     volatile_fences: Fences,
     /// The sessions of consumer groups, while this replica leads a topic.

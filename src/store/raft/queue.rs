@@ -50,8 +50,6 @@ pub enum QueueStep {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct QueueState {
     settings: Queue,
-    /// Whether dead letters stay until another queue has them.
-    moves_dead_letters: bool,
     messages: Messages,
     recognised: RecentKeys,
     /// The latest time in any entry so far. It is a maximum, because each leader has its own clock.
@@ -59,9 +57,8 @@ pub(super) struct QueueState {
 }
 
 impl QueueState {
-    fn new(settings: &Queue, moves_dead_letters: bool) -> Self {
+    fn new(settings: &Queue) -> Self {
         Self {
-            moves_dead_letters,
             messages: Messages::new(settings),
             recognised: RecentKeys::new(settings.deduplicate_for),
             settings: settings.clone(),
@@ -71,7 +68,7 @@ impl QueueState {
 
     /// An empty queue with the same settings.
     pub(super) fn emptied(&self) -> Self {
-        Self::new(&self.settings, self.moves_dead_letters)
+        Self::new(&self.settings)
     }
 
     pub(super) fn len(&self) -> usize {
@@ -145,7 +142,7 @@ impl QueueState {
                         self.recognised.mark_dead(key, Some(number));
                     }
                     cx.reached(DEAD);
-                    let event = if self.moves_dead_letters {
+                    let event = if self.settings.dead_letters_to.is_some() {
                         self.messages.begin_move(number);
                         MessageEvent::Delivered(MOVING)
                     } else {
@@ -422,22 +419,16 @@ impl RaftNode {
     }
 }
 
-impl ReplicatedQueue {
-    /// Returns a replica with the settings for which [`Queue`] has no field.
-    pub fn extended_node(&self, birth: Birth, dead_letters_to: Option<String>, is_round_robin: bool) -> RaftNode {
-        let mut node = self.raft.node(birth);
-        node.machine = node.machine.with_queue(QueueState::new(&self.queue, dead_letters_to.is_some()));
-        node.takers.polls = Polls::new(is_round_robin);
-        node.takers.dead_letters = dead_letters_to.map(|queue| Box::new(DeadLetterSender::new(queue)));
-        node
-    }
-}
-
 impl Protocol for ReplicatedQueue {
     type Node = RaftNode;
 
     fn node(&self, birth: Birth) -> RaftNode {
-        self.extended_node(birth, None, false)
+        let mut node = self.raft.node(birth);
+        node.machine = node.machine.with_queue(QueueState::new(&self.queue));
+        node.takers.polls = Polls::new(self.queue.is_round_robin);
+        node.takers.dead_letters =
+            self.queue.dead_letters_to.clone().map(|queue| Box::new(DeadLetterSender::new(queue)));
+        node
     }
 
     fn declaration(&self) -> crate::Declaration {
@@ -464,6 +455,10 @@ impl Protocol for ReplicatedQueue {
         static PATHS: LazyLock<Vec<&'static str>> =
             LazyLock::new(|| [Raft::default().rare_paths(), &[BACK, DEAD, TWICE]].concat());
         &PATHS
+    }
+
+    fn refuses(&self, replicas: u32) -> Option<String> {
+        self.queue.refuses(replicas)
     }
 
     fn rare_points() -> &'static [RarePoint] {

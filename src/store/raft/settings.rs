@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::fences::FenceRules;
 use partita_kernel::Span;
 
 /// How reads are answered.
@@ -102,6 +103,12 @@ pub struct Raft {
     pub check_quorum: bool,
     /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<RaftSafeguard>,
+    /// Whether a write that was compensated is refused, whether it comes late or again.
+    pub keeps_tombstones: bool,
+    /// The parts of fencing that are in force.
+    pub fences: FenceRules,
+    /// The number of the replica that starts the first election at once, and so wins it.
+    pub first_leader: Option<u32>,
 }
 
 impl Default for Raft {
@@ -122,6 +129,9 @@ impl Default for Raft {
             pre_vote: true,
             check_quorum: true,
             without: BTreeSet::new(),
+            keeps_tombstones: true,
+            fences: FenceRules::default(),
+            first_leader: None,
         }
     }
 }

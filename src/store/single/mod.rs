@@ -15,6 +15,7 @@ mod tests;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::tombstones::Tombstones;
 use partita_host::{
     Birth, Context, DiskId, DiskResult, IdempotencyKey, Key, Node, NodeId, NodeSet, NotDone, Reply, Request,
     RequestId, Value, View, Watch,
@@ -59,25 +60,25 @@ impl SingleSafeguard {
 }
 
 /// The kind `single`, with its settings.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Single {
     /// When written records are made durable.
     pub sync: SyncPolicy,
     /// The safeguards that are removed. The declared guarantees stay the same.
     pub without: BTreeSet<SingleSafeguard>,
+    /// Whether a write that was compensated is refused, whether it comes late or again.
+    pub keeps_tombstones: bool,
+}
+
+impl Default for Single {
+    fn default() -> Self {
+        Self { sync: SyncPolicy::default(), without: BTreeSet::new(), keeps_tombstones: true }
+    }
 }
 
 impl Single {
     /// How many replicas a service of this kind has.
     pub const REPLICAS: u32 = 1;
-
-    /// Returns a node that does not remember compensations.
-    #[must_use]
-    pub fn node_without_tombstones(&self, birth: Birth) -> SingleNode {
-        let mut node = self.node(birth);
-        node.ledger.tombstones = crate::tombstones::Tombstones::switched_off();
-        node
-    }
 
     fn acceptance(&self) -> Acceptance {
         match self.sync {
@@ -99,12 +100,17 @@ impl Protocol for Single {
             SyncPolicy::Always | SyncPolicy::Never => None,
         };
         let log = Log::new("wal", self.acceptance());
+        let mut ledger = KeyLedger::default();
+        if !self.keeps_tombstones {
+            ledger.tombstones = Tombstones::switched_off();
+        }
+
         SingleNode {
             log,
             interval,
             sync_is_due: false,
             objects: BTreeMap::new(),
-            ledger: KeyLedger::default(),
+            ledger,
             waiting: Vec::new(),
             last_key: None,
         }

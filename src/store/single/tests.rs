@@ -3,7 +3,7 @@ use crate::harness::{Harness, X, chaos, compare_and_set, done, found, is_lineari
 use partita_host::{CrashKeeps, HostSettings};
 
 fn single(sync: SyncPolicy, without: impl IntoIterator<Item = SingleSafeguard>) -> Single {
-    Single { sync, without: without.into_iter().collect() }
+    Single { sync, without: without.into_iter().collect(), ..Single::default() }
 }
 
 fn always() -> Single {

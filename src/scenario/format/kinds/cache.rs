@@ -122,5 +122,5 @@ pub(super) fn cache(fields: &mut Fields<'_>, policies: &Policies) -> Option<Eith
         guards: guards?,
         balance: balance?,
     };
-    Some(EitherProtocol::One(Box::new(cache.into())))
+    Some(EitherProtocol::One(cache))
 }

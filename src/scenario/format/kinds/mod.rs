@@ -20,7 +20,7 @@ mod transactional;
 mod undo;
 mod without;
 
-use partita_store::{PrimaryReplica, Protocol, Queue, Raft, Single};
+use partita_store::{PrimaryReplica, Protocol, Queue, Single};
 
 use crate::model::policies::Policies;
 use crate::model::registry::Registry;
@@ -62,13 +62,11 @@ impl Registry {
             1..=1_001,
             topic::topic,
         )
-        .add(
+        .with(
             "single",
             "One node with a write-ahead log: a store of registers, append logs, sets and counters.",
             Single::REPLICAS..=Single::REPLICAS,
-            Single::rare_points(),
             single::single,
-            |store, replicas| without::deployed(store, replicas, Single::node_without_tombstones),
         )
         .with("lock", "Locks with leases and fencing tokens, in a Raft log. The step `locked` of a `handler` takes them.", 3..=1_001, lock::lock)
             .with(
@@ -94,13 +92,11 @@ impl Registry {
             3..=100,
             quorum::quorum,
         )
-        .add(
+        .with(
             "raft",
             "A replicated state machine with a leader (Ongaro 2014).",
             3..=1_001,
-            Raft::rare_points(),
             raft::raft,
-            raft::deployed,
         )
         .with(
             "transactional",

@@ -4,13 +4,11 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use partita_kernel::{Sampler, Span};
-use partita_store::{
-    FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, Protocol, ReplicationStage, ReplicationWait,
-};
+use partita_store::{FailoverRule, PrimaryReplica, PrimaryReplicaSafeguard, ReplicationStage, ReplicationWait};
 
 use super::without::without_or_tombstones;
 use crate::format::distribution::distribution;
-use crate::model::deployable::{Deployable, Extended};
+use crate::model::deployable::{Deployable, deploy};
 use crate::reader::input::{Fields, Role, Tuning, boolean, count, object, one_of, positive_duration, ratio};
 
 pub(super) const REPLICAS: RangeInclusive<u32> = 1..=50;
@@ -185,5 +183,5 @@ fn failover(fields: &mut Fields<'_>) -> Option<(FailoverRule, [Option<Sampler>; 
 pub(super) fn deployed(settings: PrimaryReplica, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
     let settings = PrimaryReplica { replicas, ..settings };
     let nodes = settings.nodes();
-    settings.refuses(nodes).map_or_else(|| Ok(Extended::from(settings).deployed(nodes, None)), Err)
+    deploy(settings, nodes, None)
 }

@@ -2,37 +2,20 @@
 
 use std::sync::Arc;
 
-use partita_store::{Protocol, Queue, QueueOrder, QueueReplies, Raft, ReplicatedQueue};
+use partita_store::{Queue, QueueOrder, QueueReplies, Raft, ReplicatedQueue};
 
-use crate::model::deployable::{Deployable, Extended};
+use crate::model::deployable::{Deployable, deploy};
 use crate::reader::input::{Fields, Role, Tuning, boolean, count, duration, one_of, positive_duration, service_name};
 
-/// The settings of a queue, with those for which [`Queue`] has no field.
-#[derive(Clone)]
-pub(super) struct WrittenQueue {
-    queue: Queue,
-    dead_letters_to: Option<String>,
-    redelivers_on_disconnect: bool,
-    is_round_robin: bool,
-}
-
-/// The service with this number of replicas, or the reason why the number is invalid.
-pub(super) fn deployed(written: WrittenQueue, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
-    let WrittenQueue { queue, dead_letters_to: to, redelivers_on_disconnect, is_round_robin } = written;
-    queue.refuses(replicas).map_or(Ok(()), Err)?;
-    let declaration = queue.declaration().redelivering_on_disconnect(redelivers_on_disconnect);
-    let declaration = to.iter().cloned().fold(declaration, |it, to| it.moving_dead_letters_to(to));
+/// Returns the service with this number of replicas, or the reason why the number is invalid.
+pub(super) fn deployed(queue: Queue, replicas: u32) -> Result<Arc<dyn Deployable>, String> {
     if replicas == 1 {
-        let build = Arc::new(move |queue: &Queue, _| queue.extended_node(to.clone(), is_round_robin));
-        return Ok(Extended { protocol: queue, declaration, build }.deployed(replicas, None));
+        return deploy(queue, replicas, None);
     }
-    let protocol = ReplicatedQueue { queue, raft: Raft::default() };
-    let build =
-        Arc::new(move |queue: &ReplicatedQueue, birth| queue.extended_node(birth, to.clone(), is_round_robin));
-    Ok(Extended { protocol, declaration, build }.deployed(replicas, None))
+    deploy(ReplicatedQueue { queue, raft: Raft::default() }, replicas, None)
 }
 
-pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
+pub(super) fn queue(fields: &mut Fields<'_>) -> Option<Queue> {
     let usual = Queue::default();
     let durable = fields.optional(
         "durable",
@@ -109,7 +92,7 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
         fields.refuse("dead_letters_to", "no message becomes a dead letter without a limit: add \"max_receives\"");
         return None;
     }
-    let queue = Queue {
+    Some(Queue {
         durable: durable?,
         visibility_timeout: visibility_timeout?,
         max_receives,
@@ -117,9 +100,6 @@ pub(super) fn queue(fields: &mut Fields<'_>) -> Option<WrittenQueue> {
         order: order?,
         deduplicate_for,
         replies,
-    };
-    Some(WrittenQueue {
-        queue,
         dead_letters_to,
         redelivers_on_disconnect: redelivers_on_disconnect?.unwrap_or(false),
         is_round_robin: is_round_robin?.unwrap_or(false),

@@ -1,22 +1,12 @@
 //! The settings of the kind `raft`.
 
-use std::sync::Arc;
-
 use partita_kernel::Gather;
-use partita_store::{FenceRules, Protocol, Raft, RaftReads, RaftSafeguard};
+use partita_store::{FenceRules, Raft, RaftReads, RaftSafeguard};
 
 use super::without::without_or_tombstones;
-use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{
     Fields, Kind, Role, Tuning, bare, boolean, count, either, kind, object, one_of, positive_duration, ratio, tagged,
 };
-
-pub(super) struct WrittenRaft {
-    raft: Raft,
-    keeps_tombstones: bool,
-    fences: FenceRules,
-    first_leader: Option<u32>,
-}
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum RaftOrFenceSafeguard {
@@ -25,24 +15,7 @@ enum RaftOrFenceSafeguard {
     DurableFences,
 }
 
-/// The service with this number of replicas, or the reason why the number is invalid.
-pub(super) fn deployed(
-    WrittenRaft { raft, keeps_tombstones, fences, first_leader }: WrittenRaft,
-    replicas: u32,
-) -> Result<Arc<dyn Deployable>, String> {
-    raft.refuses(replicas).map_or(Ok(()), Err)?;
-    if let Some(number) = first_leader
-        && number >= replicas
-    {
-        return Err(format!("`first_leader` is {number}, and the numbers of the replicas begin at 0"));
-    }
-
-    let declaration = raft.declaration().with_first_leader(first_leader);
-    let build = Arc::new(move |raft: &Raft, birth| raft.node_with(birth, keeps_tombstones, fences, first_leader));
-    Ok(Extended { protocol: raft, declaration, build }.deployed(replicas, None))
-}
-
-pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
+pub(super) fn raft(fields: &mut Fields<'_>) -> Option<Raft> {
     use RaftOrFenceSafeguard::{DurableFences, FencedReads};
     let default = Raft::default();
     let election_timeout = fields.optional(
@@ -151,7 +124,7 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
         FenceRules { covers_reads: !without.contains(&FencedReads), is_durable: !without.contains(&DurableFences) };
     let of_raft = |safeguard| if let RaftOrFenceSafeguard::Raft(it) = safeguard { Some(it) } else { None };
     let without = without.into_iter().filter_map(of_raft).gather();
-    let raft = Raft {
+    Some(Raft {
         election_timeout_min,
         election_timeout_max,
         heartbeat,
@@ -164,8 +137,10 @@ pub(super) fn raft(fields: &mut Fields<'_>) -> Option<WrittenRaft> {
         pre_vote: pre_vote?,
         check_quorum: check_quorum?,
         without,
-    };
-    Some(WrittenRaft { raft, keeps_tombstones, fences, first_leader })
+        keeps_tombstones,
+        fences,
+        first_leader,
+    })
 }
 
 fn raft_reads() -> Vec<Kind<RaftReads>> {

@@ -5,8 +5,7 @@ use partita_store::{Single, SingleSafeguard, SyncPolicy};
 use super::without::without_or_tombstones;
 use crate::reader::input::{Fields, Role, bare, kind, positive_duration, tagged};
 
-/// Returns the settings, and whether the store keeps tombstones.
-pub(super) fn single(fields: &mut Fields<'_>) -> Option<(Single, bool)> {
+pub(super) fn single(fields: &mut Fields<'_>) -> Option<Single> {
     let policies = vec![
         bare("always", "Before a write is acknowledged.", SyncPolicy::Always),
         kind(
@@ -25,5 +24,5 @@ pub(super) fn single(fields: &mut Fields<'_>) -> Option<(Single, bool)> {
         SingleSafeguard::ALL.map(|safeguard| (safeguard.name(), safeguard)),
     );
     let (without, keeps_tombstones) = without?;
-    Some((Single { sync: sync?, without }, keeps_tombstones))
+    Some(Single { sync: sync?, without, keeps_tombstones })
 }

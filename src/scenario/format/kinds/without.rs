@@ -1,13 +1,9 @@
 //! The field `without`, which removes safeguards.
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
-use partita_host::Birth;
 use partita_kernel::Gather;
-use partita_store::Protocol;
 
-use crate::model::deployable::{Deployable, Extended};
 use crate::reader::input::{Fields, Shape, Tuning, list, one_of};
 
 /// Reads the set of safeguards to remove. `doc` describes each safeguard.
@@ -39,20 +35,4 @@ where
     let taken =
         fields.optional("without", &doc, list(one_of(choices)).tuned(Tuning::Safeguards), serde_json::json!([]))?;
     Some((taken.iter().copied().flatten().gather(), !taken.contains(&None)))
-}
-
-/// Deploys a store that supports compensations. `forgetful` builds a replica without tombstones.
-pub(super) fn deployed<P: Protocol>(
-    (protocol, keeps_tombstones): (P, bool),
-    replicas: u32,
-    forgetful: fn(&P, Birth) -> P::Node,
-) -> Result<Arc<dyn Deployable>, String> {
-    if let Some(reason) = protocol.refuses(replicas) {
-        return Err(reason);
-    }
-    let mut store = Extended::from(protocol);
-    if !keeps_tombstones {
-        store.build = Arc::new(forgetful);
-    }
-    Ok(store.deployed(replicas, None))
 }
