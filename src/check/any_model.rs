@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::linearizable::{Budget, Linearizability, TypedLinearizability, linearizable_typed, linearizes_as};
+use super::linearizable::{Budget, Linearizability, linearizable, linearizes_as};
 use super::model::Model;
 use super::vacuity::could_meet_another;
 use partita_host::{Key, Request};
@@ -15,15 +15,15 @@ pub struct AnyModel(Arc<dyn ErasedModel>);
 
 /// The object-safe subset of a model's interface that the checkers use.
 trait ErasedModel: Send + Sync {
-    fn linearizable(&self, history: &History, budget: Budget) -> TypedLinearizability;
+    fn linearizable(&self, history: &History, budget: Budget) -> Linearizability;
     fn linearizes(&self, history: &History, key: Key, applied: &[Request]) -> bool;
     fn object_of(&self, request: &Request) -> Option<Key>;
     fn has_operation(&self, request: &Request) -> bool;
 }
 
 impl<M: Model + Send + Sync> ErasedModel for M {
-    fn linearizable(&self, history: &History, budget: Budget) -> TypedLinearizability {
-        linearizable_typed(self, history, budget)
+    fn linearizable(&self, history: &History, budget: Budget) -> Linearizability {
+        linearizable(self, history, budget)
     }
 
     fn linearizes(&self, history: &History, key: Key, applied: &[Request]) -> bool {
@@ -48,10 +48,6 @@ impl AnyModel {
     /// Judges every object of the history, as [`linearizable`](super::linearizable()) does.
     #[must_use]
     pub fn linearizable(&self, history: &History, budget: Budget) -> Linearizability {
-        self.linearizable_typed(history, budget).0
-    }
-
-    pub(super) fn linearizable_typed(&self, history: &History, budget: Budget) -> TypedLinearizability {
         self.0.linearizable(history, budget)
     }
 

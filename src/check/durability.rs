@@ -9,7 +9,7 @@ use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use self::shortfalls::Shortfall;
-use super::final_state::{FinalState, LiveReplicas};
+use super::final_state::LiveReplicas;
 use super::finding::{Link, Text, text};
 use super::growing::{elements, holds};
 use super::precedence::{objects_by, precedes};
@@ -19,24 +19,14 @@ use partita_host::{Key, Value};
 use partita_kernel::{Arrange, Gather, Time};
 use partita_load::{History, Operation, Outcome};
 
-/// An acknowledged write that is lost.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct LostWrite {
-    /// The write, as an index into the history.
-    pub write: usize,
-    /// The read that shows it, as an index into the history; `None` if the final state does.
-    pub shown_by: Option<usize>,
-    /// The evidence of the loss, in a sentence.
-    pub evidence: String,
-}
-
 /// A write that is lost or resurrected, with typed evidence.
 pub struct WriteAnomaly {
     /// The write, as an index into the history.
     pub write: usize,
     /// The read that shows the anomaly; `None` if the final state alone does.
-    pub(super) read: Option<usize>,
-    pub(super) evidence: Text,
+    pub read: Option<usize>,
+    /// The evidence, in a sentence.
+    pub evidence: Text,
     /// The values that the replicas hold at the end, if those show the anomaly.
     pub(super) final_state: Text,
     /// Whether the write only stands for one of a [`Shortfall`].
@@ -76,15 +66,6 @@ impl WriteAnomaly {
     }
 }
 
-/// The answer of [`lost_writes`].
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct LostWrites {
-    /// The lost writes, by index.
-    pub lost: Vec<LostWrite>,
-    /// The number of acknowledged writes that later evidence could have shown to be lost.
-    pub examined: usize,
-}
-
 /// The acknowledged writes of a history that are lost.
 ///
 /// A write is lost if the last evidence shows a state older than the write. A value is older than a write if every write of
@@ -96,11 +77,8 @@ pub struct LostWrites {
 /// object that was used as two kinds of object is not judged. A counter has lost additions if it shows less than was
 /// acknowledged, and a log has lost appends if it has fewer copies of an element.
 #[must_use]
-pub fn lost_writes(history: &History, end: &FinalState) -> LostWrites {
-    let WriteAnomalies { found, examined, .. } = lost_writes_at(history, &end.0, &|_| true, &|_| false, &|_| true);
-    let printed =
-        |it: WriteAnomaly| LostWrite { write: it.write, shown_by: it.read, evidence: it.evidence.to_string() };
-    LostWrites { lost: found.into_iter().map(printed).collect(), examined: examined.len() }
+pub fn lost_writes(history: &History, end: &LiveReplicas) -> WriteAnomalies {
+    lost_writes_at(history, end, &|_| true, &|_| false, &|_| true)
 }
 
 /// As [`lost_writes`], for the objects that are judged. If a counter is too low, its suspect additions are the first to count as lost.
@@ -128,39 +106,11 @@ pub fn lost_writes_at(
     answer
 }
 
-/// A value or element that is present at the end but should not be.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Resurrection {
-    /// The index of the write in the history. Either the write failed and yet is present, or it was read and yet only the state
-    /// that it replaced is present.
-    pub write: usize,
-    /// The read that saw the write, if any.
-    pub seen_by: Option<usize>,
-    /// The evidence of the resurrection, in a sentence.
-    pub evidence: String,
-}
-
-/// The answer of [`resurrected`].
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Resurrected {
-    /// The resurrections that were found.
-    pub found: Vec<Resurrection>,
-    /// The number of writes that could have shown a resurrection.
-    pub examined: usize,
-}
-
 /// Finds resurrections at the end of a history. There are two kinds: some live replica holds a value or an element whose only
 /// writes failed; or all live replicas hold an older state although a client had read the write that replaced it, whatever that
 /// write's outcome. A replica that is merely behind resurrects nothing. Without a live replica there is no evidence.
 #[must_use]
-pub fn resurrected(history: &History, end: &FinalState) -> Resurrected {
-    let WriteAnomalies { found, examined, .. } = resurrected_typed(history, &end.0);
-    let printed =
-        |it: WriteAnomaly| Resurrection { write: it.write, seen_by: it.read, evidence: it.evidence.to_string() };
-    Resurrected { found: found.into_iter().map(printed).collect(), examined: examined.len() }
-}
-
-pub(super) fn resurrected_typed(history: &History, end: &LiveReplicas) -> WriteAnomalies {
+pub(super) fn resurrected(history: &History, end: &LiveReplicas) -> WriteAnomalies {
     let mut answer = WriteAnomalies::default();
     for (key, object) in known_objects(history, &|_| true) {
         let values = end.values(key);

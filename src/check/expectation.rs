@@ -15,7 +15,7 @@ use super::consistency::Consistency;
 use super::contracts::QueueLimits;
 use super::final_state::{LiveReplicas, Replica};
 use super::finding::{Finding, Text, UnservedDemand, text};
-use super::linearizable::{Budget, linearizable_as_asked_typed};
+use super::linearizable::{Budget, linearizable_as_asked};
 use super::liveness::Recovery;
 use super::metrics::Reached;
 use super::roles::{Declared, LEADER, RoleLimit};
@@ -244,12 +244,6 @@ impl Expectation {
         }
     }
 
-    /// Describes the expectation in a few words.
-    #[must_use]
-    pub fn expected(&self) -> String {
-        self.expected_text().to_string()
-    }
-
     /// Returns the role that the expectation concerns, if any. The expectation does not apply to services that never take on
     /// the role.
     #[must_use]
@@ -299,8 +293,8 @@ impl Expectation {
             }
             Self::Linearizable => {
                 let answer = match evidence.model {
-                    Some(model) => model.linearizable_typed(evidence.history, evidence.budget),
-                    None => linearizable_as_asked_typed(evidence.history, evidence.budget),
+                    Some(model) => model.linearizable(evidence.history, evidence.budget),
+                    None => linearizable_as_asked(evidence.history, evidence.budget),
                 };
                 evidence.linearizable(answer).judging(evidence.answered() as u64)
             }
@@ -317,7 +311,7 @@ impl Expectation {
             Self::Consistent(consistency) => match evidence.criterion(consistency) {
                 Some(criterion) => evidence.isolation(criterion),
                 None => {
-                    let answer = consistency.judge_typed(&Value::Nil, evidence.history, evidence.budget);
+                    let answer = consistency.judge(&Value::Nil, evidence.history, evidence.budget);
                     evidence.consistent(consistency, answer).judging(evidence.answered() as u64)
                 }
             },
@@ -366,7 +360,7 @@ impl Finding {
     /// Gives the result of a checker the name and the limit of its expectation.
     #[must_use]
     pub fn of_expectation(self, expectation: &Expectation, phase: Phase) -> Self {
-        Self { limit: expectation.limit(), ..self }.of_check(expectation.name(), phase, expectation.expected_text())
+        Self { limit: expectation.limit(), ..self }.of_check(expectation.name(), phase, expectation.expected())
     }
 }
 

@@ -17,24 +17,6 @@ pub struct Replica {
     pub elsewhere: BTreeSet<Key>,
 }
 
-/// The state of a service's live replicas at the end of the run.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct FinalState(pub(crate) LiveReplicas);
-
-impl FinalState {
-    /// Builds the final state from the reports of the live replicas. Without a replica there is no evidence.
-    #[must_use]
-    pub fn new(replicas: &[Replica]) -> Self {
-        Self(LiveReplicas::from_reports(replicas))
-    }
-
-    /// Whether no replica was alive.
-    #[must_use]
-    pub const fn is_empty(&self) -> bool {
-        self.0.is_empty()
-    }
-}
-
 /// The objects on the live replicas of one or more stores. Unlike a list of [`Replica`]s, it does not pair each object with each
 /// replica, so its size is that of the data however many shards there are.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

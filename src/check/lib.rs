@@ -49,16 +49,14 @@ pub use contracts::{
     mutual_exclusion, queue_contract, set_full, unique_ids,
 };
 pub use convergence::{Divergence, diverged};
-pub use durability::lost_writes_at;
-pub use durability::{LostWrite, LostWrites, Resurrected, Resurrection, lost_writes, resurrected};
+pub use durability::{lost_writes, lost_writes_at};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 pub use figures::{
     ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, FigureSymptom, FigureUnit, ServedCounts,
-    figures_of_part, load_figures_from, performance_figures, served_by_column, service_figures_since,
+    figures_of_part, performance_figures,
 };
 pub use figures::{Figure, Quantity, ServedByPhase, Subject, load_figures, served_by_phase, service_figures};
-pub use final_state::LiveReplicas;
-pub use final_state::{FinalState, Replica};
+pub use final_state::{LiveReplicas, Replica};
 pub use growing::{AppendLog, GrowOnlySet};
 pub use linearizable::{
     Budget, Linearizability, Refutation, Sequential, linearizable, linearizable_as_asked, linearizes, linearizes_as,

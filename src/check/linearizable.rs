@@ -29,7 +29,6 @@ use partita_load::{History, Outcome};
 use search::{SearchResult, search};
 
 pub use given::{linearizes, linearizes_as};
-pub(super) use sequential::sequential_typed;
 pub use sequential::{Sequential, sequential};
 
 /// The resource limits of a check, counted identically on every machine.
@@ -103,7 +102,7 @@ pub struct Refutation {
     /// the other operations did.
     pub core: Vec<usize>,
     /// The core in a sentence.
-    pub explanation: String,
+    pub explanation: Text,
 }
 
 /// Judges every object of the history. All objects share the budget. Explaining a refutation may spend the budget once more,
@@ -122,16 +121,6 @@ pub fn linearizable<M: Model>(model: &M, history: &History, budget: Budget) -> L
 where
     M::State: Display,
 {
-    linearizable_typed(model, history, budget).0
-}
-
-/// An answer, and the explanation of its refutation as typed text.
-pub(super) type TypedLinearizability = (Linearizability, Text);
-
-pub(super) fn linearizable_typed<M: Model>(model: &M, history: &History, budget: Budget) -> TypedLinearizability
-where
-    M::State: Display,
-{
     judge(model, history, budget, budget)
 }
 
@@ -140,10 +129,10 @@ pub(super) fn is_linearizable<M: Model>(model: &M, history: &History, budget: Bu
 where
     M::State: Display,
 {
-    judge(model, history, budget, Budget { steps: 0, entries: 0, ..budget }).0
+    judge(model, history, budget, Budget { steps: 0, entries: 0, ..budget })
 }
 
-fn judge<M: Model>(model: &M, history: &History, budget: Budget, explaining: Budget) -> TypedLinearizability
+fn judge<M: Model>(model: &M, history: &History, budget: Budget, explaining: Budget) -> Linearizability
 where
     M::State: Display,
 {
@@ -159,10 +148,6 @@ where
 /// In all other respects this works like [`linearizable`].
 #[must_use]
 pub fn linearizable_as_asked(history: &History, budget: Budget) -> Linearizability {
-    linearizable_as_asked_typed(history, budget).0
-}
-
-pub(super) fn linearizable_as_asked_typed(history: &History, budget: Budget) -> TypedLinearizability {
     let mut judge = ObjectJudge::new(history, budget, budget, |request| request.key().is_some());
     let kinds = Kinds::of(history);
     for (key, operations) in objects(history) {
@@ -192,7 +177,7 @@ struct ObjectJudge<'h> {
     budget: Budget,
     /// The budget for explanations.
     explaining: Budget,
-    refutation: Option<(Refutation, Text)>,
+    refutation: Option<Refutation>,
     also: Vec<Key>,
     unknown: Option<String>,
 }
@@ -269,13 +254,11 @@ impl<'h> ObjectJudge<'h> {
         }
     }
 
-    fn answer(self) -> TypedLinearizability {
+    fn answer(self) -> Linearizability {
         match (self.refutation, self.unknown) {
-            (Some((refutation, sentence)), _) => {
-                (Linearizability::Refuted { refutation: Box::new(refutation), also: self.also }, sentence)
-            }
-            (None, Some(why)) => (Linearizability::Unknown { why }, Text::default()),
-            (None, None) => (Linearizability::Linearizable, Text::default()),
+            (Some(refutation), _) => Linearizability::Refuted { refutation: Box::new(refutation), also: self.also },
+            (None, Some(why)) => Linearizability::Unknown { why },
+            (None, None) => Linearizability::Linearizable,
         }
     }
 }

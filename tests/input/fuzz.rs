@@ -94,7 +94,7 @@ fn judged(bytes: &[u8], format: Option<Format>) -> String {
     };
     let word = |answer: Linearizability| match answer {
         Linearizability::Linearizable => "linearizable".to_owned(),
-        Linearizability::Refuted { refutation, .. } => refutation.explanation,
+        Linearizability::Refuted { refutation, .. } => refutation.explanation.to_string(),
         Linearizability::Unknown { why } => why,
     };
     let models = [Consistency::Sequential, Consistency::Causal, Consistency::ReadCommitted, Consistency::KAtomic(2)];
@@ -110,7 +110,8 @@ fn judged(bytes: &[u8], format: Option<Format>) -> String {
     let strong =
         [linearizable(&Register::default(), history, budget), linearizable_as_asked(history, budget)].map(word);
     let (queue, ids) = (queue_contract(history, &[]), unique_ids(history));
-    let counts = (queue.observed(|_| true), ids.given, counter_bounds(history, i64::MIN, (None, None)).sums);
+    let counts =
+        (queue.summary(|_| true).0.to_string(), ids.given, counter_bounds(history, i64::MIN, (None, None)).sums);
     format!("{kind:?} {strong:?} {weak:?} {written:?} {isolation} {counts:?}")
 }
 

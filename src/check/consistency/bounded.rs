@@ -6,9 +6,9 @@
 use std::collections::VecDeque;
 use std::fmt;
 
-use super::TypedConsistent;
+use super::Consistent;
 use crate::finding::text;
-use crate::linearizable::{Budget, Linearizability, is_linearizable, linearizable_typed};
+use crate::linearizable::{Budget, Linearizability, is_linearizable, linearizable};
 use crate::model::{Model, Register, StateEffect};
 use partita_host::{Request, Value};
 use partita_kernel::{Span, Time};
@@ -112,26 +112,26 @@ pub fn least_delay<M: Model>(model: &M, history: &History, budget: Budget) -> Re
 }
 
 /// Checks that the smallest delay that explains every read does not exceed `at_most`.
-pub(super) fn within(register: &Register, history: &History, at_most: Span, budget: Budget) -> TypedConsistent {
+pub(super) fn within(register: &Register, history: &History, at_most: Span, budget: Budget) -> Consistent {
     let least = match least_delay(register, history, budget) {
         Ok(Some(least)) if least <= at_most => {
-            return TypedConsistent::Yes(Some(text!("the smallest delay that explains every read is {}", least)));
+            return Consistent::Yes(Some(text!("the smallest delay that explains every read is {}", least)));
         }
         Ok(least) => least,
-        Err(why) => return TypedConsistent::Unknown { why },
+        Err(why) => return Consistent::Unknown { why },
     };
     let late = match least {
         Some(least) => text!("Explaining every read needs a delay of {}", least),
         None => "No delay explains every read".into(),
     };
-    match TypedConsistent::from(linearizable_typed(register, &begun_earlier(history, at_most), budget)) {
-        TypedConsistent::No { anomaly, explanation, operations } => {
+    match Consistent::from(linearizable(register, &begun_earlier(history, at_most), budget)) {
+        Consistent::No { anomaly, explanation, operations } => {
             // The explanation shows the shifted invocation times, so say that they are shifted.
             let explanation = match at_most.is_zero() {
                 true => text!("{}. {}", late, explanation),
                 false => text!("{}. With reads moved back by the allowed delay: {}", late, explanation),
             };
-            TypedConsistent::No { anomaly, explanation, operations }
+            Consistent::No { anomaly, explanation, operations }
         }
         answer => answer,
     }

@@ -14,9 +14,7 @@ use std::fmt;
 
 use super::anomaly::NO_ORDER;
 use super::finding::{Text, text};
-use super::linearizable::{
-    Budget, Linearizability, Sequential, TypedLinearizability, linearizable_typed, sequential_typed,
-};
+use super::linearizable::{Budget, Linearizability, Sequential, linearizable, sequential};
 use super::model::Register;
 use partita_host::Value;
 use partita_kernel::Span;
@@ -56,13 +54,13 @@ pub enum Consistency {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Consistent {
     /// The history is consistent, with an optional remark.
-    Yes(Option<String>),
+    Yes(Option<Text>),
     /// The history is not consistent.
     No {
         /// The name of the anomaly, if it has one.
         anomaly: Option<String>,
         /// The explanation of the violation, in sentences.
-        explanation: String,
+        explanation: Text,
         /// The operations that show it, as indices into the history.
         operations: Vec<usize>,
     },
@@ -71,14 +69,6 @@ pub enum Consistent {
         /// The reason why the checker could not decide.
         why: String,
     },
-}
-
-/// A [`Consistent`] whose sentences are still typed.
-#[derive(Debug)]
-pub(super) enum TypedConsistent {
-    Yes(Option<Text>),
-    No { anomaly: Option<String>, explanation: Text, operations: Vec<usize> },
-    Unknown { why: String },
 }
 
 impl Consistency {
@@ -100,26 +90,22 @@ impl Consistency {
     /// Judges a history whose objects are registers that hold `initial` at first.
     #[must_use]
     pub fn judge(self, initial: &Value, history: &History, budget: Budget) -> Consistent {
-        self.judge_typed(initial, history, budget).printed()
-    }
-
-    pub(super) fn judge_typed(self, initial: &Value, history: &History, budget: Budget) -> TypedConsistent {
         let register = Register { initial: initial.clone() };
         let weak = |visible, ordered| {
             visibility::judge(initial, history, visible, ordered, budget).unwrap_or_else(|why| why)
         };
         match self {
-            Self::Linearizable => linearizable_typed(&register, history, budget).into(),
+            Self::Linearizable => linearizable(&register, history, budget).into(),
             Self::Sequential => match self.without_causality(initial, history, budget) {
                 Some(refuted) => refuted,
-                None => sequential_typed(&register, history, budget).into(),
+                None => sequential(&register, history, budget).into(),
             },
             Self::Causal => match weak(Guarantees::ALL, Guarantees::ALL) {
-                refuted @ TypedConsistent::No { .. } => {
+                refuted @ Consistent::No { .. } => {
                     // The smallest violated set of guarantees is more informative than all four.
                     let mut sets = Guarantees::sets().take_while(|_| !budget.is_cancelled());
                     let broken = sets.find_map(|set| match weak(set, set) {
-                        broken @ TypedConsistent::No { .. } => Some((set, broken)),
+                        broken @ Consistent::No { .. } => Some((set, broken)),
                         _ => None,
                     });
                     let (set, broken) = broken.unwrap_or((Guarantees::ALL, refuted));
@@ -134,7 +120,7 @@ impl Consistency {
             Self::ReadCommitted => weak(Guarantees::NONE, Guarantees::NONE),
             Self::Session(guarantees) => weak(guarantees, guarantees),
             Self::KAtomic(versions) => {
-                linearizable_typed(&KAtomic { initial: initial.clone(), versions }, history, budget).into()
+                linearizable(&KAtomic { initial: initial.clone(), versions }, history, budget).into()
             }
             Self::DeltaAtomic(at_most) => bounded::within(&register, history, at_most, budget),
         }
@@ -142,9 +128,9 @@ impl Consistency {
 
     /// Returns a violation of causal consistency, if there is one. It also refutes sequential consistency and is easier to
     /// explain.
-    fn without_causality(self, initial: &Value, history: &History, budget: Budget) -> Option<TypedConsistent> {
-        let answer = Self::Causal.judge_typed(initial, history, budget);
-        matches!(answer, TypedConsistent::No { .. }).then_some(answer)
+    fn without_causality(self, initial: &Value, history: &History, budget: Budget) -> Option<Consistent> {
+        let answer = Self::Causal.judge(initial, history, budget);
+        matches!(answer, Consistent::No { .. }).then_some(answer)
     }
 }
 
@@ -163,17 +149,7 @@ impl fmt::Display for Consistency {
     }
 }
 
-impl TypedConsistent {
-    fn printed(self) -> Consistent {
-        match self {
-            Self::Yes(said) => Consistent::Yes(said.map(|said| said.to_string())),
-            Self::No { anomaly, explanation, operations } => {
-                Consistent::No { anomaly, explanation: explanation.to_string(), operations }
-            }
-            Self::Unknown { why } => Consistent::Unknown { why },
-        }
-    }
-
+impl Consistent {
     /// Names the guarantees that a refutation breaks.
     fn of_guarantees(self, broken: Guarantees) -> Self {
         match self {
@@ -187,15 +163,15 @@ impl TypedConsistent {
     }
 }
 
-impl From<TypedLinearizability> for TypedConsistent {
-    fn from((answer, sentence): TypedLinearizability) -> Self {
+impl From<Linearizability> for Consistent {
+    fn from(answer: Linearizability) -> Self {
         match answer {
             Linearizability::Linearizable => Self::Yes(None),
             Linearizability::Refuted { refutation, also } => {
                 // The other objects may have other anomalies, so the sentence says only that they fail.
                 let others =
                     (!also.is_empty()).then(|| text!("The check also fails on {}.", Text::list(&also, NAMED)));
-                let explanation = text!("On {}: {}", refutation.key, sentence).then(others);
+                let explanation = text!("On {}: {}", refutation.key, refutation.explanation).then(others);
                 Self::No { anomaly: Some(refutation.anomaly.to_owned()), explanation, operations: refutation.core }
             }
             Linearizability::Unknown { why } => Self::Unknown { why },
@@ -203,35 +179,15 @@ impl From<TypedLinearizability> for TypedConsistent {
     }
 }
 
-impl From<(Sequential, Text)> for TypedConsistent {
-    fn from((answer, explanation): (Sequential, Text)) -> Self {
+impl From<Sequential> for Consistent {
+    fn from(answer: Sequential) -> Self {
         match answer {
             Sequential::Consistent(_) => Self::Yes(None),
-            Sequential::Refuted { core, .. } => {
+            Sequential::Refuted { core, explanation } => {
                 Self::No { anomaly: Some(NO_ORDER.to_owned()), explanation, operations: core }
             }
             Sequential::Unknown { why } => Self::Unknown { why },
         }
-    }
-}
-
-impl From<Linearizability> for Consistent {
-    fn from(answer: Linearizability) -> Self {
-        let sentence = match &answer {
-            Linearizability::Refuted { refutation, .. } => Text::prose(&refutation.explanation),
-            _ => Text::default(),
-        };
-        TypedConsistent::from((answer, sentence)).printed()
-    }
-}
-
-impl From<Sequential> for Consistent {
-    fn from(answer: Sequential) -> Self {
-        let sentence = match &answer {
-            Sequential::Refuted { explanation, .. } => Text::prose(explanation),
-            _ => Text::default(),
-        };
-        TypedConsistent::from((answer, sentence)).printed()
     }
 }
 

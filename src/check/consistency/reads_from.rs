@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::TypedConsistent;
+use super::Consistent;
 use crate::anomaly::{ABORTED_READ, CONTRADICTORY_ANSWER, GARBAGE_READ};
 use crate::finding::text;
 use crate::model::{StateEffect, register_effect};
@@ -43,7 +43,7 @@ struct OperationEffect<'h> {
 
 /// Returns the operations that took effect, in invocation order, so each follows its predecessors in its session. An operation
 /// of unknown outcome is included only if its write was read.
-pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, TypedConsistent> {
+pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, Consistent> {
     let deeds = deeds(history)?;
     let mut writers: BTreeMap<(Key, &Value), Vec<usize>> = BTreeMap::new();
     for (index, deed) in deeds.iter().enumerate() {
@@ -86,7 +86,7 @@ pub(super) fn nodes(history: &History, initial: &Value) -> Result<Vec<Vertex>, T
 }
 
 /// Returns the effect of each operation that may have happened.
-fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, TypedConsistent> {
+fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, Consistent> {
     let mut deeds = Vec::new();
     for (operation, what) in history.operations.iter().enumerate() {
         let answer = match &what.outcome {
@@ -102,11 +102,11 @@ fn deeds(history: &History) -> Result<Vec<OperationEffect<'_>>, TypedConsistent>
             StateEffect::Never => {
                 let explanation = text!("{}: the answer contradicts itself.", clause(history, operation));
                 let anomaly = Some(CONTRADICTORY_ANSWER.to_owned());
-                return Err(TypedConsistent::No { anomaly, explanation, operations: vec![operation] });
+                return Err(Consistent::No { anomaly, explanation, operations: vec![operation] });
             }
             StateEffect::Other => {
                 let why = format!("{} ({}) is not an operation of a register", history.id(what), what.request);
-                return Err(TypedConsistent::Unknown { why });
+                return Err(Consistent::Unknown { why });
             }
         };
         let Some(key) = what.request.key() else { continue };
@@ -122,7 +122,7 @@ fn source(
     read: &Value,
     initial: &Value,
     writers: &[usize],
-) -> Result<Option<usize>, TypedConsistent> {
+) -> Result<Option<usize>, Consistent> {
     let key = deed.key;
     match (writers, read == initial) {
         ([], true) => Ok(None),
@@ -145,11 +145,11 @@ fn source(
             };
             let explanation = text!("{}, but {}.", clause(history, deed.operation), why);
             let operations = failed.into_iter().chain([deed.operation]).collect();
-            Err(TypedConsistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations })
+            Err(Consistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations })
         }
         _ => {
             let why = format!("{read} was written more than once to {key}, so the read does not identify its write");
-            Err(TypedConsistent::Unknown { why })
+            Err(Consistent::Unknown { why })
         }
     }
 }

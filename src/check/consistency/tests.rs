@@ -95,7 +95,7 @@ fn histories_of_the_literature_have_their_place() {
 #[test]
 fn a_refutation_is_told_edge_by_edge() {
     let check = |model: Consistency, text: &str, expected: &str| match judge(model, &history(text)) {
-        Consistent::No { explanation, .. } => assert_eq!(explanation, expected),
+        Consistent::No { explanation, .. } => assert_eq!(explanation.to_string(), expected),
         answer => panic!("{answer:?}"),
     };
     check(
@@ -236,7 +236,7 @@ fn deeds() -> impl Strategy<Value = Vec<Deed>> {
 fn literal(history: &History, visible: Guarantees, ordered: Guarantees) -> bool {
     let nodes = match reads_from::nodes(history, &Value::Nil) {
         Ok(nodes) => nodes,
-        Err(TypedConsistent::No { .. }) => return false,
+        Err(Consistent::No { .. }) => return false,
         Err(answer) => panic!("{answer:?}"),
     };
     use reads_from::ReadSource;
@@ -367,7 +367,7 @@ proptest! {
         let pairs = [(set(visible), set(ordered)), (set(visible), set(visible)), (Guarantees::ALL, Guarantees::ALL)];
         for (visible, ordered) in pairs {
             let answer = visibility::judge(&Value::Nil, &history, visible, ordered, Budget::default());
-            let answer = answer.unwrap_or_else(|answer| answer).printed();
+            let answer = answer.unwrap_or_else(|answer| answer);
             let expected = literal(&history, visible, ordered);
             prop_assert_eq!(matches!(answer, Consistent::Yes(_)), expected, "{:?} {:?}", visible, answer);
         }

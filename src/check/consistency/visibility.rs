@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::TypedConsistent;
+use super::Consistent;
 use super::graph::Graph;
 use super::reads_from::{ReadSource, Vertex, nodes};
 use crate::anomaly::FUTURE_READ;
@@ -98,7 +98,7 @@ pub(super) fn judge(
     visible: Guarantees,
     ordered: Guarantees,
     budget: Budget,
-) -> Result<TypedConsistent, TypedConsistent> {
+) -> Result<Consistent, Consistent> {
     let nodes = nodes(history, initial)?;
     let view = VisibilityRule { history, nodes: &nodes, visible };
     let order = view.causal_order(budget)?;
@@ -106,7 +106,7 @@ pub(super) fn judge(
     let graph = view.write_order(ordered, &forced);
     let sorted = graph.order();
     if sorted.len() == 3 * nodes.len() {
-        return Ok(TypedConsistent::Yes(None));
+        return Ok(Consistent::Yes(None));
     }
     let unsorted = unsorted(forced.keys().copied(), &sorted, 3 * nodes.len());
     let cycle = graph.cycle(unsorted.into_iter(), TRIES, budget).expect("without forced edges there is no cycle");
@@ -149,7 +149,7 @@ impl VisibilityRule<'_> {
 
     /// Sorts the nodes topologically by session order and reads-from. A cycle means that a read returned a value from its own
     /// future.
-    fn causal_order(&self, budget: Budget) -> Result<Vec<usize>, TypedConsistent> {
+    fn causal_order(&self, budget: Budget) -> Result<Vec<usize>, Consistent> {
         let mut graph = Graph::new(self.nodes.len());
         let mut reads = Vec::new();
         for (to, node) in self.nodes.iter().enumerate() {
@@ -170,7 +170,7 @@ impl VisibilityRule<'_> {
         let told: Vec<Text> = cycle.iter().map(|&node| self.clause(node)).collect();
         let explanation =
             text!("A read returned a value from its own future; in order: {}.", Text::join(&told, "; "));
-        Err(TypedConsistent::No { anomaly: Some(FUTURE_READ.to_owned()), explanation, operations })
+        Err(Consistent::No { anomaly: Some(FUTURE_READ.to_owned()), explanation, operations })
     }
 
     fn operations(&self, nodes: impl Iterator<Item = usize>) -> Vec<usize> {
@@ -182,7 +182,7 @@ impl VisibilityRule<'_> {
 
     /// Returns the pairs of writes to one object whose order is forced because a read sees the first and returns the second.
     /// With `only_last`, only the last visible write of each session is used, since the session's other writes precede it.
-    fn forced(&self, order: &[usize], only_last: bool, budget: Budget) -> Result<Forced, TypedConsistent> {
+    fn forced(&self, order: &[usize], only_last: bool, budget: Budget) -> Result<Forced, Consistent> {
         let mut writes: Vec<usize> = (0..self.nodes.len()).filter(|&node| self.nodes[node].writes).collect();
         writes.arrange_by_key(|&node| (self.nodes[node].key, self.nodes[node].session, node));
         let mut forced = Forced::new();
@@ -215,7 +215,7 @@ impl VisibilityRule<'_> {
             steps = steps.saturating_sub(self.nodes.len() as u64);
             let entries = budget.entries.saturating_sub(forced.len() as u64);
             if (Budget { steps, entries, ..budget }).is_spent() {
-                return Err(TypedConsistent::Unknown { why: "the budget was spent".to_owned() });
+                return Err(Consistent::Unknown { why: "the budget was spent".to_owned() });
             }
         }
         Ok(forced)
@@ -287,15 +287,15 @@ impl VisibilityRule<'_> {
     }
 
     /// Reports a read that returned the initial value although it must see `write`.
-    fn overlooked(&self, reader: usize, write: usize) -> TypedConsistent {
+    fn overlooked(&self, reader: usize, write: usize) -> Consistent {
         let way = self.way(reader, write);
         let explanation = text!("{}, but must see {}{}.", self.clause(reader), self.clause(write), self.told(&way));
         let operations = self.operations([reader, write].into_iter().chain(way));
-        TypedConsistent::No { anomaly: None, explanation, operations }
+        Consistent::No { anomaly: None, explanation, operations }
     }
 
     /// Explains a cycle in the required order of writes.
-    fn explain(&self, cycle: &[usize], forced: &Forced) -> TypedConsistent {
+    fn explain(&self, cycle: &[usize], forced: &Forced) -> Consistent {
         let count = self.nodes.len();
         let first = cycle.iter().position(|&node| node < count).expect("sessions alone have no cycle");
         let around: Vec<usize> = cycle[first..].iter().chain(&cycle[..=first]).copied().collect();
@@ -324,7 +324,7 @@ impl VisibilityRule<'_> {
             sentences.push(text!("{} must precede {}, since {}", self.clause(before), self.clause(after), why));
         }
         let explanation = text!("No order of the writes explains the reads: {}.", Text::join(&sentences, "; and "));
-        TypedConsistent::No { anomaly: None, explanation, operations: self.operations(shown.into_iter()) }
+        Consistent::No { anomaly: None, explanation, operations: self.operations(shown.into_iter()) }
     }
 
     /// Returns the intermediate operations through which `write` must be visible to `reader`.

@@ -44,11 +44,7 @@ impl OutOfBounds {
 
     /// Describes the violation in a sentence.
     #[must_use]
-    pub fn story(&self, history: &History) -> String {
-        self.sentence(history).to_string()
-    }
-
-    pub(crate) fn sentence(&self, history: &History) -> Text {
+    pub fn sentence(&self, history: &History) -> Text {
         let (least, greatest) = self.possible;
         let told = clause(history, self.operation);
         match self.is_possible() {

@@ -158,7 +158,7 @@ pub fn eventual_counters(history: &History, initial: i64) -> Consistent {
                     );
                     return Consistent::No {
                         anomaly: Some(IMPOSSIBLE_SUM.to_owned()),
-                        explanation,
+                        explanation: explanation.into(),
                         operations: vec![read],
                     };
                 }
@@ -174,8 +174,10 @@ pub fn eventual_counters(history: &History, initial: i64) -> Consistent {
     let compared = format!("{} compared with the additions", count(judged, "final read"));
     match doubt {
         Some(why) => Consistent::Unknown { why },
-        None if unanswered > 0 => Consistent::Yes(Some(format!("{compared}; {unanswered} more got no answer"))),
-        None => Consistent::Yes(Some(compared)),
+        None if unanswered > 0 => {
+            Consistent::Yes(Some(format!("{compared}; {unanswered} more got no answer").into()))
+        }
+        None => Consistent::Yes(Some(compared.into())),
     }
 }
 

@@ -130,11 +130,7 @@ fn holds(history: &History, operations: &[usize]) -> Vec<LockHold> {
 impl MutualExclusion {
     /// Returns the worst violation: its kind, a sentence that describes it, and its operations.
     #[must_use]
-    pub fn worst(&self, history: &History) -> Option<(&'static str, String, [usize; 2])> {
-        self.worst_typed(history).map(|(anomaly, story, operations)| (anomaly, story.to_string(), operations))
-    }
-
-    pub(crate) fn worst_typed(&self, history: &History) -> Option<(&'static str, Text, [usize; 2])> {
+    pub fn worst(&self, history: &History) -> Option<(&'static str, Text, [usize; 2])> {
         let told = |operation: usize| clause(history, operation);
         if let Some(&(late, early)) = self.together.first() {
             let story = text!("Two holders at once: {}, and before its release, {}.", told(early), told(late));

@@ -117,14 +117,9 @@ impl QueueReport {
         of_kind.map(|(_, shown_by)| shown_by.as_slice()).filter(move |shown_by| counts(shown_by[0]))
     }
 
-    /// How many anomalies of each kind there are, in words: `2 lost, 1 redelivered`.
-    #[must_use]
-    pub fn observed(&self, counts: impl Fn(usize) -> bool) -> String {
-        self.summary(counts).0.to_string()
-    }
-
     /// Returns the numbers of anomalies in words, and the first of these numbers.
-    pub(crate) fn summary(&self, counts: impl Fn(usize) -> bool) -> (Text, Option<usize>) {
+    #[must_use]
+    pub fn summary(&self, counts: impl Fn(usize) -> bool) -> (Text, Option<usize>) {
         let number = |anomaly: QueueAnomaly| (self.of(anomaly, &counts).count(), anomaly.name());
         let found: Vec<_> = QueueAnomaly::ALL.map(number).into_iter().filter(|(number, _)| *number > 0).collect();
         let words = found.iter().map(|(number, name)| text!("{} {}", number, name));
@@ -137,15 +132,6 @@ impl QueueReport {
     /// The first anomaly of which there are more than allowed, with a sentence and the operations that show it.
     #[must_use]
     pub fn broken(
-        &self,
-        history: &History,
-        limits: QueueLimits,
-        counts: impl Fn(usize) -> bool,
-    ) -> Option<(QueueAnomaly, String, &[usize])> {
-        self.broken_typed(history, limits, counts).map(|(kind, sentence, first)| (kind, sentence.to_string(), first))
-    }
-
-    pub(crate) fn broken_typed(
         &self,
         history: &History,
         limits: QueueLimits,

@@ -14,7 +14,8 @@ const ALL: fn(usize) -> bool = |_| true;
 #[test]
 fn a_replica_that_is_not_assigned_a_queue_shows_no_loss() {
     let other = Replica { elsewhere: [Key(0)].into(), ..Replica::default() };
-    let observed = |replicas: &[Replica]| queue_contract(&history("1 e1 ok 0 1"), replicas).observed(ALL);
+    let observed =
+        |replicas: &[Replica]| queue_contract(&history("1 e1 ok 0 1"), replicas).summary(ALL).0.to_string();
     assert_eq!(observed(std::slice::from_ref(&other)), "no anomaly");
     assert_eq!(observed(&[other, Replica::default()]), "1 lost");
 }
@@ -25,7 +26,7 @@ fn queues_break_their_contract_in_five_ways() {
         let entries = |held: &[i64]| vec![(Key(0), 1, Value::List(held.to_vec()))];
         let replicas: Vec<Replica> =
             held.iter().map(|held| Replica { entries: entries(held), ..Replica::default() }).collect();
-        assert_eq!(queue_contract(&history(text), &replicas).observed(ALL), expected, "{text}");
+        assert_eq!(queue_contract(&history(text), &replicas).summary(ALL).0.to_string(), expected, "{text}");
     };
     check("", None, "no anomaly");
     check("1 e1 ok 0 1\n1 e2 ok 2 3\n2 d ok1 4 5\n2 d ok2 6 7\n2 d ok0 8 9", None, "no anomaly");
@@ -74,7 +75,7 @@ fn what_comes_out_again_and_again_is_counted_and_told_in_a_few_words() {
     let takings: String = (1..=20_000).map(taking).collect();
     let puts = "1 e1 ok 0 0\n".repeat(5_000);
     let report = queue_contract(&history(&format!("{puts}4 e1 ok 0 1{takings}")), &[]);
-    assert_eq!(report.observed(ALL), "14999 redelivered");
+    assert_eq!(report.summary(ALL).0.to_string(), "14999 redelivered");
     assert!(report.anomalies.iter().all(|(_, shown_by)| shown_by.len() < 20));
 }
 
@@ -85,7 +86,7 @@ fn a_limit_lets_as_many_pass() {
     let report = queue_contract(&history, &[]);
     let broken = |limit| {
         let limits = QueueLimits::default().with(QueueAnomaly::Redelivered, limit);
-        report.broken(&history, limits, ALL).map(|(anomaly, sentence, _)| (anomaly, sentence))
+        report.broken(&history, limits, ALL).map(|(anomaly, sentence, _)| (anomaly, sentence.to_string()))
     };
     let first = "2 elements redelivered; the first: s-2 dequeue from k0 -> 1 (4s, acknowledged at 5s); s-1 dequeue from k0 -> 1 \
                  (2s, acknowledged at 3s).";
@@ -101,7 +102,7 @@ fn sums_lie_between_what_was_certainly_added_and_what_may_have_been() {
     let check = |text: &str, limits: (Option<i64>, Option<i64>), expected: &[&str]| {
         let history = history(text);
         let report = counter_bounds(&history, 10, limits);
-        let told: Vec<String> = report.out_of_bounds.iter().map(|sum| sum.story(&history)).collect();
+        let told: Vec<String> = report.out_of_bounds.iter().map(|sum| sum.sentence(&history).to_string()).collect();
         assert_eq!(told, expected, "{text}");
     };
     let any = (None, None);
@@ -134,7 +135,11 @@ fn no_id_is_given_out_twice() {
     let check = |text: &str, given: u64, expected: Option<&str>| {
         let history = history(text);
         let ids = unique_ids(&history);
-        assert_eq!((ids.given, ids.story(&history).as_deref()), (given, expected), "{text}");
+        assert_eq!(
+            (ids.given, ids.sentence(&history).map(|it| it.to_string()).as_deref()),
+            (given, expected),
+            "{text}"
+        );
     };
     check("", 0, None);
     check("1 g ok7 0 1\n2 g ok8 0 1\n3 g info 0 1\n4 g fail 0 1", 2, None);

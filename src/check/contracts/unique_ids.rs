@@ -22,11 +22,7 @@ pub struct UniqueIds {
 impl UniqueIds {
     /// The first repetition in a sentence.
     #[must_use]
-    pub fn story(&self, history: &History) -> Option<String> {
-        self.sentence(history).map(|sentence| sentence.to_string())
-    }
-
-    pub(crate) fn sentence(&self, history: &History) -> Option<Text> {
+    pub fn sentence(&self, history: &History) -> Option<Text> {
         let &(again, first) = self.repeated.first()?;
         Some(text!("{} got an id that was already issued: {}.", clause(history, again), clause(history, first)))
     }

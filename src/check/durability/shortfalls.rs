@@ -201,7 +201,7 @@ fn lost_append(key: Key, element: i64, appends: i64, found: Text) -> Text {
 #[cfg(test)]
 mod tests {
     use super::super::lost_writes;
-    use crate::final_state::{FinalState, Replica};
+    use crate::final_state::{LiveReplicas, Replica};
     use crate::testing::history;
     use partita_host::{Key, Value};
 
@@ -210,8 +210,8 @@ mod tests {
         let check = |text: &str, held: &[i64], expected: &[usize]| {
             let replica =
                 |&held: &i64| Replica { entries: vec![(Key(0), 1, Value::Int(held))], ..Replica::default() };
-            let end = FinalState::new(&held.iter().map(replica).collect::<Vec<_>>());
-            let lost: Vec<usize> = lost_writes(&history(text), &end).lost.iter().map(|lost| lost.write).collect();
+            let end = LiveReplicas::from_reports(&held.iter().map(replica).collect::<Vec<_>>());
+            let lost: Vec<usize> = lost_writes(&history(text), &end).found.iter().map(|lost| lost.write).collect();
             assert_eq!(lost, expected, "{text} then {held:?}");
         };
         let three = "1 a1 ok 0 1\n1 a1 ok 2 3\n1 a1 info 4 5\n1 a1 fail 6 7";

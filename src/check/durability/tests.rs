@@ -6,17 +6,17 @@ use proptest::prelude::*;
 use super::super::testing::{draws, history, kinds, perform_on, value, with_siblings};
 use super::*;
 
-fn end(values: &[i64]) -> FinalState {
+fn end(values: &[i64]) -> LiveReplicas {
     end_with(&values.iter().map(|&held| value(held)).collect::<Vec<_>>())
 }
 
-fn end_with(values: &[Value]) -> FinalState {
+fn end_with(values: &[Value]) -> LiveReplicas {
     let replica = |(index, held): (usize, &Value)| Replica {
         node: format!("store-{index}"),
         entries: if *held == Value::Nil { vec![] } else { vec![(Key(0), 1, held.clone())] },
         ..Replica::default()
     };
-    FinalState::new(&values.iter().enumerate().map(replica).collect::<Vec<_>>())
+    LiveReplicas::from_reports(&values.iter().enumerate().map(replica).collect::<Vec<_>>())
 }
 
 #[test]
@@ -49,7 +49,7 @@ fn what_failed_or_was_replaced_does_not_come_back() {
 fn a_write_is_lost_if_only_older_states_are_left() {
     let check = |text: &str, values: &[i64], expected: &[u64]| {
         let history = history(text);
-        let lost = lost_writes(&history, &end(values)).lost;
+        let lost = lost_writes(&history, &end(values)).found;
         let numbers: Vec<u64> = lost.iter().map(|lost| history.operations[lost.write].number).collect();
         assert_eq!(numbers, expected, "{text} then {values:?}");
     };
@@ -85,8 +85,8 @@ fn elements_and_siblings_are_looked_for() {
     let check = |text: &str, values: &[Value], expected: &[u64]| {
         let history = history(text);
         let answer = lost_writes(&history, &end_with(values));
-        let number = |lost: &LostWrite| history.operations[lost.write].number;
-        assert_eq!(answer.lost.iter().map(number).collect::<Vec<_>>(), expected, "{text} then {values:?}");
+        let number = |lost: &WriteAnomaly| history.operations[lost.write].number;
+        assert_eq!(answer.found.iter().map(number).collect::<Vec<_>>(), expected, "{text} then {values:?}");
     };
     let list = |elements: &[i64]| Value::List(elements.to_vec());
     let both = |one: Value, other: Value| Value::Siblings(vec![one, other]);
@@ -109,20 +109,20 @@ fn elements_and_siblings_are_looked_for() {
 #[test]
 fn the_evidence_of_a_missing_element_is_a_sentence() {
     let history = history("1 +1 ok 0 1\n1 +2 ok 2 3");
-    let lost = lost_writes(&history, &end_with(&[Value::List(vec![1])])).lost.remove(0);
+    let lost = lost_writes(&history, &end_with(&[Value::List(vec![1])])).found.remove(0);
     let expected = "s-1 appends 2 (2s, acknowledged at 3s), but at the end store-0 holds [1] for k0.";
-    assert_eq!(lost.evidence, expected);
+    assert_eq!(lost.evidence.to_string(), expected);
     let end = end_with(&[Value::List(vec![1])]);
-    let edge = lost_writes_at(&history, &end.0, &|_| true, &|_| false, &|_| true).found[0].link(&history);
+    let edge = lost_writes_at(&history, &end, &|_| true, &|_| false, &|_| true).found[0].link(&history);
     assert_eq!((edge.from, edge.to, edge.kind, edge.key), (1, None, "lost", Some(Key(0))));
 }
 
 #[test]
 fn the_evidence_is_a_sentence() {
     let history = history("1 w1 ok 0 1\n1 w2 ok 2 3");
-    let lost = lost_writes(&history, &end(&[0, 1, 1])).lost.remove(0);
+    let lost = lost_writes(&history, &end(&[0, 1, 1])).found.remove(0);
     assert_eq!(
-        lost.evidence,
+        lost.evidence.to_string(),
         "s-1 writes 2 (2s, acknowledged at 3s), but at the end store-0 holds nil, store-1 and store-2 hold 1 for k0, \
          and 1 is older: s-0 writes 1 (0s, acknowledged at 1s)."
     );
@@ -178,7 +178,7 @@ proptest! {
     #[test]
     fn lost_writes_are_those_of_the_definition(draws in draws(0..30, 1, 4), unique: bool, kind in kinds()) {
         let history = with_siblings(perform_on(&draws, unique, kind));
-        let lost: Vec<usize> = lost_writes(&history, &FinalState::default()).lost.iter().map(|l| l.write).collect();
+        let lost: Vec<usize> = lost_writes(&history, &LiveReplicas::default()).found.iter().map(|l| l.write).collect();
         prop_assert_eq!(lost, naive(&history));
     }
 }

@@ -3,9 +3,9 @@
 use partita_host::Key;
 
 use super::{Evidence, NAMED, untested};
-use crate::consistency::{Consistency, TypedConsistent};
+use crate::consistency::{Consistency, Consistent};
 use crate::finding::{Finding, Text, Witness, text};
-use crate::linearizable::{Linearizability, Refutation, TypedLinearizability, linearizes};
+use crate::linearizable::{Linearizability, Refutation, linearizes};
 use crate::sentence::by_number;
 use crate::vacuity::could_see_a_foreign_write;
 use crate::verdict::{Class, Prefix};
@@ -43,10 +43,11 @@ impl Evidence<'_> {
 
     /// Turns the checker's answer into a finding. The service's own order of operations can only disprove a refutation: if that
     /// order does not explain the history, another order still may.
-    pub(super) fn linearizable(&self, (answer, sentence): TypedLinearizability) -> Finding {
+    pub(super) fn linearizable(&self, answer: Linearizability) -> Finding {
         match answer {
             Linearizability::Refuted { refutation, also } => {
-                let Refutation { key, anomaly, core, linearized, state_after, stuck, .. } = *refutation;
+                let Refutation { key, anomaly, core, linearized, state_after, stuck, explanation: sentence } =
+                    *refutation;
                 let is_disproved = |key: &Key| match self.model {
                     Some(model) => model.linearizes(self.history, *key, self.applied),
                     None => linearizes(self.history, Some(*key), self.applied),
@@ -84,10 +85,10 @@ impl Evidence<'_> {
         }
     }
 
-    pub(super) fn consistent(&self, consistency: Consistency, answer: TypedConsistent) -> Finding {
+    pub(super) fn consistent(&self, consistency: Consistency, answer: Consistent) -> Finding {
         let model = consistency.to_string();
         match answer {
-            TypedConsistent::Yes(said) => {
+            Consistent::Yes(said) => {
                 let story = said.unwrap_or_else(|| text!("The history is {}.", model));
                 let finding = Finding::holds(model, story);
                 if may_miss_own_writes(consistency) && !could_see_a_foreign_write(self.history) {
@@ -99,15 +100,15 @@ impl Evidence<'_> {
                 self.unless_vacuous(finding)
             }
             // A linearization of all objects satisfies every weaker model.
-            TypedConsistent::No { explanation, .. } if linearizes(self.history, None, self.applied) => {
+            Consistent::No { explanation, .. } if linearizes(self.history, None, self.applied) => {
                 checker_bug(text!("the history is not {}", model), explanation)
             }
-            TypedConsistent::No { anomaly, explanation, operations } => Finding {
+            Consistent::No { anomaly, explanation, operations } => Finding {
                 witness: Witness { anomaly, operations, ..Witness::default() },
                 states_expected: true,
                 ..Finding::refuted(Class::Safety, text!("not {}", model), explanation)
             },
-            TypedConsistent::Unknown { why } => undecided(why),
+            Consistent::Unknown { why } => undecided(why),
         }
     }
 }

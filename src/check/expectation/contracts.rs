@@ -27,7 +27,7 @@ impl Evidence<'_> {
             [missing.excused, missing.left].map(|all| all.into_iter().filter(|&it| counts(it)).count());
         let exceeds = |more: usize| (report.of(QueueAnomaly::Lost, counts).count() + more) as u64 > limits.lost;
         let is_on_queue = |request: &Request| matches!(request, Request::Enqueue { .. } | Request::Dequeue { .. });
-        let finding = match report.broken_typed(self.history, limits, counts) {
+        let finding = match report.broken(self.history, limits, counts) {
             Some((anomaly, explanation, operations)) => Finding::refuted(Class::Safety, observed, explanation)
                 .with_operations(operations.iter().copied().take(NAMED))
                 .with_anomaly(anomaly.name()),
@@ -104,7 +104,7 @@ impl Evidence<'_> {
         let mut locks = mutual_exclusion(self.history);
         locks.together.retain(|&(late, _)| self.counts(phase, late));
         locks.tokens.retain(|&(late, _)| self.counts(phase, late));
-        if let Some((anomaly, explanation, operations)) = locks.worst_typed(self.history) {
+        if let Some((anomaly, explanation, operations)) = locks.worst(self.history) {
             let (count, observed) = match (locks.together.len(), locks.tokens.len()) {
                 (0, tokens) => (tokens, text!("{} that did not grow", Text::count(tokens, "token"))),
                 (count, _) => (count, text!("{} while another one held the lock", Text::count(count, "acquisition"))),

@@ -35,7 +35,7 @@ impl Expectation {
         })
     }
 
-    pub(super) fn expected_text(&self) -> Text {
+    pub(super) fn expected(&self) -> Text {
         match self {
             Self::Availability { at_least } => text!("at least {}", Text::share(*at_least)),
             Self::Latency { quantile, at_most } => text!("{} within {}", Text::share(*quantile), at_most),

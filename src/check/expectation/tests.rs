@@ -241,7 +241,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
         let own = AnyModel::new(QueueModel);
         let models = [None, Some(&own).filter(|_| text.contains(" e1 "))];
         for (applied, model) in [valid, invalid, &[]].into_iter().flat_map(|it| models.map(|model| (it, model))) {
-            let finding = Evidence { model, ..with(applied) }.linearizable((broken(), Text::default()));
+            let finding = Evidence { model, ..with(applied) }.linearizable(broken());
             // An invalid or missing order does not disprove the refutation.
             let (verdict, observed) = match applied == valid {
                 true => (Verdict::Inconclusive, "the checker is wrong"),
@@ -268,7 +268,7 @@ fn a_refutation_that_the_service_belies_is_our_own_bug() {
 fn refutations_of_other_models_are_held_against_the_order_too() {
     let (history, windows) = (history("1 w1 ok 0 9\n2 w2 ok 0 9\n3 r ok1 10 11"), windows());
     let write = |number| Request::Write { key: Key(0), value: value(number) };
-    let wrong = || crate::consistency::TypedConsistent::No {
+    let wrong = || crate::consistency::Consistent::No {
         anomaly: None,
         explanation: "I do not like it.".into(),
         operations: vec![0],

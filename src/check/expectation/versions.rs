@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use super::account::{TWO_KINDS, of_other_kinds};
 use super::{AVAILABILITY_ALLOWANCE, Evidence, Finding, NAMED, count_verdict, share_finding};
 use crate::conflicts::conflicting_reads;
-use crate::durability::resurrected_typed;
+use crate::durability::resurrected;
 use crate::final_state::LiveReplicas;
 use crate::finding::{HarmKind, Measure, Omission, OutdatedRead, Reason, Text, Violations, text};
 use crate::metrics::{Reached, reaches, share_of};
@@ -163,7 +163,7 @@ impl Evidence<'_> {
     }
 
     pub(super) fn resurrected(&self, end: &LiveReplicas, phase: Phase, at_most: u64) -> Finding {
-        let answer = resurrected_typed(self.history, end);
+        let answer = resurrected(self.history, end);
         let found: Vec<_> = answer.found.iter().filter(|found| self.counts(phase, found.write)).collect();
         let examined = answer.examined.iter().filter(|&&write| self.counts(phase, write)).count();
         let observed = text!("{} resurrected", found.len());
@@ -194,7 +194,7 @@ impl Evidence<'_> {
                 could_change_verdict: exceeds(unseen),
             },
             self.omitted_transactions(phase, |split| {
-                let all = resurrected_typed(&split.history, end).found;
+                let all = resurrected(&split.history, end).found;
                 all.iter().filter(|it| self.counts(phase, split.origin(it.write))).count() as u64 > at_most
             }),
             self.earlier_resurrections(phase, &answer.found, exceeds),

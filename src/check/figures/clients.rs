@@ -18,19 +18,6 @@ impl Quantity {
     }
 }
 
-/// Returns the outcome, availability and latency figures for all clients together and for each of the first `clients`.
-/// `unavailable_by_design` marks the operations of the history that could not have been served.
-#[must_use]
-pub fn load_figures(
-    history: &History,
-    windows: &Windows,
-    clients: usize,
-    unavailable_by_design: &[bool],
-) -> Vec<Figure> {
-    let metrics = Metrics::of(history, windows, Phase::Always);
-    load_figures_from(&metrics, history, windows, clients, (unavailable_by_design, &[]))
-}
-
 /// The client and the due time of an operation that waited too long for a session and never got one.
 type Overdue = (u32, Time);
 
@@ -39,10 +26,11 @@ fn overdue_in(overdue: &[Overdue], windows: &Windows, phase: Phase, client: Opti
     overdue.iter().filter(|&&(of, at)| client.is_none_or(|it| it == of) && windows.contains(phase, at)).count()
 }
 
-/// As [`load_figures`], from the `metrics` of all clients that the caller has already. Availability and latency count the `overdue`
-/// operations as unanswered.
+/// Returns the outcome, availability and latency figures for all clients together, whose `metrics` are given, and for each of the
+/// first `clients`. `unavailable_by_design` marks the operations of the history that could not have been served. Availability and
+/// latency count the `overdue` operations as unanswered.
 #[must_use]
-pub fn load_figures_from(
+pub fn load_figures(
     metrics: &Metrics,
     history: &History,
     windows: &Windows,
@@ -123,18 +111,6 @@ impl std::iter::Sum for ServedCounts {
 const COLUMNS: [Phase; 4] = [Phase::Before, Phase::During, Phase::Always, Phase::After];
 
 impl ServedByPhase {
-    /// Returns the number of answered operations and the number of all operations that were due in a phase.
-    #[must_use]
-    pub const fn of(&self, phase: Phase) -> Option<(u64, u64)> {
-        let ServedCounts { due, answered, .. } = match phase {
-            Phase::Before => self.columns[0],
-            Phase::During => self.columns[1],
-            Phase::After => self.columns[3],
-            Phase::Always => return None,
-        };
-        if due > 0 { Some((answered, due)) } else { None }
-    }
-
     /// Returns the counts before the faults, during them, between them or in the grace period, and after them. Each operation after the
     /// warm-up is in one column.
     #[must_use]
@@ -143,15 +119,10 @@ impl ServedByPhase {
     }
 }
 
-/// How each of the first `clients` was served before, during and after the faults.
+/// Returns how each of the first `clients` was served before, during and after the faults. The `overdue` operations count as
+/// unanswered.
 #[must_use]
-pub fn served_by_phase(history: &History, windows: &Windows, clients: usize) -> Vec<ServedByPhase> {
-    served_by_column(history, windows, clients, &[])
-}
-
-/// As [`served_by_phase`], with the `overdue` operations counted as unanswered.
-#[must_use]
-pub fn served_by_column(
+pub fn served_by_phase(
     history: &History,
     windows: &Windows,
     clients: usize,
@@ -236,7 +207,8 @@ mod tests {
         history.operations[3].client = 1;
         let windows =
             Windows::new(second(1), second(20), &[Interval { start: second(10), end: second(15) }], Span::ZERO);
-        let figures = load_figures(&history, &windows, 2, &[false, false, true, false, true]);
+        let metrics = Metrics::of(&history, &windows, Phase::Always);
+        let figures = load_figures(&metrics, &history, &windows, 2, (&[false, false, true, false, true], &[]));
         let (s, t) = ("s".to_owned(), "t".to_owned());
         let half = Quantity::Share(BILLION / 2);
         let expected = [
@@ -256,7 +228,9 @@ mod tests {
                 .iter()
                 .all(|figure| figure.is_time() == matches!(figure.quantity, Quantity::Time(_) | Quantity::Never))
         );
-        let nothing = load_figures(&History::default(), &windows, 0, &[]);
+
+        let empty = History::default();
+        let nothing = load_figures(&Metrics::of(&empty, &windows, Phase::Always), &empty, &windows, 0, (&[], &[]));
         assert_eq!(lines(&nothing, "latency_p99"), [(Subject::Run, Quantity::Nothing)]);
     }
 }

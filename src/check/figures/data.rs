@@ -5,27 +5,17 @@ use partita_load::History;
 
 use super::{Figure, Quantity, Subject, performance};
 use crate::conflicts::conflicting_reads;
-use crate::durability::lost_writes_at;
-use crate::final_state::{LiveReplicas, Replica};
 use crate::metrics::BILLION;
 use crate::staleness::{Freshness, freshness};
 
 /// The share of reads that must see a write at the time that `t_visibility_p999` reports.
 const VISIBLE: u64 = BILLION / 1000 * 999;
 
-/// Returns the figures about one service's data. `history` is that of its clients, `replicas` are its live replicas at the end,
-/// and `converged` is the time that they took to agree after the load and the faults had ended.
+/// Returns the figures about one service's data. `history` is that of its clients, `lost` is the number of its lost writes, and
+/// `converged` is the time that its replicas took to agree after the load and the faults had ended. If `warm_up` is given, adds the
+/// distribution of staleness from that time on.
 #[must_use]
-pub fn service_figures(service: &str, history: &History, replicas: &[Replica], converged: Quantity) -> Vec<Figure> {
-    let lost =
-        lost_writes_at(history, &LiveReplicas::from_reports(replicas), &|_| true, &|_| false, &|_| false).found.len();
-    service_figures_since(service, history, lost, converged, None)
-}
-
-/// As [`service_figures`], for a known number of `lost` writes. If `warm_up` is given, adds the distribution of staleness from that
-/// time on.
-#[must_use]
-pub fn service_figures_since(
+pub fn service_figures(
     service: &str,
     history: &History,
     lost: usize,
@@ -110,6 +100,7 @@ mod tests {
     use super::*;
     use crate::staleness::StaleRead;
     use crate::testing::{draws, history, kinds, perform_on};
+    use crate::{LiveReplicas, Replica, lost_writes};
     use partita_host::{Key, Value};
     use partita_kernel::{Draw, Sampler, SplitMix64};
 
@@ -118,7 +109,8 @@ mod tests {
         let history = history("1 w1 ok 0 1\n1 w2 ok 2 3\n2 r ok1 5 6\n2 r ok1|2 7 8\n2 r ok2 9 10");
         let replica =
             |value| Replica { node: "store-0".into(), entries: vec![(Key(0), 1, value)], ..Replica::default() };
-        let figures = service_figures("store", &history, &[replica(Value::Int(1))], Quantity::Never);
+        let lost = lost_writes(&history, &LiveReplicas::from_reports(&[replica(Value::Int(1))])).found.len();
+        let figures = service_figures("store", &history, lost, Quantity::Never, None);
         let quantities: Vec<_> = figures.iter().map(|figure| (figure.name, figure.quantity)).collect();
         let expected = [
             ("stale_reads", Quantity::Count(1)),

@@ -11,10 +11,8 @@ mod spec;
 
 use partita_kernel::Span;
 
-pub use clients::{
-    ServedByPhase, ServedCounts, figures_of_part, load_figures, load_figures_from, served_by_column, served_by_phase,
-};
-pub use data::{service_figures, service_figures_since};
+pub use clients::{ServedByPhase, ServedCounts, figures_of_part, load_figures, served_by_phase};
+pub use data::service_figures;
 pub use performance::performance_figures;
 pub use spec::{ColumnPlace, Concern, CountedBy, FigureExtent, FigureSpec, FigureSymptom, FigureUnit};
 

@@ -38,7 +38,7 @@ pub enum Sequential {
         /// A small set of operations, in invocation order, that has no valid order by itself.
         core: Vec<usize>,
         /// The core in a sentence.
-        explanation: String,
+        explanation: Text,
     },
     /// The checker could not decide.
     Unknown {
@@ -53,20 +53,12 @@ pub fn sequential<M: Model>(model: &M, history: &History, budget: Budget) -> Seq
 where
     M::State: Display,
 {
-    sequential_typed(model, history, budget).0
-}
-
-/// As [`sequential`], and returns the explanation of a refutation as typed text too.
-pub(crate) fn sequential_typed<M: Model>(model: &M, history: &History, budget: Budget) -> (Sequential, Text)
-where
-    M::State: Display,
-{
     let is_foreign = |request: &Request| !model.supports(request) || model.object(request).is_none();
     let happened = |operation: &&Operation| !matches!(operation.outcome, Outcome::Fail(_));
     let mut operations = history.operations.iter().filter(happened);
     if let Some(operation) = operations.find(|operation| is_foreign(&operation.request)) {
         let why = format!("{} ({}) is not an operation of the model", history.id(operation), operation.request);
-        return (Sequential::Unknown { why }, Text::default());
+        return Sequential::Unknown { why };
     }
     let operations: Vec<Vec<usize>> = objects_by(history, |request| model.object(request)).into_values().collect();
     let mut objects: Vec<Object<'_, M>> =
@@ -80,9 +72,9 @@ where
         (operation.invoked, operation.number, node.entry.operation)
     });
     match search(&mut objects, &nodes, &mut { budget }) {
-        Some(Some(order)) => (Sequential::Consistent(order), Text::default()),
+        Some(Some(order)) => Sequential::Consistent(order),
         Some(None) => refuted(&mut objects, nodes, budget),
-        None => (Sequential::Unknown { why: "the budget was spent".to_owned() }, Text::default()),
+        None => Sequential::Unknown { why: "the budget was spent".to_owned() },
     }
 }
 
@@ -312,11 +304,7 @@ impl<'s, 'h, M: Model> SequentialSearch<'s, 'h, M> {
 }
 
 /// Shrinks the core by removing operations as long as the rest has no valid order, as for linearizability.
-fn refuted<M: Model>(
-    objects: &mut [Object<'_, M>],
-    mut core: Vec<KeyedEntry>,
-    mut budget: Budget,
-) -> (Sequential, Text)
+fn refuted<M: Model>(objects: &mut [Object<'_, M>], mut core: Vec<KeyedEntry>, mut budget: Budget) -> Sequential
 where
     M::State: Display,
 {
@@ -345,7 +333,7 @@ where
             Text::list(&told, TOLD)
         ),
     };
-    (Sequential::Refuted { core: operations, explanation: explanation.to_string() }, explanation)
+    Sequential::Refuted { core: operations, explanation }
 }
 
 /// Returns `nodes` without up to `size` nodes from `start` on, and without the nodes that require a state that a removed one

@@ -83,7 +83,7 @@ fn a_refutation_names_the_classical_anomaly() {
         let history = history(text);
         let refutation = refutation(&history);
         let numbers: Vec<u64> = refutation.core.iter().map(|&index| history.operations[index].number).collect();
-        assert_eq!((refutation.explanation.as_str(), numbers.as_slice()), (expected, core));
+        assert_eq!((refutation.explanation.to_string().as_str(), numbers.as_slice()), (expected, core));
         assert_eq!(refutation.anomaly, anomaly);
     };
     check("garbage read", "1 w1 ok 0 1\n2 r ok7 2 3", &[1], "s-1 reads 7 (2s to 3s), but 7 was never written.");

@@ -23,14 +23,14 @@ use partita_load::{History, Operation, Outcome};
 /// The maximum number of a core's operations that an explanation lists.
 const TOLD: usize = 8;
 
-/// Explains why the object is not linearizable, and returns the explanation as typed text too. `known` is a contradiction that
-/// was found already, and `is_decided` says whether the model found it without a search.
+/// Explains why the object is not linearizable. `known` is a contradiction that was found already, and
+/// `is_decided` says whether the model found it without a search.
 pub(super) fn explain<M: Model>(
     object: &mut Object<'_, M>,
     key: Key,
     (known, is_decided): (Option<Contradiction>, bool),
     budget: &mut Budget,
-) -> (Refutation, Text)
+) -> Refutation
 where
     M::State: Display,
 {
@@ -44,16 +44,15 @@ where
         found.unwrap_or_else(|| smallest_core(object, &prefix.refuted, budget));
     let name = || object.model.anomaly(&of(object.history, &core));
     let anomaly = if anomaly == NO_ORDER { name().unwrap_or(anomaly) } else { anomaly };
-    let refutation = Refutation {
+    Refutation {
         key,
         anomaly,
         linearized: prefix.order,
         state_after: object.states.get(prefix.state).to_string(),
         stuck,
         core,
-        explanation: sentence.to_string(),
-    };
-    (refutation, sentence)
+        explanation: sentence,
+    }
 }
 
 /// The longest prefix that has a linearization, and the shortest that has none: they differ by one deadline.

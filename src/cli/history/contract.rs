@@ -5,9 +5,9 @@ use std::fmt;
 use serde_json::{Value as Json, json};
 
 use partita_check::{
-    BankAnomaly, Consistent, ElementFate, FinalState, QueueAnomaly, QueueLimits, SetElement, bank, by_number,
+    BankAnomaly, Consistent, ElementFate, LiveReplicas, QueueAnomaly, QueueLimits, SetElement, bank, by_number,
     counted, counter_bounds, eventual_counters, long_forks, lost_writes, mutual_exclusion, queue_contract, set_full,
-    unique_ids,
+    text, unique_ids,
 };
 use partita_host::Request;
 use partita_kernel::Time;
@@ -132,19 +132,19 @@ fn queue(history: &History, limits: QueueLimits) -> Consistent {
         );
         return Consistent::Unknown { why };
     }
-    Consistent::Yes(Some(report.observed(|_| true)))
+    Consistent::Yes(Some(report.summary(|_| true).0))
 }
 
 fn bounds(history: &History, initial: i64) -> Consistent {
     let report = counter_bounds(history, initial, (None, None));
     let Some(first) = report.out_of_bounds.first() else { return Consistent::Yes(None) };
     let operations = report.out_of_bounds.iter().map(|sum| sum.operation).collect();
-    Consistent::No { anomaly: Some(first.anomaly().to_owned()), explanation: first.story(history), operations }
+    Consistent::No { anomaly: Some(first.anomaly().to_owned()), explanation: first.sentence(history), operations }
 }
 
 fn ids(history: &History) -> Consistent {
     let ids = unique_ids(history);
-    let Some(explanation) = ids.story(history) else { return Consistent::Yes(None) };
+    let Some(explanation) = ids.sentence(history) else { return Consistent::Yes(None) };
     let operations = ids.repeated.iter().flat_map(|&(again, first)| [first, again]).collect();
     Consistent::No { anomaly: None, explanation, operations }
 }
@@ -152,36 +152,36 @@ fn ids(history: &History) -> Consistent {
 fn exclusion(history: &History) -> Consistent {
     let found = mutual_exclusion(history);
     let Some((anomaly, explanation, operations)) = found.worst(history) else {
-        return Consistent::Yes(Some(counted(found.acquisitions, "acquisition")));
+        return Consistent::Yes(Some(counted(found.acquisitions, "acquisition").into()));
     };
     Consistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations: operations.to_vec() }
 }
 
 fn durability(history: &History) -> Consistent {
-    let found = lost_writes(history, &FinalState::default());
-    if let Some(first) = found.lost.first() {
-        let lost = counted(found.lost.len(), "acknowledged write");
+    let losses = lost_writes(history, &LiveReplicas::default());
+    if let Some(first) = losses.found.first() {
+        let lost = counted(losses.found.len(), "acknowledged write");
         return Consistent::No {
             anomaly: Some("lost write".to_owned()),
-            explanation: format!("{lost} lost; the first: {}", first.evidence),
-            operations: [first.write].into_iter().chain(first.shown_by).collect(),
+            explanation: text!("{} lost; the first: {}", lost, first.evidence),
+            operations: [first.write].into_iter().chain(first.read).collect(),
         };
     }
     let is_write = |request: &Request| !request.is_read();
     let acknowledged = |o: &&partita_load::Operation| is_write(&o.request) && matches!(o.outcome, Outcome::Ok(_));
     let acknowledged = history.operations.iter().filter(acknowledged).count();
-    if acknowledged > 0 && found.examined == 0 {
+    if acknowledged > 0 && losses.examined.is_empty() {
         let why = "no acknowledged write was read later, so it is unknown whether writes were lost";
         return Consistent::Unknown { why: why.to_owned() };
     }
-    let examined = counted(found.examined, "acknowledged write");
-    Consistent::Yes(Some(format!("{examined} compared with the last reads")))
+    let examined = counted(losses.examined.len(), "acknowledged write");
+    Consistent::Yes(Some(format!("{examined} compared with the last reads").into()))
 }
 
 fn elements(history: &History, is_strict: bool) -> Consistent {
     let found = set_full(history);
     if let Some((anomaly, explanation, operations)) = found.worst(history, is_strict) {
-        return Consistent::No { anomaly: Some(anomaly.to_owned()), explanation, operations };
+        return Consistent::No { anomaly: Some(anomaly.to_owned()), explanation: explanation.into(), operations };
     }
     let [lasting, unread] = [ElementFate::Lasting, ElementFate::NeverRead].map(|fate| found.count(fate) as u64);
     if lasting == 0 {
@@ -192,17 +192,23 @@ fn elements(history: &History, is_strict: bool) -> Consistent {
         "{} present at the end, {stale} of them stale for a while, {unread} never read",
         counted(lasting, "element")
     );
-    Consistent::Yes(Some(counts))
+    Consistent::Yes(Some(counts.into()))
 }
 
 fn accounts(history: &History, total: Option<i64>, allows_negative: bool) -> Consistent {
     let found = bank(history, total);
     let counts = |anomaly| !(allows_negative && anomaly == BankAnomaly::NegativeBalance);
     if let Some((anomaly, explanation, operations)) = found.worst(history, counts) {
-        return Consistent::No { anomaly: Some(anomaly.name().to_owned()), explanation, operations };
+        return Consistent::No {
+            anomaly: Some(anomaly.name().to_owned()),
+            explanation: explanation.into(),
+            operations,
+        };
     }
     match found.total.filter(|_| found.reads > 0) {
-        Some(total) => Consistent::Yes(Some(format!("a total of {total} in {}", counted(found.reads, "read")))),
+        Some(total) => {
+            Consistent::Yes(Some(format!("a total of {total} in {}", counted(found.reads, "read")).into()))
+        }
         None => Consistent::Unknown { why: "no read of the accounts was answered".to_owned() },
     }
 }
@@ -215,16 +221,19 @@ fn forks(history: &History) -> Consistent {
     }
     if let Some(explanation) = found.story(history) {
         let operations = found.forks.concat();
-        return Consistent::No { anomaly: Some("long fork".to_owned()), explanation, operations };
+        return Consistent::No { anomaly: Some("long fork".to_owned()), explanation: explanation.into(), operations };
     }
     if found.telling == 0 {
         let why = "no read saw some but not all of the writes to its registers, so none could contradict another";
         return Consistent::Unknown { why: why.to_owned() };
     }
-    Consistent::Yes(Some(format!(
-        "{} of {} {} an order",
-        found.telling,
-        counted(found.reads, "read"),
-        by_number(found.telling, "shows", "show")
-    )))
+    Consistent::Yes(Some(
+        format!(
+            "{} of {} {} an order",
+            found.telling,
+            counted(found.reads, "read"),
+            by_number(found.telling, "shows", "show")
+        )
+        .into(),
+    ))
 }

@@ -20,7 +20,9 @@ pub(super) fn page(path: &Path, judged: &Judged, property: &str, is_about_real_t
         Said::Transactions(judgement) => {
             (Some(format!("The history is {}", judgement.summary())), judgement.witnesses())
         }
-        Said::Operations { answer: Consistent::Yes(remark), .. } => (remark.clone(), Vec::new()),
+        Said::Operations { answer: Consistent::Yes(remark), .. } => {
+            (remark.as_ref().map(ToString::to_string), Vec::new())
+        }
         Said::Operations { answer: Consistent::Unknown { why }, .. } => (Some(why.clone()), Vec::new()),
         Said::Operations { answer: Consistent::No { anomaly, explanation, operations }, prefix } => {
             let witness = Witness {
@@ -29,7 +31,7 @@ pub(super) fn page(path: &Path, judged: &Judged, property: &str, is_about_real_t
                 prefix: prefix.clone(),
                 ..Witness::default()
             };
-            (None, vec![(witness.with_parts_of_elements(&judged.imported.history), explanation.clone())])
+            (None, vec![(witness.with_parts_of_elements(&judged.imported.history), explanation.to_string())])
         }
     };
 

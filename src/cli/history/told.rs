@@ -4,6 +4,7 @@ use std::path::Path;
 
 use serde_json::{Value as Json, json};
 
+use partita_check::finding::Text;
 use partita_check::{Consistent, Prefix};
 use partita_import::{Format, Imported, Words};
 use partita_load::History;
@@ -20,8 +21,8 @@ pub(super) fn line(path: &Path, judged: &Judged) -> String {
             let indent = |place: usize| if place == 0 { "  " } else { "    " };
             let more = story.iter().enumerate().map(|(place, line)| format!("{}{line}\n", indent(place))).collect();
             let said = match answer {
-                Consistent::Yes(said) => said.clone().unwrap_or_default(),
-                Consistent::No { explanation, .. } => explanation.clone(),
+                Consistent::Yes(said) => said.as_ref().map(Text::to_string).unwrap_or_default(),
+                Consistent::No { explanation, .. } => explanation.to_string(),
                 Consistent::Unknown { why } => why.clone(),
             };
             let said = judged.vacuous.clone().unwrap_or(said);
@@ -100,9 +101,9 @@ fn add_answer(document: &mut Json, history: &History, answer: &Consistent, prefi
         operations.iter().map(|&operation| history.id(&history.operations[operation])).collect()
     };
     let (anomaly, explanation, operations) = match answer {
-        Consistent::Yes(said) => (None, said.clone(), Vec::new()),
+        Consistent::Yes(said) => (None, said.as_ref().map(Text::to_string), Vec::new()),
         Consistent::No { anomaly, explanation, operations } => {
-            (anomaly.clone(), Some(explanation.clone()), ids(operations))
+            (anomaly.clone(), Some(explanation.to_string()), ids(operations))
         }
         Consistent::Unknown { why } => (None, Some(why.clone()), Vec::new()),
     };

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use partita_check::{FinalState, Quantity, lost_writes, stale_reads};
+use partita_check::{LiveReplicas, Quantity, lost_writes, stale_reads};
 use partita_host::DiscardedWrite;
 use partita_kernel::{Gather, stable_hash};
 use partita_load::{History, Operation, Outcome};
@@ -29,7 +29,7 @@ pub(super) fn lost(run: &Run, discarded: &[DiscardedWrite]) -> BTreeSet<usize> {
     if counted == 0 {
         return BTreeSet::new();
     }
-    let by_reads = |history: &History| lost_writes(history, &FinalState::default()).lost;
+    let by_reads = |history: &History| lost_writes(history, &LiveReplicas::default()).found;
     let mut lost = found(run, |history| by_reads(history).iter().map(|lost| lost.write).collect());
     let gone = discarded.iter().filter(|write| !write.has_copy).map(|write| stable_hash(&write.request));
     let gone: BTreeSet<u64> = gone.gather();

@@ -1,6 +1,6 @@
 //! Collects the figures of a run from the modules that compute them. Each figure has a row in `check/figures/catalog.rs`.
 
-use partita_check::{Figure, Phase, Quantity, load_figures_from, performance_figures};
+use partita_check::{Figure, Phase, Quantity, load_figures, performance_figures};
 
 use crate::model::indices::ServiceIndex;
 use crate::observe::evidence::ServiceEvidence;
@@ -17,7 +17,7 @@ impl FinishedRun<'_> {
     fn all_figures(&self, services: &[ServiceEvidence<'_>]) -> Vec<Figure> {
         let Self { scenario, simulation, recording, reported_windows: windows, metrics, .. } = self;
         let (history, now) = (self.history(), simulation.now());
-        let mut figures = load_figures_from(
+        let mut figures = load_figures(
             metrics,
             history,
             windows,

@@ -19,7 +19,7 @@ fn a_refutation_of_a_log_or_a_set_is_a_few_operations_and_a_sentence() {
         let history = history(text);
         let Linearizability::Refuted { refutation, .. } = judge(&history) else { panic!("{text} is refuted") };
         let numbers: Vec<u64> = refutation.core.iter().map(|&index| history.operations[index].number).collect();
-        assert_eq!((refutation.explanation.as_str(), numbers.as_slice()), (expected, core));
+        assert_eq!((refutation.explanation.to_string().as_str(), numbers.as_slice()), (expected, core));
     };
     check(
         "1 +1 ok 0 1\n2 r ok[1,1] 2 3",

@@ -47,10 +47,10 @@ fn check(text: &str, expected: Result<(), (&str, &str)>) {
     let found = linearizable(&KeyValue::new(&history, letters), &history, Budget::default());
     let found = match &found {
         Linearizability::Linearizable => Ok(()),
-        Linearizability::Refuted { refutation, .. } => Err((refutation.anomaly, refutation.explanation.as_str())),
+        Linearizability::Refuted { refutation, .. } => Err((refutation.anomaly, refutation.explanation.to_string())),
         Linearizability::Unknown { why } => panic!("{why}"),
     };
-    assert_eq!(found, expected, "{text}");
+    assert_eq!(found, expected.map_err(|(anomaly, sentence)| (anomaly, sentence.to_owned())), "{text}");
 }
 
 #[test]

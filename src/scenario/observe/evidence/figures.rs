@@ -1,7 +1,7 @@
 //! The figures of the data of a service, such as lost writes and stale reads.
 
 use crate::observe::evidence::ServiceEvidence;
-use partita_check::{Expectation, Figure, FigureSpec, LiveReplicas, Quantity, service_figures_since};
+use partita_check::{Expectation, Figure, FigureSpec, LiveReplicas, Quantity, service_figures};
 use partita_kernel::Time;
 
 impl ServiceEvidence<'_> {
@@ -30,7 +30,7 @@ impl ServiceEvidence<'_> {
         let converged =
             |replicas: &LiveReplicas| converged(replicas, replicas.diverged_as_asked(self.history()).is_empty());
         let converged = self.replicas().map_or(Quantity::Nothing, converged);
-        service_figures_since(self.name, self.history(), lost, converged, warm_up)
+        service_figures(self.name, self.history(), lost, converged, warm_up)
     }
 
     fn figures_of_parts(&self, lost: usize) -> Vec<Figure> {
