@@ -32,7 +32,7 @@ pub use model::controls::{Control, ControlKind, Setting};
 pub use model::deployable::{Deployable, Watched};
 pub use model::expected_verdict::ExpectedVerdict;
 pub use model::grid::{Dimension, Grid};
-pub use model::hypothesis::Hypothesis;
+pub use model::hypothesis::{Clauses, Hypothesis};
 pub use model::observations::{Assessment, Judge, Observations};
 pub use model::registry::Registry;
 pub use model::scenario::{Home, Scenario};

@@ -1,49 +1,23 @@
 //! The `hypothesis` part of a scenario: the expectations and their phases.
 
-use partita_check::{Expectation, Phase};
+use partita_check::Phase;
 use partita_kernel::Span;
 
 use crate::format::expectations::{busy, described, in_role, standard};
 use crate::format::shard_names::shard;
 use crate::model::descriptor::{Descriptor, JudgedBy};
-use crate::model::hypothesis::{Clause, ClauseSubject, Hypothesis};
+use crate::model::hypothesis::{Clause, Hypothesis};
 use crate::model::registry::AddedExpectations;
 use crate::reader::input::{
     Fields, Kind, Shape, Spanned, duration, either, kind, list, name, named, object, untagged,
 };
 use crate::reader::problem::Problem;
 
-impl Hypothesis {
-    fn add(&mut self, phase: Phase, (expectation, (subject, endpoint, shard)): WrittenClause) {
-        match expectation {
-            WrittenExpectation::Variant(expectation, role) => {
-                self.expectations.push((phase, expectation));
-                self.roles.extend(role);
-                self.subjects.push((subject, endpoint, shard));
-            }
-            WrittenExpectation::Described(what) => {
-                let own = if let JudgedBy::Stores(comparison) = &what.judged_by {
-                    comparison.endpoint.clone()
-                } else {
-                    None
-                };
-                let endpoint = own.or(endpoint);
-                let place = self.expectations.len() + self.others.len();
-                self.others.push((place, Clause { phase, subject, endpoint, shard, what }));
-            }
-        }
-    }
-}
+/// An expectation, and the role that it names, if any.
+type WrittenExpectation = (Descriptor, Option<Spanned<String>>);
 
-#[derive(Clone)]
-enum WrittenExpectation {
-    /// An expectation for the public list `Hypothesis::expectations`, and the role that it names, if any.
-    Variant(Expectation, Option<Spanned<String>>),
-    Described(Descriptor),
-}
-
-/// An expectation, and the subject that it applies to.
-type WrittenClause = (WrittenExpectation, ClauseSubject);
+/// An expectation, and its values of `of`, `endpoint` and `shard`.
+type WrittenClause = (WrittenExpectation, (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>));
 
 pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
     let expectations = list(named("expectation", move || expectation(&added)).spanned());
@@ -66,16 +40,19 @@ pub(crate) fn hypothesis(added: AddedExpectations) -> Shape<Hypothesis> {
             [(Phase::Before, before?), (Phase::During, during), (Phase::After, after), (Phase::Always, always?)];
         let mut hypothesis = Hypothesis { within, within_faults, ..Hypothesis::default() };
         for (phase, written) in phases {
-            for Spanned { value, place } in written {
-                if let (WrittenExpectation::Described(what), _) = &value
-                    && !what.has_phases
-                    && phase != Phase::Always
-                {
+            for Spanned { value: ((what, role), (subject, endpoint, shard)), place } in written {
+                if !what.has_phases && phase != Phase::Always {
                     let says = format!("\"{}\" is measured over the whole run, not {}", what.name, phase.words());
                     fields
                         .check(|_, problems| problems.add(Problem::new(&place, says).help("move it to \"always\"")));
                 }
-                hypothesis.add(phase, value);
+
+                let endpoint = match &what.judged_by {
+                    JudgedBy::Stores(comparison) => comparison.endpoint.clone().or(endpoint),
+                    _ => endpoint,
+                };
+                hypothesis.roles.extend(role);
+                hypothesis.expectations.0.push(Clause { phase, subject, endpoint, shard, what });
             }
         }
         Some(hypothesis)
@@ -143,13 +120,10 @@ fn kinds(added: &[Kind<Descriptor>]) -> Vec<Kind<WrittenExpectation>> {
     fn mapped<T: 'static>(of: Kind<T>, into: fn(T) -> WrittenExpectation) -> Kind<WrittenExpectation> {
         kind(of.name, of.doc, of.settings.map(into))
     }
-    let variants = standard().into_iter().map(|it| mapped(it, |it| WrittenExpectation::Variant(it, None)));
-    let in_role = mapped(in_role(), |(it, role)| WrittenExpectation::Variant(it, Some(role)));
-    let busy = mapped(busy(), |(it, is_per_replica)| match is_per_replica {
-        true => WrittenExpectation::Described(Descriptor { is_per_replica, ..Descriptor::from(&it) }),
-        false => WrittenExpectation::Variant(it, None),
-    });
-    let of_descriptor = |it| mapped(it, WrittenExpectation::Described);
+    let variants = standard().into_iter().map(|it| mapped(it, |it| (Descriptor::from(&it), None)));
+    let in_role = mapped(in_role(), |(it, role)| (Descriptor::from(&it), Some(role)));
+    let busy = mapped(busy(), |(it, is_per_replica)| (Descriptor { is_per_replica, ..Descriptor::from(&it) }, None));
+    let of_descriptor = |it| mapped(it, |it: Descriptor| (it, None));
     let built_in = variants.chain([in_role, busy]).chain(described().into_iter().map(of_descriptor));
     let kept = built_in.filter(|kind| added.iter().all(|other| other.name != kind.name));
     kept.chain(added.iter().cloned().map(of_descriptor)).collect()

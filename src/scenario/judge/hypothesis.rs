@@ -47,20 +47,20 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
         match &clause.what.judged_by {
             JudgedBy::EachService(it) => {
                 judged.extend(judge_services(services, (phase, it), subject));
-                judged.extend(judge_followers(run, services, &clause, it));
+                judged.extend(judge_followers(run, services, clause, it));
             }
             JudgedBy::AgainstStore(it, store) => {
                 judged.push(judge_against_store(run, services, (phase, it), subject, store.as_deref()));
             }
             JudgedBy::Callers(it) => {
-                judged.push(in_each_window(run, &clause, |windows| judge_callers(run, it, &clause, windows)))
+                judged.push(in_each_window(run, clause, |windows| judge_callers(run, it, clause, windows)))
             }
             JudgedBy::Stores(comparison) => {
-                judged.push(Comparison::new(run, &clause, comparison).judge(&clause));
+                judged.push(Comparison::new(run, clause, comparison).judge(clause));
             }
-            JudgedBy::Script(name) => judged.push(judge_script(run, &clause, &name.value).into()),
+            JudgedBy::Script(name) => judged.push(judge_script(run, clause, &name.value).into()),
             JudgedBy::Observations(judge) => judged
-                .push(in_each_window(run, &clause, |windows| observations::assess(run, &clause, &**judge, windows))),
+                .push(in_each_window(run, clause, |windows| observations::assess(run, clause, &**judge, windows))),
         }
 
         for Judged { finding, lead } in &mut judged[earlier..] {
@@ -69,15 +69,15 @@ pub(crate) fn judge(run: &FinishedRun<'_>, services: &[ServiceEvidence<'_>]) -> 
                 completeness::account_for_window(run, finding);
             }
             if !scenario.is_probe() {
-                let unfollowed = unfollowed_faults(run, services, &clause, finding);
+                let unfollowed = unfollowed_faults(run, services, clause, finding);
                 finding.not_judged.extend(unfollowed);
 
                 let was_refuted = finding.is_refuted();
-                account_for_unfinished_work(run, &clause, finding);
-                account_for_dropped_messages(run, services, &clause, finding);
+                account_for_unfinished_work(run, clause, finding);
+                account_for_dropped_messages(run, services, clause, finding);
                 finding.weigh_doubts();
                 lead.take_if(|_| was_refuted && !finding.is_refuted());
-                account_for_stuck_calls(run, &clause, finding, lead);
+                account_for_stuck_calls(run, clause, finding, lead);
             }
         }
         expectations.push((phase, judged.len() - earlier));

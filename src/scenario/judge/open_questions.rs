@@ -52,10 +52,10 @@ impl<'e, 'a> OpenQuestions<'e, 'a> {
         let mut of_services = Vec::new();
         for clause in run.scenario.hypothesis.clauses() {
             match &clause.what.judged_by {
-                JudgedBy::Stores(stores) => questions.comparisons.push(Comparison::new(run, &clause, stores)),
+                JudgedBy::Stores(stores) => questions.comparisons.push(Comparison::new(run, clause, stores)),
                 JudgedBy::EachService(it) if is_of_final_state(it) => {
-                    let followers = run.scenario.followers_judged_by(&clause);
-                    of_services.push((clause.subject, followers, it.clone()));
+                    let followers = run.scenario.followers_judged_by(clause);
+                    of_services.push((clause.subject.clone(), followers, it.clone()));
                 }
                 _ => {}
             }

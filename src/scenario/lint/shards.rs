@@ -69,13 +69,13 @@ pub(crate) fn check_expectations(scenario: &Scenario, problems: &mut Problems) {
     for Clause { subject, shard, what, .. } in scenario.hypothesis.clauses() {
         let Some(shard) = shard else { continue };
         let service =
-            subject.and_then(|name| Some((scenario.services.iter().find(|it| it.name == name.value)?, name)));
+            subject.clone().and_then(|name| Some((scenario.services.iter().find(|it| it.name == name.value)?, name)));
         let is_of_callers = matches!(what.judged_by, JudgedBy::Callers(_) | JudgedBy::Observations(_));
         if !is_of_callers || what.scope == Scope::AllClients {
             let says = format!("\"{}\" cannot be judged for one shard", what.name);
             problems.add(Problem::new(&shard.place, says).help("leave out \"shard\": it then covers every shard"));
         } else if let Some((spec, service)) = service {
-            WrittenGroup { service, shard: Some(shard) }.resolve(spec.what.shards(), problems);
+            WrittenGroup { service, shard: Some(shard.clone()) }.resolve(spec.what.shards(), problems);
         } else {
             problems.add(Problem::new(&shard.place, "a shard belongs to a service: name it with \"of\""));
         }

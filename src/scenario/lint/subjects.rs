@@ -22,7 +22,7 @@ impl Hypothesis {
                 }
                 _ => {}
             }
-            let Some(Spanned { value: name, place }) = &subject else { continue };
+            let Some(Spanned { value: name, place }) = subject else { continue };
             let (is_service, is_client) = (services.contains(&name.as_str()), clients.contains(&name.as_str()));
             if what.scope == Scope::AllClients {
                 let says = format!("\"{}\" always applies to all clients: leave out \"of\"", what.name);

@@ -14,7 +14,7 @@ use crate::model::scenario::Scenario;
 #[doc(hidden)]
 impl Scenario {
     /// Returns this scenario with its implied checks, and with the properties that no design owes but that a change may give up. They
-    /// do not count for the verdict, and their findings are in the details of a run.
+    /// do not count for the verdict, and their findings are in [`Run::audit`](crate::Run::audit).
     #[must_use]
     pub fn audited(mut self) -> Self {
         let mut checks = vec![
@@ -35,7 +35,9 @@ impl Scenario {
         }
 
         let stated = self.hypothesis.clauses().len();
-        self.hypothesis.expectations.extend(checks.into_iter().map(|check| (Phase::Always, check)));
+        for check in checks {
+            self.hypothesis.expectations.push((Phase::Always, check));
+        }
 
         // A stated check may allow some violations, and the price has to count them all the same.
         let clauses = self.hypothesis.clauses();
@@ -44,7 +46,7 @@ impl Scenario {
         let implied: Vec<_> = implied.iter().map(|check| check.clause(&self)).collect();
 
         self.context.audit_checks = clauses.len() - stated + implied.len();
-        self.hypothesis.others.extend((clauses.len()..).zip(implied));
+        self.hypothesis.expectations.0.extend(implied);
         self
     }
 }
@@ -55,8 +57,7 @@ impl Scenario {
         let mut plain = self.clone();
         plain.context.audit_checks = 0;
         let stated = self.hypothesis.clauses().len() - self.context.audit_checks;
-        plain.hypothesis.others.retain(|(place, _)| *place < stated);
-        plain.hypothesis.expectations.truncate(stated - plain.hypothesis.others.len());
+        plain.hypothesis.expectations.0.truncate(stated);
         plain
     }
 

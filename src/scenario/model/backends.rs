@@ -96,9 +96,8 @@ impl Scenario {
                 || self.shares_stores(service)
                 || self.object_scopes[service].whole.has_further_writes()
         };
-        let looks_behind = |(_, expectation): &(_, Expectation)| {
-            matches!(expectation, Expectation::Age { .. } | Expectation::Convergence)
-        };
+        let looks_behind =
+            |expectation: &Expectation| matches!(expectation, Expectation::Age { .. } | Expectation::Convergence);
         // Only the calls show that a message was dropped, once its register has been overwritten.
         let queues_writes = |client: &ClientSpec| {
             !self.consumers_of(&self.routes.behind(client.service)).is_empty()
@@ -108,7 +107,7 @@ impl Scenario {
             && (self.called().into_iter().chain(self.services_judged_by_history()).any(is_entangled)
                 || self.clients.iter().any(queues_writes)
                 || self.services.iter().any(|service| self.may_lose_buffer(service))
-                || self.hypothesis.expectations.iter().any(looks_behind))
+                || self.hypothesis.clauses().iter().filter_map(|it| it.expectation()).any(looks_behind))
     }
 
     /// Returns, for each client in a run's history, the names of the service that it calls and of the store that holds its

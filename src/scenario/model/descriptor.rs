@@ -1,4 +1,4 @@
-//! The internal form of every expectation.
+//! The description of an expectation: what it applies to, what it needs, and what judges it.
 
 use std::fmt;
 use std::sync::Arc;

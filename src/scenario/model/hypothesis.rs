@@ -9,19 +9,37 @@ use crate::reader::input::Spanned;
 /// The expectations of a run.
 #[derive(Clone, Debug, Default)]
 pub struct Hypothesis {
-    /// The expectations that are variants of [`Expectation`], with their phase, in the order of the file. `figure`, `busy` with
-    /// `each`, and those added to the [registry](crate::Registry::with_expectation) are judged too, but are not in this list.
-    pub expectations: Vec<(Phase, Expectation)>,
+    /// The expectations with their phases, in the order of the file.
+    pub expectations: Clauses,
     /// The time from the end of the last fault to the start of the phase "after".
     pub within: Span,
     /// The time from the start of each faulty period until the expectations of "during" apply.
     pub(crate) within_faults: Span,
     /// The roles that expectations name.
     pub(crate) roles: Vec<Spanned<String>>,
-    /// For each of `expectations`: the client or service and the endpoint that it names.
-    pub(crate) subjects: Vec<ClauseSubject>,
-    /// The expectations that are not in `expectations`, each with its index in the list of all expectations.
-    pub(crate) others: Vec<(usize, Clause)>,
+}
+
+/// The list of the expectations of a [`Hypothesis`].
+#[derive(Clone, Debug, Default)]
+pub struct Clauses(pub(crate) Vec<Clause>);
+
+impl Clauses {
+    /// Adds an expectation about all clients and the services that they call.
+    pub fn push(&mut self, (phase, expectation): (Phase, Expectation)) {
+        self.0.push(Clause {
+            phase,
+            subject: None,
+            endpoint: None,
+            shard: None,
+            what: Descriptor::from(&expectation),
+        });
+    }
+
+    /// Removes the expectations that [`Self::push`] could have added. Others stay, such as `figure`, `busy` with `each`, and those
+    /// of the [registry](crate::Registry::with_expectation).
+    pub fn clear(&mut self) {
+        self.0.retain(|clause| clause.expectation().is_none() || clause.what.is_per_replica);
+    }
 }
 
 /// One expectation of a hypothesis.
@@ -35,10 +53,15 @@ pub(crate) struct Clause {
     pub(crate) what: Descriptor,
 }
 
-/// The values of `of`, `endpoint` and `shard`.
-pub(crate) type ClauseSubject = (Option<Spanned<String>>, Option<Spanned<String>>, Option<Spanned<u32>>);
-
 impl Clause {
+    /// Returns the expectation, if it is one that the checkers know.
+    pub(crate) const fn expectation(&self) -> Option<&Expectation> {
+        match &self.what.judged_by {
+            JudgedBy::EachService(it) | JudgedBy::AgainstStore(it, _) | JudgedBy::Callers(it) => Some(it),
+            JudgedBy::Observations(_) | JudgedBy::Stores(_) | JudgedBy::Script(_) => None,
+        }
+    }
+
     pub(crate) const fn is_liveness(&self) -> bool {
         matches!(self.what.judged_by, JudgedBy::Callers(Expectation::Liveness { .. }))
     }
@@ -85,20 +108,9 @@ impl Clause {
 }
 
 impl Hypothesis {
-    /// Returns all expectations in the order of the file. They are converted anew, because a program may change `expectations`.
-    pub(crate) fn clauses(&self) -> Vec<Clause> {
-        let clause = |(place, (phase, expectation)): (usize, &(Phase, Expectation))| Clause {
-            phase: *phase,
-            subject: self.subjects.get(place).and_then(|(subject, ..)| subject.clone()),
-            endpoint: self.subjects.get(place).and_then(|(_, endpoint, _)| endpoint.clone()),
-            shard: self.subjects.get(place).and_then(|(.., shard)| shard.clone()),
-            what: expectation.into(),
-        };
-        let mut clauses: Vec<_> = self.expectations.iter().enumerate().map(clause).collect();
-        for (place, clause) in &self.others {
-            clauses.insert(clauses.len().min(*place), clause.clone());
-        }
-        clauses
+    /// Returns all expectations in the order of the file.
+    pub(crate) fn clauses(&self) -> &[Clause] {
+        &self.expectations.0
     }
 
     /// Returns the names of the expectations that the deep search does not judge.

@@ -63,7 +63,7 @@ impl Scenario {
 
     /// Returns the implied checks that the hypothesis does not replace, as it does to allow some loss.
     pub(crate) fn unstated_checks(&self) -> Vec<ImpliedCheck> {
-        let mut stated = self.hypothesis.clauses();
+        let mut stated: Vec<_> = self.hypothesis.clauses().iter().collect();
         stated.retain(|clause| matches!(clause.phase, Phase::Always | Phase::During));
 
         let mut checks = self.implied_checks();

@@ -62,10 +62,10 @@ impl Scenario {
     /// Returns the services that expectations name or imply. Expectations of load use the host's measures, and need no history.
     pub(crate) fn services_judged_by_history(&self) -> impl Iterator<Item = usize> {
         let is_of_load = |it: &Clause| it.what.needs.load && matches!(it.what.judged_by, JudgedBy::Callers(_));
-        let clauses = self.hypothesis.clauses().into_iter().filter(move |clause| !is_of_load(clause));
+        let clauses = self.hypothesis.clauses().iter().filter(move |clause| !is_of_load(clause));
         clauses.flat_map(|clause| {
             let named = clause.subject.as_ref().and_then(|subject| self.routes.place(&subject.value));
-            named.into_iter().chain(self.followers_judged_by(&clause))
+            named.into_iter().chain(self.followers_judged_by(clause))
         })
     }
 

@@ -220,14 +220,14 @@ impl Scenario {
     }
 
     /// Returns each expectation as the resolved scenario has it, with its clause.
-    pub(crate) fn written_expectations(&self) -> Vec<(&Value, Clause)> {
+    pub(crate) fn written_expectations(&self) -> Vec<(&Value, &Clause)> {
         let lists = Self::EXPECTATION_LISTS.into_iter().filter_map(|list| self.resolved.pointer(list)?.as_array());
         lists.flatten().zip(self.hypothesis.clauses()).collect()
     }
 
     /// Whether the epilogue of a run cannot change any of the checks with these names.
     pub(crate) fn may_skip_epilogue(&self, checks: &[&str]) -> bool {
-        let mut clauses = self.hypothesis.clauses();
+        let mut clauses: Vec<_> = self.hypothesis.clauses().iter().collect();
         clauses.retain(|clause| !self.may_read_epilogue(clause));
         checks.iter().all(|&check| clauses.iter().any(|clause| clause.what.name == check))
     }

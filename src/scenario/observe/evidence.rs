@@ -298,7 +298,7 @@ impl<'a> ServiceEvidence<'a> {
     fn in_simulation(run: &'a FinishedRun<'a>, simulation: &'a Simulation) -> Vec<Self> {
         let FinishedRun { scenario, recording, .. } = run;
         let all = 0..scenario.services.len();
-        let mut judges = scenario.hypothesis.clauses().into_iter().map(|clause| clause.what.judged_by);
+        let mut judges = scenario.hypothesis.clauses().iter().map(|clause| &clause.what.judged_by);
 
         let shared = Rc::new(SharedEvidence {
             run,

@@ -12,8 +12,8 @@ pub(super) fn wanted_scripts(scenario: &Scenario) -> Vec<(String, String)> {
 
     let mut wanted = Vec::new();
     for clause in scenario.hypothesis.clauses() {
-        if let (JudgedBy::Script(name), Some(service)) = (clause.what.judged_by, clause.subject) {
-            wanted.push((service.value, name.value));
+        if let (JudgedBy::Script(name), Some(service)) = (&clause.what.judged_by, &clause.subject) {
+            wanted.push((service.value.clone(), name.value.clone()));
         }
     }
     wanted

@@ -99,7 +99,7 @@ fn patience(client: &ClientSpec) -> Span {
 
 /// Returns how long a probe may wait behind others: half of the shortest timeout or time limit.
 fn tolerated_wait(scenario: &Scenario) -> Span {
-    let limits = scenario.hypothesis.expectations.iter().filter_map(|(_, expectation)| match expectation {
+    let limits = scenario.hypothesis.clauses().iter().filter_map(|clause| match clause.expectation()? {
         Expectation::Liveness { within } => Some(*within),
         _ => None,
     });

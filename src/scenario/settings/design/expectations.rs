@@ -50,14 +50,14 @@ pub enum Concern {
 pub(super) fn stated(scenario: &Scenario) -> Vec<StatedExpectation> {
     let clauses = scenario.written_expectations().into_iter();
     let stated = clauses.map(|(written, clause)| StatedExpectation {
-        concern: concern(written, &clause),
+        concern: concern(written, clause),
         is_hunted: clause.is_judged_under_deep(&scenario.hypothesis),
-        ruled_out_by: store_without_guarantee(scenario, &clause),
-        name: clause.what.name,
+        ruled_out_by: store_without_guarantee(scenario, clause),
+        name: clause.what.name.clone(),
         written: written.clone(),
         phase: clause.phase,
-        subject: clause.subject.map(|name| name.value),
-        endpoint: clause.endpoint.map(|name| name.value),
+        subject: clause.subject.as_ref().map(|name| name.value.clone()),
+        endpoint: clause.endpoint.as_ref().map(|name| name.value.clone()),
     });
     stated.collect()
 }
