@@ -1,6 +1,6 @@
 //! Convergence: the comparison of the replicas' final states.
 
-use super::final_state::{LiveReplicas, ObjectCopy, Replica};
+use super::final_state::{LiveReplicas, ObjectCopy};
 use super::growing::elements;
 use super::precedence::objects;
 use super::writes::{InferredKind, Kinds};
@@ -16,16 +16,10 @@ pub struct Divergence {
     pub held: Vec<(String, u64, Value)>,
 }
 
-/// Returns the objects on which the replicas of a service disagree, ignoring replicas that an object is not assigned
-/// to. Versions are not compared, because replicas may number the same value differently. An empty log or set equals
-/// nil.
-#[must_use]
-pub fn diverged(replicas: &[Replica]) -> Vec<Divergence> {
-    LiveReplicas::from_reports(replicas).diverged()
-}
-
 impl LiveReplicas {
-    /// Returns the objects on which the replicas disagree, as [`diverged`] does.
+    /// Returns the objects on which the replicas of a service disagree, ignoring replicas that an object is not assigned
+    /// to. Versions are not compared, because replicas may number the same value differently. An empty log or set equals
+    /// nil.
     #[must_use]
     pub fn diverged(&self) -> Vec<Divergence> {
         let is_same = |a: &Value, b: &Value| a == b || (elements(a) == Some(&[]) && elements(b) == Some(&[]));
@@ -65,6 +59,7 @@ mod tests {
 
     use super::super::testing::value;
     use super::*;
+    use crate::Replica;
 
     #[test]
     fn replicas_differ_where_their_values_do() {
@@ -74,7 +69,8 @@ mod tests {
             elsewhere: BTreeSet::new(),
         };
         let check = |replicas: &[Replica], expected: &[u64]| {
-            let keys: Vec<u64> = diverged(replicas).iter().map(|divergence| divergence.key.0).collect();
+            let keys: Vec<u64> =
+                LiveReplicas::from_reports(replicas).diverged().iter().map(|divergence| divergence.key.0).collect();
             assert_eq!(keys, expected);
         };
         let (a, b, c) = (
@@ -96,7 +92,7 @@ mod tests {
         let elsewhere = |keys: &[u64]| keys.iter().copied().map(Key).collect();
         check(&[c.clone(), Replica { elsewhere: elsewhere(&[1]), ..replica("d", &[]) }], &[]);
         check(&[c.clone(), Replica { elsewhere: elsewhere(&[2]), ..replica("d", &[]) }], &[1]);
-        let divergence = diverged(&[replica("d", &[]), c]).remove(0);
+        let divergence = LiveReplicas::from_reports(&[replica("d", &[]), c]).diverged().remove(0);
         let expected = vec![("d".into(), 0, Value::Nil), ("c".into(), 1, Value::Int(4))];
         assert_eq!(divergence.held, expected);
     }

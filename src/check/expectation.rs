@@ -255,12 +255,6 @@ impl Expectation {
         }
     }
 
-    /// Whether the expectation concerns the objects of one service rather than how clients were served overall.
-    #[must_use]
-    pub const fn is_of_one_service(&self) -> bool {
-        !self.is_of_load() && !matches!(self, Self::Liveness { .. })
-    }
-
     /// Whether the expectation concerns how callers were served and at what cost, rather than the content of the answers.
     #[must_use]
     pub const fn is_of_load(&self) -> bool {

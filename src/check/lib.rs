@@ -48,7 +48,7 @@ pub use contracts::{
     QueueAnomaly, QueueLimits, QueueReport, SetElement, SetReport, UniqueIds, bank, counter_bounds, long_forks,
     mutual_exclusion, queue_contract, set_full, unique_ids,
 };
-pub use convergence::{Divergence, diverged};
+pub use convergence::Divergence;
 pub use durability::{lost_writes, lost_writes_at};
 pub use expectation::{Evidence, Expectation, JudgedIsolation, Strain};
 pub use figures::{

@@ -73,7 +73,7 @@ fn transaction(parts: &[Request], outcome: &Outcome) -> String {
     if told.is_empty() { "does nothing".to_owned() } else { told.join(", ") }
 }
 
-/// [`Text::list`] for the strings of the public API.
+/// [`Text::list`] for a sentence that is a plain string.
 pub(super) fn list<T: Display>(items: &[T], shown: usize) -> String {
     Text::list(items.iter().map(ToString::to_string), shown).to_string()
 }

@@ -29,7 +29,7 @@ impl Evidence<'_> {
         let links = plainest.map(|anomaly| anomaly.edges.clone()).unwrap_or_default();
         let story = plainest.map(|anomaly| anomaly.explanation()).unwrap_or_default();
         let (level, strongest) = (criterion.to_string(), isolation.strongest_in_words());
-        let finding = match (isolation.answer_to(criterion), plainest) {
+        let finding = match (isolation.answer(criterion), plainest) {
             // A serialization satisfies every level.
             (Answer::Refuted, Some(_)) if serializes(self.history, self.applied) => {
                 return checker_bug(text!("the history is not {}", level), story);

@@ -84,16 +84,10 @@ fn strongest(criteria: impl Iterator<Item = Criterion>) -> Vec<Criterion> {
 }
 
 impl IsolationReport {
-    /// Whether the history satisfies a level.
+    /// Whether the history meets a level or another criterion.
     #[must_use]
-    pub fn answer(&self, level: Level) -> Answer {
-        self.answers[&level.into()]
-    }
-
-    /// Whether the history meets a criterion.
-    #[must_use]
-    pub fn answer_to(&self, criterion: Criterion) -> Answer {
-        self.answers[&criterion]
+    pub fn answer(&self, criterion: impl Into<Criterion>) -> Answer {
+        self.answers[&criterion.into()]
     }
 
     /// Returns the strongest levels that no anomaly rules out. Empty if the history is not even read uncommitted.
@@ -122,11 +116,6 @@ impl IsolationReport {
             (_, true) => format!("the strongest levels that it satisfies are {levels}"),
             (_, false) => format!("the strongest levels that it may satisfy are {levels}"),
         }
-    }
-
-    /// The anomalies that rule a level out, the gravest first.
-    pub fn reasons(&self, level: Level) -> impl Iterator<Item = &Anomaly> {
-        self.anomalies.iter().filter(move |anomaly| anomaly.rules_out(level))
     }
 
     /// The anomalies that rule a criterion out, the gravest first.

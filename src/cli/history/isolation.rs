@@ -32,7 +32,7 @@ impl Judgement {
     }
 
     pub(super) fn word(&self) -> &'static str {
-        match self.isolation.answer_to(self.criterion) {
+        match self.isolation.answer(self.criterion) {
             Answer::Holds => "holds",
             Answer::Refuted => "refuted",
             Answer::Unknown => "unknown",
@@ -47,7 +47,7 @@ impl Judgement {
     /// Returns the verdict in words, with the strongest level that the history satisfies.
     pub(super) fn summary(&self) -> String {
         let criterion = self.criterion;
-        let asked = match self.isolation.answer_to(criterion) {
+        let asked = match self.isolation.answer(criterion) {
             Answer::Holds => format!("{criterion}"),
             Answer::Refuted => format!("not {criterion}"),
             Answer::Unknown => format!("undecided whether it is {criterion}: the budget was spent"),
@@ -108,7 +108,7 @@ impl Judgement {
         document["shown_by"] = json!(gravest.map(names).unwrap_or_default());
         document["anomalies"] = self.isolation.anomalies.iter().map(anomaly).collect();
         document["strongest"] = self.isolation.strongest_criteria().iter().map(ToString::to_string).collect();
-        let answer = |criterion: Criterion| match self.isolation.answer_to(criterion) {
+        let answer = |criterion: Criterion| match self.isolation.answer(criterion) {
             Answer::Holds => json!("holds"),
             Answer::Refuted => json!("refuted"),
             Answer::Unknown => json!("unknown"),

@@ -1,9 +1,9 @@
 //! Faults of the messages of a few kinds. If most commits are lost while everything else arrives, for example, a protocol takes its
 //! recovery path all the time and still makes progress, which a loss of all kinds alike would stop.
 //!
-//! A fault of links has no filter for the kind of message: `LinkFault` is frozen, and everything that asks whether a
-//! link is cut would have to know the filter. A hunt lists up to 600 `message` faults instead, which also shrink to
-//! the few that matter. The price is that they reach only the first dozens of messages of a kind on each link.
+//! A fault of links has no filter for the kind of message, because everything that asks whether a link is cut would have to
+//! know the filter. A hunt lists up to 600 `message` faults instead, which also shrink to the few that matter. The price is that
+//! they reach only the first dozens of messages of a kind on each link.
 
 use partita_host::Sign;
 use partita_kernel::Span;

@@ -1,6 +1,6 @@
 //! The names that one idea has in different parts of a scenario file.
 //!
-//! The names of fields are frozen, so they cannot be unified. Instead, the error for an unknown field suggests the name that the
+//! Stored files have these names, so they cannot be unified. Instead, the error for an unknown field suggests the name that the
 //! idea has in that object.
 
 use crate::reader::document::Document;

@@ -7,7 +7,7 @@ use partita_store::{
 };
 use std::any::Any;
 use std::ops::Range;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 /// The properties of a service that are monitored while it runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -24,24 +24,16 @@ pub trait Deployable: Send + Sync {
     fn replicas(&self) -> u32;
 
     /// The number of its shards, if it has any.
-    fn shards(&self) -> Option<u32> {
-        None
-    }
+    fn shards(&self) -> Option<u32>;
 
     /// Returns a copy of the service with `count` shards.
-    fn in_shards(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
-        None
-    }
+    fn in_shards(&self, count: u32) -> Option<Arc<dyn Deployable>>;
 
     /// Returns how many of its replicas are spares, which have the highest numbers and run only during a rollout.
-    fn spares(&self) -> u32 {
-        0
-    }
+    fn spares(&self) -> u32;
 
     /// Returns a copy of the service with `count` spares; `None` if it has as many already.
-    fn with_spares(&self, _count: u32) -> Option<Arc<dyn Deployable>> {
-        None
-    }
+    fn with_spares(&self, count: u32) -> Option<Arc<dyn Deployable>>;
 
     /// Returns the key that chooses the shard of a request.
     fn routing_key(&self, request: &Request) -> Option<Key> {
@@ -63,10 +55,7 @@ pub trait Deployable: Send + Sync {
         builder: &mut Builder,
     ) -> Range<u32>;
     /// See [`Protocol::declaration`].
-    fn declaration(&self) -> &Declaration {
-        static STORE: LazyLock<Declaration> = LazyLock::new(Declaration::default);
-        &STORE
-    }
+    fn declaration(&self) -> &Declaration;
     /// Whether it has invariants. See [`Protocol::invariants`].
     fn has_invariants(&self) -> bool;
     /// Its rare paths. See [`Protocol::rare_paths`].
@@ -74,9 +63,7 @@ pub trait Deployable: Send + Sync {
     /// Its points. See [`Protocol::rare_points`].
     fn rare_points(&self) -> &'static [RarePoint];
     /// Whether its nodes run async tasks.
-    fn has_tasks(&self) -> bool {
-        false
-    }
+    fn has_tasks(&self) -> bool;
     /// Its roles. See [`Protocol::roles`].
     fn roles(&self) -> &'static [&'static str];
     /// Whether it recovers. See [`Protocol::recovers`].
@@ -92,65 +79,35 @@ pub trait Deployable: Send + Sync {
     /// Whether a replica is responsible for an object. See [`Protocol::holds`].
     fn holds(&self, key: Key, replica: NodeId, replicas: &[NodeId]) -> bool;
     /// Returns the replicas that are responsible for each of the keys. See [`Protocol::holders`].
-    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet> {
-        let holders = |&key: &Key| replicas.iter().copied().filter(|&node| self.holds(key, node, replicas)).collect();
-        keys.iter().map(holders).collect()
-    }
+    fn holders(&self, keys: &[Key], replicas: &[NodeId]) -> Vec<NodeSet>;
     /// Whether a request is about objects. See [`Protocol::is_about_objects`].
     fn is_about_objects(&self, request: &Request) -> bool;
     /// Whether it supports an operation. See [`Protocol::understands`].
-    fn understands(&self, request: &Request) -> bool {
-        let _ = request;
-        true
-    }
+    fn understands(&self, request: &Request) -> bool;
     /// Returns the model of its objects, if its kind has its own. See [`Registry::with_model`](crate::Registry::with_model).
     fn model(&self) -> Option<&AnyModel>;
     /// The services that it calls. See [`Protocol::calls`].
-    fn calls(&self) -> Vec<Dependency> {
-        Vec::new()
-    }
+    fn calls(&self) -> Vec<Dependency>;
     /// Returns the services that a request depends on. See [`Protocol::needs`].
-    fn needs(&self, request: &Request) -> Vec<Dependency> {
-        let _ = request;
-        Vec::new()
-    }
+    fn needs(&self, request: &Request) -> Vec<Dependency>;
     /// Returns the services that a request depends on when the replicas have just started. See [`Protocol::needs_at_first`].
-    fn needs_at_first(&self, request: &Request) -> Vec<Dependency> {
-        self.needs(request)
-    }
+    fn needs_at_first(&self, request: &Request) -> Vec<Dependency>;
     /// Returns the service that stores its objects. See [`Protocol::passes_on_to`].
-    fn passes_on_to(&self) -> Option<String> {
-        None
-    }
+    fn passes_on_to(&self) -> Option<String>;
     /// The services that may have the answer. See [`Protocol::answers_from`].
-    fn answers_from(&self) -> Vec<String> {
-        self.passes_on_to().into_iter().collect()
-    }
+    fn answers_from(&self) -> Vec<String>;
     /// Returns the selected calls that the service makes for a request.
-    fn onward(&self, asked: &RoutedRequest, _: CallSelection) -> OnwardCalls {
-        OnwardCalls::unchanged(asked, self.answers_from())
-    }
+    fn onward(&self, asked: &RoutedRequest, selection: CallSelection) -> OnwardCalls;
     /// Returns the queue that it consumes. See [`Protocol::takes_from`].
-    fn takes_from(&self) -> Option<String> {
-        None
-    }
+    fn takes_from(&self) -> Option<String>;
     /// Whether its number of replicas may change. See [`Protocol::scales`].
-    fn scales(&self) -> bool {
-        false
-    }
+    fn scales(&self) -> bool;
     /// Whether it deduplicates operations. See [`Protocol::applies_once`].
-    fn applies_once(&self) -> bool {
-        false
-    }
+    fn applies_once(&self) -> bool;
     /// Whether the idempotency key of a read can affect the service.
-    fn recognises_reads(&self) -> bool {
-        self.applies_once()
-    }
+    fn recognises_reads(&self) -> bool;
     /// Whether a request has to reach the leader. See [`Protocol::needs_leader`].
-    fn needs_leader(&self, request: &Request) -> bool {
-        let _ = request;
-        true
-    }
+    fn needs_leader(&self, request: &Request) -> bool;
     /// Whether a request could be served by the shard of `contact`. See [`Protocol::can_serve`].
     fn can_serve(&self, request: &Request, contact: NodeId, reachable: &NodeSet, replicas: &[NodeId]) -> bool;
 }

@@ -225,11 +225,11 @@ proptest! {
         let isolation = check(&history, Budget::default());
         for (model, is_causal) in [(Criterion::ReadAtomic, false), (Criterion::Causal, true)] {
             let expected = exact(is_atomic(&history, is_causal));
-            prop_assert_eq!(isolation.answer_to(model), expected, "{}:\n{}{:?}", model, text(&history), isolation);
+            prop_assert_eq!(isolation.answer(model), expected, "{}:\n{}{:?}", model, text(&history), isolation);
         }
         // If a criterion holds, so must every criterion that it implies.
         for (one, other) in Criterion::all().flat_map(|one| Criterion::all().map(move |other| (one, other))) {
-            let [stronger, weaker] = [one, other].map(|criterion| isolation.answer_to(criterion));
+            let [stronger, weaker] = [one, other].map(|criterion| isolation.answer(criterion));
             let is_possible = !one.implies(other) || stronger != Answer::Holds || weaker == Answer::Holds;
             prop_assert!(is_possible, "{} but not {}:\n{}{:?}", one, other, text(&history), isolation);
         }
@@ -270,7 +270,7 @@ proptest! {
                     .map(|(model, is_causal)| (model, Some(dependencies.are_visible(is_causal))));
                 let models = models.into_iter().filter(|_| order == Order::Session);
                 for (criterion, expected) in levels.into_iter().chain(models) {
-                    let answer = isolation.answer_to(criterion);
+                    let answer = isolation.answer(criterion);
                     let is_right = expected.is_none_or(|expected| answer == exact(expected));
                     prop_assert!(is_right, "{}: {:?}\n{}{:?}", criterion, answer, text(&history), isolation);
                 }
