@@ -18,7 +18,7 @@ pub mod settings;
 
 pub use reader::input;
 
-pub use explain::outcome::{DivergenceClues, Run, TraceWindow};
+pub use explain::outcome::{DivergenceClues, ReplicaColumn, Run, TraceWindow};
 pub use format::chaos::chaos_page;
 pub use format::clients::DRIVER_FIELDS;
 pub use format::distribution::distribution;
@@ -32,7 +32,7 @@ pub use model::controls::{Control, ControlKind, Setting};
 pub use model::deployable::{Deployable, Watched};
 pub use model::expected_verdict::ExpectedVerdict;
 pub use model::grid::{Dimension, Grid};
-pub use model::hypothesis::Hypothesis;
+pub use model::hypothesis::{Clauses, Hypothesis};
 pub use model::observations::{Assessment, Judge, Observations};
 pub use model::registry::Registry;
 pub use model::scenario::{Home, Scenario};
@@ -67,7 +67,5 @@ pub use {
         revision::{ForeignFailure, REVISION, SIMULATION_REVISION, stamp},
     },
     observe::copies::{HeldCopies, Versions},
-    pipeline::{
-        records::WantedRecords, replay::WholeFailure, replica_series::ReplicaColumn, upgrades::UpgradedDesign,
-    },
+    pipeline::{needs::Needs, replay::WholeFailure, upgrades::UpgradedDesign},
 };
